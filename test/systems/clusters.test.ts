@@ -15,7 +15,17 @@ import { redlock, redlockCluster } from '../../src/entries/redlock.ts'
 import { sampleDocuments, searchClient, searchCluster } from '../../src/entries/search.ts'
 import { sparkCluster } from '../../src/entries/spark.ts'
 import { zookeeperClient, zookeeperCluster } from '../../src/entries/zookeeper.ts'
-import { defineNode, part, scenario, seconds, simulate } from '../../src/index.ts'
+import {
+  defineNode,
+  evenly,
+  type NodeSpec,
+  part,
+  scenario,
+  seconds,
+  simulate,
+  traceProperty,
+} from '../../src/index.ts'
+import type { AnyMessage } from '../../src/node/context.ts'
 import type { NodeFactory } from '../../src/node/definition.ts'
 import type { SystemCluster } from '../../src/problems/system-cluster.ts'
 
@@ -124,6 +134,22 @@ const systems: Record<string, System> = {
   },
 }
 
+/** A user's node that makes the system's request and appends each reply's type to `replies`. */
+function createApplication(system: System, replies: string[] = []) {
+  const client = part('client', system.client, {
+    options: () => ({ ...system.cluster.client, ...system.options }) as never,
+    answered(_state, { type }: { type: string }) {
+      replies.push(type)
+    },
+  })
+  const application = defineNode<object, never>('application', {
+    initial: () => ({}),
+    parts: [client],
+    boot: (state, ctx) => client.ask(state, ctx, system.request),
+  })
+  return application()
+}
+
 describe.each(Object.entries(systems))('%s', (name, system) => {
   const { nodes, servers, safety, liveness } = system.cluster
 
@@ -139,20 +165,9 @@ describe.each(Object.entries(systems))('%s', (name, system) => {
 
   it("answers a request from a user's node once, and keeps its properties", () => {
     const replies: string[] = []
-    const client = part('client', system.client, {
-      options: () => ({ ...system.cluster.client, ...system.options }) as never,
-      answered(_state, { type }: { type: string }) {
-        replies.push(type)
-      },
-    })
-    const application = defineNode<object, never>('application', {
-      initial: () => ({}),
-      parts: [client],
-      boot: (state, ctx) => client.ask(state, ctx, system.request),
-    })
     const embedded = scenario({
       title: name,
-      nodes: { ...nodes, application: application() },
+      nodes: { ...nodes, application: createApplication(system, replies) },
       until: seconds(20),
       holds: [...safety, ...liveness],
     })
@@ -169,6 +184,53 @@ it('authenticationCluster has the same shape, with the options of an endpoint as
   const { nodes, servers, client } = authenticationCluster({ secrets: ['a'], servers: 2 })
   expect([Object.keys(nodes), client]).toEqual([servers, { secrets: ['a'] }])
   expect(() => authenticationCluster({ secrets: ['a'], servers: 1 })).toThrow('servers')
+})
+
+/** A message, and messages of its type with no fields, and with fields of other types. */
+const listLookalikes = (message: AnyMessage): AnyMessage[] => [
+  message,
+  { type: message.type },
+  ...[null, 'text', 1n].map((value) => ({
+    ...Object.fromEntries(Object.keys(message).map((field) => [field, value])),
+    type: message.type,
+  })),
+]
+
+it.each<[string, SystemCluster<object>, Record<string, NodeSpec>]>([
+  ['authenticationCluster', authenticationCluster({ secrets: ['a'], arrivals: evenly(2) }), {}],
+  ...Object.entries(systems).map(
+    ([name, system]): [string, SystemCluster<object>, Record<string, NodeSpec>] => [
+      name,
+      system.cluster,
+      { application: createApplication(system) },
+    ],
+  ),
+])("%s ignores unrelated nodes' messages of its own types", (title, { nodes, safety }, clients) => {
+  const listViolations = (others: Record<string, NodeSpec>, holds = safety) =>
+    simulate(
+      scenario({ title, nodes: { ...nodes, ...clients, ...others }, until: seconds(2), holds }),
+      { seed: 1 },
+    ).violations
+  const samples = new Map<string, AnyMessage>()
+  const sampler = traceProperty('samples each message type', {
+    memory: () => samples,
+    onSend(byType, { message }) {
+      byType.set(message.type, message)
+      return true
+    },
+  })
+  listViolations({}, [sampler])
+  expect(samples.size).toBeGreaterThan(0)
+
+  const messages = [...samples.values()].flatMap(listLookalikes)
+  const unrelated = defineNode<object, AnyMessage>('unrelated', {
+    initial: () => ({}),
+    boot(_state, ctx) {
+      for (const message of messages) ctx.broadcast(message)
+    },
+    on: Object.fromEntries([...samples.keys()].map((type) => [type, () => {}])),
+  })
+  expect(listViolations({ alice: unrelated(), bob: unrelated() })).toEqual([])
 })
 
 // The other systems share the properties of a common layer, such as Raft.

@@ -40,8 +40,10 @@ export const databasesKeepTheirLog: Property = createSendProperty<CachingMessage
     const confirmations = new Map<NodeId, number>()
     const running = new Set<NodeId>()
     return {
-      onSend({ from, message }) {
+      onSend({ from, to, message }) {
         if (message.type !== 'caughtUp' && message.type !== 'written') return null
+        // Other nodes may use the same message types with different fields.
+        if (!databases.has(from) && !databases.has(to)) return null
         const position = message.type === 'written' ? message.version : message.position
         confirmations.set(from, Math.max(confirmations.get(from) ?? 0, position))
         const log = databases.get(from)?.state.log
