@@ -97,7 +97,7 @@ interface Resource {
 /**
  * Schedules the nodes' work on their machines' cores and disks. Jobs start in submission order,
  * except that a node is skipped while all its slots (the concurrent jobs its pool allows) are
- * taken.
+ * taken. A paused node occupies no core or disk, so the other nodes of its machine keep working.
  */
 export class MachineScheduler implements WorkScheduler {
   private readonly eventList: EventList
@@ -209,12 +209,12 @@ export class MachineScheduler implements WorkScheduler {
   /** Reschedules a node's jobs after a change of its slowdown or paused status. */
   updateSpeed(instance: NodeInstance): void {
     for (const queue of this.getQueues(instance)) {
-      const { running, slowdown, resource } = queue
+      const { running, resource } = queue
       this.accountTime(resource)
-      for (const job of running)
-        if (job.due !== null) job.remaining = (job.due - this.eventList.now) / slowdown
+      for (const job of running) this.suspend(job)
       queue.slowdown = instance.slowdown
       for (const job of running) this.scheduleCompletion(job)
+      this.preemptExcess(resource)
       this.dispatch(resource)
     }
   }
@@ -300,16 +300,37 @@ export class MachineScheduler implements WorkScheduler {
   }
 
   /** Starts waiting jobs while there is free capacity. */
-  private dispatch({ capacity, queues }: Resource): void {
-    let free = capacity ?? Number.POSITIVE_INFINITY
-    for (const { running } of queues) free -= running.length
-    for (; free > 0; free--) {
-      const queue = findOldestReady(queues)
+  private dispatch(resource: Resource): void {
+    for (let free = countFreeCapacity(resource); free > 0; free--) {
+      const queue = findOldestReady(resource.queues)
       if (queue === null) return
       const job = queue.waiting.shift()!
       queue.running.push(job)
       this.scheduleCompletion(job)
     }
+  }
+
+  /**
+   * Other jobs may have taken a resumed node's cores or disk. The newest jobs then wait again, and
+   * keep their progress.
+   */
+  private preemptExcess(resource: Resource): void {
+    const excess = -countFreeCapacity(resource)
+    if (excess <= 0) return
+    const newestFirst = resource.queues
+      .flatMap(({ instance, running }) => (instance.paused ? [] : running))
+      .sort((a, b) => b.sequence - a.sequence)
+    for (const job of newestFirst.slice(0, excess)) {
+      this.suspend(job)
+      removeJobs(job.queue.running, (other) => other === job)
+      job.queue.waiting.unshift(job)
+    }
+  }
+
+  /** Unschedules a job's completion and records its remaining time. */
+  private suspend(job: Job): void {
+    if (job.due !== null) job.remaining = (job.due - this.eventList.now) / job.queue.slowdown
+    job.due = null
   }
 
   private scheduleCompletion(job: Job): void {
@@ -318,6 +339,13 @@ export class MachineScheduler implements WorkScheduler {
     if (job.due !== null)
       this.eventList.schedule(job.due, entryKinds.workDone, index, job, 0, job.cause)
   }
+}
+
+/** Returns how many more jobs can run; negative if a node has resumed on a busy machine. */
+function countFreeCapacity({ capacity, queues }: Resource): number {
+  let free = capacity ?? Number.POSITIVE_INFINITY
+  for (const { instance, running } of queues) if (!instance.paused) free -= running.length
+  return free
 }
 
 /** Returns the queue whose next startable job was submitted first. */

@@ -258,3 +258,46 @@ describe('misuse of ctx.work', () => {
     expect(() => verify(world)).toThrow("Expected the handlers of 'worker' not to use ctx.work")
   })
 })
+
+describe.for([
+  ['core', ms(10)],
+  ['disk', { disk: 10 }],
+] as const)('two nodes that share one %s', ([, cost]) => {
+  const tenant = defineNode<{ done: number[] }, { type: 'done' }>('tenant', {
+    initial: () => ({ done: [] }),
+    boot: (_state, ctx) => ctx.work(cost, { type: 'done' }),
+    on: { done: (state, _message, ctx) => state.done.push(ctx.now / ms(1)) },
+  })
+
+  /** Returns when each node's 10 ms job completes, in ms. The job of `a` is submitted first. */
+  function runWith(...faults: TimedFault<'a' | 'b'>[]) {
+    const setup = scenario({
+      title: 'A shared machine',
+      nodes: { a: tenant(), b: tenant() },
+      machines: { m1: { nodes: ['a', 'b'], cores: 1, disk: 1_000 } },
+      faults,
+      until: seconds(1),
+    })
+    const run = simulate(setup, { seed: 1, record: true })
+    return rewind(run.trace!, run.endedAt)
+  }
+
+  it('a paused node does not block the other', () => {
+    expect(runWith(at(ms(4), pause('a')))).toEqual({ a: { done: [] }, b: { done: [14] } })
+  })
+
+  it('a resumed node preempts newer work, which keeps its progress', () => {
+    expect(runWith(at(ms(4), pause('a', { lasts: ms(3) })))).toEqual({
+      a: { done: [13] },
+      b: { done: [20] },
+    })
+  })
+
+  it.for([
+    ['a', 'b'],
+    ['b', 'a'],
+  ] as const)('pausing %s and %s together keeps the order of their work', (nodes) => {
+    const faults = nodes.map((node) => at(ms(4), pause(node, { lasts: ms(100) })))
+    expect(runWith(...faults)).toEqual({ a: { done: [110] }, b: { done: [120] } })
+  })
+})
