@@ -12,6 +12,11 @@ itPassesScenarios('load-balancing', {
   'circuit-breaker-lets-one-try': 2,
   'edge-fails-over-to-another-region': 2,
   'restarted-server-is-cold': 1,
+  'backend-keeps-order-and-deadlines': 1,
+  'mesh-routes-through-sidecars': 1,
+  'one-layer-retries-on-another-server': 1,
+  'servers-leave-and-rejoin-the-rotation': 1,
+  'traffic-counts-each-request-once': 1,
   'hot-key-spills-over': 2,
   'every-policy-recovers-from-chaos': 8,
 })
