@@ -13,4 +13,12 @@ itPassesScenarios('chubby', {
   'a-grace-period-ends': 3,
   'a-write-waits-for-who-is-cut-off': 5,
   'a-late-write-is-refused-by-its-sequencer': 3,
+  'a-dead-client-delays-a-new-master': 1,
+  'a-lock-client-loses-and-regains-its-lock': 1,
+  'a-session-is-saved-and-then-lost': 1,
+  'a-shared-lock-has-the-longest-lock-delay': 1,
+  'acls-and-limits-refuse-requests': 1,
+  'handles-and-locks-survive-a-failover': 1,
+  'late-messages-change-no-response': 1,
+  'waiters-get-a-lock-in-order': 1,
 })
