@@ -1,0 +1,189 @@
+// Users that send requests at fixed times, and know every response and when it is due. All times
+// are in ms. The users boot once a leader is established, so their first connection has no random
+// delay: on a lone server, a 900 ms session sends its pings at 804, 1,106, 1,408, …
+
+import {
+  always,
+  at,
+  type Context,
+  constant,
+  crash,
+  defineNode,
+  each,
+  eventuallyAlways,
+  ms,
+  part,
+  partition,
+} from 'lightcone'
+import {
+  type ZookeeperAnswer,
+  type ZookeeperClient,
+  type ZookeeperClientOptions,
+  type ZookeeperRequest,
+  zookeeperClient,
+  zookeeperCluster,
+  zookeeperLock,
+} from 'lightcone/zookeeper'
+
+/** A response or a session event, and the earliest and latest time at which it may occur. */
+type Expected = readonly [text: string, earliest: number, latest: number]
+
+type Request = ZookeeperRequest | { readonly type: 'lock' | 'unlock'; readonly name: string }
+
+type Answer =
+  | ZookeeperAnswer
+  | { readonly type: 'locked'; readonly token: number }
+  | { readonly type: 'unlocked' | 'lost' }
+
+/** A request and all responses to it. A response without times is due promptly. */
+type Step = readonly [time: number, request: Request, ...responses: (string | Expected)[]]
+
+interface Script extends ZookeeperClientOptions {
+  readonly steps: readonly Step[]
+  /** Every `opened`, `disconnected`, `resumed` and `expired` event. Unchecked by default. */
+  readonly events?: readonly Expected[]
+  /** The most connections that the client may open. Unlimited by default. */
+  readonly connectionsMax?: number
+}
+
+interface User {
+  /** What is yet to occur, by step index, or under `events`. */
+  expected: Record<string, Expected[]>
+  problem: string | null
+  /** The client's state after its previous event. */
+  previous: Pick<ZookeeperClient, 'status' | 'session' | 'connection'>
+  connections: number
+}
+
+type Ctx = Context<never, Script, 'step'>
+
+/** A cluster's safety properties, without those that need watches or locks to be exercised. */
+const serverSafety = zookeeperCluster().safety.filter(({ optionalKinds }) => !optionalKinds?.length)
+
+const bootTime = 500
+const promptResponseTime = 30
+
+function formatAnswer(answer: Answer): string {
+  if (answer.type === 'locked') return `token ${answer.token}`
+  if (answer.type === 'changed') return answer.change.type
+  if (answer.type === 'refused') return answer.why
+  if (answer.type !== 'done') return answer.type
+  const { request, value } = answer
+  if (request.type === 'create') return value as string
+  if (request.type === 'getChildren') return `[${value}]`
+  if (request.type === 'getData') return `data ${(value as { data: string }).data}`
+  if (request.type === 'exists') return value === null ? 'absent' : 'present'
+  return 'done'
+}
+
+function record(state: User, key: string, text: string, ctx: Ctx): void {
+  const next = state.expected[key]?.shift()
+  if (next?.[0] === text && ms(next[1]) <= ctx.now && ctx.now <= ms(next[2])) return
+  const subject = key === 'events' ? 'session' : `step at ${ctx.options.steps[Number(key)]![0]} ms`
+  const due = next ? `${next[0]} from ${next[1]} to ${next[2]} ms` : 'nothing'
+  state.problem ??= `${ctx.self}, ${subject}: expected ${due}, got ${text} at ${ctx.now / ms(1)} ms`
+}
+
+function recordEvents(state: User, { status, session, connection }: ZookeeperClient, ctx: Ctx) {
+  const { previous } = state
+  const { events, connectionsMax = Infinity } = ctx.options
+  state.previous = { status, session, connection }
+  const isNewConnection = connection !== null && connection !== previous.connection
+  if (isNewConnection && ++state.connections > connectionsMax)
+    state.problem ??= `${ctx.self} opens more than ${connectionsMax} connections`
+  if (events === undefined) return
+  if (session !== previous.session) record(state, 'events', session ? 'opened' : 'expired', ctx)
+  else if (status !== previous.status)
+    record(state, 'events', status === 'connected' ? 'resumed' : 'disconnected', ctx)
+}
+
+const callbacks = {
+  options: ({ servers, sessionTimeout = ms(900) }: Script) => ({
+    servers: servers ?? ['n1'],
+    sessionTimeout,
+  }),
+  answered: (state: User, answer: Answer, ctx: Ctx, key: string) =>
+    record(state, key, formatAnswer(answer), ctx),
+}
+
+const sessionPart = part('session', zookeeperClient, { ...callbacks, changed: recordEvents })
+const lockPart = part('lock', zookeeperLock, callbacks)
+
+function listResponses([time, _request, ...responses]: Step): Expected[] {
+  return responses.map((response) =>
+    typeof response === 'string' ? [response, time, time + promptResponseTime] : response,
+  )
+}
+
+/** Returns a scenario's user nodes, the faults that delay their boot, and its properties. */
+function createUsers(
+  client: typeof sessionPart | typeof lockPart,
+  scripts: Record<string, Script>,
+) {
+  const user = defineNode<User, never, Script, 'step'>('scripted-user', {
+    initial: ({ steps, events = [] }) => ({
+      expected: { ...Object.fromEntries(steps.map(listResponses).entries()), events: [...events] },
+      problem: null,
+      previous: { status: 'connecting', session: null, connection: null },
+      connections: 0,
+    }),
+    parts: [client],
+    boot(_state, ctx) {
+      for (const [index, [time]] of ctx.options.steps.entries())
+        ctx.after(ms(time) - ctx.now, 'step', `${index}`)
+    },
+    timeout: {
+      step: (state, ctx, key) => client.ask(state, ctx, ctx.options.steps[Number(key)]![1], key),
+    },
+  })
+  return {
+    nodes: Object.fromEntries(Object.entries(scripts).map(([id, script]) => [id, user(script)])),
+    faults: Object.keys(scripts).map((id) => at(0, crash<string>(id, { lasts: ms(bootTime) }))),
+    holds: [
+      ...serverSafety,
+      always(
+        'users receive only what they expect',
+        user,
+        each(({ problem }: User) => problem ?? true),
+      ),
+      eventuallyAlways(
+        'users receive all that they expect',
+        user,
+        each(({ expected }: User, { id }) => {
+          const [missing] = Object.values(expected).flat()
+          return missing === undefined || `${id} misses ${missing[0]}, due by ${missing[2]} ms`
+        }),
+      ),
+    ],
+  }
+}
+
+/** Users of `zookeeperClient`. By default they connect to n1 and have 900 ms sessions. */
+export const createSessionUsers = (scripts: Record<string, Script>) =>
+  createUsers(sessionPart, scripts)
+
+/** Users of `zookeeperLock`, with the same defaults. */
+export const createLockUsers = (scripts: Record<string, Script>) => createUsers(lockPart, scripts)
+
+/** A network whose connections time out after `timeout` ms, and send no probes. */
+export const createNetwork = (timeout: number) => ({
+  latency: constant(ms(1)),
+  connections: { timeout: ms(timeout), keepAlive: ms(60_000) },
+})
+
+/**
+ * Cuts a link for 4 ms around `time`. If connections time out before their first retransmission,
+ * this breaks exactly those that send at that moment.
+ */
+export const cutLink = (time: number, from: string, to: string) =>
+  at(ms(time - 1), partition<string>([[from], [to]], { lasts: ms(4) }))
+
+export const create = (path: string, flags: { ephemeral?: true; sequential?: true } = {}) =>
+  ({ type: 'create', path, data: 'new', ...flags }) as const
+export const setData = (path: string) => ({ type: 'setData', path, data: 'changed' }) as const
+export const remove = (path: string) => ({ type: 'delete', path }) as const
+type ReadType = 'getData' | 'exists' | 'getChildren'
+export const read = (type: ReadType, path: string) => ({ type, path })
+export const watch = (type: ReadType, path: string) => ({ type, path, watch: true })
+export const lock = (name: string) => ({ type: 'lock', name }) as const
+export const unlock = (name: string) => ({ type: 'unlock', name }) as const
