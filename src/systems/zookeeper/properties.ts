@@ -1,15 +1,16 @@
 import {
   createMemoryProperty,
   filterByKind,
+  type NodeView,
   type Property,
   type WatchedNodes,
 } from '../../checkers/property.ts'
+import type { NodeId } from '../../node/context.ts'
 import { toLockPath } from '../../problems/locks.ts'
 import { sameLogSameState } from '../../problems/replicated-log.ts'
 import { type ZookeeperClient, zookeeperClient } from './client.ts'
 import { zookeeperLock } from './lock.ts'
-import type { Stat, Submission, WatchKind } from './messages.ts'
-import type { ZookeeperServer } from './state.ts'
+import type { Path, Stat, Submission, WatchKind } from './messages.ts'
 import { createDeliveryProperty } from './zab/delivery-observer.ts'
 import { isAfter, type Zxid } from './zab/history.ts'
 import { zookeeper } from './zookeeper.ts'
@@ -44,28 +45,56 @@ const lastChangeZxid: Readonly<Record<WatchKind, (stat: Stat) => Zxid>> = {
   children: ({ pzxid }) => pzxid,
 }
 
+/** For each node, the paths of its `exists` watches that have outlived a connection. */
+type InterruptedWatches = Record<NodeId, Path[]>
+
+/** Updates and returns the entry of node `id`, which may embed several clients. */
+function trackInterruptedWatches(
+  memory: InterruptedWatches,
+  id: NodeId,
+  clients: readonly NodeView<ZookeeperClient>[],
+): Path[] {
+  const paths = clients
+    .filter((client) => client.id === id)
+    .flatMap(({ state: { status, watches } }) =>
+      Object.keys(watches.exists).filter(
+        (path) => status === 'connecting' || memory[id]?.includes(path),
+      ),
+    )
+  // An empty entry would make equal states differ in model checking.
+  if (paths.length > 0) memory[id] = paths
+  else delete memory[id]
+  return paths
+}
+
 /**
  * A watching client is notified of a change before it can observe it (Hunt et al. 2010; "watches
- * are ordered" in the programmer's guide).
+ * are ordered" in the programmer's guide). The guide makes one exception: an `exists` watch misses
+ * a znode that is created and deleted while the client is disconnected.
  */
 export const notificationBeforeChange: Property = createMemoryProperty(
   'notification before change',
   [zookeeperClient.kind, zookeeper.kind],
   {
-    memory: () => ({}),
+    memory: (): InterruptedWatches => ({}),
     observer(nodes: WatchedNodes) {
-      const servers = nodes.filter(({ kind }) => kind === zookeeper.kind)
-      const getStatsOnAllServers = (path: string) =>
-        servers.map(({ state }) => (state as ZookeeperServer).tree.znodes[path]?.stat)
-      return (_memory, state, node) => {
+      const servers = filterByKind(nodes, zookeeper)
+      const clients = filterByKind(nodes, zookeeperClient)
+      return (memory, state, node) => {
         if ((node as (typeof nodes)[number]).kind !== zookeeperClient.kind) return null
         const { watches, lastZxid } = state as ZookeeperClient
+        const interrupted = trackInterruptedWatches(memory, node.id, clients)
         let isWatching = false
         for (const kind of ['data', 'exists', 'children'] as const)
           for (const [path, { since: watchSetAt }] of Object.entries(watches[kind])) {
             isWatching = true
-            for (const stat of getStatsOnAllServers(path)) {
+            const mayMissZnode = kind === 'exists' && interrupted.includes(path)
+            for (const { state: server } of servers) {
+              const stat = server.tree.znodes[path]?.stat
               if (stat === undefined) continue
+              // A server behind the client may still hold a znode that was deleted before the
+              // client reconnected.
+              if (mayMissZnode && isAfter(lastZxid, server.lastZxid)) continue
               const changeZxid = lastChangeZxid[kind](stat)
               if (isAfter(changeZxid, watchSetAt) && !isAfter(changeZxid, lastZxid))
                 return `${node.id} has seen transaction ${lastZxid.join('.')}, and has not been told of ${changeZxid.join('.')}, which changed ${path}`
