@@ -1,0 +1,171 @@
+// Shared by the scripted scenarios: a client that sends statements at fixed times, and properties
+// that compare each response and its latency with the script. A read at `ONE` whose coordinator is
+// a replica returns that replica's own row, so scripts use it to inspect one replica.
+
+import {
+  at,
+  type Context,
+  defineNode,
+  delayMessages,
+  minutes,
+  ms,
+  part,
+  traceProperty,
+  uniform,
+} from 'lightcone'
+import { type CassandraClientOptions, cassandraClient } from 'lightcone/cassandra'
+
+interface Message {
+  readonly type: string
+  readonly [field: string]: unknown
+}
+
+/** `via` is a coordinator or `'driver'`. The latency defaults to less than a speculative retry. */
+export type Step = readonly [
+  atMs: number,
+  via: string,
+  statement: Message,
+  expected: Message,
+  latencyMs?: readonly [min: number, max: number],
+]
+
+const LATENCY_MAX_MS = 45
+
+/** The latency of a statement that waits once, for `waitMs`. */
+export const after = (waitMs: number) => [waitMs, waitMs + LATENCY_MAX_MS] as const
+
+export const network = { latency: uniform(ms(1), ms(2)) }
+
+/** Server options with which a crashed node is marked down after one to two seconds. */
+export const shortTimeouts = { timeout: ms(200), gossipEvery: ms(100), phiThreshold: 5 }
+
+export const select = (key: string, consistency: string) => ({ type: 'select', key, consistency })
+
+export const update = (key: string, set: object, consistency: string, timestamp?: number) => ({
+  type: 'update',
+  key,
+  set,
+  consistency,
+  ...(timestamp !== undefined && { timestamp }),
+})
+
+export const deleteRow = (key: string, consistency: string, timestamp?: number) => ({
+  type: 'delete',
+  key,
+  consistency,
+  ...(timestamp !== undefined && { timestamp }),
+})
+
+export const compareAndSet = (key: string, condition: object, set: object) => ({
+  ...update(key, set, 'QUORUM'),
+  if: condition,
+})
+
+export const written = { type: 'written' }
+export const unavailable = { type: 'unavailable' }
+export const timedOut = { type: 'timedOut' }
+
+/** List the columns of an expected response in alphabetical order. */
+export const selected = (columns: object) => ({ type: 'selected', columns })
+export const applied = (columns: object) => ({ type: 'compared', isApplied: true, columns })
+export const notApplied = (columns: object) => ({ type: 'compared', isApplied: false, columns })
+
+/** Delays the matching messages of 30 ms; by default, beyond the end of the run. */
+export const delayAt = <const Id extends string = never>(
+  atMs: number,
+  options: Partial<Parameters<typeof delayMessages<Id>>[0]>,
+) => at(ms(atMs), delayMessages<Id>({ by: minutes(1), lasts: ms(30), ...options }))
+
+interface ScriptOptions {
+  readonly steps: readonly Step[]
+  readonly driver: CassandraClientOptions
+}
+
+interface ScriptState {
+  /** The index of the step that opened each connection. */
+  stepByConnection: Record<string, number>
+}
+
+type Response = { readonly type: 'response'; readonly index: number; readonly response: Message }
+
+const driver = part('driver', cassandraClient, {
+  options: (options: ScriptOptions) => options.driver,
+  answered: (_state: ScriptState, response: Message, ctx: Context, index: number) =>
+    ctx.output({ type: 'response', index, response }),
+})
+
+function reportResponse(state: ScriptState, response: Message, ctx: Context): void {
+  const index = state.stepByConnection[ctx.connection]
+  // This node's handlers also receive the responses on the driver's connection.
+  if (index === undefined) driver.pass(state, ctx, response)
+  else {
+    ctx.output({ type: 'response', index, response })
+    ctx.close(ctx.connection)
+  }
+}
+
+const scriptedClient = defineNode<ScriptState, Message, ScriptOptions, 'step'>('script', {
+  client: true,
+  initial: () => ({ stepByConnection: {} }),
+  parts: [driver],
+  boot(_state, ctx) {
+    for (const [index, [atMs]] of ctx.options.steps.entries())
+      ctx.after(ms(atMs), 'step', String(index))
+  },
+  on: {
+    selected: reportResponse,
+    written: reportResponse,
+    compared: reportResponse,
+    unavailable: reportResponse,
+    timedOut: reportResponse,
+    disconnected: (state, _message, ctx) => reportResponse(state, { type: 'disconnected' }, ctx),
+  },
+  timeout: {
+    step(state, ctx, key) {
+      const index = Number(key)
+      const [, via, statement] = ctx.options.steps[index]!
+      if (via === 'driver') driver.ask(state, ctx, statement, index)
+      else {
+        const connection = ctx.connect(via)
+        state.stepByConnection[connection] = index
+        ctx.send(connection, statement)
+      }
+    },
+  },
+  steady: ['step'],
+})
+
+/** Returns the client that runs the steps, and the properties that check its responses. */
+export function createScript(
+  steps: readonly Step[],
+  driverOptions: CassandraClientOptions = { servers: ['n1'] },
+) {
+  const describe = ([atMs, via, statement]: Step) =>
+    `${JSON.stringify(statement)} via ${via} at ${atMs} ms`
+  const responsesMatch = traceProperty<null, Response>('responses match the script', {
+    memory: () => null,
+    onOutput(_memory, { at: now, value: { index, response } }) {
+      const step = steps[index]!
+      const [atMs, , , expected, [min, max] = after(0)] = step
+      const [got, wanted] = [JSON.stringify(response), JSON.stringify(expected)]
+      if (got !== wanted) return `got ${got}, expected ${wanted}, for ${describe(step)}`
+      const latencyMs = now / ms(1) - atMs
+      return (
+        (latencyMs >= min && latencyMs <= max) ||
+        `took ${latencyMs} ms, expected ${min} to ${max}, for ${describe(step)}`
+      )
+    },
+  })
+  const everyStepEnds = traceProperty<number[], Response>('every statement gets one response', {
+    memory: () => steps.map(() => 0),
+    onOutput: (counts, { value: { index } }) =>
+      ++counts[index]! === 1 || `two responses to ${describe(steps[index]!)}`,
+    atEnd: (counts) =>
+      !counts.includes(0) || `no response to ${describe(steps[counts.indexOf(0)]!)}`,
+    liveness: true,
+  })
+  return {
+    client: scriptedClient({ steps, driver: driverOptions }),
+    properties: [responsesMatch, everyStepEnds],
+  }
+}
