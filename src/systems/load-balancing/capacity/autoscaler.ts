@@ -145,6 +145,10 @@ export const autoscaler: NodeFactory<Autoscaler, AutoscalerOptions> = withParsed
     boot(state, ctx) {
       // Increments `boots`, and moves `lastId` past all ids of earlier incarnations.
       startRequestIdRange(state)
+      // Unlike a message, `addNode` does not wait for the disk. After a crash, a server may thus be
+      // running or about to start although the saved fleet still lists it as spare.
+      if (state.boots > 1)
+        for (const server of listServers(state, 'spare')) removeServer(server, ctx)
       // Recent recommendations were lost in the crash, so keep the current size for a full window.
       recordRecommendation(state, state.size, ctx)
       ctx.after(ctx.options.every, 'ask')
@@ -194,9 +198,11 @@ function decide(state: Autoscaler, ctx: Ctx): void {
   )) {
     state.fleet[server] = 'starting'
     state.size++
-    ctx.addNode(server, options.startUp)
     ctx.note('a server is added')
   }
+  // Repeated in every round, because `addNode` ignores a server whose removal is still pending, as
+  // when both are decided at the end of a pause. A server that is already starting is unaffected.
+  for (const server of listServers(state, 'starting')) ctx.addNode(server, options.startUp)
   // Drain unresponsive servers first.
   const isUnresponsive = (server: NodeId) => Number(!(server in state.utilisations))
   for (const server of serving
@@ -238,10 +244,15 @@ function removeDrained(state: Autoscaler, ctx: Ctx): void {
     if (!ctx.options.rules.mayRemove(!awaited.has(server))) continue
     state.fleet[server] = 'spare'
     state.removals++
-    // Keep the disk: the boot count keeps the next incarnation's request ids distinct.
-    ctx.removeNode(server, { keepsDisk: true })
+    removeServer(server, ctx)
     ctx.note('a server is removed')
   }
+}
+
+/** Stops a server or cancels its start. Has no effect on an absent one. */
+function removeServer(server: NodeId, ctx: Ctx): void {
+  // Keep the disk: the boot count keeps the next incarnation's request ids distinct.
+  ctx.removeNode(server, { keepsDisk: true })
 }
 
 function setPhase(state: Autoscaler, server: NodeId, phase: 'serving' | 'draining'): void {
