@@ -107,6 +107,39 @@ const cases: Record<string, Case> = {
       [read('i'), 1],
     ],
   },
+  // The response to its write arrives after the timeout, and after the read has been sent.
+  oneServer: {
+    everyMs: 150,
+    options: { servers: ['n1'], timeout: ms(100) },
+    operations: [
+      [write('j', 1), 'indeterminate'],
+      [read('j'), 1],
+    ],
+  },
+  // The first response to each statement is late, and each has two attempts of its own.
+  retriesEachStep: {
+    everyMs: 150,
+    options: { servers: ['n1'], attempts: 2, timeout: ms(100) },
+    operations: [
+      [
+        writeThenRead('k'),
+        [
+          ['w', 'k', 1],
+          ['r', 'k', 1],
+        ],
+      ],
+    ],
+  },
+  // Lightweight transactions need only a quorum, whatever the level.
+  ignoresLevel: {
+    everyMs: 100,
+    options: { consistency: 'ALL', serial: true },
+    operations: [
+      [write('l', 1), true],
+      [write('l', 2), true],
+      [read('l'), 2],
+    ],
+  },
 }
 
 const createClient = ({ everyMs, options, operations }: Case) =>
@@ -149,6 +182,9 @@ export default scenario({
   faults: [
     at(ms(1), crash('n3')),
     at(ms(300), clockJump('skewed', -ms(290))),
+    delayAt(150, { to: ['oneServer'], by: ms(300) }),
+    delayAt(150, { to: ['retriesEachStep'], by: ms(130) }),
+    delayAt(280, { type: 'selected', to: ['retriesEachStep'], by: ms(130) }),
     delayAt(700, { to: ['retrying', 'serial'], by: ms(300) }),
   ],
   until: ms(4_200),

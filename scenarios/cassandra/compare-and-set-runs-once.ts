@@ -1,4 +1,4 @@
-import { at, crash, ms, scenario, seconds } from 'lightcone'
+import { at, crash, defineProgram, ms, scenario, seconds } from 'lightcone'
 import { cassandraCluster } from 'lightcone/cassandra'
 import {
   after,
@@ -7,6 +7,7 @@ import {
   createScript,
   delayAt,
   network,
+  notApplied,
   type Step,
   select,
   selected,
@@ -14,7 +15,7 @@ import {
 } from './scripted-client.ts'
 
 // n1 to n3 replicate these keys, so n4 only coordinates.
-const [first, second, third, fourth] = ['k1', 'k9', 'k10', 'k16']
+const [first, second, third, fourth, fifth, sixth] = ['k1', 'k9', 'k10', 'k16', 'k28', 'k39']
 const store = cassandraCluster({ servers: 4, timeout: seconds(1) })
 
 /** One more than the accepted writes that a replica remembers. */
@@ -27,6 +28,13 @@ const laterWrites = Array.from(
     applied({ a: index }),
   ],
 )
+
+/** When each type of response is duplicated. */
+const phases = [
+  [4_000, 'paxosPromise'],
+  [4_200, 'paxosAccepted'],
+  [4_400, 'paxosCommitted'],
+] as const
 
 const script = createScript([
   // A reader finishes the proposal. The replicas restart, and acknowledge its duplicate again.
@@ -49,11 +57,45 @@ const script = createScript([
   [2_800, 'n4', compareAndSet(fourth, {}, { a: 1 }), applied({})],
   [2_900, 'n4', compareAndSet(fourth, {}, { a: 2 }), timedOut, after(1_000)],
   [3_100, 'n1', select(fourth, 'SERIAL'), selected({ a: 2 })],
+  // A coordinator finishes an uncommitted write, and then evaluates its own condition.
+  [3_200, 'n4', compareAndSet(fifth, { a: null }, { a: 1 }), timedOut, after(1_000)],
+  [3_300, 'n1', compareAndSet(fifth, { a: null }, { a: 2 }), notApplied({ a: 1 })],
+  // Only n1 commits b. The next write first commits it at a quorum, so a read without n1 finds it.
+  [3_400, 'n4', compareAndSet(fifth, {}, { b: 1 }), timedOut, after(1_000)],
+  [3_500, 'n1', compareAndSet(fifth, {}, { c: 1 }), applied({ a: 1, b: 1 })],
+  [3_600, 'n2', select(fifth, 'SERIAL'), selected({ a: 1, b: 1, c: 1 })],
+  // n1 accepts one write, and n2 and n3 a later one. The higher ballot wins, although n1 is first.
+  [3_700, 'n4', compareAndSet(sixth, {}, { a: 1 }), timedOut, after(1_000)],
+  [3_800, 'n2', compareAndSet(sixth, {}, { b: 1 }), timedOut, after(1_000)],
+  [3_900, 'n4', select(sixth, 'SERIAL'), selected({ b: 1 })],
+  // The duplicate of the caller's statement reaches n4 after a restart, and does not run again.
+  [4_650, 'n1', compareAndSet('called', { a: 1 }, { a: 2 }), applied({ a: 1 })],
+  [4_940, 'n1', select('called', 'SERIAL'), selected({ a: 2 })],
+  // In no phase do n1's duplicate responses make a quorum.
+  ...phases.map(
+    ([atMs]): Step => [
+      atMs,
+      'n4',
+      compareAndSet(sixth, {}, { b: 1 }),
+      applied({ b: 1 }),
+      after(100),
+    ],
+  ),
 ])
+
+/** Sends its statement with `ctx.call`, which unlike a connection can duplicate it. */
+const caller = defineProgram('caller', {
+  client: true,
+  initial: () => ({}),
+  *run(_state, ctx) {
+    yield* ctx.sleep(ms(4_600))
+    yield* ctx.call('n4', compareAndSet('called', {}, { a: 1 }), ms(50))
+  },
+})
 
 export default scenario({
   title: 'A compare-and-set takes effect at most once despite late and duplicate Paxos messages',
-  nodes: { ...store.nodes, client: script.client },
+  nodes: { ...store.nodes, client: script.client, caller: caller() },
   network,
   faults: [
     delayAt(100, { type: 'paxosAccepted' }),
@@ -69,7 +111,21 @@ export default scenario({
     delayAt(2_700, { type: 'paxosPromise', from: ['n3'] }),
     delayAt(2_800, { type: 'paxosCommit', duplicate: true, by: ms(200) }),
     delayAt(2_900, { type: 'paxosCommit' }),
+    delayAt(3_200, { type: 'paxosCommit' }),
+    delayAt(3_400, { type: 'paxosCommit', to: ['n2', 'n3'] }),
+    delayAt(3_500, { type: 'paxosPromise', from: ['n3'] }),
+    delayAt(3_600, { type: 'paxosPromise', from: ['n1'] }),
+    delayAt(3_700, { type: 'paxosPropose', to: ['n2', 'n3'] }),
+    delayAt(3_800, { from: ['n2'], to: ['n1'] }),
+    delayAt(3_800, { type: 'paxosCommit' }),
+    delayAt(3_900, { type: 'paxosPromise', from: ['n2', 'n3'], by: ms(5) }),
+    ...phases.flatMap(([atMs, type]) => [
+      delayAt(atMs, { type, from: ['n1'], duplicate: true, by: ms(10) }),
+      delayAt(atMs, { type, from: ['n2', 'n3'], by: ms(100) }),
+    ]),
+    delayAt(4_590, { from: ['caller'], duplicate: true, by: ms(250) }),
+    at(ms(4_750), crash('n4', { lasts: ms(20) })),
   ],
-  until: seconds(4),
-  holds: script.properties,
+  until: seconds(5),
+  holds: [...store.safety.filter(({ name }) => name.includes('Paxos')), ...script.properties],
 })

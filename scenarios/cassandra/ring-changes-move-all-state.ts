@@ -37,6 +37,12 @@ const script = createScript([
   // The quorum of n1 and n4 finds the proposal only in the streamed Paxos state.
   [2_600, 'n1', select('k8', 'SERIAL'), selected({ a: 1 })],
   [2_700, 'n4', update('k11', { a: 1 }, 'ALL'), written],
+  // n4 takes a tombstone, and a proposal that only it and n3 accept, back to n2.
+  [2_700, 'n4', deleteRow('k34', 'ALL', 2), written],
+  [2_800, 'n3', compareAndSet('k17', {}, { a: 1 }), timedOut, after(200)],
+  [5_300, 'n1', update('k34', { a: 1 }, 'ALL', 1), written],
+  [5_350, 'n2', select('k34', 'ONE'), selected({})],
+  [5_400, 'n1', select('k17', 'SERIAL'), selected({ a: 1 })],
   // n4 has left, and stays out after a restart. n1, which was also told to leave, still serves.
   [4_500, 'n4', select('k2', 'ONE'), unavailable],
   [5_500, 'n4', select('k2', 'ONE'), unavailable],
@@ -52,6 +58,9 @@ export default scenario({
     client: script.client,
     operator: nodetool({
       commands: [
+        // The join interrupts the first repair, and postpones the second.
+        { after: ms(550), node: 'n1', command: 'repair' },
+        { after: ms(1_000), node: 'n2', command: 'repair' },
         { after: ms(3_200), node: 'n4', command: 'decommission' },
         { after: ms(3_200), node: 'n1', command: 'decommission' },
       ],
@@ -63,17 +72,31 @@ export default scenario({
     delayAt(200, { type: 'paxosCommit' }),
     delayAt(300, { type: 'mutation', to: ['n2'] }),
     delayAt(400, { type: 'hint', by: ms(2_300), lasts: seconds(2) }),
+    delayAt(550, { type: 'validated', by: ms(400) }),
     at(ms(600), addNode('n4')),
     delayAt(600, { type: 'stream', from: ['n2'], lasts: ms(800) }),
     at(ms(1_100), crash('n4', { lasts: ms(50) })),
+    // These copies arrive after n4 has left.
+    delayAt(1_400, { type: 'stream', duplicate: true, by: ms(3_500), lasts: ms(500) }),
     delayAt(2_600, { type: 'paxosPromise', from: ['n3'] }),
+    delayAt(2_800, { type: 'paxosPropose', to: ['n1'] }),
+    delayAt(2_800, { type: 'paxosCommit' }),
     delayAt(3_200, { type: 'stream', to: ['n2'], lasts: ms(300) }),
     at(ms(4_600), crash('n4', { lasts: ms(50) })),
+    delayAt(5_400, { type: 'paxosPromise', from: ['n3'] }),
   ],
   until: ms(5_600),
   holds: [
     ...store.safety,
     ...script.properties,
+    always('no repair runs during a ring change', cassandra, (states) =>
+      states.every(({ ring, repair }) => repair === null || ring?.moving === null),
+    ),
+    always('a node that has left stores nothing', cassandra, (states) =>
+      states.every(
+        ({ hasLeft, rows, paxos }) => !hasLeft || Object.keys({ ...rows, ...paxos }).length === 0,
+      ),
+    ),
     always('n2 keeps no key that n4 has taken over', cassandra, (_states, servers) =>
       servers.every(
         ({ id, state: { ring, rows, paxos } }) =>

@@ -19,6 +19,8 @@ itPassesScenarios('cassandra', {
   'compare-and-set-runs-once': 1,
   'ring-changes-move-all-state': 1,
   'driver-retries-at-the-next-server': 1,
+  'driver-ignores-late-responses': 1,
+  'repair-reaches-every-replica': 1,
   'client-history-has-exact-outcomes': 1,
   'two-compare-and-sets': 6,
   'serial-reads-disagree': 3,
