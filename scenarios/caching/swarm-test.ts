@@ -68,7 +68,7 @@ const web = part('web', webServer, {
   },
 })
 
-/** Loads and stores two keys through a nested web server, until shortly before faults end. */
+/** Loads and stores two keys through a nested web server, until shortly after faults end. */
 const app = defineNode<App, never, { web: WebServerOptions }, 'request'>('app', {
   client: true,
   initial: () => ({ pendingCount: 0, responses: [], freshReads: [] }),
@@ -76,7 +76,7 @@ const app = defineNode<App, never, { web: WebServerOptions }, 'request'>('app', 
   boot: (_state, ctx) => ctx.after(ms(50), 'request'),
   timeout: {
     request(state, ctx) {
-      if (ctx.now > seconds(2)) return
+      if (ctx.now > ms(2_300)) return
       const type = ctx.random.chance(1, 4) ? 'store' : 'load'
       const key = ctx.random.pick(['k1', 'k2'])
       state.pendingCount++
