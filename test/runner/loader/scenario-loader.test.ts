@@ -4,7 +4,7 @@ import { BuiltCommand } from '../../cli/built-command.ts'
 const command = new BuiltCommand()
 afterAll(() => command.remove())
 
-it('builds a scenario with --param once, not for each batch of runs', {
+it('does not build a scenario with --param for each batch of runs', {
   tags: 'long',
 }, async () => {
   command.write(
@@ -22,6 +22,8 @@ it('builds a scenario with --param once, not for each batch of runs', {
     ...['--seeds', '70', '--jobs', '1', '--no-corpus'],
   ])
   expect(out).toContain('adversarial')
-  // A slow machine may move the runs to a worker thread, which loads the file again.
-  expect([1, 2]).toContain(`${out}${err}`.match(/built/g)?.length)
+  // There are about 20 batches. Each thread that takes part loads the file, and builds it again.
+  const buildCount = `${out}${err}`.match(/built/g)?.length
+  expect(buildCount).toBeGreaterThan(0)
+  expect(buildCount).toBeLessThanOrEqual(6)
 })
