@@ -1,6 +1,6 @@
 import { at, clockJump, minutes, ms, percent, scenario } from 'lightcone'
 import { backend } from 'lightcone/load-balancing'
-import { type Exchange, error, expectRefusal, playScript } from './script.ts'
+import { type Exchange, error, expectRefusal, playScript } from './scripted-steps.ts'
 
 const work = ms(10)
 

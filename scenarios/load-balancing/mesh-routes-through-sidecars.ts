@@ -1,6 +1,6 @@
 import { at, crash, ms, scenario } from 'lightcone'
 import { mesh } from 'lightcone/load-balancing'
-import { type Exchange, playScript } from './script.ts'
+import { type Exchange, playScript } from './scripted-steps.ts'
 
 const { nodes, machines } = mesh({
   services: {

@@ -1,6 +1,6 @@
 import { at, clockJump, crash, minutes, ms, scenario } from 'lightcone'
 import { backend, balancer, balancerClient } from 'lightcone/load-balancing'
-import { type Exchange, error, expectRefusal, playScript } from './script.ts'
+import { type Exchange, error, expectRefusal, playScript } from './scripted-steps.ts'
 
 const retry = { backoff: 0 }
 const finalRejection = { reason: 'overloaded', isFinal: true } as const

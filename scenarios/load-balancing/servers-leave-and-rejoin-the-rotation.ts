@@ -1,6 +1,6 @@
 import { at, crash, ms, percent, scenario } from 'lightcone'
 import { type BalancerOptions, balancer } from 'lightcone/load-balancing'
-import { type Exchange, expectRefusal, expectRoute, playScript } from './script.ts'
+import { type Exchange, expectRefusal, expectRoute, playScript } from './scripted-steps.ts'
 
 /** Weighted round robin restarts at the first usable server whenever the rotation changes. */
 const createBalancer = (servers: string, options: Omit<BalancerOptions, 'servers'>) =>
