@@ -17,7 +17,7 @@ const guidedEventCost = 2
 /** Guided runs may always cost this fraction of the ordinary runs. */
 const budgetFraction = 0.35
 
-/** The extra budget (allowance) with the default number of seeds: two or more CPU seconds. */
+/** The extra budget (allowance) with the default number of seeds: a few CPU seconds. */
 const defaultAllowance = 700_000
 const defaultSeeds = 100
 /** Beyond this many seeds, the allowance grows in proportion to them. */

@@ -26,7 +26,7 @@ export type TargetChoice = 'actor' | 'busiest' | 'any'
  * What happens to a message that is sent just before a fault hits its sender. It is `lost` as if
  * the fault had come in the middle of a broadcast, or arrives `late`, from a dead incarnation.
  */
-export type LastMessageFate = 'arrive' | 'lost' | 'late'
+export type LastMessageDelivery = 'arrive' | 'lost' | 'late'
 
 export interface NemesisStrategy {
   /** Which steps of the servers, such as sends or state changes, trigger a fault. */
@@ -50,7 +50,7 @@ export interface NemesisStrategy {
    * If a fault follows a send at once, each of these is drawn for that message and for the rest of
    * the step's messages.
    */
-  readonly lastMessages: readonly LastMessageFate[]
+  readonly lastMessages: readonly LastMessageDelivery[]
   /** How long after the end of the fault a `late` message arrives, in µs. */
   readonly lateBy: Span
   /**
@@ -103,9 +103,9 @@ export class Nemesis {
     if (at !== sentAt || node !== from) return null
     const { random, allowedFaults, end } = this.context
     const { canLose, canDelay, delayMax, behaviour } = allowedFaults.deliveries.getLimits(from, to)
-    const fate = random.pick(this.strategy.lastMessages)
-    if (fate === 'lost' && canLose) return lost
-    if (fate !== 'late' || !canDelay) return null
+    const delivery = random.pick(this.strategy.lastMessages)
+    if (delivery === 'lost' && canLose) return lost
+    if (delivery !== 'late' || !canDelay) return null
     const wanted = until - sentAt + drawDuration(random, ...this.strategy.lateBy)
     const delay = Math.min(wanted, delayMax, end - sentAt)
     // A normal latency of the link, drawn from a random 32-bit word.

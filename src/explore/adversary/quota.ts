@@ -2,7 +2,8 @@ import type { Micros } from '../../kernel/time.ts'
 
 /**
  * Limits how often a tactic acts. Beyond an initial amount, the quota accrues evenly over the run,
- * so that a tactic that feeds on its own effects cannot use it all up at the start.
+ * so that a tactic that feeds on its own effects cannot use it all up at the start. A quota that is
+ * created later in the run starts with all that has accrued by then.
  */
 export class Quota {
   private used = 0

@@ -2,7 +2,7 @@
 // right, and unrelated faults disturb one of them too often.
 import type { AimedFaultKind } from '../allowed-faults.ts'
 import type { MessageAction, RuleScope } from '../message-rules.ts'
-import type { LastMessageFate, NemesisStrategy, TargetChoice } from '../nemesis.ts'
+import type { LastMessageDelivery, NemesisStrategy, TargetChoice } from '../nemesis.ts'
 import { archiveOnly } from '../stale-messages.ts'
 import type { Signal, StepSelection } from '../step-selector.ts'
 import { never, type TacticDrawer } from './tactic-drawer.ts'
@@ -114,7 +114,7 @@ export function drawDeadSenders(drawer: TacticDrawer): Tactics {
     }),
     cooldown: random.pick([0, 1, 1]) * Math.ceil(timeScale / 2),
     followsUpOneIn: 0,
-    lastMessages: random.pick<LastMessageFate[]>([
+    lastMessages: random.pick<LastMessageDelivery[]>([
       ['late'],
       ['late', 'lost'],
       ['late', 'late', 'lost'],

@@ -11,7 +11,7 @@ import type { Micros } from '../../../kernel/time.ts'
 import type { AimedFaultKind, AllowedFaults } from '../allowed-faults.ts'
 import type { LossyPartitionStrategy } from '../lossy-partition.ts'
 import type { MessageAction, MessageRuleStrategy, RuleScope } from '../message-rules.ts'
-import type { LastMessageFate, NemesisStrategy, TargetChoice } from '../nemesis.ts'
+import type { LastMessageDelivery, NemesisStrategy, TargetChoice } from '../nemesis.ts'
 import type { StaleMessageStrategy } from '../stale-messages.ts'
 import type { Signal, StepSelection } from '../step-selector.ts'
 
@@ -44,7 +44,7 @@ export class TacticDrawer {
       cooldown: 0,
       idleMax: never,
       followsUpOneIn: random.pick([0, 2, 4]),
-      lastMessages: random.pick<LastMessageFate[]>([
+      lastMessages: random.pick<LastMessageDelivery[]>([
         ['arrive'],
         ['arrive'],
         ['lost'],

@@ -4,7 +4,7 @@ import { Simulation } from '../../../simulation/simulation.ts'
 import type { SimulationOptions } from '../../../simulation/simulation-options.ts'
 import type { AllowedFaults } from '../allowed-faults.ts'
 
-/** How a scenario's nodes communicate if no fault is generated. */
+/** How a scenario's nodes communicate without generated crashes and network faults. */
 export interface TrafficProfile {
   /** Whether they send any message outside a connection. Only those can be lost or reordered. */
   readonly hasDatagrams: boolean
@@ -14,7 +14,7 @@ export interface TrafficProfile {
 
 export const profileSeed = 'traffic profile'
 
-/** Executes one run without generated faults, up to `until` (in µs). */
+/** Executes one run without generated crashes and network faults, up to `until` (in µs). */
 export function profileTraffic(
   scenario: Scenario,
   allowedFaults: AllowedFaults,
