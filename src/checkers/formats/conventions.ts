@@ -54,3 +54,12 @@ export const standardFields: readonly string[] = [
   'time',
   'index',
 ]
+
+/** Whether `value` has the form `[key, value]` of Jepsen's independent keys. */
+export function isPair(value: unknown): value is readonly [string | number, unknown] {
+  return (
+    Array.isArray(value) &&
+    value.length === 2 &&
+    (typeof value[0] === 'string' || typeof value[0] === 'number')
+  )
+}

@@ -1,4 +1,5 @@
 import type { History } from '../history.ts'
+import { isPair } from './conventions.ts'
 import { toJepsenEvents } from './jepsen-events.ts'
 
 /**
@@ -23,6 +24,7 @@ export function* ednLinesOf(history: History): Generator<string> {
 function formatArgument(f: string, value: unknown): string {
   if (f === 'transfer') return formatEdn(value, formatKeyword)
   if (!['txn', 'send', 'poll'].includes(f) || !Array.isArray(value)) return formatEdn(value)
+  if (isPair(value)) return `[${formatEdn(value[0])} ${formatArgument(f, value[1])}]`
   const microOperations = value.map((microOperation: unknown) => {
     if (!Array.isArray(microOperation) || typeof microOperation[0] !== 'string')
       return formatEdn(microOperation)

@@ -4,6 +4,7 @@ import type { History, Operation } from '../history.ts'
 import {
   independentField,
   isLockFunction,
+  isPair,
   isQuery,
   needsArgument,
   outputField,
@@ -307,6 +308,11 @@ function parseKey(key: unknown, line: number): string | number | undefined {
 
 function hasIndependentKeys(drafts: readonly OperationDraft[]): boolean {
   if (!drafts.every(({ key, argument }) => key === undefined && isPair(argument))) return false
+  // A plain transaction's first item is a micro-operation, never a key.
+  if (
+    drafts.some(({ f, argument }) => f === 'txn' && isPair(argument) && Array.isArray(argument[1]))
+  )
+    return true
   const takesNoArgument = ({ f }: OperationDraft) => isQuery(f) || isLockFunction(f)
   if (
     drafts.some(
@@ -328,6 +334,9 @@ function hasIndependentKeys(drafts: readonly OperationDraft[]): boolean {
 function matchesRequest(returned: unknown, requested: unknown): boolean {
   // Some recorders log the micro-operations only on completion.
   if (requested === null) return true
+  // With independent keys, the micro-operations are the second item of `[key, value]`.
+  if (isPair(returned) && isPair(requested))
+    return returned[0] === requested[0] && matchesRequest(returned[1], requested[1])
   if (!Array.isArray(returned) || !Array.isArray(requested)) return equal(returned, requested)
   return (
     returned.length === requested.length &&
@@ -352,14 +361,6 @@ function matchesRequest(returned: unknown, requested: unknown): boolean {
         (isRead || equal(value, requestedMicroOperation[2]))
       )
     })
-  )
-}
-
-function isPair(value: unknown): value is readonly [string | number, unknown] {
-  return (
-    Array.isArray(value) &&
-    value.length === 2 &&
-    (typeof value[0] === 'string' || typeof value[0] === 'number')
   )
 }
 

@@ -30,6 +30,7 @@ import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
 import { type Contract, contracts } from './history-contracts.ts'
 import { normalizeHistory, type Vocabulary } from './history-vocabulary.ts'
+import { checkEachKey } from './independent-keys.ts'
 
 /** The command-line options that select the model to check a history against. */
 export interface HistoryCheckOptions {
@@ -173,7 +174,7 @@ export function createHistoryChecker(checkOptions: HistoryCheckOptions): History
         assumptions[parseChoice('--assume', item.trim(), Object.keys(assumptions) as never[])],
     )
     const options: RegisterOptions = Object.assign({ level }, ...assumed)
-    return (history, { onEarlyVerdict }) => {
+    return checkEachKey((history, { onEarlyVerdict }) => {
       const transactions = normalizeHistory(name, isolation, history)
       const result = isolation.check(transactions, options)
       if (result.verdict !== 'unknown' || result.complete) return summarizeIsolationResult(result)
@@ -182,7 +183,7 @@ export function createHistoryChecker(checkOptions: HistoryCheckOptions): History
       return summarizeIsolationResult(
         isolation.check(transactions, { ...options, effort: Number.MAX_SAFE_INTEGER }),
       )
-    }
+    })
   }
   if (name === 'bank') {
     if (consistency !== undefined)
@@ -207,8 +208,10 @@ export function createHistoryChecker(checkOptions: HistoryCheckOptions): History
   }
   const { createModel, ...vocabulary } = models[name]!
   const model = createModel(parseInitial(initial), failures)
-  return (history, hooks) =>
+  const check: HistoryChecker = (history, hooks) =>
     checkLinearizable(normalizeHistory(name, vocabulary, history), model, hooks)
+  // The models without transactions separate the keys themselves.
+  return vocabulary.microOperations === undefined ? check : checkEachKey(check)
 }
 
 /** @throws UsageError for an option that the contract does not support. */
