@@ -18,10 +18,10 @@ const hooks = { stop: () => false, onEarlyVerdict: () => undefined }
 
 it.each(['multi-register', 'rw-register'])('%s checks independent keys separately', (model) => {
   const check = createHistoryChecker({ model, failures: 'ignored' })
-  const first = '[1 [[:w :x 1] [:r :x 1]]]'
-  expect(check(parse(first, '[2 [[:r :x nil] [:w :x 1]]]'), hooks).verdict).toBe('valid')
-  expect(check(parse(first, '[1 [[:r :x nil]]]'), hooks).verdict).toBe('invalid')
-  expect(check(parse(first, '[2 [[:r :x 1]]]'), hooks)).toMatchObject({
+  const first = ['[1 [[:w :x 1] [:r :x 1]]]', '[1 [[:r :x 1]]]']
+  const second = ['[2 [[:r :x nil] [:w :x 1]]]', '[2 [[:r :x 1]]]']
+  expect(check(parse(...first, ...second), hooks).verdict).toBe('valid')
+  expect(check(parse(...first, ...second, '[2 [[:r :x nil]]]'), hooks)).toMatchObject({
     verdict: 'invalid',
     explanation: expect.stringContaining('Independent key 2: '),
     details: { key: 2 },
