@@ -2,18 +2,9 @@
 // that compare each response and its latency with the script. A read at `ONE` whose coordinator is
 // a replica returns that replica's own row, so scripts use it to inspect one replica.
 
-import {
-  at,
-  type Context,
-  defineNode,
-  delayMessages,
-  minutes,
-  ms,
-  part,
-  traceProperty,
-  uniform,
-} from 'lightcone'
+import { at, type Context, defineNode, delayMessages, minutes, ms, part, uniform } from 'lightcone'
 import { type CassandraClientOptions, cassandraClient } from 'lightcone/cassandra'
+import { expectResults, reportResult, scheduleSteps } from '../scripting/expected-results.ts'
 
 interface Message {
   readonly type: string
@@ -70,7 +61,7 @@ export const selected = (columns: object) => ({ type: 'selected', columns })
 export const applied = (columns: object) => ({ type: 'compared', isApplied: true, columns })
 export const notApplied = (columns: object) => ({ type: 'compared', isApplied: false, columns })
 
-/** Delays the matching messages of 30 ms; by default, beyond the end of the run. */
+/** Delays matching messages. By default, those of the next 30 ms never arrive during the run. */
 export const delayAt = <const Id extends string = never>(
   atMs: number,
   options: Partial<Parameters<typeof delayMessages<Id>>[0]>,
@@ -86,20 +77,25 @@ interface ScriptState {
   stepByConnection: Record<string, number>
 }
 
-type Response = { readonly type: 'response'; readonly index: number; readonly response: Message }
+type Ctx = Context<Message, ScriptOptions, 'step'>
+
+function describeStep(steps: readonly Step[], index: number): string {
+  const [atMs, via, statement] = steps[index]!
+  return `step ${index}, ${JSON.stringify(statement)} via ${via} at ${atMs} ms`
+}
 
 const driver = part('driver', cassandraClient, {
   options: (options: ScriptOptions) => options.driver,
-  answered: (_state: ScriptState, response: Message, ctx: Context, index: number) =>
-    ctx.output({ type: 'response', index, response }),
+  answered: (_state: ScriptState, response: Message, ctx: Ctx, index: number) =>
+    reportResult(ctx, describeStep(ctx.options.steps, index), response),
 })
 
-function reportResponse(state: ScriptState, response: Message, ctx: Context): void {
+function reportResponse(state: ScriptState, response: Message, ctx: Ctx): void {
   const index = state.stepByConnection[ctx.connection]
   // This node's handlers also receive the responses on the driver's connection.
   if (index === undefined) driver.pass(state, ctx, response)
   else {
-    ctx.output({ type: 'response', index, response })
+    reportResult(ctx, describeStep(ctx.options.steps, index), response)
     ctx.close(ctx.connection)
   }
 }
@@ -108,10 +104,7 @@ const scriptedClient = defineNode<ScriptState, Message, ScriptOptions, 'step'>('
   client: true,
   initial: () => ({ stepByConnection: {} }),
   parts: [driver],
-  boot(_state, ctx) {
-    for (const [index, [atMs]] of ctx.options.steps.entries())
-      ctx.after(ms(atMs), 'step', String(index))
-  },
+  boot: (_state, ctx) => scheduleSteps(ctx, 'step', ctx.options.steps, ([atMs]) => atMs),
   on: {
     selected: reportResponse,
     written: reportResponse,
@@ -140,32 +133,13 @@ export function createScript(
   steps: readonly Step[],
   driverOptions: CassandraClientOptions = { servers: ['n1'] },
 ) {
-  const describe = ([atMs, via, statement]: Step) =>
-    `${JSON.stringify(statement)} via ${via} at ${atMs} ms`
-  const responsesMatch = traceProperty<null, Response>('responses match the script', {
-    memory: () => null,
-    onOutput(_memory, { at: now, value: { index, response } }) {
-      const step = steps[index]!
-      const [atMs, , , expected, [min, max] = after(0)] = step
-      const [got, wanted] = [JSON.stringify(response), JSON.stringify(expected)]
-      if (got !== wanted) return `got ${got}, expected ${wanted}, for ${describe(step)}`
-      const latencyMs = now / ms(1) - atMs
-      return (
-        (latencyMs >= min && latencyMs <= max) ||
-        `took ${latencyMs} ms, expected ${min} to ${max}, for ${describe(step)}`
-      )
-    },
-  })
-  const everyStepEnds = traceProperty<number[], Response>('every statement gets one response', {
-    memory: () => steps.map(() => 0),
-    onOutput: (counts, { value: { index } }) =>
-      ++counts[index]! === 1 || `two responses to ${describe(steps[index]!)}`,
-    atEnd: (counts) =>
-      !counts.includes(0) || `no response to ${describe(steps[counts.indexOf(0)]!)}`,
-    liveness: true,
-  })
+  const expected = steps.map(([atMs, , , value, [min, max] = after(0)], index) => ({
+    subject: describeStep(steps, index),
+    value,
+    due: [atMs + min, atMs + max] as const,
+  }))
   return {
     client: scriptedClient({ steps, driver: driverOptions }),
-    properties: [responsesMatch, everyStepEnds],
+    properties: expectResults(expected),
   }
 }

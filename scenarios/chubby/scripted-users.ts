@@ -1,14 +1,4 @@
-import {
-  always,
-  type Context,
-  constant,
-  defineNode,
-  each,
-  eventually,
-  ms,
-  type NodeFactory,
-  part,
-} from 'lightcone'
+import { type Context, constant, defineNode, ms, type NodeFactory, part } from 'lightcone'
 import {
   type ChubbyClient,
   type ChubbyClusterOptions,
@@ -19,30 +9,33 @@ import {
   type LockMode,
   type Sequencer,
 } from 'lightcone/chubby'
+import {
+  expectResults,
+  type Interval,
+  reportResult,
+  scheduleSteps,
+} from '../scripting/expected-results.ts'
 
 // Users that send requests to a nested client at fixed times. A script lists every response and
 // event with the interval in which it is due; a missing or additional one is a violation. All times
 // in scripts are in ms.
 
-type Interval = readonly [from: number, to: number]
 type Request = { readonly type: string }
+/** `path` names the file of a client's event, and `name` the lock of a lock client's. */
+type Answer = { readonly type: string; readonly path?: string; readonly name?: string }
 
 interface Step {
   readonly sendAt?: number
   readonly request?: Request
+  /** The stream to which an event belongs. A script lists the events of a stream in order. */
+  readonly stream?: string
   /** The fields that the response or event must have. A `RegExp` matches a string. */
   readonly expected: object
   readonly due: Interval
 }
 
 interface User {
-  /** The monotonic clock's value at the start of the run, since the wall clock may jump. */
-  origin: number
-  /** The indexes of the steps whose response or event has arrived. */
-  completed: number[]
   status: ChubbyClient['status']
-  /** The first response or event that the script does not allow. */
-  error: string | null
 }
 
 type Ctx = Context<never, object, 'send'>
@@ -58,14 +51,19 @@ export const call = <R extends Request>(
   due: Interval = [sendAt, sendAt + responseTimeMax],
 ): Step => ({ sendAt, request, expected, due })
 
+const nameStream = ({ type, path, name }: Answer, requestedAt: number) =>
+  `${type} events of ${path ?? name} for the request at ${requestedAt} ms`
+
 /** An event for the caller of the request that was sent at `requestedAt`. */
-export const event = (due: Interval, fields: object, requestedAt: number): Step => ({
-  expected: { ...fields, requestedAt },
+export const event = (due: Interval, expected: Answer, requestedAt: number): Step => ({
+  stream: nameStream(expected, requestedAt),
+  expected,
   due,
 })
 
 /** A change of the session's status. A script that lists one must list all. */
 export const status = (due: Interval, to: ChubbyClient['status']): Step => ({
+  stream: 'session',
   expected: { status: to },
   due,
 })
@@ -100,11 +98,6 @@ export function describeFile(name: string) {
   }
 }
 
-const format = (value: object) =>
-  JSON.stringify(value, (_key, field) =>
-    field instanceof RegExp || typeof field === 'string' ? String(field).slice(0, 80) : field,
-  )
-
 function matches(expected: unknown, actual: unknown): boolean {
   if (expected instanceof RegExp) return typeof actual === 'string' && expected.test(actual)
   if (typeof expected !== 'object' || expected === null) return expected === actual
@@ -113,20 +106,7 @@ function matches(expected: unknown, actual: unknown): boolean {
   return Object.entries(expected).every(([key, value]) => matches(value, Reflect.get(actual, key)))
 }
 
-/** Completes the step that allows `received`: the response step `index`, or else any event step. */
-function check(script: readonly Step[], state: User, ctx: Ctx, received: object, index?: number) {
-  const now = ctx.steadyNow - state.origin
-  const found = script.findIndex(
-    ({ request, expected, due: [from, to] }, candidate) =>
-      (index === undefined ? request === undefined : candidate === index) &&
-      !state.completed.includes(candidate) &&
-      now >= ms(from) &&
-      now <= ms(to) &&
-      matches(expected, received),
-  )
-  if (found >= 0) state.completed.push(found)
-  else state.error ??= `at ${Math.floor(now / ms(1))} ms: ${format(received)}`
-}
+const responseTypes = ['done', 'refused', 'locked', 'unlocked']
 
 /** Returns a scenario's nodes, network and properties: the replica `n1` and one user per script. */
 export function defineScriptedCell<State, Options>(
@@ -137,30 +117,24 @@ export function defineScriptedCell<State, Options>(
   const cell = chubbyCluster({ servers: 1, masterLease: ms(300), ...options.cell })
   const session = part('session', client, {
     options: () => ({ ...cell.client, retryEvery: ms(100), ...options.client }) as Options,
-    answered(state: User, answer: object, ctx: Ctx, index: number) {
-      const script = scripts[ctx.self]!
-      const received = { requestedAt: script[index]!.sendAt, ...answer }
-      check(script, state, ctx, received, state.completed.includes(index) ? undefined : index)
+    answered(_state: User, answer: Answer, ctx: Ctx, index: number) {
+      const subject = responseTypes.includes(answer.type)
+        ? `step ${index}`
+        : nameStream(answer, scripts[ctx.self]![index]!.sendAt!)
+      reportResult(ctx, `${ctx.self}, ${subject}`, answer)
     },
     changed(state: User, clientState: State, ctx: Ctx) {
-      const script = scripts[ctx.self]!
       const { status: current } = clientState as Partial<ChubbyClient>
       if (current === undefined || current === state.status) return
       state.status = current
-      if (script.some(({ expected }) => 'status' in expected))
-        check(script, state, ctx, { status: current })
+      if (scripts[ctx.self]!.some(({ stream }) => stream === 'session'))
+        reportResult(ctx, `${ctx.self}, session`, { status: current })
     },
   })
   const user = defineNode<User, never, object, 'send'>('scripted-user', {
-    initial: () => ({ origin: 0, completed: [], status: 'opening', error: null }),
-    persistent: ['completed', 'error'],
+    initial: () => ({ status: 'opening' }),
     parts: [session],
-    boot(state, ctx) {
-      state.origin = ctx.steadyNow - ctx.now
-      for (const [index, { sendAt }] of scripts[ctx.self]!.entries())
-        if (sendAt !== undefined && ms(sendAt) >= ctx.now)
-          ctx.after(ms(sendAt) - ctx.now, 'send', String(index))
-    },
+    boot: (_state, ctx) => scheduleSteps(ctx, 'send', scripts[ctx.self]!, ({ sendAt }) => sendAt),
     timeout: {
       send(state, ctx, key) {
         session.ask(state, ctx, scripts[ctx.self]![Number(key)]!.request!, Number(key))
@@ -171,25 +145,20 @@ export function defineScriptedCell<State, Options>(
   // The invariants that read a client's state cannot see the client inside `chubbyLock`.
   const safety = client.kind === chubbyClient.kind ? cell.safety : chubbySafety
   const users = Object.fromEntries(Object.keys(scripts).map((id) => [id, user()]))
+  const expectations = Object.entries(scripts).flatMap(([id, script]) =>
+    script.map(({ stream, expected, due }, index) => ({
+      subject: `${id}, ${stream ?? `step ${index}`}`,
+      value: expected,
+      due,
+    })),
+  )
   return {
     nodes: { ...cell.nodes, ...users } as Record<string, (typeof users)[string]>,
     network: { latency: constant(ms(1)) },
     holds: [
       // A single replica has chosen every value that it has accepted.
       ...safety.filter(({ name }) => name !== 'accepted values are kept'),
-      always(
-        'users receive only what their scripts expect',
-        user,
-        each(({ error }, { id }) => error === null || `${id} receives ${error}`),
-      ),
-      eventually(
-        'users receive all that their scripts expect',
-        user,
-        each(({ completed }, { id }) => {
-          const missing = scripts[id]!.find((_step, index) => !completed.includes(index))
-          return missing === undefined || `${id} lacks ${format(missing)}`
-        }),
-      ),
+      ...expectResults(expectations, matches),
     ],
   }
 }

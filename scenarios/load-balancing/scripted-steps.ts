@@ -13,6 +13,7 @@ import {
   traceProperty,
 } from 'lightcone'
 import type { Refusal, ServingMessage } from 'lightcone/load-balancing'
+import { scheduleSteps } from '../scripting/expected-results.ts'
 
 /** A stub's reply, `after` it has received the request. It is a rejection if it has a `reason`. */
 interface Reply {
@@ -80,9 +81,7 @@ function createUser(exchanges: readonly Exchange[]): NodeSpec {
   return defineNode<object, ServingMessage, object, 'send'>('user', {
     client: true,
     initial: () => ({}),
-    boot(_state, ctx) {
-      for (const [index, { at }] of exchanges.entries()) ctx.after(ms(at), 'send', `${index}`)
-    },
+    boot: (_state, ctx) => scheduleSteps(ctx, 'send', exchanges, ({ at }) => at),
     on: { response: ignore, reject: ignore, healthy: ignore, scaled: ignore },
     timeout: {
       send(_state, ctx, key) {
@@ -181,10 +180,11 @@ export function playScript(
         const expected = transcript[memory.lineCounts[index!]!++] ?? 'nothing'
         return line === expected || `${rule} (at ${at} ms): expected '${expected}', got '${line}'`
       },
-      atEnd({ lineCounts }, { at: end }) {
+      atEnd({ lineCounts }, { at: end, isCutShort }) {
         for (const [index, { rule, at, transcript }] of exchanges.entries()) {
           const missing = transcript[lineCounts[index]!]
-          if (missing !== undefined && at + Number.parseInt(missing, 10) < toMillis(end))
+          if (missing === undefined) continue
+          if (!isCutShort || at + Number.parseInt(missing, 10) < toMillis(end))
             return `${rule} (at ${at} ms): expected '${missing}', got nothing`
         }
         return true

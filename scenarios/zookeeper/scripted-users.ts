@@ -2,19 +2,7 @@
 // are in ms. The users boot once a leader is established, so their first connection has no random
 // delay: on a lone server, a 900 ms session sends its pings at 804, 1,106, 1,408, …
 
-import {
-  always,
-  at,
-  type Context,
-  constant,
-  crash,
-  defineNode,
-  each,
-  eventuallyAlways,
-  ms,
-  part,
-  partition,
-} from 'lightcone'
+import { at, type Context, constant, crash, defineNode, ms, part, partition } from 'lightcone'
 import {
   type ZookeeperAnswer,
   type ZookeeperClient,
@@ -24,6 +12,12 @@ import {
   zookeeperCluster,
   zookeeperLock,
 } from 'lightcone/zookeeper'
+import {
+  type Expectation,
+  expectResults,
+  reportResult,
+  scheduleSteps,
+} from '../scripting/expected-results.ts'
 
 /** A response or a session event, and the earliest and latest time at which it may occur. */
 type Expected = readonly [text: string, earliest: number, latest: number]
@@ -47,9 +41,6 @@ interface Script extends ZookeeperClientOptions {
 }
 
 interface User {
-  /** What is yet to occur, by step index, or under `events`. */
-  expected: Record<string, Expected[]>
-  problem: string | null
   /** The client's state after its previous event. */
   previous: Pick<ZookeeperClient, 'status' | 'session' | 'connection'>
   connections: number
@@ -76,25 +67,18 @@ function formatAnswer(answer: Answer): string {
   return 'done'
 }
 
-function record(state: User, key: string, text: string, ctx: Ctx): void {
-  const next = state.expected[key]?.shift()
-  if (next?.[0] === text && ms(next[1]) <= ctx.now && ctx.now <= ms(next[2])) return
-  const subject = key === 'events' ? 'session' : `step at ${ctx.options.steps[Number(key)]![0]} ms`
-  const due = next ? `${next[0]} from ${next[1]} to ${next[2]} ms` : 'nothing'
-  state.problem ??= `${ctx.self}, ${subject}: expected ${due}, got ${text} at ${ctx.now / ms(1)} ms`
-}
-
-function recordEvents(state: User, { status, session, connection }: ZookeeperClient, ctx: Ctx) {
+function reportEvents(state: User, { status, session, connection }: ZookeeperClient, ctx: Ctx) {
   const { previous } = state
   const { events, connectionsMax = Infinity } = ctx.options
   state.previous = { status, session, connection }
   const isNewConnection = connection !== null && connection !== previous.connection
   if (isNewConnection && ++state.connections > connectionsMax)
-    state.problem ??= `${ctx.self} opens more than ${connectionsMax} connections`
+    reportResult(ctx, `${ctx.self}, connections`, `more than ${connectionsMax}`)
   if (events === undefined) return
-  if (session !== previous.session) record(state, 'events', session ? 'opened' : 'expired', ctx)
+  const subject = `${ctx.self}, session`
+  if (session !== previous.session) reportResult(ctx, subject, session ? 'opened' : 'expired')
   else if (status !== previous.status)
-    record(state, 'events', status === 'connected' ? 'resumed' : 'disconnected', ctx)
+    reportResult(ctx, subject, status === 'connected' ? 'resumed' : 'disconnected')
 }
 
 const callbacks = {
@@ -102,17 +86,28 @@ const callbacks = {
     servers: servers ?? ['n1'],
     sessionTimeout,
   }),
-  answered: (state: User, answer: Answer, ctx: Ctx, key: string) =>
-    record(state, key, formatAnswer(answer), ctx),
+  answered: (_state: User, answer: Answer, ctx: Ctx, index: string) =>
+    reportResult(ctx, `${ctx.self}, step ${index}`, formatAnswer(answer)),
 }
 
-const sessionPart = part('session', zookeeperClient, { ...callbacks, changed: recordEvents })
+const sessionPart = part('session', zookeeperClient, { ...callbacks, changed: reportEvents })
 const lockPart = part('lock', zookeeperLock, callbacks)
 
-function listResponses([time, _request, ...responses]: Step): Expected[] {
-  return responses.map((response) =>
-    typeof response === 'string' ? [response, time, time + promptResponseTime] : response,
+function listExpectations([id, { steps, events = [] }]: [string, Script]): Expectation[] {
+  const expect = (subject: string, [value, ...due]: Expected) => ({
+    subject: `${id}, ${subject}`,
+    value,
+    due,
+  })
+  const responses = steps.flatMap(([time, _request, ...texts], index) =>
+    texts.map((text) =>
+      expect(
+        `step ${index}`,
+        typeof text === 'string' ? [text, time, time + promptResponseTime] : text,
+      ),
+    ),
   )
+  return [...responses, ...events.map((event) => expect('session', event))]
 }
 
 /** Returns a scenario's user nodes, the faults that delay their boot, and its properties. */
@@ -121,17 +116,12 @@ function createUsers(
   scripts: Record<string, Script>,
 ) {
   const user = defineNode<User, never, Script, 'step'>('scripted-user', {
-    initial: ({ steps, events = [] }) => ({
-      expected: { ...Object.fromEntries(steps.map(listResponses).entries()), events: [...events] },
-      problem: null,
+    initial: () => ({
       previous: { status: 'connecting', session: null, connection: null },
       connections: 0,
     }),
     parts: [client],
-    boot(_state, ctx) {
-      for (const [index, [time]] of ctx.options.steps.entries())
-        ctx.after(ms(time) - ctx.now, 'step', `${index}`)
-    },
+    boot: (_state, ctx) => scheduleSteps(ctx, 'step', ctx.options.steps, ([time]) => time),
     timeout: {
       step: (state, ctx, key) => client.ask(state, ctx, ctx.options.steps[Number(key)]![1], key),
     },
@@ -139,22 +129,7 @@ function createUsers(
   return {
     nodes: Object.fromEntries(Object.entries(scripts).map(([id, script]) => [id, user(script)])),
     faults: Object.keys(scripts).map((id) => at(0, crash<string>(id, { lasts: ms(bootTime) }))),
-    holds: [
-      ...serverSafety,
-      always(
-        'users receive only what they expect',
-        user,
-        each(({ problem }: User) => problem ?? true),
-      ),
-      eventuallyAlways(
-        'users receive all that they expect',
-        user,
-        each(({ expected }: User, { id }) => {
-          const [missing] = Object.values(expected).flat()
-          return missing === undefined || `${id} misses ${missing[0]}, due by ${missing[2]} ms`
-        }),
-      ),
-    ],
+    holds: [...serverSafety, ...expectResults(Object.entries(scripts).flatMap(listExpectations))],
   }
 }
 
