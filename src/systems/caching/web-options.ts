@@ -24,7 +24,7 @@ export interface WebServerOptions extends KeyOptions {
    */
   readonly writes?: number
   /**
-   * Number of keys.
+   * Number of keys: at most 2³², or 100 million with a `skew`.
    * @defaultValue 10
    */
   readonly keys?: number

@@ -17,7 +17,7 @@ export interface TrafficOptions extends KeyOptions {
   /** The arrival process, such as `poisson(100)`. */
   readonly arrivals: Arrivals
   /**
-   * Number of keys.
+   * Number of keys: at most 2³², or 100 million with a `skew`.
    * @defaultValue 100
    */
   readonly keys?: number
