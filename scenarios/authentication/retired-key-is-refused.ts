@@ -26,7 +26,7 @@ export default scenario({
   nodes: { ...peers.nodes, careless: carelessSender() },
   faults: [crashes({ nodes: ['n1'], every: ms(100), downFor: [ms(1), ms(5)] })],
   until: ms(300),
-  // The other properties expect every sender to be a correspondent.
+  // The other properties expect every sender to be a `correspondent` node.
   holds: peers.safety.filter(({ name }) => name === 'verdicts follow the window'),
   reaches: [
     sometimes('a message is refused as under a retired key'),

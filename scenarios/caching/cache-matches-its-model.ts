@@ -4,6 +4,7 @@ import {
   crashes,
   defineProgram,
   each,
+  eventually,
   ms,
   type Random,
   scenario,
@@ -134,9 +135,17 @@ function drawRequest(
   return { type, after, writes: log.slice(after, after + random.int(1, 4)) }
 }
 
-const tester = defineProgram<{ mismatch: string | null }, CachingMessage>('tester', {
+interface Tester {
+  mismatch: string | null
+  responses: number
+}
+
+/** The tester sends 500 requests. A fifth are sets, and some of the others meet an outage. */
+const responsesMin = 200
+
+const tester = defineProgram<Tester, CachingMessage>('tester', {
   client: true,
-  initial: () => ({ mismatch: null }),
+  initial: () => ({ mismatch: null, responses: 0 }),
   *run(state, ctx) {
     let model = new Model()
     const leases = [{ key: 'a', token: 0 }]
@@ -147,6 +156,7 @@ const tester = defineProgram<{ mismatch: string | null }, CachingMessage>('teste
       const now = ctx.now
       const request = drawRequest(ctx.random, id, leases, log)
       const response = yield* ctx.call('cache', request, ms(3))
+      if (response !== null) state.responses++
       // Only a set has no response. An outage is long enough that another request meets it.
       if (response === null && request.type !== 'set') model = new Model()
       else {
@@ -174,6 +184,12 @@ export default scenario({
       'responses match the model',
       tester,
       each(({ mismatch }) => mismatch ?? true),
+    ),
+    // The tester takes silence for a restart, so a cache that never responds matches the model.
+    eventually(
+      'the cache responds',
+      tester,
+      each(({ responses }) => responses >= responsesMin || `only ${responses} responses`),
     ),
   ],
 })

@@ -31,6 +31,7 @@ const shrinksAfterWindow = traceProperty<{ size: number }, never, ServingMessage
       return memory.size === expected || `the size is ${memory.size} at ${at} µs, not ${expected}`
     },
     atEnd: ({ size }) => size === needed || `the size stays at ${size}`,
+    liveness: true,
   },
 )
 

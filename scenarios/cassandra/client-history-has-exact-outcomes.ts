@@ -4,6 +4,7 @@ import {
   type CassandraInput,
   cassandraClient,
   cassandraCluster,
+  everyCassandraOperationReturns,
 } from 'lightcone/cassandra'
 import { delayAt, network, shortTimeouts } from './scripted-client.ts'
 
@@ -188,5 +189,6 @@ export default scenario({
     delayAt(700, { to: ['retrying', 'serial'], by: ms(300) }),
   ],
   until: ms(4_200),
-  holds: [outcomesMatch],
+  // An operation that is still running at the end is also recorded as indeterminate.
+  holds: [outcomesMatch, everyCassandraOperationReturns()],
 })

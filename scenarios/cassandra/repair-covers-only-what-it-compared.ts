@@ -15,6 +15,7 @@ import {
   deletedDataStaysDeleted,
   nodetool,
 } from 'lightcone/cassandra'
+import { expectReads } from './scripted-client.ts'
 
 const store = cassandraCluster({
   timeout: ms(500),
@@ -60,6 +61,6 @@ export default scenario({
     at(seconds(1), isolate('n3', { lasts: seconds(3) })),
   ],
   until: seconds(6),
-  holds: [deletedDataStaysDeleted],
+  holds: [deletedDataStaysDeleted, expectReads([null])],
   reaches: [sometimes('a repair finds a difference'), sometimes('a tombstone goes')],
 })

@@ -117,7 +117,7 @@ const trafficMatches = traceProperty('each repair ends after its expected rounds
 })
 
 export default scenario({
-  title: 'A repair brings each differing row to all its replicas, and then lets tombstones go',
+  title: 'A repair brings each differing row to all its replicas, and then allows tombstone purges',
   nodes: {
     ...store.nodes,
     client: script.client,

@@ -34,7 +34,7 @@ const script = createScript([
 ])
 
 export default scenario({
-  title: 'After a restart or pause, nodes ignore old replies and tell which peers are up',
+  title: 'After a restart or pause, nodes ignore old replies and detect which peers are up',
   nodes: {
     ...store.nodes,
     client: script.client,

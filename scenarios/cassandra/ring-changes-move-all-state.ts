@@ -1,4 +1,4 @@
-import { addNode, always, at, crash, later, ms, scenario, seconds } from 'lightcone'
+import { addNode, always, at, crash, later, ms, scenario, seconds, sometimes } from 'lightcone'
 import { cassandra, cassandraCluster, nodetool } from 'lightcone/cassandra'
 import {
   after,
@@ -20,7 +20,7 @@ const store = cassandraCluster(shortTimeouts)
 
 /** n4 takes these keys over from n2 when it joins, and returns them when it leaves. */
 const movingKeys = ['k2', 'k4', 'k8', 'k11', 'k15']
-/** A join has three rings after the first. */
+/** The first ring has epoch 1, and a join changes the ring three times. */
 const EPOCH_AFTER_JOIN = 4
 
 const script = createScript([
@@ -104,6 +104,11 @@ export default scenario({
           ring?.epoch !== EPOCH_AFTER_JOIN ||
           movingKeys.every((key) => !(key in rows || key in paxos)),
       ),
+    ),
+  ],
+  reaches: [
+    sometimes('n2 has the ring that ends the join', cassandra, (_states, servers) =>
+      servers.some(({ id, state }) => id === 'n2' && state.ring?.epoch === EPOCH_AFTER_JOIN),
     ),
   ],
 })

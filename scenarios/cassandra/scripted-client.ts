@@ -2,8 +2,22 @@
 // that compare each response and its latency with the script. A read at `ONE` whose coordinator is
 // a replica returns that replica's own row, so scripts use it to inspect one replica.
 
-import { at, type Context, defineNode, delayMessages, minutes, ms, part, uniform } from 'lightcone'
-import { type CassandraClientOptions, cassandraClient } from 'lightcone/cassandra'
+import {
+  at,
+  type Context,
+  defineNode,
+  delayMessages,
+  minutes,
+  ms,
+  part,
+  traceProperty,
+  uniform,
+} from 'lightcone'
+import {
+  type CassandraClientOptions,
+  type CassandraInput,
+  cassandraClient,
+} from 'lightcone/cassandra'
 import { expectResults, reportResult, scheduleSteps } from '../scripting/expected-results.ts'
 
 interface Message {
@@ -66,6 +80,20 @@ export const delayAt = <const Id extends string = never>(
   atMs: number,
   options: Partial<Parameters<typeof delayMessages<Id>>[0]>,
 ) => at(ms(atMs), delayMessages<Id>({ by: minutes(1), lasts: ms(30), ...options }))
+
+/** For scenarios with ordinary clients: exactly these reads occur, and all succeed. */
+export const expectReads = (values: readonly unknown[]) =>
+  traceProperty('reads return the expected values', {
+    memory: () => null,
+    atEnd(_memory, { history }) {
+      const results = history
+        .filter(({ input }) => (input as CassandraInput).f === 'read')
+        .map(({ outcome, output }) => (outcome === 'ok' ? output : outcome))
+      const [got, wanted] = [JSON.stringify(results), JSON.stringify(values)]
+      return got === wanted || `the reads return ${got}, expected ${wanted}`
+    },
+    liveness: true,
+  })
 
 interface ScriptOptions {
   readonly steps: readonly Step[]

@@ -17,6 +17,7 @@ import {
   cassandraCluster,
   monotonicQuorumReads,
 } from 'lightcone/cassandra'
+import { expectReads } from './scripted-client.ts'
 
 const store = cassandraCluster({ servers: 5, replication: 5 })
 
@@ -48,6 +49,6 @@ export default scenario({
     at(ms(300), crash('n2')),
   ],
   until: seconds(1),
-  holds: [monotonicQuorumReads],
+  holds: [monotonicQuorumReads, expectReads(['new', 'new'])],
   reaches: [sometimes('a read repairs a replica')],
 })

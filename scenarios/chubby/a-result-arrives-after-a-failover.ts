@@ -10,7 +10,7 @@ import {
   scenario,
   seconds,
 } from 'lightcone'
-import { chubbyCluster, chubbyFileClient } from 'lightcone/chubby'
+import { chubbyCluster, chubbyFileClient, everyFileOperationReturns } from 'lightcone/chubby'
 
 const { nodes, client, safety } = chubbyCluster({ servers: 1, masterLease: ms(300) })
 const workload = registerWorkload({ keys: 4 })
@@ -33,5 +33,6 @@ export default scenario({
   holds: [
     ...safety.filter(({ name }) => name !== 'accepted values are kept'),
     linearizable(registerModel()),
+    everyFileOperationReturns(),
   ],
 })

@@ -12,7 +12,7 @@ import {
 
 const lock = describeFile('lock')
 const data = describeFile('data')
-const kept = describeFile('ephemeral')
+const ephemeral = describeFile('ephemeral')
 const forbidden = describeFile('forbidden')
 const deleted = describeFile('deleted')
 
@@ -29,19 +29,23 @@ export default scenario({
       ann: [
         call(1_000, lock.create(), opened),
         call(1_000, data.create(), opened),
-        call(1_000, kept.create({ ephemeral: true }), opened),
+        call(1_000, ephemeral.create({ ephemeral: true }), opened),
         call(1_100, lock.acquire(), done(lock.sequencer(1))),
-        call(1_110, kept.request('setSequencer', { sequencer: lock.sequencer(1) }), done(null)),
+        call(
+          1_110,
+          ephemeral.request('setSequencer', { sequencer: lock.sequencer(1) }),
+          done(null),
+        ),
         call(1_200, data.write('first'), done(2)),
         // The old master applies this write, and the new one answers it.
         call(1_990, data.write('second'), done(3), failover),
-        ...[lock, data, kept].map((file) => event(failover, file.failOver, 1_000)),
-        call(3_100, kept.read, done({ contents: '' })),
+        ...[lock, data, ephemeral].map((file) => event(failover, file.failOver, 1_000)),
+        call(3_100, ephemeral.read, done({ contents: '' })),
         call(3_100, data.write('third'), done(4)),
         call(3_200, lock.release, done(true)),
-        call(3_300, kept.read, refused(/held no more/)),
-        call(4_300, kept.close, done(null)),
-        call(4_350, kept.open, missing),
+        call(3_300, ephemeral.read, refused(/held no more/)),
+        call(4_300, ephemeral.close, done(null)),
+        call(4_350, ephemeral.open, missing),
       ],
       bob: [
         call(1_050, lock.open, opened),
@@ -66,8 +70,8 @@ export default scenario({
         event([3_100, 3_130], data.modified, 2_020),
         call(3_150, data.read, done({ contents: 'third' })),
         call(3_160, data.close, done(null)),
-        call(4_200, kept.open, opened),
-        call(4_210, kept.close, done(null)),
+        call(4_200, ephemeral.open, opened),
+        call(4_210, ephemeral.close, done(null)),
       ],
     },
   ),

@@ -8,6 +8,7 @@ import {
   ms,
   type NodeFactory,
   part,
+  sometimes,
 } from 'lightcone'
 
 // A user of a lock client that often gives up waiting, and soon asks again. The withdrawn request
@@ -23,7 +24,7 @@ type Timeout = 'lock' | 'unlock'
 const name = '/jobs/nightly'
 const turnCount = 4
 
-/** Returns the node and its properties, which hold only while no session is lost. */
+/** Returns the node, its `reaches` goals, and properties that hold while no session is lost. */
 export function defineImpatientLocker<State, Options>(
   client: NodeFactory<State, Options>,
   options: Options,
@@ -48,6 +49,7 @@ export function defineImpatientLocker<State, Options>(
         if (ctx.now > ms(500) && ctx.random.chance(1, 2)) ctx.after([ms(1), ms(60)], 'unlock')
       },
       unlock(state, ctx) {
+        if (state.status === 'waiting') ctx.note('a locker withdraws its request')
         state.status = 'idle'
         lock.ask(state, ctx, { type: 'unlock', name })
         if (state.turns < turnCount) ctx.after([0, ms(20)], 'lock')
@@ -55,7 +57,7 @@ export function defineImpatientLocker<State, Options>(
     },
   })
   const properties = [
-    always('one locker holds the lock', locker, (lockers) => {
+    always('at most one locker holds the lock', locker, (lockers) => {
       const holders = lockers.filter(({ status }) => status === 'holding').length
       return holders <= 1 || `${holders} lockers hold it`
     }),
@@ -65,5 +67,5 @@ export function defineImpatientLocker<State, Options>(
       each(({ turns }, { id }) => turns >= turnCount || `${id} has had ${turns} turns`),
     ),
   ]
-  return { locker, properties }
+  return { locker, properties, goals: [sometimes('a locker withdraws its request')] }
 }

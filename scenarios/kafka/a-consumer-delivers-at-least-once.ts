@@ -55,7 +55,7 @@ const member = kafkaConsumer({
 })
 
 export default scenario({
-  title: 'A group delivers every record to a node, although records are lost and replies are late',
+  title: 'A group delivers every record to a node, despite lost deliveries and late replies',
   nodes: {
     ...kafka.nodes,
     shop: kafkaProducer({ topic: 'orders', records: recordCount, thinkTime: [ms(200), ms(600)] }),

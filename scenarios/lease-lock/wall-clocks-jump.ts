@@ -40,6 +40,7 @@ const lockPassesOnAfterCrash = traceProperty<{ hasPassed: boolean }, never, { ty
       return at > crashAt || 'the waiter writes while the holder still renews its lease'
     },
     atEnd: ({ hasPassed }) => hasPassed || 'the waiter never gets the lock',
+    liveness: true,
   },
 )
 

@@ -34,6 +34,7 @@ const isColdAfterEachStart = traceProperty<
     return at - arrivedAt === expected || `a request takes ${at - arrivedAt} µs, not ${expected}`
   },
   atEnd: ({ phases }) => phases.size === 4 || 'the server is not cold, then warm, after each start',
+  liveness: true,
 })
 
 export default scenario({

@@ -2,7 +2,7 @@ import { always, each, evenly, mean, ms, scenario, seconds } from 'lightcone'
 import { backend, balancer, traffic } from 'lightcone/load-balancing'
 
 export default scenario({
-  title: 'Offered ten times its capacity, a server gets about twice what it can serve',
+  title: 'Offered ten times its capacity, a server gets at most about twice what it can serve',
   nodes: {
     users: traffic({ to: ['lb'], arrivals: evenly(250) }),
     lb: balancer({ servers: ['n1'], throttling: { factor: 2, halfLife: ms(500) } }),
@@ -11,7 +11,7 @@ export default scenario({
   until: seconds(3),
   holds: [
     always(
-      'few requests are sent in vain',
+      'the balancer sends at most 2.5 requests per success, after the first 40',
       balancer,
       each(
         ({ sent, succeeded }) => sent <= 2.5 * succeeded + 40 || `${succeeded} of ${sent} succeed`,

@@ -41,6 +41,7 @@ const plans: (readonly ['response' | 'reject', Micros])[][] = [
   ],
   [['response', ms(70)]],
 ]
+/** How many plans begin with a timely response. A longer streak has missed a failure. */
 const timelyPlans = 4
 
 const server = defineNode<
@@ -135,7 +136,7 @@ export default scenario({
   holds: [
     metricsMatchTheModel,
     always(
-      'a failure ends a run of answers',
+      'a failure resets the count of consecutive successes',
       traffic,
       each(({ answeredInARow }) => answeredInARow <= timelyPlans),
     ),

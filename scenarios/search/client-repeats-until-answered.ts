@@ -9,6 +9,7 @@ import {
   part,
   scenario,
   seconds,
+  sometimes,
 } from 'lightcone'
 import { type SearchResult, searchClient, searchCluster } from 'lightcone/search'
 
@@ -50,6 +51,7 @@ const app = defineNode<App, never, object, 'search'>('app', {
   },
 })
 
+/** A result with missing shards may have any size. */
 const hasSize = ({ hits, counts, missing }: SearchResult, size: number) =>
   missing.length > 0 || (hits.length === size && counts.length === size)
 
@@ -82,6 +84,14 @@ export default scenario({
         ({ results }) =>
           results.length === searchCount && results.every((received) => received.length > 0),
       ),
+    ),
+  ],
+  reaches: [
+    sometimes(
+      'every search has a complete result',
+      app,
+      ([state]) =>
+        state!.results.flat().filter(({ missing }) => missing.length === 0).length === searchCount,
     ),
   ],
 })

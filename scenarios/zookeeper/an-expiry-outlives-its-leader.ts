@@ -29,7 +29,7 @@ const users = createSessionUsers({
   },
 })
 
-/** The leader hears nothing from n1 for a while, though n1 answers its client's pings. */
+/** Delays n1's reports of session activity to the leader, while n1 still answers pings. */
 const delayTouches = (time: number, by: number) =>
   at(ms(time), delayMessages({ type: 'touch', from: ['n1'], by: ms(by), lasts: ms(400), count: 1 }))
 

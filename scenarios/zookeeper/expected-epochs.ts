@@ -1,6 +1,6 @@
 // Properties and faults for scenarios that script the discovery phase of three Zab servers.
 
-import { always, cluster, constant, crash, each, eventuallyAlways, ms } from 'lightcone'
+import { always, cluster, constant, crash, each, eventually, eventuallyAlways, ms } from 'lightcone'
 import { type ZabServer, zab, zabInvariants } from 'lightcone/zookeeper'
 
 export const ensemble = {
@@ -19,8 +19,8 @@ export const interruptDiscovery = (epochs: readonly number[]) =>
   }))
 
 /**
- * Each server promises only the epochs listed for it in `promised`, and joins only those in
- * `begun`. In the end, all broadcast in the last of these.
+ * Each server promises exactly the epochs listed for it in `promised`, and exactly those in `begun`
+ * begin. In the end, all servers broadcast in the last of these.
  */
 export function expectEpochs(
   promised: Record<string, readonly number[]>,
@@ -36,6 +36,18 @@ export function expectEpochs(
           return `${id} promises epoch ${acceptedEpoch}`
         return [0, ...begun].includes(currentEpoch) || `${id} begins epoch ${currentEpoch}`
       }),
+    ),
+    ...Object.entries(promised).flatMap(([id, epochs]) =>
+      epochs.map((epoch) =>
+        eventually(`${id} promises epoch ${epoch}`, zab, (_states, servers) =>
+          servers.some((server) => server.id === id && server.state.acceptedEpoch === epoch),
+        ),
+      ),
+    ),
+    ...begun.map((epoch) =>
+      eventually(`epoch ${epoch} begins`, zab, (servers) =>
+        servers.some(({ currentEpoch }) => currentEpoch === epoch),
+      ),
     ),
     eventuallyAlways(
       'every server broadcasts in the last epoch',

@@ -1,5 +1,5 @@
-import { at, cluster, crash, delayMessages, ms, scenario, seconds } from 'lightcone'
-import { zabInvariants, zookeeperCluster, zookeeperStoreClient } from 'lightcone/zookeeper'
+import { at, cluster, crash, delayMessages, ms, scenario, seconds, sometimes } from 'lightcone'
+import { zab, zabInvariants, zookeeperCluster, zookeeperStoreClient } from 'lightcone/zookeeper'
 
 const { nodes, client, liveness } = zookeeperCluster({
   tick: ms(100),
@@ -36,4 +36,12 @@ export default scenario({
   healAt: seconds(4),
   until: seconds(8),
   holds: [...zabInvariants, ...liveness],
+  reaches: [
+    sometimes('a server that has missed an epoch wins an election', zab, (servers) =>
+      servers.some(
+        ({ role, currentEpoch }) =>
+          role.type === 'leading' && servers.some((other) => other.currentEpoch > currentEpoch),
+      ),
+    ),
+  ],
 })
