@@ -20,7 +20,7 @@ const script = createScript(
   [
     [10, 'driver', update('k1', { a: 1 }, 'ALL'), written],
     [10, 'driver', update('k2', { a: 2 }, 'ALL'), written],
-    // The response to the first attempt arrives after the retry, and answers neither statement.
+    // The response to the first attempt arrives during the retry, and answers neither statement.
     [100, 'driver', select('k1', 'ALL'), selected({ a: 1 }), after(160)],
     [110, 'driver', select('k2', 'ALL'), selected({ a: 2 }), after(150)],
     // The late result of an abandoned compare-and-set is not taken for that of the next one.
@@ -44,7 +44,9 @@ export default scenario({
   network,
   faults: [
     delayAt(100, { type: 'selected', by: ms(160) }),
+    delayAt(200, { type: 'selected', by: ms(70) }),
     delayAt(400, { type: 'compared', by: ms(160) }),
+    delayAt(500, { type: 'compared', by: ms(70) }),
     delayAt(700, { type: 'mutated', by: ms(230), lasts: ms(150) }),
     delayAt(900, { type: 'selected', by: ms(70) }),
     delayAt(1_200, { type: 'compared', by: ms(60), lasts: ms(200) }),

@@ -30,7 +30,7 @@ const users = createSessionUsers({
   },
   // Its session counts from the connect request, and ends while it is connected.
   admittedLate: {
-    events: [near(1_004, 'opened'), near(1_400, 'expired'), near(1_702, 'opened')],
+    events: [near(1_004, 'opened'), near(1_400, 'expired'), ['opened', 1_400, 1_530]],
     steps: [
       [1_100, create('/sent'), near(1_400, 'connectionLoss')],
       [1_101, { type: 'sync' }, near(1_400, 'sessionExpired')],

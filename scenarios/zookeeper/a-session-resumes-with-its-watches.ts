@@ -14,7 +14,7 @@ const { nodes } = zookeeperCluster({ servers: 1, tick: ms(100), finalizeWait: ms
 
 // The last pong arrives at 1,108 ms. A client waits two thirds of its timeout for the next one.
 const onSilence = (text: string) => [text, 1_700, 1_720] as const
-const onResume = (text: string) => [text, 1_900, 1_920] as const
+const onResume = (text: string) => [text, 1_860, 1_980] as const
 const onLateChange = (text: string) => [text, 2_500, 2_600] as const
 const events = [['opened', 500, 510], onSilence('disconnected'), onResume('resumed')] as const
 
@@ -89,6 +89,8 @@ export default scenario({
       ms(1_200),
       delayMessages({ type: 'reply', to: ['requester', 'watcher'], by: ms(700), lasts: ms(5) }),
     ),
+    // The clients reconnect within 100 ms, and then wait this long for their sessions.
+    at(ms(1_700), delayMessages({ type: 'connected', by: ms(150), count: 1 })),
   ],
   until: ms(3_200),
   holds: [...users.holds, notificationBeforeChange],

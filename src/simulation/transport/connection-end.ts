@@ -52,6 +52,8 @@ export class ConnectionEnd {
   readonly segments: Segment[] = []
   /** How many leading segments are in flight. */
   inFlightCount = 0
+  /** The arrival time in µs of its latest segment, including `delay` faults; 0 before any. */
+  latestArrival: Micros = 0
   /** Incremented when in-flight segments are lost, which invalidates their scheduled arrivals. */
   lossCount = 0
   /** The segment that is passing through bandwidth-limited interfaces. */

@@ -37,7 +37,7 @@ export interface ConnectionDelivery {
 export class Transport {
   /** Both ends of each open connection, the initiator first. */
   readonly endsByConnection = new Map<Connection, readonly [ConnectionEnd, ConnectionEnd]>()
-  /** The latest segment arrival time in µs, by `from · nodeCount + to`. */
+  /** The latest segment arrival time in µs without `delay` faults, by `from · nodeCount + to`. */
   private readonly latestArrivals = new Map<number, Micros>()
   /** The `sequence` of each node pair's newest accepted connection, indexed likewise. */
   private readonly latestSequences = new Map<number, number>()
@@ -184,12 +184,14 @@ export class Transport {
             payload === null ? 0 : getMessageSize(end.instance.spec, payload.message),
           )
     }
-    if (this.delays !== null && payload !== null)
-      arrival = this.delays.postpone(arrival, { ...payload, from, to })
     const pair = from * this.nodeCount + to
-    arrival = Math.max(arrival, this.latestArrivals.get(pair) ?? 0)
-    this.latestArrivals.set(pair, arrival)
-    return arrival
+    const linkArrival = Math.max(arrival, this.latestArrivals.get(pair) ?? 0)
+    this.latestArrivals.set(pair, linkArrival)
+    if (this.delays === null) return linkArrival
+    // A delayed message holds up only its own connection, not the others on the link.
+    if (payload !== null) arrival = this.delays.postpone(arrival, { ...payload, from, to })
+    end.latestArrival = Math.max(arrival, linkArrival, end.latestArrival)
+    return end.latestArrival
   }
 
   /** Returns a link's latency in a pinned network, in µs; `null` for a random network. */

@@ -119,6 +119,43 @@ describe('delayMessages', () => {
   })
 })
 
+describe('delayMessages on connections', () => {
+  /** Sends ping 1 at 10 ms, and ping 2 at 20 ms on the connection that `choose` returns. */
+  function receiveOver(choose) {
+    const dialer = defineNode('dialer', {
+      initial: () => ({ connection: '' }),
+      boot(state, ctx) {
+        state.connection = ctx.connect('b')
+        ctx.after(ms(10), 'first')
+        ctx.after(ms(20), 'second')
+      },
+      timeout: {
+        first: ({ connection }, ctx) => ctx.send(connection, { type: 'ping', n: 1 }),
+        second: ({ connection }, ctx) => ctx.send(choose(connection, ctx), { type: 'ping', n: 2 }),
+      },
+      on: {},
+    })
+    const faults = [at(0, delayMessages({ type: 'ping', count: 1, by }))]
+    return receive(faults, { nodes: { a: dialer(), b: receiver() } }).pings
+  }
+
+  test('holds up later messages on the same connection', () => {
+    expect(receiveOver((connection) => connection)).toBe('1@61 2@61')
+  })
+
+  test('does not hold up another connection between the same nodes', () => {
+    expect(receiveOver((_connection, ctx) => ctx.connect('b'))).toBe('2@23 1@61')
+  })
+
+  test('does not hold up a replacement, after which the closed connection delivers nothing', () => {
+    const reconnect = (connection, ctx) => {
+      ctx.close(connection)
+      return ctx.connect('b')
+    }
+    expect(receiveOver(reconnect)).toBe('2@23')
+  })
+})
+
 describe('lateMessages', () => {
   const inOrder = always(
     'in order',
