@@ -391,6 +391,8 @@ const definition = defineNode<RangeStore, RangesMessage, StoreSettings, 'report'
       report: handleReportTimeout,
       bury: (state, ctx, id) => groups.remove(state, ctx, id),
     },
+    // A merge's source serves nothing until the `report` timer asks its neighbour to commit.
+    steady: ['report', 'bury'],
   },
 )
 

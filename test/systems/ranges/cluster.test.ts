@@ -9,10 +9,13 @@ import {
 } from '../../../src/entries/ranges.ts'
 import {
   at,
+  clockJump,
   crash,
   delayMessages,
   lateMessages,
+  minutes,
   ms,
+  scenario,
   seconds,
   simulate,
   wipe,
@@ -155,4 +158,27 @@ it('a driver whose disk was wiped can still move a range', () => {
   const wiped = at(seconds(2), wipe('driver', { lasts: ms(10) }))
   const { states } = run({ replicas: 1, placement: { steps } }, {}, wiped)
   expect((states.driver as PlacementDriver).routes[0]!.members).toEqual(['s3'])
+})
+
+it.each([
+  ['before a merge', ms(900)],
+  ['before it removes a merged range', ms(1_800)],
+])("a store's clock may jump back %s", (_when, jumpAt) => {
+  const steps = [{ at: seconds(1), type: 'merge', key: 'a', into: 'h' }] as const
+  const { nodes, safety, liveness } = rangeCluster({
+    servers: 1,
+    splits: ['g'],
+    placement: { steps },
+  })
+  const merging = scenario({
+    title: 'Two ranges merge on a store whose clock is set back',
+    nodes,
+    faults: [at(jumpAt, clockJump('s1', -minutes(60)))],
+    healAt: ms(1_900),
+    until: seconds(3),
+    holds: [...safety, ...liveness],
+  })
+  const { violations, notes } = simulate(merging, { seed: 1 })
+  expect(violations).toEqual([])
+  expect(notes).toHaveProperty(['a range is merged'])
 })
