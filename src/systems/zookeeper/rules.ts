@@ -12,9 +12,10 @@ export const rules = {
   tellsFirst: (): boolean => true,
   /**
    * A session's requests count only if they come through its current server. `owner` is `null`
-   * until a new leader learns which that is.
+   * until the client reconnects under a new leader. A request that arrives before then was
+   * forwarded in an earlier epoch, and the client may have written again since.
    */
-  isAt: (owner: NodeId | null, server: NodeId): boolean => owner === null || owner === server,
+  isAt: (owner: NodeId | null, server: NodeId): boolean => owner === server,
   /**
    * A client recognizes its znode by the name's prefix, even if the response to its creation was
    * lost.

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { zookeeperClient, zookeeperCluster } from '../../../src/entries/zookeeper.ts'
-import { at, delayMessages, isolate, ms, seconds } from '../../../src/index.ts'
+import { at, crash, delayMessages, isolate, ms, pause, seconds } from '../../../src/index.ts'
 import { runUsers, type Script } from '../scripted-user.ts'
 
 const { nodes, client } = zookeeperCluster({ servers: 1, tick: ms(200) })
@@ -43,4 +43,37 @@ it('a write that was sent when the session expires has an unknown outcome', () =
   )
   expect(ann).toMatchObject([{ why: 'connectionLoss' }])
   expect(bob![0]!.value).not.toBeNull()
+})
+
+it('a re-elected leader refuses a write that was forwarded to it in an earlier epoch', () => {
+  const three = zookeeperCluster({ tick: ms(100), finalizeWait: ms(20) })
+  const { received } = runUsers(
+    zookeeperClient,
+    { nodes: three.nodes, client: { servers: ['n1', 'n3'], sessionTimeout: seconds(2) } },
+    {
+      ann: {
+        1100: { type: 'create', path: '/first', data: '' },
+        1150: { type: 'exists', path: '/' },
+        1400: { type: 'create', path: '/second', data: '' },
+        2800: { type: 'getChildren', path: '/' },
+      },
+    },
+    [
+      // The first write is in flight from n1 to the leader n3 when n1 restarts.
+      at(ms(1_090), delayMessages({ type: 'submit', from: ['n1'], count: 1, by: ms(850) })),
+      at(ms(1_110), crash('n1', { lasts: ms(10) })),
+      at(ms(1_121), pause('n1')),
+      // n3 loses its majority and is elected again. The write arrives before ann has reconnected.
+      at(ms(1_450), crash('n2', { lasts: ms(10) })),
+      at(ms(1_461), pause('n2', { lasts: ms(150) })),
+      at(ms(1_450), pause('ann', { lasts: ms(550) })),
+    ],
+    seconds(4),
+  )
+  expect(received.ann).toMatchObject([
+    { why: 'connectionLoss' },
+    { why: 'connectionLoss' },
+    { value: '/second' },
+    { value: ['second'] },
+  ])
 })
