@@ -138,7 +138,7 @@ export function endOrphanedSessions({ master, database, propose }: MasterContext
 
 /**
  * Deletes unopened ephemeral files, once clients have had time to reopen theirs after a failover
- * (§2.9, step 10).
+ * (§2.9, step 9).
  */
 export function sweepEphemeralFiles(cell: MasterContext): void {
   cell.master.inherited = 0
