@@ -80,6 +80,8 @@ export interface NodeEnvironment extends DiskEnvironment {
   isTransferring(connection: Connection): boolean
   /** Returns the kind of a declared node, present or not; `null` for an unknown name. */
   findKind(node: NodeId): string | null
+  /** Returns the scenario's declaration of one of `nodes`, which an upgrade does not change. */
+  getDeclaration(node: NodeId): NodeSpec
   /**
    * Adds a node after `delay` µs. Returns its index, or −1 if none is left.
    * @throws UsageError if no such node is declared.

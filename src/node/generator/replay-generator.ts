@@ -100,6 +100,10 @@ class ReplayEnvironment implements NodeEnvironment {
     return this.environment.findKind(node)
   }
 
+  getDeclaration(node: NodeId): NodeSpec {
+    return this.environment.getDeclaration(node)
+  }
+
   random(label: string): Random {
     return this.environment.random(label)
   }

@@ -19,6 +19,7 @@ import type {
   Removal,
   Wait,
 } from '../context.ts'
+import type { NodeSpec } from '../definition.ts'
 import { operationIndexes } from '../generator/unstarted-waits.ts'
 import * as waits from '../generator/waits.ts'
 import { type NodeEnvironment, type RunningNode, submitWork } from '../node-environment.ts'
@@ -111,6 +112,14 @@ export class InstanceContext
 
   isDeclaredWithSameKind(node: NodeId): boolean {
     return this.isSameKind(node) || this.environment.findKind(node) === this.instance.spec.kind
+  }
+
+  listSameKindDeclarations(): (readonly [NodeId, NodeSpec])[] {
+    const { environment } = this
+    const { kind } = environment.getDeclaration(this.self)
+    return this.allNodes
+      .map((node) => [node, environment.getDeclaration(node)] as const)
+      .filter(([, spec]) => (spec.peerOf ?? spec.kind) === kind)
   }
 
   get from(): NodeId {

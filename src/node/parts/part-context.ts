@@ -20,7 +20,7 @@ import type {
   NodeKind,
   Removal,
 } from '../context.ts'
-import type { PartInstance } from '../definition.ts'
+import type { NodeSpec, PartInstance } from '../definition.ts'
 import type { Cost, Load } from '../work.ts'
 
 /**
@@ -76,6 +76,11 @@ export interface SameKindCheck {
   isSameKind(node: NodeId): boolean
   /** Like `isSameKind`, but also true for such a node that was absent when this one started. */
   isDeclaredWithSameKind(node: NodeId): boolean
+  /**
+   * Lists the declared nodes of this node's kind, itself included, whether present or not. Like a
+   * configuration file, the list is the same on every node and at every start.
+   */
+  listSameKindDeclarations(): (readonly [NodeId, NodeSpec])[]
 }
 
 /** What a nested protocol's context needs of the protocol's `PartKind`. */
@@ -292,6 +297,10 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
 
   isDeclaredWithSameKind(node: NodeId): boolean {
     return (this.parentContext as Context & SameKindCheck).isDeclaredWithSameKind(node)
+  }
+
+  listSameKindDeclarations(): (readonly [NodeId, NodeSpec])[] {
+    return (this.parentContext as Context & SameKindCheck).listSameKindDeclarations()
   }
 
   /** Names the instance in files and outputs. */

@@ -1,6 +1,7 @@
 import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
-import type { NodeKind } from '../../node/context.ts'
+import type { NodeId, NodeKind } from '../../node/context.ts'
+import type { NodeSpec } from '../../node/definition.ts'
 import { type ClusterView, createClusterViews } from '../../node/instance/cluster-view.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
@@ -37,6 +38,10 @@ export class Membership {
     this.eventList = eventList
     this.recorder = recorder
     this.isStatic = instances.every(({ isMember }) => isMember)
+  }
+
+  getDeclaration(node: NodeId): NodeSpec {
+    return this.scenario.nodes[node]!
   }
 
   /** Gives a booting node the current cluster view. */

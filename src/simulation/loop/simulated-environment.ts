@@ -176,6 +176,10 @@ export class SimulatedEnvironment implements NodeEnvironment {
     return index === undefined ? null : this.instances[index]!.spec.kind
   }
 
+  getDeclaration(node: NodeId): NodeSpec {
+    return this.membership.getDeclaration(node)
+  }
+
   /**
    * Opens a connection and returns its number among those of the two nodes. The notices are the
    * messages that each end receives when it disconnects.

@@ -1,11 +1,9 @@
 // The Cassandra node: routes each message and timer to its handler. The ring is the versioned
 // membership; its `moving` field is the join or leave in progress.
 
-import type { NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import { ignore } from '../../node/ignore.ts'
-import * as is from '../../options/checks.ts'
 import {
   createGossipState,
   handleDigestAck,
@@ -46,11 +44,12 @@ import {
   purgeTombstones,
   scheduleAllPurges,
 } from './replica.ts'
-import { createInitialRing, type Ring } from './ring.ts'
+import type { Ring } from './ring.ts'
 import {
   advanceRingChange,
   createRingChangeProgress,
   decommission,
+  getFirstRing,
   handleRingKnown,
   handleStream,
   handleStreamAck,
@@ -105,7 +104,7 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
   logs: ['rows', 'hints', 'paxos'],
   boot(state, ctx) {
     state.generation++
-    if (!ctx.options.bootstrap) state.ring ??= createInitialRing(listFounders(ctx))
+    state.ring ??= getFirstRing(ctx)
     startGossip(state, ctx)
     scheduleAllPurges(state, ctx)
     advanceRingChange(state, ctx)
@@ -204,18 +203,6 @@ export const cassandra: NodeFactory<CassandraNode, CassandraOptions> = Object.as
   (options: CassandraOptions = {}) => node(resolveCassandraOptions(options)),
   { kind: node.kind, definition: node.definition! },
 )
-
-/**
- * A founder that crashed before it stored its first ring computes it again, when its peers may
- * include a joining node.
- */
-function listFounders({ self, peers, options: { founders } }: Ctx): NodeId[] {
-  is.ensure(
-    founders?.includes(self) ?? true,
-    `Expected ${self} to be one of its founders, or to have bootstrap: true.`,
-  )
-  return [self, ...peers].filter((node) => founders?.includes(node) ?? true)
-}
 
 /**
  * Wraps a statement handler so that it validates the statement, drops duplicates, and replies

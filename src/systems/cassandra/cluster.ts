@@ -18,7 +18,7 @@ import { newerWritesStay } from './properties.ts'
 import type { CassandraNode } from './state.ts'
 
 interface ClusterOptions<Count extends number = number>
-  extends Omit<CassandraOptions, 'bootstrap' | 'founders'> {
+  extends Omit<CassandraOptions, 'bootstrap'> {
   /**
    * Number of founding members, named `n1`, `n2`, ….
    * @defaultValue 3
@@ -26,7 +26,7 @@ interface ClusterOptions<Count extends number = number>
   readonly servers?: Count
 }
 
-const { bootstrap: _bootstrap, founders: _founders, ...serverShape } = cassandraShape
+const { bootstrap: _bootstrap, ...serverShape } = cassandraShape
 const checkOptions = is.options<ClusterOptions>({ ...serverShape, servers: is.integer() })
 
 /**
@@ -41,8 +41,8 @@ export function cassandraCluster<const Count extends number = 3>(
   readonly nodes: ReturnType<typeof cluster<CassandraNode, Count>>
 } {
   const { servers: count = 3, ...serverOptions } = checkOptions(options, 'cassandraCluster()')
-  const servers = Object.keys(cluster(count, cassandra(serverOptions)))
-  const nodes = cluster(count as Count, cassandra({ ...serverOptions, founders: servers }))
+  const nodes = cluster(count as Count, cassandra(serverOptions))
+  const servers = Object.keys(nodes)
   return {
     nodes,
     servers,

@@ -1,5 +1,4 @@
 import { type Micros, minutes, ms, seconds } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
 import * as is from '../../options/checks.ts'
 import { type CassandraBug, selectRules } from './bugs.ts'
 import type { Replication } from './ring.ts'
@@ -60,22 +59,16 @@ export interface CassandraOptions {
    */
   readonly onlyPurgeRepairedTombstones?: boolean
   /**
-   * Join an existing cluster instead of being a founding member.
+   * Fetch the ring from other servers instead of founding a cluster. A `later()` server does so
+   * anyway if a founder is present at the start of the run.
    * @defaultValue false
    */
   readonly bootstrap?: boolean
-  /**
-   * The members of the first ring; `cassandraCluster` sets it. It is needed if a founder can start
-   * without a stored ring while a joining node is present.
-   * @defaultValue all servers that are present when this one starts without a ring
-   */
-  readonly founders?: readonly NodeId[]
   /** A deliberate bug to enable, by its name in `cassandraBugs`. */
   readonly bug?: CassandraBug
 }
 
-export type CassandraSettings = Required<Omit<CassandraOptions, 'bug' | 'founders'>> & {
-  readonly founders: readonly NodeId[] | null
+export type CassandraSettings = Required<Omit<CassandraOptions, 'bug'>> & {
   readonly rules: Rules
 }
 
@@ -103,7 +96,6 @@ export const cassandraShape: is.Shape<CassandraOptions> = {
   gcGrace: is.time(),
   onlyPurgeRepairedTombstones: is.boolean(),
   bootstrap: is.boolean(),
-  founders: is.list(is.name(), { min: 1 }),
   bug: is.anything,
 }
 
@@ -127,7 +119,6 @@ export function resolveCassandraOptions(options: CassandraOptions): CassandraSet
     gcGrace: options.gcGrace ?? hours(240),
     onlyPurgeRepairedTombstones: options.onlyPurgeRepairedTombstones ?? false,
     bootstrap: options.bootstrap ?? false,
-    founders: options.founders ?? null,
     rules: selectRules(options.bug),
   }
 }

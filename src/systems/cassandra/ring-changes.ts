@@ -1,8 +1,11 @@
 // Joins and leaves of nodes; see `advanceRingChange`.
 
 import { ms } from '../../kernel/time.ts'
+import type { NodeSpec } from '../../node/definition.ts'
+import type { SameKindCheck } from '../../node/parts/part-context.ts'
 import type { Messages, StatementResponse } from './messages.ts'
-import { membersAfterMove, type Ring, ringKey } from './ring.ts'
+import type { CassandraOptions } from './options.ts'
+import { createInitialRing, membersAfterMove, type Ring, ringKey } from './ring.ts'
 import { type CassandraNode, type Ctx, type RingChangeProgress, respond } from './state.ts'
 import { applyStream, streamKeysTo } from './streaming.ts'
 
@@ -18,6 +21,27 @@ export const createRingChangeProgress = (): RingChangeProgress => ({
   streamed: [],
 })
 
+const listServers = (ctx: Ctx) => (ctx as Ctx & SameKindCheck).listSameKindDeclarations()
+
+/**
+ * Returns the first ring, or `null` if this node must fetch a ring from its peers. Its members are
+ * the servers that are present at the start of the run. If none of those can found the cluster,
+ * the later servers without `bootstrap` are members too.
+ *
+ * All founders must compute the same ring, so it cannot come from `ctx.peers`: when a founder
+ * restarts before it has stored its ring, they may include a joining node or lack a removed one.
+ */
+export function getFirstRing(ctx: Ctx): Ring | null {
+  if (ctx.options.bootstrap) return null
+  const servers = listServers(ctx)
+  const canFound = ({ options }: NodeSpec) => !(options as CassandraOptions | undefined)?.bootstrap
+  const isFoundedAtStart = servers.some(([, spec]) => !spec.isLater && canFound(spec))
+  const members = servers
+    .filter(([, spec]) => !spec.isLater || (!isFoundedAtStart && canFound(spec)))
+    .map(([node]) => node)
+  return members.includes(ctx.self) ? createInitialRing(members) : null
+}
+
 /**
  * Drives this node's join or leave, which moves the cluster through three rings: writes go to both
  * old and new replicas, then reads switch to the new replicas, then writes drop the old ones. A
@@ -29,9 +53,8 @@ export function advanceRingChange(state: CassandraNode, ctx: Ctx): void {
   // `state.moving` is this node's progress; `ring.moving` is the join or leave that the ring
   // records.
   const { ring, moving } = state
-  if (ring === null) {
-    if (ctx.peers.length > 0) ctx.send(ctx.randomPeer(), { type: 'ringWanted' })
-  } else if (ring.moving?.node === ctx.self) {
+  if (ring === null) requestRing(ctx)
+  else if (ring.moving?.node === ctx.self) {
     if (!requestOutstandingAcks(state, ring, ctx)) proposeRing(state, computeNextRing(ring), ctx)
   } else {
     const type = getDesiredChange(state, ring, ctx)
@@ -53,13 +76,20 @@ export function advanceRingChange(state: CassandraNode, ctx: Ctx): void {
   ctx.after(RETRY_INTERVAL, 'move')
 }
 
+function requestRing(ctx: Ctx): void {
+  const message = { type: 'ringWanted' } as const
+  if (ctx.peers.length > 0) ctx.send(ctx.randomPeer(), message)
+  // This node started before all founders, and `ctx.peers` does not grow.
+  else for (const [node] of listServers(ctx)) if (node !== ctx.self) ctx.send(node, message)
+}
+
 function getDesiredChange(
   { moving, hasLeft }: CassandraNode,
   { members }: Ring,
   ctx: Ctx,
 ): 'join' | 'leave' | null {
   if (members.includes(ctx.self)) return moving.commands.length > 0 ? 'leave' : null
-  return ctx.options.bootstrap && !hasLeft ? 'join' : null
+  return hasLeft ? null : 'join'
 }
 
 /** Starts removing this node from the ring. */

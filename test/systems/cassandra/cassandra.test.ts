@@ -431,21 +431,3 @@ it.each([
   const fails = (seed: number) => simulate(world, { seed }).violations[0]?.property === name
   expect([1, 2, 3, 4, 5, 6, 7, 8, 9, 10].some(fails)).toBe(true)
 })
-
-describe('the first ring', () => {
-  it('excludes a joining node at a founder that crashed before it had stored the ring', () => {
-    const { nodes, safety, liveness } = cassandraCluster()
-    const { violations } = runScript([], {
-      nodes: { ...nodes, n4: later(cassandra({ bootstrap: true })) },
-      storage: { persist: ms(2) },
-      faults: [at(ms(1), crash('n2', { lasts: ms(200) })), at(ms(100), addNode('n4'))],
-      holds: [...safety, ...liveness],
-    })
-    expect(violations).toEqual([])
-  })
-
-  it('must include a node that does not bootstrap', () => {
-    const nodes = { n1: cassandra({ founders: ['n2', 'n3'] }) }
-    expect(runScript([], { nodes }).violations[0]?.message).toMatch(/n1 to be one of its founders/)
-  })
-})

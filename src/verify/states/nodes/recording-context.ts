@@ -122,6 +122,12 @@ export class RecordingContext implements Context, SameKindCheck {
     return this.isSameKind(node)
   }
 
+  listSameKindDeclarations(): (readonly [NodeId, NodeSpec])[] {
+    return this.nodes
+      .map((node, index) => [node, this.specs[index]!] as const)
+      .filter(([node]) => this.isSameKind(node))
+  }
+
   get now(): Micros {
     return this.requireTime('ctx.now')
   }
