@@ -4,6 +4,7 @@ import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import { ignore } from '../../node/ignore.ts'
 import { parts } from '../../node/parts/part.ts'
+import type { SameKindCheck } from '../../node/parts/part-context.ts'
 import type { LogResponse } from '../../problems/replicated-log.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
 import { getConfigurationAsOf, getCurrentConfiguration } from '../../protocols/raft/log.ts'
@@ -151,6 +152,16 @@ function createGroup(
   if (shouldCampaign) groups.ask(state, ctx, id, { type: 'timeoutNow', term: 0 }, null)
 }
 
+/**
+ * The stores that host the initial ranges: those present at the start of the run, or all if none
+ * is. Every store must compute the same list, whenever it first starts.
+ */
+function listFirstStores(ctx: Ctx): NodeId[] {
+  const stores = (ctx as Ctx & SameKindCheck).listSameKindDeclarations()
+  const initial = stores.filter(([, { isLater }]) => !isLater)
+  return (initial.length > 0 ? initial : stores).map(([node]) => node)
+}
+
 /** Whether a replica has yet to get its range, from a split or from its leader's snapshot. */
 const isEmpty = ({ snapshot }: Server) => snapshot.lastIndex === 0
 
@@ -269,12 +280,9 @@ function requestMerge(source: Range, ctx: Ctx): void {
   ctx.broadcast(
     // Asks the range `into` to absorb `source` by committing the merge.
     { type: 'takeOver', into, version, source: clone(source) },
-    ctx.nodes.filter(createStoreFilter(ctx)),
+    ctx.nodes.filter((node) => node === ctx.self || ctx.peers.includes(node)),
   )
 }
-
-const createStoreFilter = (ctx: Ctx) => (node: NodeId) =>
-  node === ctx.self || ctx.peers.includes(node)
 
 function handleMergeRequest(state: RangeStore, message: Messages['takeOver'], ctx: Ctx): void {
   const { into, version, source } = message
@@ -363,7 +371,7 @@ const definition = defineNode<RangeStore, RangesMessage, StoreSettings, 'report'
       const { splits, replicas, reportEvery } = ctx.options
       if (!state.hasBegun) {
         state.hasBegun = true
-        const stores = ctx.nodes.filter(createStoreFilter(ctx))
+        const stores = listFirstStores(ctx)
         for (const [index, start] of ['', ...splits].entries()) {
           const members = stores
             .map((_, offset) => stores[(index + offset) % stores.length]!)

@@ -6,15 +6,19 @@ import {
   type RangeClusterOptions,
   rangeCluster,
   rangeSession,
+  rangeStore,
 } from '../../../src/entries/ranges.ts'
 import {
+  addNode,
   at,
   clockJump,
   crash,
   delayMessages,
   lateMessages,
+  later,
   minutes,
   ms,
+  Simulation,
   scenario,
   seconds,
   simulate,
@@ -178,7 +182,22 @@ it.each([
     until: seconds(3),
     holds: [...safety, ...liveness],
   })
-  const { violations, notes } = simulate(merging, { seed: 1 })
-  expect(violations).toEqual([])
-  expect(notes).toHaveProperty(['a range is merged'])
+  const simulation = new Simulation(merging, { seed: 1 })
+  expect(simulation.run().violations).toEqual([])
+  const groups = listGroups(simulation.states.s1 as RangeStore)
+  expect(groups.map((group) => getRange(group).id)).toEqual(['r2'])
+})
+
+it('a store that is added later does not found an initial range again', () => {
+  const splits = ['g', 'p']
+  const { nodes, client } = rangeCluster({ splits })
+  const { states } = runUsers(
+    rangeSession,
+    { nodes: { ...nodes, s4: later(rangeStore({ driver: 'driver', splits })) }, client },
+    {},
+    [at(ms(10), addNode('s4'))],
+    ms(20),
+  )
+  expect(listGroups(states.s1 as RangeStore)).toHaveLength(3)
+  expect(listGroups(states.s4 as RangeStore)).toEqual([])
 })
