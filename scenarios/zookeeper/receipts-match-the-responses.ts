@@ -149,7 +149,8 @@ export default scenario({
   healAt,
   until: seconds(10),
   holds: [
-    ...ensemble.safety,
+    // No client takes a lock, so `--strict` would report the lock properties as not exercised.
+    ...ensemble.safety.filter(({ name }) => !name.includes('lock')),
     ...ensemble.liveness,
     linearizable(registerModel()),
     always('a refused write leaves no receipt', client, (states) =>
