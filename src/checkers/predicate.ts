@@ -84,7 +84,7 @@ export function prepareEvaluation(
   const { follow } = userPredicate as Partial<Predicate<unknown>>
   if (follow === undefined || !isKind(kinds)) return { answer }
   const kindNodes = findPresentNodes(nodes, kinds)
-  return new IncrementalEvaluation(nodes.length, kindNodes, follow(kindNodes), answer)
+  return new IncrementalEvaluation(kindNodes, follow(kindNodes), answer)
 }
 
 /** Collects the changed nodes until the next evaluation. */
@@ -95,15 +95,12 @@ class IncrementalEvaluation implements Evaluation {
   private readonly indexInKind: Int32Array
   private changed: number[] = []
 
-  constructor(
-    nodeCount: number,
-    kindNodes: readonly NodeView[],
-    evaluator: Follower,
-    evaluateAll: () => Answer,
-  ) {
+  constructor(kindNodes: readonly NodeView[], evaluator: Follower, evaluateAll: () => Answer) {
     this.evaluator = evaluator
     this.evaluateAll = evaluateAll
-    this.indexInKind = new Int32Array(nodeCount).fill(-1)
+    // A group of parts has the indexes of its hosts, which may exceed the size of the group.
+    const indexMax = kindNodes.reduce((max, { index }) => Math.max(max, index), -1)
+    this.indexInKind = new Int32Array(indexMax + 1).fill(-1)
     for (const [position, { index }] of kindNodes.entries()) {
       this.indexInKind[index] = position
       this.changed.push(position)
@@ -127,7 +124,7 @@ class IncrementalEvaluation implements Evaluation {
   }
 
   readonly missed = ({ index }: NodeView): void => {
-    const position = this.indexInKind[index]!
+    const position = this.indexInKind[index] ?? -1
     if (position >= 0) this.changed.push(position)
   }
 }

@@ -1,7 +1,8 @@
-import type { AnyMessage, NodeId } from '../node/context.ts'
+import type { AnyMessage, NodeKind } from '../node/context.ts'
 import type { Send } from '../node/effects.ts'
 import {
   type Answer,
+  filterByKind,
   type NodeView,
   type Property,
   toViolationMessage,
@@ -9,67 +10,63 @@ import {
 } from './property.ts'
 import type { TraceMonitor } from './trace-property.ts'
 
-/** The checks of one run. Each returns `null` for an event that is irrelevant to it. */
+/**
+ * The checks of one run. Each returns `null` for an event that is irrelevant to it. A message is
+ * reported once the sender's writes are durable, before `onChange`, in the state after the send.
+ */
 export interface SendChecks<Message extends AnyMessage> {
-  /** Called once the sender's writes are durable, before `onChange`, in the state after the send. */
-  onSend(send: Send<Message>): Answer | null
-  /** Called when a node of one of the property's kinds has run, crashed or started. */
+  /** Called when a node of the subject kind sends a message. */
+  onSend?(send: Send<Message>, sender: NodeView): Answer | null
+  /** Called, before `onSend`, for each message from or to a node of any of the property's kinds. */
+  onMessage?(send: Send<Message>): Answer | null
+  /** Called when a node of the subject kind has run, crashed or started. */
   onChange?(node: NodeView): Answer | null
 }
 
 /**
- * Creates a safety property that relates sent messages to node states. The model checker does not
- * support it. `kinds` must not list a kind that may be nested as a part.
+ * Creates a safety property that relates sent messages to node states. It ignores the messages
+ * among other kinds of node, which may use the same types with different fields. The model checker
+ * does not support it.
+ * @param kinds the subject of the property, then any other kinds whose messages it needs. A
+ * scenario may omit those.
  */
 export function createSendProperty<Message extends AnyMessage>(
   name: string,
-  kinds: readonly string[],
+  kinds: readonly [NodeKind<unknown>, ...NodeKind<unknown>[]],
   createChecks: (nodes: WatchedNodes) => SendChecks<Message>,
 ): Property {
+  const kindNames = kinds.map(({ kind }) => kind)
   return {
     name,
     type: 'always',
-    kinds,
+    kinds: kindNames,
+    ...(kinds.length > 1 && { optionalKinds: kindNames.slice(1) }),
     readsTrace: true,
     monitor(nodes): TraceMonitor {
-      const { onSend, onChange } = createChecks(nodes)
+      const { onSend, onMessage, onChange } = createChecks(nodes)
+      const subjects = new Map(filterByKind(nodes, kinds[0]).map((node) => [node.id, node]))
+      const participants = new Set(
+        kinds.flatMap((kind) => filterByKind(nodes, kind)).map(({ id }) => id),
+      )
       let checkCount = 0
-      const report = (answer: Answer | null) => {
+      const report = (answer: Answer | null = null) => {
         if (answer === null) return null
         checkCount++
         return toViolationMessage(answer)
       }
       return {
-        onSend: (send) => report(onSend(send as unknown as Send<Message>)),
-        ...(onChange && { changed: (node: NodeView) => report(onChange(node)) }),
+        onSend(untyped) {
+          const send = untyped as unknown as Send<Message>
+          if (!participants.has(send.from) && !participants.has(send.to)) return null
+          const sender = subjects.get(send.from)
+          return report(onMessage?.(send)) ?? report(sender && onSend?.(send, sender))
+        },
+        ...(onChange && {
+          changed: (node: NodeView) =>
+            (node as WatchedNodes[number]).kind === kindNames[0] ? report(onChange(node)) : null,
+        }),
         exercised: () => checkCount,
       }
     },
   }
-}
-
-/**
- * Hides from a system's invariants all messages that none of its servers sends or receives. Other
- * nodes of a scenario may use the same message types with different fields.
- */
-export function ignoreUnrelatedMessages(
-  servers: readonly NodeId[],
-  invariants: readonly Property[],
-): Property[] {
-  const serverIds = new Set(servers)
-  return invariants.map((property) =>
-    property.readsTrace
-      ? {
-          ...property,
-          monitor(nodes): TraceMonitor {
-            const monitor: TraceMonitor = property.monitor(nodes)
-            return {
-              ...monitor,
-              onSend: (send) =>
-                serverIds.has(send.from) || serverIds.has(send.to) ? monitor.onSend!(send) : null,
-            }
-          },
-        }
-      : property,
-  )
 }

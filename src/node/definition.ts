@@ -104,10 +104,12 @@ export interface PartInstance {
 export interface PartDescriptor {
   readonly name: string
   readonly definition: NodeDefinition
+  /** Whether each node has exactly one instance, whose id is `''`. */
+  readonly isSingle: boolean
   /** Returns the instances of this kind in the state of the enclosing node, by id. */
   of(state: unknown): Record<string, PartInstance>
-  /** Creates an instance in its initial state. `given` is its creation argument. */
-  unborn(id: string, given: unknown, options: unknown, self: string): PartInstance
+  /** Computes an instance's options from its creation argument and the enclosing node's options. */
+  resolveOptions(id: string, given: unknown, options: unknown): unknown
 }
 
 /** A node's nested protocols, and their crash and recovery operations. */

@@ -36,3 +36,9 @@ export interface Send<Message extends AnyMessage = AnyRecord> {
   /** The id of a request sent with `ctx.call`, its negation for the reply, and otherwise 0. */
   readonly call: number
 }
+
+/** A send as a simulation reports it. */
+export interface SendWithOrigin extends Send {
+  /** The nested protocol that sent the message, as in `Output.part`. */
+  readonly part: string
+}

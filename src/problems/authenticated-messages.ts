@@ -2,7 +2,7 @@
 
 import { always } from '../checkers/always.ts'
 import { ChangeCursor, withChangeTracking } from '../checkers/changes/change-tracking.ts'
-import type { NodeView, Property } from '../checkers/property.ts'
+import type { NodeView, Property, WatchedNodes } from '../checkers/property.ts'
 import { clone } from '../data/clone.ts'
 import { equal } from '../data/equal.ts'
 import { fingerprint } from '../data/fingerprint.ts'
@@ -118,7 +118,7 @@ function withIncrementalCounts(
         violations += Number(isViolation(entry))
         counts.set(key, entry)
       }
-      const readers = nodes.map((node) =>
+      const createReaders = (node: WatchedNodes[number]) =>
         Object.entries(lists)
           .filter(([, [{ kind }]]) => kind === node.kind)
           .map(([listName, [, getList]]) => ({
@@ -127,11 +127,12 @@ function withIncrementalCounts(
             keys: [] as string[],
             copies: [] as unknown[],
             cursor: new ChangeCursor(),
-          })),
-      )
+          }))
+      // Not by index, which a part shares with its host.
+      const readers = new Map(nodes.map((node) => [node as NodeView, createReaders(node)]))
       const read = (node: NodeView) => {
-        const { index, isThere, state } = node
-        for (const { listName, getList, keys, copies, cursor } of readers[index]!) {
+        const { isThere, state } = node
+        for (const { listName, getList, keys, copies, cursor } of readers.get(node)!) {
           // A node that is not a cluster member (`isThere`) contributes nothing.
           const list = isThere === false ? [] : getList(state as never)
           const commonLength = Math.min(list.length, copies.length)

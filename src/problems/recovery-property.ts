@@ -7,22 +7,26 @@ import {
   type WatchedNodes,
 } from '../checkers/property.ts'
 import type { Micros } from '../kernel/time.ts'
+import type { NodeKind } from '../node/context.ts'
 
 /**
  * Creates a liveness property that compares the end of a run with the moment at which faults end.
  * `onHealed` records what it needs at that moment and returns the final check, which returns `null`
  * if the run gave it nothing to check. A failure is `undecided` if the run was stopped early
  * (`isCutShort`).
+ * @param kinds the kinds whose states it reads, if they may be nested as parts
  */
 export function createRecoveryProperty(
   name: string,
   onHealed: (nodes: WatchedNodes, healedAt: Micros) => (ending: Ending) => Answer | null,
+  kinds: readonly NodeKind<unknown>[] = [],
 ): Property {
+  const kindNames = kinds.map(({ kind }) => kind)
   return {
     name,
     type: 'eventually',
-    // The node kinds whose state changes it observes: none.
-    kinds: [],
+    kinds: kindNames,
+    optionalKinds: kindNames,
     monitor(nodes) {
       let finalCheck: ReturnType<typeof onHealed> | null = null
       let checkCount = 0

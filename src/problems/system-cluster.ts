@@ -2,6 +2,15 @@ import type { Property } from '../checkers/property.ts'
 import type { NodeId } from '../node/context.ts'
 import type { NodeSpec, UnlistedIds } from '../node/definition.ts'
 
+/** An option of the cluster functions whose servers are `n1`, `n2`, … by default. */
+export interface ServerNaming<Prefix extends string = string> {
+  /**
+   * The start of the servers' ids, which keeps them apart from those of another system.
+   * @defaultValue `'n'`
+   */
+  readonly prefix?: Prefix
+}
+
 /** What the cluster function of every system returns, such as `hdfsCluster` or `kafkaCluster`. */
 export interface SystemCluster<Client> {
   /** The system's nodes, to be spread into a scenario's `nodes`. */

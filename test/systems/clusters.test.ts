@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { authenticationCluster } from '../../src/entries/authentication.ts'
 import { cachingCluster, webServer } from '../../src/entries/caching.ts'
 import { cassandraClient, cassandraCluster } from '../../src/entries/cassandra.ts'
+import { checkpointLeaseCluster } from '../../src/entries/checkpoint-lease.ts'
 import { chubbyClient, chubbyCluster } from '../../src/entries/chubby.ts'
 import { crdtCluster, crdtSession, orSet } from '../../src/entries/crdts.ts'
 import { hdfsClient, hdfsCluster } from '../../src/entries/hdfs.ts'
@@ -135,14 +136,14 @@ const systems: Record<string, System> = {
 }
 
 /** A user's node that makes the system's request and appends each reply's type to `replies`. */
-function createApplication(system: System, replies: string[] = []) {
+function createApplication(system: System, replies: string[] = [], kind = 'application') {
   const client = part('client', system.client, {
     options: () => ({ ...system.cluster.client, ...system.options }) as never,
     answered(_state, { type }: { type: string }) {
       replies.push(type)
     },
   })
-  const application = defineNode<object, never>('application', {
+  const application = defineNode<object, never>(kind, {
     initial: () => ({}),
     parts: [client],
     boot: (state, ctx) => client.ask(state, ctx, system.request),
@@ -233,18 +234,38 @@ it.each<[string, SystemCluster<object>, Record<string, NodeSpec>]>([
   expect(listViolations({ alice: unrelated(), bob: unrelated() })).toEqual([])
 })
 
-// The other systems share the properties of a common layer, such as Raft.
-it.each(['authenticationCluster', 'loadBalancingCluster', 'searchCluster'])(
-  '%s shares no property name with another system, so one scenario can check both',
-  (name) => {
-    const clusters: Record<string, SystemCluster<object>> = {
-      ...Object.fromEntries(Object.entries(systems).map(([key, { cluster }]) => [key, cluster])),
-      authenticationCluster: authenticationCluster({ secrets: ['a'] }),
-    }
-    const { [name]: own, ...others } = clusters
-    const listNames = ({ safety, liveness }: SystemCluster<object>) =>
-      [...safety, ...liveness].map((property) => property.name)
-    const taken = new Set(Object.values(others).flatMap(listNames))
-    expect(listNames(own!).filter((property) => taken.has(property))).toEqual([])
-  },
-)
+it('the systems keep their properties in one scenario', { tags: 'long' }, () => {
+  const renamed: Record<string, SystemCluster<object>> = {
+    cassandraCluster: cassandraCluster({ prefix: 'cassandra' }),
+    chubbyCluster: chubbyCluster({ prefix: 'chubby', servers: 3 }),
+    crdtCluster: crdtCluster({ prefix: 'crdt', data: orSet }),
+    leaseLockCluster: leaseLockCluster({ prefix: 'lease' }),
+    loadBalancingCluster: loadBalancingCluster({ prefix: 'backend' }),
+    zookeeperCluster: zookeeperCluster({ prefix: 'zookeeper' }),
+  }
+  // Of the three systems that contain an HDFS, a scenario can have one.
+  const { hdfsCluster: _hdfs, sparkCluster: _spark, ...chosen } = systems
+  const members = Object.entries(chosen).map(([name, system]) => ({
+    name,
+    system: { ...system, cluster: renamed[name] ?? system.cluster },
+    replies: [] as string[],
+  }))
+  const clusters = [
+    ...members.map(({ system }) => system.cluster),
+    authenticationCluster({ prefix: 'peer', secrets: ['a'], arrivals: evenly(2) }),
+    checkpointLeaseCluster({ prefix: 'replica' }),
+  ]
+  const nodes = [
+    ...clusters.flatMap((cluster) => Object.entries(cluster.nodes)),
+    ...members.map(({ name, system, replies }) => [name, createApplication(system, replies, name)]),
+  ]
+  const combined = scenario({
+    title: 'all systems',
+    nodes: Object.fromEntries(nodes),
+    until: seconds(20),
+    holds: clusters.flatMap(({ safety, liveness }) => [...safety, ...liveness]),
+  })
+  expect(Object.keys(combined.nodes)).toHaveLength(nodes.length)
+  expect(simulate(combined, { seed: 1 }).violations).toEqual([])
+  for (const { system, replies } of members) expect(replies).toEqual([system.reply])
+})

@@ -1,165 +1,238 @@
-import type { NodeSpec, PartDescriptor } from '../../node/definition.ts'
+// Divides the nodes and parts (instances of nested protocols) that a property reads into groups,
+// each of which is checked as a separate cluster.
+//
+// For a property of one kind, the standalone nodes are the main group, and the parts with the same
+// path and id are one further group each. A property of several kinds relates them to each other,
+// such as clients to servers, so singleton parts join the main group. Each id of named parts then
+// has a group that also contains the members of the main group.
+
+import type { NodeId } from '../../node/context.ts'
+import type { NodeSpec } from '../../node/definition.ts'
 import { isTracked, requestTracking } from '../changes/change-tracking.ts'
 import type { NodeView, WatchedNodes } from '../property.ts'
+import { listPartPaths, type PartPath } from './part-path.ts'
 
-/**
- * A part (an instance of a protocol nested inside a node), presented to properties as a node of its
- * own.
- */
-export interface PartOfNode {
+/** The name of the group that has the standalone nodes. */
+export const mainGroup = ''
+
+/** A node or part in one of its groups. */
+export interface Member {
   readonly group: string
   readonly view: NodeView
 }
 
-/**
- * The parts with the same name across nodes. A node without such a part appears as down, in the
- * initial state.
- */
-interface Group {
-  readonly nodes: WatchedNodes
-  /** Indexed by node, then by the node's part kinds. */
-  readonly views: readonly (readonly PartView[])[]
+/** The nodes and parts of a scenario that a property reads. */
+export class PropertyScope {
+  readonly specs: Readonly<Record<NodeId, NodeSpec>>
+  readonly hasSeveralKinds: boolean
+  private readonly kinds: readonly string[]
+  private readonly hostKind: string | undefined
+  private readonly pathsByDefinition = new Map<NodeSpec['definition'], readonly PartPath[]>()
+
+  /** @param hostKind if set, only parts directly inside this kind are read */
+  constructor(specs: PropertyScope['specs'], kinds: readonly string[], hostKind?: string) {
+    this.specs = specs
+    this.hasSeveralKinds = kinds.length > 1
+    this.kinds = kinds
+    this.hostKind = hostKind
+  }
+
+  /** Whether the property reads the node itself. */
+  isStandalone(node: NodeId): boolean {
+    return this.hostKind === undefined && this.kinds.includes(this.specs[node]!.kind)
+  }
+
+  /** Lists the node's nested protocols that the property reads, each after those inside it. */
+  listPaths(node: NodeId): readonly PartPath[] {
+    const { definition } = this.specs[node]!
+    let paths = this.pathsByDefinition.get(definition)
+    if (paths === undefined) {
+      paths = listPartPaths(definition).filter(
+        ({ definition: { kind }, hostKind }) =>
+          this.kinds.includes(kind) && hostKind === (this.hostKind ?? hostKind),
+      )
+      this.pathsByDefinition.set(definition, paths)
+    }
+    return paths
+  }
 }
 
-/** Groups the parts of the given protocols (`kinds`) by name. Groups are created on first use. */
+interface Group {
+  /** What the group's monitor is created with. A node without a part shows it as down. */
+  readonly nodes: WatchedNodes
+  readonly parts: readonly PartView[]
+  /** The nodes that are members, or may contain one. */
+  readonly nodeIds: ReadonlySet<NodeId>
+}
+
+/** What one node contributes to the groups. It is looked up on every event. */
+interface NodeEntry {
+  readonly isStandalone: boolean
+  readonly paths: readonly { readonly path: PartPath; readonly membersById: Map<string, Member> }[]
+}
+
+/** The groups of one run. They are created on first use. */
 export class PartGroups {
-  private readonly kinds: readonly string[]
-  private readonly specs: Readonly<Record<string, NodeSpec>>
+  private readonly scope: PropertyScope
   private readonly nodes: WatchedNodes
   private readonly groupsByName = new Map<string, Group>()
-  /**
-   * Per node, its part kinds, each with a cache of entries by part id. Looked up on every event.
-   */
-  private readonly partKindsByNode: {
-    readonly part: PartDescriptor
-    readonly entriesById: Map<string, PartOfNode>
-  }[][] = []
+  /** Indexed by node. */
+  private readonly entries: readonly NodeEntry[]
+  /** Whether there may be other groups that contain the members of the main group. */
+  private readonly isMainGroupShared: boolean
 
-  constructor(
-    kinds: readonly string[],
-    specs: Readonly<Record<string, NodeSpec>>,
-    nodes: WatchedNodes,
-  ) {
-    this.kinds = kinds
-    this.specs = specs
+  constructor(scope: PropertyScope, nodes: WatchedNodes) {
+    this.scope = scope
     this.nodes = nodes
+    this.entries = nodes.map(({ id }) => ({
+      isStandalone: scope.isStandalone(id),
+      paths: scope.listPaths(id).map((path) => ({ path, membersById: new Map() })),
+    }))
+    this.isMainGroupShared =
+      scope.hasSeveralKinds &&
+      this.entries.some(({ paths }) => paths.some(({ path }) => !path.isSingle))
   }
 
-  /** Returns the parts that a node currently has. */
-  listParts(node: NodeView): PartOfNode[] {
-    const found: PartOfNode[] = []
-    const kinds = (this.partKindsByNode[node.index] ??= listPartKinds(
-      this.specs[node.id]!,
-      this.kinds,
-    ).map((part) => ({
-      part,
-      entriesById: new Map(),
-    })))
-    // `of` returns the node's instances of this part kind, by id.
-    for (const [kindIndex, { part, entriesById }] of kinds.entries())
-      for (const id in part.of(node.state)) {
-        let entry = entriesById.get(id)
-        if (entry === undefined) {
-          const group = this.formatGroupName(part, id)
-          entry = {
-            group,
-            view: this.getOrCreateGroup(group, part, id, node).views[node.index]![kindIndex]!,
-          }
-          entriesById.set(id, entry)
-        }
-        found.push(entry)
-      }
-    return found
-  }
-
-  /**
-   * Returns the groups that currently have a part on some node, each with all potential members.
-   */
-  listPresent(): [group: string, nodes: WatchedNodes][] {
-    const names = new Set(
-      this.nodes.flatMap((node) => this.listParts(node).map(({ group }) => group)),
+  /** Lists a node and its current parts, once for each of their groups. */
+  listMembers(node: NodeView): Member[] {
+    const members = this.listOwnMembers(node)
+    if (!this.isMainGroupShared) return members
+    return members.flatMap(({ group, view }) =>
+      this.listIncluding(group).map((name) => ({ group: name, view })),
     )
-    return [...names].map((name) => [name, this.getMembers(name)])
   }
 
-  getMembers(group: string): WatchedNodes {
-    return this.groupsByName.get(group)!.nodes
+  /** Lists the groups that contain a group's members, starting with itself. */
+  listIncluding(group: string): string[] {
+    return group === mainGroup && this.isMainGroupShared ? this.listPresent() : [group]
   }
 
-  /** `id` is `''` for a part with one instance per node. With several kinds, only the id counts. */
-  private formatGroupName({ name }: PartDescriptor, id: string): string {
-    if (this.kinds.length > 1) return id === '' ? 'parts' : id
-    return id === '' ? name : `${name} ${id}`
+  /** Lists the groups that currently have a member, with the main group first. */
+  listPresent(): string[] {
+    const names = new Set<string>()
+    for (const node of this.nodes)
+      for (const { group } of this.listOwnMembers(node)) names.add(group)
+    return names.delete(mainGroup) ? [mainGroup, ...names] : [...names]
   }
 
-  private getOrCreateGroup(
-    name: string,
-    { name: part }: PartDescriptor,
-    id: string,
-    owner: NodeView,
-  ): Group {
-    let group = this.groupsByName.get(name)
-    if (group === undefined) {
-      const views = this.nodes.map((node) => {
-        const spec = this.specs[node.id]!
-        return listPartKinds(spec, this.kinds).map(
-          (kind) => new PartView(node, kind, spec, id, kind.name === part ? owner : node),
-        )
-      })
-      const members =
-        this.kinds.length > 1
-          ? [...this.nodes.filter(({ kind }) => this.kinds.includes(kind)), ...views.flat()]
-          : views.flat().filter((view) => view.name === part)
-      group = { views, nodes: members }
-      this.groupsByName.set(name, group)
+  /** Returns the nodes that a group's monitor is created with. */
+  getNodes(group: string): WatchedNodes {
+    return this.getGroup(group).nodes
+  }
+
+  /** Whether a node is a member of a group, or may contain one. */
+  involves(group: string, node: NodeId): boolean {
+    return this.getGroup(group).nodeIds.has(node)
+  }
+
+  /** Lists a node and its parts in a group, including parts that do not currently exist. */
+  listViews(group: string, node: NodeView): NodeView[] {
+    const parts = this.getGroup(group).parts.filter(({ index }) => index === node.index)
+    const hasStandalone = group === mainGroup || this.scope.hasSeveralKinds
+    return hasStandalone && this.scope.isStandalone(node.id) ? [node, ...parts] : parts
+  }
+
+  /** Returns the name of a part's group, and creates the group if it is new. */
+  openGroup(node: NodeView, path: PartPath, id: string): string {
+    const { hasSeveralKinds } = this.scope
+    if (hasSeveralKinds && path.isSingle) return mainGroup
+    const name = hasSeveralKinds ? id : `${path.name} ${id}`.trimEnd()
+    if (!this.groupsByName.has(name)) {
+      const parts = this.createViews(
+        id,
+        (other) =>
+          other.isSingle === path.isSingle && (hasSeveralKinds || other.name === path.name),
+        (other) => (other.name === path.name ? node : null),
+      )
+      this.groupsByName.set(
+        name,
+        hasSeveralKinds
+          ? this.withStandaloneNodes([...this.getGroup(mainGroup).parts, ...parts])
+          : { nodes: parts, parts, nodeIds: new Set(parts.map((part) => part.id)) },
+      )
     }
-    return group
+    return name
+  }
+
+  private listOwnMembers(node: NodeView): Member[] {
+    const { isStandalone, paths } = this.entries[node.index]!
+    const members: Member[] = isStandalone ? [{ group: mainGroup, view: node }] : []
+    for (const { path, membersById } of paths)
+      for (const id of path.listIds(node.state)) {
+        let member = membersById.get(id)
+        if (member === undefined) {
+          const group = this.openGroup(node, path, id)
+          const { parts } = this.getGroup(group)
+          const view = parts.find((part) => part.index === node.index && part.path === path)!
+          member = { group, view }
+          membersById.set(id, member)
+        }
+        members.push(member)
+      }
+    return members
+  }
+
+  private getGroup(name: string): Group {
+    if (name === mainGroup && !this.groupsByName.has(name)) {
+      const isMember = ({ isSingle }: PartPath) => isSingle && this.scope.hasSeveralKinds
+      this.groupsByName.set(name, this.withStandaloneNodes(this.createViews('', isMember)))
+    }
+    return this.groupsByName.get(name)!
+  }
+
+  private withStandaloneNodes(parts: readonly PartView[]): Group {
+    const members = [...this.nodes.filter(({ id }) => this.scope.isStandalone(id)), ...parts]
+    return {
+      nodes: [...this.nodes, ...parts],
+      parts,
+      nodeIds: new Set(members.map(({ id }) => id)),
+    }
+  }
+
+  /** @param findOwner returns a node that is known to have the instance of this path */
+  private createViews(
+    id: string,
+    isMember: (path: PartPath) => boolean,
+    findOwner?: (path: PartPath) => NodeView | null,
+  ): PartView[] {
+    return this.nodes.flatMap((node) => {
+      const { options } = this.scope.specs[node.id]!
+      return this.scope
+        .listPaths(node.id)
+        .filter(isMember)
+        .map((path) => new PartView(node, options, path, id, findOwner?.(path) ?? node))
+    })
   }
 }
 
-/** Returns the part kinds of a node's definition that are among `kinds`. */
-export function listPartKinds(
-  { definition }: NodeSpec,
-  kinds: readonly string[],
-): PartDescriptor[] {
-  // `holding` describes the protocols nested in this kind of node.
-  return definition.holding?.kinds.filter(({ definition: { kind } }) => kinds.includes(kind)) ?? []
-}
-
+/** A part, presented to properties as a node of its own. */
 class PartView implements NodeView {
   readonly id: string
   readonly index: number
   readonly kind: string
-  readonly name: string
+  readonly path: PartPath
   private readonly node: NodeView
-  private readonly part: PartDescriptor
-  private readonly partId: string
-  /** The state shown while the node has no such part. */
+  private readonly nodeOptions: unknown
+  private readonly instanceIds: readonly string[]
+  /** The options and state shown while the node has no such part. */
+  private readonly initialOptions: unknown
   private readonly initialState: unknown
 
-  /** @param owner a node that has a part of this group */
-  constructor(
-    node: NodeView,
-    part: PartDescriptor,
-    { options }: NodeSpec,
-    partId: string,
-    owner: NodeView,
-  ) {
+  /** @param owner the node whose instance supplies the creation arguments for the initial state */
+  constructor(node: NodeView, nodeOptions: unknown, path: PartPath, id: string, owner: NodeView) {
     this.id = node.id
     this.index = node.index
-    this.kind = part.definition.kind
-    this.name = part.name
+    this.kind = path.definition.kind
+    this.path = path
     this.node = node
-    this.part = part
-    this.partId = partId
-    const given = part.of(owner.state)[partId]?.given
-    // `unborn` creates a part's initial state; `given` is the argument that the part was created
-    // with.
-    this.initialState = part.unborn(partId, given, options, node.id).state
+    this.nodeOptions = nodeOptions
+    this.instanceIds = path.splitId(id)
+    this.initialOptions = path.resolveOptions(nodeOptions, this.instanceIds, owner)
+    this.initialState = path.definition.initial(this.initialOptions, node.id)
   }
 
   get up(): boolean {
-    return this.node.up && this.part.of(this.node.state)[this.partId] !== undefined
+    return this.node.up && this.exists()
   }
 
   /** Whether the enclosing node is a cluster member. */
@@ -168,7 +241,13 @@ class PartView implements NodeView {
   }
 
   get state(): unknown {
-    return this.part.of(this.node.state)[this.partId]?.state ?? this.initialState
+    return this.path.find(this.node.state, this.instanceIds)?.state ?? this.initialState
+  }
+
+  get options(): unknown {
+    return !this.path.isSingle && this.exists()
+      ? this.path.resolveOptions(this.nodeOptions, this.instanceIds, this.node)
+      : this.initialOptions
   }
 
   get tracksChanges(): boolean {
@@ -177,5 +256,9 @@ class PartView implements NodeView {
 
   trackChanges(): void {
     requestTracking(this.node)
+  }
+
+  private exists(): boolean {
+    return this.path.find(this.node.state, this.instanceIds) !== undefined
   }
 }

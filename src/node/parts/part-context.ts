@@ -304,7 +304,7 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
   }
 
   /** Names the instance in files and outputs. */
-  private get path(): string {
+  get path(): string {
     const { name } = this.owner.prefix
     return this.id === '' ? name : `${name}/${this.id}`
   }

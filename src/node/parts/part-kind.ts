@@ -13,7 +13,7 @@ import {
   PartPrefix,
   withAsker,
 } from './part-context.ts'
-import { getTaskQueue } from './task-queue.ts'
+import { getTaskQueue, setRunningPart } from './task-queue.ts'
 
 /** The field of a parent's state that holds nested protocols, by protocol name and instance id. */
 export interface ParentState {
@@ -226,12 +226,14 @@ export class PartKind implements PartDescriptor, PartOwner {
     if (instance === undefined) return
     const options = this.resolveOptions(id, instance.given, ctx.options)
     const partCtx = new PartContext(this, id, instance, options, caller, parentState, ctx)
+    setRunningPart(partCtx)
     step(this.definition, instance.state, input, partCtx)
+    setRunningPart(null)
     const { changed } = this.handlers
     changed?.(parentState, instance.state, ctx, id)
   }
 
-  private resolveOptions(id: string, given: unknown, options: unknown): unknown {
+  resolveOptions(id: string, given: unknown, options: unknown): unknown {
     let cache = this.optionsCache.get(options as object)
     if (cache === undefined) {
       cache = new Map()

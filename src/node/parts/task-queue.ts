@@ -10,6 +10,8 @@ interface Frame {
   readonly ctx: Context
   readonly queue: TaskQueue
   readonly outer: Frame | null
+  /** The nested protocol directly inside `ctx` that is handling an event. */
+  part: { readonly path: string } | null
 }
 
 let innermost: Frame | null = null
@@ -21,7 +23,7 @@ let innermost: Frame | null = null
 export function runWithTaskQueue(ctx: Context, handler: () => unknown): unknown {
   const queue: TaskQueue = []
   const outer = innermost
-  innermost = { ctx, queue, outer }
+  innermost = { ctx, queue, outer, part: null }
   try {
     let returned = handler()
     for (const task of queue) {
@@ -33,6 +35,19 @@ export function runWithTaskQueue(ctx: Context, handler: () => unknown): unknown 
   } finally {
     innermost = outer
   }
+}
+
+/** Records which nested protocol the innermost running handler has passed control to. */
+export function setRunningPart(part: Frame['part']): void {
+  innermost!.part = part
+}
+
+/** Returns the path of the nested protocol that is running, such as `ranges/a-m`, or else `''`. */
+export function getRunningPart(): string {
+  let path = ''
+  for (let frame = innermost; frame !== null; frame = frame.outer)
+    if (frame.part !== null) path = path === '' ? frame.part.path : `${frame.part.path}/${path}`
+  return path
 }
 
 /**

@@ -12,8 +12,9 @@ import type { Bytes } from '../../kernel/bytes.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { AnyMessage, NodeId } from '../../node/context.ts'
 import type { NodeSpec } from '../../node/definition.ts'
-import type { AnyRecord, Output, Send } from '../../node/effects.ts'
+import type { AnyRecord, Output, Send, SendWithOrigin } from '../../node/effects.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import { getRunningPart } from '../../node/parts/task-queue.ts'
 import { getMessageSize } from '../../node/sizes.ts'
 import type { EventList } from '../loop/event-list.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
@@ -42,7 +43,7 @@ interface HeldEffect {
   readonly to: NodeId | null
   /** A request's id, its negation for the reply, or 0. */
   readonly call: number
-  /** For an output, the nested protocol that produced it; otherwise `''`. */
+  /** The nested protocol that produced it; `''` for the node. */
   readonly part: string
   /** When its handler's writes are durable, in µs; −1 if there are none to wait for. */
   durableAt: Micros
@@ -74,7 +75,7 @@ export class EffectFeed {
 
   /** Queues the report of a sent message until {@link release}. Delivery is not affected. */
   holdSend(instance: NodeInstance, to: NodeId, message: AnyMessage, call: number): void {
-    this.hold(instance, message, to, call, '')
+    this.hold(instance, message, to, call, getRunningPart())
   }
 
   /** Keeps the effects of the handler that just ended until its writes are durable. */
@@ -99,7 +100,7 @@ export class EffectFeed {
       const { record, to, call, part, cause } = effect
       recorder.currentEntry = cause
       if (to === null) this.publishOutput(instance, record, part)
-      else this.publishSend(instance, to, record, call)
+      else this.publishSend(instance, to, record, call, part)
     }
     recorder.currentEntry = currentEntry
   }
@@ -112,8 +113,21 @@ export class EffectFeed {
     for (const reader of this.readers) reader.onOutput(output)
   }
 
-  publishSend(instance: NodeInstance, to: NodeId, message: AnyMessage, call: number): void {
-    const send = new LazySizeSend(instance, to, this.eventList.now, message as AnyRecord, call)
+  publishSend(
+    instance: NodeInstance,
+    to: NodeId,
+    message: AnyMessage,
+    call: number,
+    part = '',
+  ): void {
+    const send = new LazySizeSend(
+      instance,
+      to,
+      this.eventList.now,
+      message as AnyRecord,
+      call,
+      part,
+    )
     for (const reader of this.readers) reader.onSend(send)
   }
 
@@ -132,22 +146,31 @@ export class EffectFeed {
 }
 
 /** Measures the message only if a reader asks, since that costs more than delivering it. */
-class LazySizeSend implements Send {
+class LazySizeSend implements SendWithOrigin {
   readonly from: NodeId
   readonly to: NodeId
   readonly at: Micros
   readonly incarnation: number
   readonly message: AnyRecord
   readonly call: number
+  readonly part: string
   private readonly spec: NodeSpec
 
-  constructor(sender: NodeInstance, to: NodeId, at: Micros, message: AnyRecord, call: number) {
+  constructor(
+    sender: NodeInstance,
+    to: NodeId,
+    at: Micros,
+    message: AnyRecord,
+    call: number,
+    part: string,
+  ) {
     this.from = sender.id
     this.to = to
     this.at = at
     this.incarnation = sender.incarnation
     this.message = message
     this.call = call
+    this.part = part
     this.spec = sender.spec
   }
 

@@ -1,4 +1,4 @@
-import { liftToParts } from '../../checkers/parts/part-properties.ts'
+import { bindProperties } from '../../checkers/parts/part-properties.ts'
 import type { States } from '../../faults/fault.ts'
 import type { ClockOptions } from '../../node/instance/clock.ts'
 import * as is from '../../options/checks.ts'
@@ -103,10 +103,9 @@ function buildScenario<const N extends Nodes>(
     // Maps node states to an abstract state, for coverage.
     abstract: (parts.abstract as ((states: States) => string) | undefined) ?? null,
     // Properties that must hold, are expected to fail, and must be reached by some run.
-    // `liftToParts` adapts a property of a nested protocol to read it inside its parent nodes.
-    holds: (parts.holds ?? []).map((property) => liftToParts(property, parts.nodes)),
-    violates: (parts.violates ?? []).map((property) => liftToParts(property, parts.nodes)),
-    reaches: (parts.reaches ?? []).map((property) => liftToParts(property, parts.nodes)),
+    holds: bindProperties(parts.holds ?? [], parts.nodes),
+    violates: bindProperties(parts.violates ?? [], parts.nodes),
+    reaches: bindProperties(parts.reaches ?? [], parts.nodes),
     verify,
     variable,
     ...(swarm && { swarm }),

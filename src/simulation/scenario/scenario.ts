@@ -90,7 +90,10 @@ export interface ScenarioParts<N extends Nodes> {
    * nulls and the relative order of counters.
    */
   readonly abstract?: (states: StatesOfNodes<AllNodes<N>>) => string
-  /** Safety and liveness properties that every run must satisfy. */
+  /**
+   * Safety and liveness properties that every run must satisfy. Those of one name are checked and
+   * reported as one.
+   */
   readonly holds?: readonly Property[]
   /** Properties that some run is expected to violate, to demonstrate a bug. */
   readonly violates?: readonly Property[]

@@ -1,3 +1,4 @@
+import { listPartPaths } from '../../checkers/parts/part-path.ts'
 import type { Property } from '../../checkers/property.ts'
 import { validateFault } from '../../faults/validate.ts'
 import { formatTime } from '../../kernel/time.ts'
@@ -180,19 +181,22 @@ function validateProperties(parts: Definition, ids: readonly string[]): void {
   const kinds = new Set(
     ids.flatMap((id) => {
       const { kind, definition } = parts.nodes[id]!
-      // `holding.kinds` are the protocols nested in the node.
-      return [kind, ...(definition.holding?.kinds ?? []).map((part) => part.definition.kind)]
+      return [kind, ...listPartPaths(definition).map((path) => path.definition.kind)]
     }),
   )
-  const names = new Set<string>()
+  const typesByName = new Map<string, Property['type']>()
   // The properties that must hold, are expected to fail, and must be reached by some run.
   for (const list of ['holds', 'violates', 'reaches'] as const)
     for (const property of parts[list] ?? []) {
-      if (names.has(property.name))
+      // Systems that share a protocol share names. `holds` is the first list, and combines those.
+      const earlierType = typesByName.get(property.name)
+      const isCombined =
+        list === 'holds' && earlierType === property.type && earlierType !== 'distribution'
+      if (earlierType !== undefined && !isCombined)
         throw invalid(
           `Expected each property once in the scenario '${parts.title}', got '${property.name}' twice.`,
         )
-      names.add(property.name)
+      typesByName.set(property.name, property.type)
       if ((property.type === 'sometimes') !== (list === 'reaches'))
         throw invalid(
           list === 'reaches'

@@ -2,7 +2,7 @@ import { filterByKind, type Property } from '../../checkers/property.ts'
 import { cluster } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import { createRecoveryProperty } from '../../problems/recovery-property.ts'
-import type { SystemCluster } from '../../problems/system-cluster.ts'
+import type { ServerNaming, SystemCluster } from '../../problems/system-cluster.ts'
 import { type CorrespondentOptions, correspondent } from './correspondent.ts'
 import type { EndpointOptions } from './endpoint.ts'
 import {
@@ -14,7 +14,7 @@ import {
 } from './properties.ts'
 
 /** Options of `authenticationCluster`: those of each correspondent, and their number. */
-export interface AuthenticationClusterOptions extends CorrespondentOptions {
+export interface AuthenticationClusterOptions extends CorrespondentOptions, ServerNaming {
   /**
    * The number of correspondents, at least 2.
    * @defaultValue 3
@@ -23,19 +23,23 @@ export interface AuthenticationClusterOptions extends CorrespondentOptions {
 }
 
 /** Once faults have ended, every node accepts a new message from each of the others. */
-const channelsRecover: Property = createRecoveryProperty('every channel recovers', (nodes) => {
-  const correspondents = filterByKind(nodes, correspondent)
-  const sentBeforeHealing = correspondents.map(({ state }) => ({ ...state.endpoint.sent }))
-  return () => {
-    for (const [index, { id: from }] of correspondents.entries())
-      for (const { id: to, state } of correspondents) {
-        const highest = state.endpoint.inbound[from]?.highest ?? 0
-        if (to !== from && highest <= (sentBeforeHealing[index]![to] ?? 0))
-          return `${to} has accepted no new message from ${from}`
-      }
-    return true
-  }
-})
+const channelsRecover: Property = createRecoveryProperty(
+  'every channel recovers',
+  (nodes) => {
+    const correspondents = filterByKind(nodes, correspondent)
+    const sentBeforeHealing = correspondents.map(({ state }) => ({ ...state.endpoint.sent }))
+    return () => {
+      for (const [index, { id: from }] of correspondents.entries())
+        for (const { id: to, state } of correspondents) {
+          const highest = state.endpoint.inbound[from]?.highest ?? 0
+          if (to !== from && highest <= (sentBeforeHealing[index]![to] ?? 0))
+            return `${to} has accepted no new message from ${from}`
+        }
+      return true
+    }
+  },
+  [correspondent],
+)
 
 /**
  * Creates the correspondents (nodes that exchange authenticated messages) `n1`, `n2`, …. `client`
@@ -45,9 +49,9 @@ const channelsRecover: Property = createRecoveryProperty('every channel recovers
 export function authenticationCluster(
   options: AuthenticationClusterOptions,
 ): SystemCluster<EndpointOptions> {
-  const { servers, ...nodeOptions } = { ...options }
+  const { servers, prefix, ...nodeOptions } = { ...options }
   const count = is.integer({ default: 3, min: 2 })(servers, 'authenticationCluster().servers')
-  const nodes = cluster(count, correspondent(nodeOptions))
+  const nodes = cluster(count, correspondent(nodeOptions), prefix)
   const { secrets, windowSize } = nodeOptions
   return {
     nodes,

@@ -44,7 +44,7 @@ interface Writer {
 function commitsAreFenced(master: NodeKind<BatchMaster>): Property {
   return createSendProperty<BatchMessage | HdfsMessage>(
     'commits are exclusive and fenced',
-    [master.kind],
+    [master, nameNode],
     (nodes) => {
       const writers = new Map<AttemptId, Writer>()
       const writersByPath = new Map<string, Writer>()
@@ -76,7 +76,7 @@ function commitsAreFenced(master: NodeKind<BatchMaster>): Property {
       }
 
       return {
-        onSend({ from, message }) {
+        onMessage({ from, message }) {
           if (message.type === 'launch') {
             const { output } = message.task as BatchTask
             if (output.to !== 'file') return true
@@ -142,12 +142,12 @@ function checkWorker(id: NodeId, { master, attempts, cache }: BatchWorker, size:
  * and keeps accurate counters.
  */
 function workersAreConsistent(worker: NodeKind<BatchWorker>, cacheSize: number): Property {
-  return createSendProperty<BatchMessage>('workers are consistent', [worker.kind], (nodes) => {
+  return createSendProperty<BatchMessage>('workers are consistent', [worker], (nodes) => {
     const outputIds = new Map<AttemptId, string>()
     const getWorker = (id: NodeId) => nodes.find((node) => node.id === id)!.state as BatchWorker
     return {
       onChange: ({ id, state }: NodeView<BatchWorker>) => checkWorker(id, state, cacheSize),
-      onSend({ from, message }) {
+      onMessage({ from, message }) {
         if (message.type === 'launch') {
           const { output } = message.task as BatchTask
           if (output.to === 'disk') outputIds.set(message.attempt, output.id)

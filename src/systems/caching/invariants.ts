@@ -31,7 +31,7 @@ const indexWebServers = (nodes: WatchedNodes) =>
  */
 export const databasesKeepTheirLog: Property = createSendProperty<CachingMessage>(
   'databases keep their log',
-  [database.kind],
+  [database],
   (nodes) => {
     const databases = indexDatabases(nodes)
     const writtenKeys: string[] = []
@@ -40,10 +40,8 @@ export const databasesKeepTheirLog: Property = createSendProperty<CachingMessage
     const confirmations = new Map<NodeId, number>()
     const running = new Set<NodeId>()
     return {
-      onSend({ from, to, message }) {
+      onMessage({ from, message }) {
         if (message.type !== 'caughtUp' && message.type !== 'written') return null
-        // Other nodes may use the same message types with different fields.
-        if (!databases.has(from) && !databases.has(to)) return null
         const position = message.type === 'written' ? message.version : message.position
         confirmations.set(from, Math.max(confirmations.get(from) ?? 0, position))
         const log = databases.get(from)?.state.log
@@ -88,7 +86,7 @@ export const databasesKeepTheirLog: Property = createSendProperty<CachingMessage
  */
 export const fillsAreFresh: Property = createSendProperty<CachingMessage>(
   'fills are as new as their lease',
-  [database.kind],
+  [database, webServer],
   (nodes) => {
     const databases = indexDatabases(nodes)
     const webServers = indexWebServers(nodes)
@@ -100,7 +98,7 @@ export const fillsAreFresh: Property = createSendProperty<CachingMessage>(
         durableLengths.set(id, (state as Database).log.length)
         return null
       },
-      onSend({ from, to, message }) {
+      onMessage({ from, to, message }) {
         if (message.type === 'lease' && webServers.has(to)) {
           const { master, database: local } = webServers.get(to)!.options
           const source = message.isMarked ? (master ?? local) : local
@@ -132,38 +130,46 @@ interface SentRequests {
 
 /**
  * A web server never reuses a request id. It sets a write's remote marker before the write, and
- * deletes the key afterwards, even if the write timed out. Nested web servers are not checked.
+ * deletes the key afterwards, even if the write timed out.
  */
-export const webServersKeepTheOrder: Property = createSendProperty<CachingMessage>(
-  'web servers mark, write and delete in order',
-  [],
-  (nodes) => {
-    const webServers = indexWebServers(nodes)
-    const sentByServer = new Map<NodeId, SentRequests>()
-    for (const id of webServers.keys())
-      sentByServer.set(id, { lastId: 0, incarnation: 0, markers: new Set(), undeleted: new Map() })
-    return {
-      onSend({ from, message, incarnation }) {
-        const sent = sentByServer.get(from)
-        if (sent === undefined || !('id' in message)) return null
-        if (message.id <= sent.lastId) return `${from} reuses the request id ${message.id}`
-        sent.lastId = message.id
-        const { markers, undeleted } = sent
-        if (incarnation !== sent.incarnation) undeleted.clear()
-        sent.incarnation = incarnation
-        if (message.type === 'mark') markers.add(message.marker)
-        if (message.type !== 'write' && message.type !== 'delete') return true
-        const { key } = message
-        const { state, options } = webServers.get(from)!
-        const count = (undeleted.get(key) ?? 0) + (message.type === 'write' ? 1 : -1)
-        undeleted.set(key, count)
-        if (message.type === 'delete')
-          return count >= 0 || `${from} deletes ${key} before writing it`
-        if (options.master !== null && options.remoteMarkers && !markers.delete(message.marker!))
-          return `${from} writes ${key} without a remote marker of its own`
-        const pending = Object.values(state.writes).filter((write) => write.key === key)
-        return count <= pending.length || `${from} ended a write of ${key} without deleting it`
-      },
-    }
-  },
-)
+export const webServersKeepTheOrder: Property = {
+  ...createSendProperty<CachingMessage>(
+    'web servers mark, write and delete in order',
+    [webServer],
+    (nodes) => {
+      const webServers = indexWebServers(nodes)
+      const sentByServer = new Map<NodeId, SentRequests>()
+      for (const id of webServers.keys())
+        sentByServer.set(id, {
+          lastId: 0,
+          incarnation: 0,
+          markers: new Set(),
+          undeleted: new Map(),
+        })
+      return {
+        onSend({ from, message, incarnation }) {
+          if (!('id' in message)) return null
+          const sent = sentByServer.get(from)!
+          if (message.id <= sent.lastId) return `${from} reuses the request id ${message.id}`
+          sent.lastId = message.id
+          const { markers, undeleted } = sent
+          if (incarnation !== sent.incarnation) undeleted.clear()
+          sent.incarnation = incarnation
+          if (message.type === 'mark') markers.add(message.marker)
+          if (message.type !== 'write' && message.type !== 'delete') return true
+          const { key } = message
+          const { state, options } = webServers.get(from)!
+          const count = (undeleted.get(key) ?? 0) + (message.type === 'write' ? 1 : -1)
+          undeleted.set(key, count)
+          if (message.type === 'delete')
+            return count >= 0 || `${from} deletes ${key} before writing it`
+          if (options.master !== null && options.remoteMarkers && !markers.delete(message.marker!))
+            return `${from} writes ${key} without a remote marker of its own`
+          const pending = Object.values(state.writes).filter((write) => write.key === key)
+          return count <= pending.length || `${from} ended a write of ${key} without deleting it`
+        },
+      }
+    },
+  ),
+  optionalKinds: [webServer.kind],
+}

@@ -170,7 +170,6 @@ export function readersSeeTheLastWrite(within: Micros): Property {
 
 /** A read returns version 0 or a version that was written to its own key. */
 export const readsReturnWrittenVersions: Property = {
-  // A nested web server is shown only the nodes of the listed kinds.
   ...createMemoryProperty('reads return written versions', [database.kind, webServer.kind], {
     memory: () => ({}),
     observer(nodes) {
@@ -209,4 +208,5 @@ export const invalidationsArrive: Property = createRecoveryProperty(
       return true
     }
   },
+  [database],
 )

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../node/context.ts'
 import { cluster } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
-import type { SystemCluster } from '../../problems/system-cluster.ts'
+import type { ServerNaming, SystemCluster } from '../../problems/system-cluster.ts'
 import { cassandra } from './cassandra.ts'
 import { responsesHaveQuorums } from './invariants/coordinators.ts'
 import { transactionsFollowPaxos } from './invariants/paxos.ts'
@@ -17,8 +17,9 @@ import { type CassandraOptions, cassandraShape } from './options.ts'
 import { newerWritesStay } from './properties.ts'
 import type { CassandraNode } from './state.ts'
 
-interface ClusterOptions<Count extends number = number>
-  extends Omit<CassandraOptions, 'bootstrap'> {
+interface ClusterOptions<Count extends number = number, Prefix extends string = string>
+  extends Omit<CassandraOptions, 'bootstrap'>,
+    ServerNaming<Prefix> {
   /**
    * Number of founding members, named `n1`, `n2`, ….
    * @defaultValue 3
@@ -27,7 +28,11 @@ interface ClusterOptions<Count extends number = number>
 }
 
 const { bootstrap: _bootstrap, ...serverShape } = cassandraShape
-const checkOptions = is.options<ClusterOptions>({ ...serverShape, servers: is.integer() })
+const checkOptions = is.options<ClusterOptions>({
+  ...serverShape,
+  servers: is.integer(),
+  prefix: is.string(),
+})
 
 /**
  * Creates the founding members of a Cassandra cluster. What clients may observe depends on their
@@ -35,13 +40,13 @@ const checkOptions = is.options<ClusterOptions>({ ...serverShape, servers: is.in
  * for `cassandraClient`.
  * @throws UsageError if an option is invalid.
  */
-export function cassandraCluster<const Count extends number = 3>(
-  options: ClusterOptions<Count> = {},
+export function cassandraCluster<const Count extends number = 3, const Prefix extends string = 'n'>(
+  options: ClusterOptions<Count, Prefix> = {},
 ): Omit<SystemCluster<{ readonly servers: readonly NodeId[] }>, 'nodes'> & {
-  readonly nodes: ReturnType<typeof cluster<CassandraNode, Count>>
+  readonly nodes: ReturnType<typeof cluster<CassandraNode, Count, Prefix>>
 } {
-  const { servers: count = 3, ...serverOptions } = checkOptions(options, 'cassandraCluster()')
-  const nodes = cluster(count as Count, cassandra(serverOptions))
+  const { servers: count = 3, prefix, ...server } = checkOptions(options, 'cassandraCluster()')
+  const nodes = cluster(count as Count, cassandra(server), prefix as Prefix)
   const servers = Object.keys(nodes)
   return {
     nodes,

@@ -1,6 +1,7 @@
+import { restrictToHost } from '../../checkers/parts/part-properties.ts'
 import { cluster } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
-import type { SystemCluster } from '../../problems/system-cluster.ts'
+import type { ServerNaming, SystemCluster } from '../../problems/system-cluster.ts'
 import { raftInvariants } from '../../protocols/raft/properties/invariants.ts'
 import {
   checkpointsFollowLeases,
@@ -11,7 +12,7 @@ import {
 import { type CheckpointingReplicaOptions, checkpointingReplica, replicaShape } from './replica.ts'
 
 /** Options of `checkpointLeaseCluster`: those of each replica, and their number. */
-export interface CheckpointLeaseClusterOptions extends CheckpointingReplicaOptions {
+export interface CheckpointLeaseClusterOptions extends CheckpointingReplicaOptions, ServerNaming {
   /** The number of replicas, at least 2, since the leader takes no checkpoint. @defaultValue 3 */
   readonly servers?: number
 }
@@ -19,6 +20,7 @@ export interface CheckpointLeaseClusterOptions extends CheckpointingReplicaOptio
 const checkOptions = is.options<CheckpointLeaseClusterOptions>({
   ...replicaShape,
   servers: is.integer({ min: 2 }),
+  prefix: is.string(),
 })
 
 /**
@@ -29,14 +31,18 @@ const checkOptions = is.options<CheckpointLeaseClusterOptions>({
 export function checkpointLeaseCluster(
   options: CheckpointLeaseClusterOptions = {},
 ): SystemCluster<object> {
-  const { servers: count = 3, ...replica } = checkOptions(options, 'checkpointLeaseCluster()')
-  const nodes = cluster(count, checkpointingReplica(replica))
+  const {
+    servers: count = 3,
+    prefix,
+    ...replica
+  } = checkOptions(options, 'checkpointLeaseCluster()')
+  const nodes = cluster(count, checkpointingReplica(replica), prefix)
   return {
     nodes,
     servers: Object.keys(nodes),
     client: {},
     safety: [
-      ...raftInvariants,
+      ...restrictToHost(checkpointingReplica, raftInvariants),
       oneCheckpointAtATime,
       leaderTakesNoCheckpoint,
       checkpointsFollowLeases,

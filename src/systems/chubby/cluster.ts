@@ -1,6 +1,6 @@
 import { cluster } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
-import type { SystemCluster } from '../../problems/system-cluster.ts'
+import type { ServerNaming, SystemCluster } from '../../problems/system-cluster.ts'
 import { multiPaxosInvariants } from '../../protocols/paxos/multi/invariants.ts'
 import { chubby } from './chubby.ts'
 import { clientInvariants } from './invariants/clients.ts'
@@ -10,12 +10,16 @@ import { type ChubbyClientOptions, type ChubbyOptions, cellShape } from './optio
 import { chubbySafety, failoverIsAcknowledgedFirst, masterServes } from './properties.ts'
 
 /** Options of `chubbyCluster`: those of each replica, and their number. */
-export interface ChubbyClusterOptions extends ChubbyOptions {
+export interface ChubbyClusterOptions extends ChubbyOptions, ServerNaming {
   /** The number of replicas. @defaultValue 5 */
   readonly servers?: number
 }
 
-const checkOptions = is.options<ChubbyClusterOptions>({ ...cellShape, servers: is.integer() })
+const checkOptions = is.options<ChubbyClusterOptions>({
+  ...cellShape,
+  servers: is.integer(),
+  prefix: is.string(),
+})
 
 /**
  * Creates a Chubby cell with the replicas `n1`, `n2`, …, and its properties.
@@ -24,9 +28,9 @@ const checkOptions = is.options<ChubbyClusterOptions>({ ...cellShape, servers: i
 export function chubbyCluster(
   options: ChubbyClusterOptions = {},
 ): SystemCluster<ChubbyClientOptions> {
-  const { servers: count = 5, ...replica } = checkOptions(options, 'chubbyCluster()')
+  const { servers: count = 5, prefix, ...replica } = checkOptions(options, 'chubbyCluster()')
   const { driftBound, bug } = replica
-  const nodes = cluster(count, chubby(replica))
+  const nodes = cluster(count, chubby(replica), prefix)
   const servers = Object.keys(nodes)
   return {
     nodes,

@@ -3,7 +3,7 @@ import type { NodeId } from '../../node/context.ts'
 import { cluster } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import { createRecoveryProperty } from '../../problems/recovery-property.ts'
-import type { SystemCluster } from '../../problems/system-cluster.ts'
+import type { ServerNaming, SystemCluster } from '../../problems/system-cluster.ts'
 import {
   type CrdtOptions,
   type CrdtReplica,
@@ -15,7 +15,7 @@ import {
 import type { CrdtSessionOptions } from './session.ts'
 
 /** Options of `crdtCluster`: those of each replica, and their number. */
-export interface CrdtClusterOptions extends CrdtOptions {
+export interface CrdtClusterOptions extends CrdtOptions, ServerNaming {
   /**
    * The number of replicas.
    * @defaultValue 3
@@ -23,9 +23,10 @@ export interface CrdtClusterOptions extends CrdtOptions {
   readonly servers?: number
 }
 
-const checkOptions = is.options<CrdtClusterOptions>({ ...replicaShape, servers: is.integer() }, [
-  'data',
-])
+const checkOptions = is.options<CrdtClusterOptions>(
+  { ...replicaShape, servers: is.integer(), prefix: is.string() },
+  ['data'],
+)
 
 /**
  * A replica never forgets an update, and has each one once, in its author's order and with all
@@ -98,20 +99,21 @@ const updatesPropagate: Property = createRecoveryProperty(
         if (!Object.hasOwn(state.known, update)) return `${id} lacks the update ${update}`
     return true
   },
+  [crdtReplica],
 )
 
 /**
- * Creates the replicas `n1`, `n2`, … of one object. `client` connects to `n1`. For `liveness`,
- * updates must stop before the run ends.
+ * Creates the replicas `n1`, `n2`, … of one object. `client` connects to the first. For
+ * `liveness`, updates must stop before the run ends.
  * @throws UsageError if an option is invalid.
  */
 export function crdtCluster(options: CrdtClusterOptions): SystemCluster<CrdtSessionOptions> {
-  const { servers = 3, ...replica } = checkOptions(options, 'crdtCluster()')
-  const nodes = cluster(servers, crdtReplica(replica))
+  const { servers = 3, prefix, ...replica } = checkOptions(options, 'crdtCluster()')
+  const nodes = cluster(servers, crdtReplica(replica), prefix)
   return {
     nodes,
     servers: Object.keys(nodes),
-    client: { replica: 'n1' },
+    client: { replica: Object.keys(nodes)[0]! },
     safety: [
       dataMeansItsUpdates(replica.data),
       updatesAreCausal,

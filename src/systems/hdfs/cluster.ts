@@ -1,4 +1,3 @@
-import { ignoreUnrelatedMessages } from '../../checkers/send-property.ts'
 import { Random } from '../../kernel/random.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { NodeSpec } from '../../node/definition.ts'
@@ -88,15 +87,12 @@ export function hdfsCluster<const Id extends NodeId, const Standby extends boole
     servers,
     safety: [
       ...hdfsSafety,
-      ...(journalNodes.length > 0 ? [singleWriter] : []),
-      ...ignoreUnrelatedMessages(servers, [
-        ...(journalNodes.length > 0 ? [journalNodesKeepPromises] : []),
-        repliesAreDurable,
-        editsAreValid,
-        commandsAreJustified(settings),
-        replicasKeepTheirRecords,
-        servedRecordsAreValid,
-      ]),
+      ...(journalNodes.length > 0 ? [singleWriter, journalNodesKeepPromises] : []),
+      repliesAreDurable,
+      editsAreValid,
+      commandsAreJustified(settings),
+      replicasKeepTheirRecords,
+      servedRecordsAreValid,
     ],
     liveness: hdfsLiveness,
     machines: racks(options.racks),

@@ -1,6 +1,7 @@
+import { restrictToHost } from '../../checkers/parts/part-properties.ts'
 import { cluster } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
-import type { SystemCluster } from '../../problems/system-cluster.ts'
+import type { ServerNaming, SystemCluster } from '../../problems/system-cluster.ts'
 import { raftInvariants } from '../../protocols/raft/properties/invariants.ts'
 import { leaderIsElected } from '../../protocols/raft/properties/properties.ts'
 import type { LeaseLockOptions } from './lock.ts'
@@ -8,12 +9,16 @@ import { renewalsAreConfirmed } from './properties.ts'
 import { type LeaseServerOptions, leaseServer, serverShape } from './server.ts'
 
 /** Options of `leaseLockCluster`: those of each server, and their number. */
-export interface LeaseLockClusterOptions extends LeaseServerOptions {
+export interface LeaseLockClusterOptions extends LeaseServerOptions, ServerNaming {
   /** The number of servers. @defaultValue 3 */
   readonly servers?: number
 }
 
-const checkOptions = is.options<LeaseLockClusterOptions>({ ...serverShape, servers: is.integer() })
+const checkOptions = is.options<LeaseLockClusterOptions>({
+  ...serverShape,
+  servers: is.integer(),
+  prefix: is.string(),
+})
 
 /**
  * Creates a lease lock service with the servers `n1`, `n2`, …, and its properties.
@@ -23,15 +28,15 @@ const checkOptions = is.options<LeaseLockClusterOptions>({ ...serverShape, serve
 export function leaseLockCluster(
   options: LeaseLockClusterOptions = {},
 ): SystemCluster<LeaseLockOptions> {
-  const { servers: count = 3, ...server } = checkOptions(options, 'leaseLockCluster()')
+  const { servers: count = 3, prefix, ...server } = checkOptions(options, 'leaseLockCluster()')
   const { ttl, bug } = server
-  const nodes = cluster(count, leaseServer(server))
+  const nodes = cluster(count, leaseServer(server), prefix)
   const servers = Object.keys(nodes)
   return {
     nodes,
     servers,
     client: { servers, ...(ttl !== undefined && { ttl }), ...(bug && { bug }) },
-    safety: [...raftInvariants, renewalsAreConfirmed(servers)],
-    liveness: [leaderIsElected()],
+    safety: [...restrictToHost(leaseServer, raftInvariants), renewalsAreConfirmed],
+    liveness: restrictToHost(leaseServer, [leaderIsElected()]),
   }
 }

@@ -1,6 +1,6 @@
 import { cluster } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
-import type { SystemCluster } from '../../problems/system-cluster.ts'
+import type { ServerNaming, SystemCluster } from '../../problems/system-cluster.ts'
 import { type BackendOptions, backend } from './backend.ts'
 import { balancer } from './balancer.ts'
 import type { BalancerClientOptions } from './client.ts'
@@ -23,7 +23,7 @@ import {
 import { balancersFollowTheirOptions } from './transitions.ts'
 
 /** Options of `loadBalancingCluster`. */
-export interface LoadBalancingClusterOptions {
+export interface LoadBalancingClusterOptions extends ServerNaming {
   /**
    * The number of backends.
    * @defaultValue 3
@@ -37,6 +37,7 @@ export interface LoadBalancingClusterOptions {
 
 const checkOptions = is.options<LoadBalancingClusterOptions>({
   servers: is.integer(),
+  prefix: is.string(),
   balancer: is.record(is.anything),
   backend: is.record(is.anything),
 })
@@ -49,8 +50,8 @@ const checkOptions = is.options<LoadBalancingClusterOptions>({
 export function loadBalancingCluster(
   options: LoadBalancingClusterOptions = {},
 ): SystemCluster<BalancerClientOptions> {
-  const { servers = 3 } = checkOptions(options, 'loadBalancingCluster()')
-  const backends = cluster(servers, backend(options.backend ?? {}))
+  const { servers = 3, prefix } = checkOptions(options, 'loadBalancingCluster()')
+  const backends = cluster(servers, backend(options.backend ?? {}), prefix)
   const nodes = {
     lb: balancer({ ...options.balancer, servers: Object.keys(backends) }),
     ...backends,

@@ -7,7 +7,7 @@ import {
   filterByKind,
   type Property,
 } from '../../checkers/property.ts'
-import type { TraceMonitor } from '../../checkers/trace-property.ts'
+import { createSendProperty } from '../../checkers/send-property.ts'
 import type { NodeId } from '../../node/context.ts'
 import { createRecoveryProperty } from '../../problems/recovery-property.ts'
 import { type Backend, type BackendOptions, backend } from './backend.ts'
@@ -96,21 +96,17 @@ export const backendsFollowTheirOptions: Property = createMemoryProperty(
  * A balancer considers a server unhealthy once it has left `fall` checks in a row unanswered, and
  * healthy again only after it has answered `rise` in a row.
  */
-export const healthFollowsChecks: Property = {
-  name: 'health follows the checks',
-  type: 'always',
-  kinds: [balancer.kind],
-  readsTrace: true,
-  monitor(): TraceMonitor {
+export const healthFollowsChecks: Property = createSendProperty<ServingMessage>(
+  'health follows the checks',
+  [balancer],
+  () => {
     interface Target {
       readonly checks: { readonly round: number; isAnswered: boolean }[]
       wasHealthy: boolean
     }
     const targetsByBalancer = new Map<NodeId, Map<NodeId, Target>>()
-    let checkCount = 0
     return {
-      onSend({ from, to, message: sent }) {
-        const message = sent as ServingMessage
+      onMessage({ from, to, message }) {
         if (message.type === 'healthCheck') {
           const targets = targetsByBalancer.get(from) ?? new Map<NodeId, Target>()
           const target = targets.get(to) ?? { checks: [], wasHealthy: true }
@@ -123,9 +119,9 @@ export const healthFollowsChecks: Property = {
         }
         return null
       },
-      changed(node) {
-        const { id, up, state, options } = node as BalancerView
+      onChange({ id, up, state, options }: BalancerView) {
         if (!up) targetsByBalancer.delete(id)
+        let result: true | null = null
         for (const [server, target] of targetsByBalancer.get(id) ?? []) {
           const { fall, rise } = options.healthChecks!
           const { checks, wasHealthy } = target
@@ -134,44 +130,46 @@ export const healthFollowsChecks: Property = {
             return `${id} takes its latest check of ${server} for answered`
           target.wasHealthy = isHealthy
           if (!target.wasHealthy) continue
-          checkCount++
+          result = true
           // The latest check is still pending, so it is not one of the `fall` that have failed.
           if (checks.length > fall && !checks.slice(-fall - 1).some(({ isAnswered }) => isAnswered))
             return `${id} considers ${server} healthy after ${fall} unanswered checks`
           if (!wasHealthy && !checks.slice(-rise).every(({ isAnswered }) => isAnswered))
             return `${id} restores ${server} before it has answered ${rise} checks in a row`
         }
-        return null
+        return result
       },
-      // The number of checks that could have failed.
-      exercised: () => checkCount,
     }
   },
-}
+)
 
 /**
  * At the end of the run, balancers and backends have ended the requests that they had sent when
  * faults ended (`healAt`), and each balancer considers every running server healthy.
  */
-export const balancersRecover: Property = createRecoveryProperty('balancers recover', (nodes) => {
-  const balancers = filterByKind(nodes, balancer)
-  const lastIds = balancers.map(({ state }) => state.lastId)
-  const backends = filterByKind(nodes, backend)
-  const lastCallIds = backends.map(({ state }) => state.lastId)
-  return () => {
-    for (const [index, { id, state }] of backends.entries())
-      if (Object.keys(state.calling).some((call) => Number(call) <= lastCallIds[index]!))
-        return `${id} still awaits a call from before healAt`
-    const running = new Set(nodes.filter(({ up }) => up).map(({ id }) => id))
-    for (const [index, { id, state }] of balancers.entries()) {
-      const pending = Object.keys({ ...state.attempts, ...state.backingOff })
-      if (pending.some((attempt) => Number(attempt) <= lastIds[index]!))
-        return `${id} still has a request from before healAt`
-      const unhealthy = state.servers.find(
-        (server) => running.has(server) && state.upstreams[server]?.isHealthy === false,
-      )
-      if (unhealthy !== undefined) return `${id} still considers ${unhealthy} unhealthy`
+export const balancersRecover: Property = createRecoveryProperty(
+  'balancers recover',
+  (nodes) => {
+    const balancers = filterByKind(nodes, balancer)
+    const lastIds = balancers.map(({ state }) => state.lastId)
+    const backends = filterByKind(nodes, backend)
+    const lastCallIds = backends.map(({ state }) => state.lastId)
+    return () => {
+      for (const [index, { id, state }] of backends.entries())
+        if (Object.keys(state.calling).some((call) => Number(call) <= lastCallIds[index]!))
+          return `${id} still awaits a call from before healAt`
+      const running = new Set(nodes.filter(({ up }) => up).map(({ id }) => id))
+      for (const [index, { id, state }] of balancers.entries()) {
+        const pending = Object.keys({ ...state.attempts, ...state.backingOff })
+        if (pending.some((attempt) => Number(attempt) <= lastIds[index]!))
+          return `${id} still has a request from before healAt`
+        const unhealthy = state.servers.find(
+          (server) => running.has(server) && state.upstreams[server]?.isHealthy === false,
+        )
+        if (unhealthy !== undefined) return `${id} still considers ${unhealthy} unhealthy`
+      }
+      return true
     }
-    return true
-  }
-})
+  },
+  [balancer, backend],
+)

@@ -1,4 +1,3 @@
-import { ignoreUnrelatedMessages } from '../../checkers/send-property.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
 import * as is from '../../options/checks.ts'
@@ -58,10 +57,7 @@ export function mapReduceCluster(options: MapReduceOptions): MapReduceCluster & 
     return [masterNode(settings), workerNode(settings)]
   })
   const invariants = createMapReduceInvariants(cluster.nodes.master.options as MapReduceSettings)
-  const safety = [
-    ...mapReduceSafety({ ...cluster, jobs }),
-    ...ignoreUnrelatedMessages(cluster.servers, invariants),
-  ]
+  const safety = [...mapReduceSafety({ ...cluster, jobs }), ...invariants]
   return { ...cluster, jobs, safety, liveness: [everyJobSucceeds] }
 }
 

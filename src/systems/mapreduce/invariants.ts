@@ -15,10 +15,10 @@ import { mapReduceWorker } from './worker.ts'
  * fetches of that very output count against it, and enough of them make it run again.
  */
 function mapOutputsAreTracked(jobs: readonly MapReduceJob[]): Property {
-  return createSendProperty<BatchMessage>('map outputs are tracked', [mapReduceMaster.kind], () => {
+  return createSendProperty<BatchMessage>('map outputs are tracked', [mapReduceMaster], () => {
     const failedFetches = new Map<string, number>()
     return {
-      onSend({ message }) {
+      onMessage({ message }) {
         if (message.type === 'fetchFailed')
           for (const { id } of message.inputs)
             failedFetches.set(id, (failedFetches.get(id) ?? 0) + 1)
@@ -50,7 +50,7 @@ function mapOutputsAreTracked(jobs: readonly MapReduceJob[]): Property {
 function failuresAreCounted(maxAttempts: number): Property {
   return createSendProperty<BatchMessage>(
     'task failures are counted',
-    [mapReduceMaster.kind],
+    [mapReduceMaster],
     (nodes) => {
       const master = nodes.find(({ kind }) => kind === mapReduceMaster.kind)!
       /** By job and task name: the record on which each failed attempt threw. */
@@ -72,7 +72,7 @@ function failuresAreCounted(maxAttempts: number): Property {
       }
 
       return {
-        onSend({ message }) {
+        onMessage({ message }) {
           if (message.type === 'launch') return checkLaunch(message.task as MapReduceTask)
           if (message.type !== 'statusUpdate') return null
           const report = message.report as Report<unknown>

@@ -1,3 +1,4 @@
+import { restrictToHost } from '../../checkers/parts/part-properties.ts'
 import type { NodeId } from '../../node/context.ts'
 import { cluster } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
@@ -51,8 +52,7 @@ export function rangeCluster(
     client: { driver: 'driver', ...bugOption },
     // `foundingMembersAgree`: all replicas of a key range start with the same set of Raft voters.
     safety: [
-      ...raftSafety,
-      raftStatesAgree,
+      ...restrictToHost(rangeStore, [...raftSafety, raftStatesAgree]),
       eachKeyHasOneRange,
       foundingMembersAgree,
       rangesHandOverTheirKeys,

@@ -7,7 +7,7 @@ import {
   filterByKind,
   type Property,
 } from '../../checkers/property.ts'
-import type { TraceMonitor } from '../../checkers/trace-property.ts'
+import { createSendProperty } from '../../checkers/send-property.ts'
 import type { NodeId } from '../../node/context.ts'
 import { type SearchLeaf, searchLeaf } from './leaf.ts'
 import type { Query, SearchMessage } from './messages.ts'
@@ -91,33 +91,28 @@ class RootAccount {
  * The root queries every shard, tries no leaf twice, avoids leaves on probation, pays for each
  * hedge, and cancels the requests that it no longer needs.
  */
-export const queriesAreAccountedFor: Property = {
-  name: 'queries are accounted for',
-  type: 'always',
-  kinds: [searchRoot.kind],
-  readsTrace: true,
-  monitor(nodes): TraceMonitor {
+export const queriesAreAccountedFor: Property = createSendProperty<SearchMessage>(
+  'queries are accounted for',
+  [searchRoot],
+  (nodes) => {
     const root = filterByKind(nodes, searchRoot)[0] as RootView
     let account = new RootAccount(root)
-    let checkCount = 0
     return {
-      onSend({ from, to, message: sent }) {
-        const message = sent as SearchMessage
+      onMessage({ from, message }) {
         if (message.type === 'partial') account.close(from, message.id)
-        if (from !== root.id) return null
-        if (message.type === 'cancel') account.close(to, message.id)
-        if (message.type !== 'query') return null
-        checkCount++
-        return account.addQuery(to, message)
+        return null
       },
-      changed({ up }) {
+      onSend({ to, message }) {
+        if (message.type === 'cancel') account.close(to, message.id)
+        return message.type === 'query' ? (account.addQuery(to, message) ?? true) : null
+      },
+      onChange({ up }) {
         if (!up) account = new RootAccount(root)
         return account.checkState()
       },
-      exercised: () => checkCount,
     }
   },
-}
+)
 
 /** A leaf is never idle while a query waits, and every waiting query is in its queue. */
 export const leavesKeepWorking: Property = createMemoryProperty(

@@ -1,4 +1,3 @@
-import { ignoreUnrelatedMessages } from '../../checkers/send-property.ts'
 import type { Bytes } from '../../kernel/bytes.ts'
 import * as is from '../../options/checks.ts'
 import { submissionOptionChecks } from '../../protocols/scheduling/options.ts'
@@ -88,6 +87,6 @@ export function sparkCluster(options: SparkOptions): SparkCluster & BatchSystem 
     return [driverNode(settings), executorNode(settings)]
   })
   const invariants = createSparkInvariants(cluster.nodes.driver.options as SparkSettings)
-  const safety = [...sparkSafety(cluster), ...ignoreUnrelatedMessages(cluster.servers, invariants)]
+  const safety = [...sparkSafety(cluster), ...invariants]
   return { ...cluster, safety, liveness: [everyApplicationSucceeds] }
 }

@@ -41,7 +41,7 @@ const getRdds = ({ job, resumptions }: Application, { jobs, parallelism }: Spark
  * a whole host at once, and only if the host is lost or a fetch of registered output has failed.
  */
 function mapOutputsAreTracked(settings: SparkSettings): Property {
-  return createSendProperty<BatchMessage>('map outputs are tracked', [sparkDriver.kind], () => {
+  return createSendProperty<BatchMessage>('map outputs are tracked', [sparkDriver], () => {
     const failedIds = new Set<string>()
     /** By application: its registered outputs after the previous event, by shuffle. */
     const registered = new Map<number, (readonly [shuffle: number, Location])[]>()
@@ -69,7 +69,7 @@ function mapOutputsAreTracked(settings: SparkSettings): Property {
     }
 
     return {
-      onSend({ message }) {
+      onMessage({ message }) {
         if (message.type === 'fetchFailed') for (const { id } of message.inputs) failedIds.add(id)
         return null
       },
@@ -138,68 +138,64 @@ function rollbacksAreComplete(settings: SparkSettings): Property {
  * that threw count against a task, and it gets no attempt after `maxAttempts` of them.
  */
 function reportsAreCounted(settings: SparkSettings): Property {
-  return createSendProperty<BatchMessage>(
-    'task reports are counted',
-    [sparkDriver.kind],
-    (nodes) => {
-      const driver = nodes.find(({ kind }) => kind === sparkDriver.kind)!
-      const tasks = new Map<AttemptId, SparkTask>()
-      const throwCounts = new Map<string, number>()
-      const checkedSums = new Map<number, unknown>()
+  return createSendProperty<BatchMessage>('task reports are counted', [sparkDriver], (nodes) => {
+    const driver = nodes.find(({ kind }) => kind === sparkDriver.kind)!
+    const tasks = new Map<AttemptId, SparkTask>()
+    const throwCounts = new Map<string, number>()
+    const checkedSums = new Map<number, unknown>()
 
-      function checkSums({ job, sums, updates }: Application): Answer {
-        if (checkedSums.get(job) === sums) return true
-        checkedSums.set(job, sums)
-        const zeros = sums.map(() => 0)
-        const expected = Object.values(updates).reduce((a, b) => addSums(a, b), zeros)
-        return (
-          describeMismatch(sums, expected) === null ||
-          `the accumulators are at ${sums.join(', ')}, but the updates give ${expected.join(', ')}`
-        )
-      }
+    function checkSums({ job, sums, updates }: Application): Answer {
+      if (checkedSums.get(job) === sums) return true
+      checkedSums.set(job, sums)
+      const zeros = sums.map(() => 0)
+      const expected = Object.values(updates).reduce((a, b) => addSums(a, b), zeros)
+      return (
+        describeMismatch(sums, expected) === null ||
+        `the accumulators are at ${sums.join(', ')}, but the updates give ${expected.join(', ')}`
+      )
+    }
 
-      /** A partition that depends on chance needs an update, even empty, to replace an old one. */
-      function checkUpdates({ name, job, steps }: SparkTask, { updates }: TaskFacts): Answer {
-        const application = (driver.state as SparkDriver).applications[job]
-        if (application === undefined) return true
-        const rdds = getRdds(application, settings)
-        const omitted = steps.find(
-          (step) =>
-            'parents' in step &&
-            rdds[step.rdd]!.dependsOnChance &&
-            !(formatPartitionName(job, step) in updates),
-        )
-        return omitted === undefined || `${name} reports no update for RDD ${omitted.rdd}`
-      }
+    /** A partition that depends on chance needs an update, even empty, to replace an old one. */
+    function checkUpdates({ name, job, steps }: SparkTask, { updates }: TaskFacts): Answer {
+      const application = (driver.state as SparkDriver).applications[job]
+      if (application === undefined) return true
+      const rdds = getRdds(application, settings)
+      const omitted = steps.find(
+        (step) =>
+          'parents' in step &&
+          rdds[step.rdd]!.dependsOnChance &&
+          !(formatPartitionName(job, step) in updates),
+      )
+      return omitted === undefined || `${name} reports no update for RDD ${omitted.rdd}`
+    }
 
-      function checkLaunch(task: SparkTask): Answer {
-        const { name, attempt, job } = task
-        tasks.set(attempt, task)
-        const { scheduler, applications } = driver.state as SparkDriver
-        const running = scheduler.attempts[attempt]
-        if (running === undefined) return true
-        const counted = applications[job]!.stages[running.set]!.failures[running.index] ?? 0
-        const thrown = throwCounts.get(name) ?? 0
-        return (
-          (counted <= thrown && counted < settings.maxAttempts) ||
-          `${name} runs with ${counted} failures, after ${thrown} attempts threw`
-        )
-      }
+    function checkLaunch(task: SparkTask): Answer {
+      const { name, attempt, job } = task
+      tasks.set(attempt, task)
+      const { scheduler, applications } = driver.state as SparkDriver
+      const running = scheduler.attempts[attempt]
+      if (running === undefined) return true
+      const counted = applications[job]!.stages[running.set]!.failures[running.index] ?? 0
+      const thrown = throwCounts.get(name) ?? 0
+      return (
+        (counted <= thrown && counted < settings.maxAttempts) ||
+        `${name} runs with ${counted} failures, after ${thrown} attempts threw`
+      )
+    }
 
-      return {
-        onChange: ({ state }: NodeView<SparkDriver>) => checkRunningApplications(state, checkSums),
-        onSend({ message }) {
-          if (message.type === 'launch') return checkLaunch(message.task as SparkTask)
-          if (message.type !== 'statusUpdate') return null
-          const task = tasks.get(message.attempt)!
-          const report = message.report as Report<TaskFacts>
-          if (report.type === 'failed')
-            throwCounts.set(task.name, (throwCounts.get(task.name) ?? 0) + 1)
-          return report.type === 'succeeded' ? checkUpdates(task, report.facts) : null
-        },
-      }
-    },
-  )
+    return {
+      onChange: ({ state }: NodeView<SparkDriver>) => checkRunningApplications(state, checkSums),
+      onMessage({ message }) {
+        if (message.type === 'launch') return checkLaunch(message.task as SparkTask)
+        if (message.type !== 'statusUpdate') return null
+        const task = tasks.get(message.attempt)!
+        const report = message.report as Report<TaskFacts>
+        if (report.type === 'failed')
+          throwCounts.set(task.name, (throwCounts.get(task.name) ?? 0) + 1)
+        return report.type === 'succeeded' ? checkUpdates(task, report.facts) : null
+      },
+    }
+  })
 }
 
 export function createSparkInvariants(settings: SparkSettings): Property[] {

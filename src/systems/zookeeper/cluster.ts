@@ -1,6 +1,6 @@
 import { cluster } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
-import type { SystemCluster } from '../../problems/system-cluster.ts'
+import type { ServerNaming, SystemCluster } from '../../problems/system-cluster.ts'
 import type { ZookeeperClientOptions } from './client.ts'
 import { serverInvariants } from './invariants.ts'
 import type { ZookeeperOptions } from './options.ts'
@@ -17,12 +17,16 @@ import { quorumInvariants } from './zab/quorum-invariants.ts'
 import { zookeeper } from './zookeeper.ts'
 
 /** Options of `zookeeperCluster`: those of each server, and their number. */
-export interface ZookeeperClusterOptions extends ZookeeperOptions {
+export interface ZookeeperClusterOptions extends ZookeeperOptions, ServerNaming {
   /** The number of servers. @defaultValue 3 */
   readonly servers?: number
 }
 
-const checkOptions = is.options<ZookeeperClusterOptions>({ ...zabShape, servers: is.integer() })
+const checkOptions = is.options<ZookeeperClusterOptions>({
+  ...zabShape,
+  servers: is.integer(),
+  prefix: is.string(),
+})
 
 /**
  * Creates a ZooKeeper ensemble with the servers `n1`, `n2`, …, and its properties.
@@ -31,8 +35,8 @@ const checkOptions = is.options<ZookeeperClusterOptions>({ ...zabShape, servers:
 export function zookeeperCluster(
   options: ZookeeperClusterOptions = {},
 ): SystemCluster<ZookeeperClientOptions> {
-  const { servers: count = 3, ...server } = checkOptions(options, 'zookeeperCluster()')
-  const nodes = cluster(count, zookeeper(server))
+  const { servers: count = 3, prefix, ...server } = checkOptions(options, 'zookeeperCluster()')
+  const nodes = cluster(count, zookeeper(server), prefix)
   const servers = Object.keys(nodes)
   return {
     nodes,

@@ -80,7 +80,7 @@ function checkHints({ id, state, options }: Server, request: WriteRequest): Answ
  */
 export const responsesHaveQuorums: Property = createSendProperty<CassandraMessage>(
   'responses meet their consistency level',
-  [cassandra.kind],
+  [cassandra],
   (nodes) => {
     const servers = indexServers(nodes)
     const openByServer = new Map(
@@ -123,9 +123,7 @@ export const responsesHaveQuorums: Property = createSendProperty<CassandraMessag
         }
         return null
       },
-      onSend({ from, to, message }) {
-        const server = servers.get(from)
-        if (server === undefined) return null
+      onSend({ from, to, message }, server: Server) {
         switch (message.type) {
           case 'readRepair':
             findOpen(from, message.request)?.repairs.set(message.request, message.row)

@@ -107,7 +107,7 @@ function checkPromise(
  */
 export const transactionsFollowPaxos: Property = createSendProperty<CassandraMessage>(
   'transactions follow Paxos',
-  [cassandra.kind],
+  [cassandra],
   (nodes) => {
     const servers = indexServers(nodes)
     const records = new Map<string, BallotRecord>()
@@ -201,9 +201,7 @@ export const transactionsFollowPaxos: Property = createSendProperty<CassandraMes
           if (!(name in (state as Server['state']).requests)) requests.delete(name)
         return null
       },
-      onSend({ from, to, message }) {
-        const server = servers.get(from)
-        if (server === undefined) return null
+      onSend({ from, to, message }, server: Server) {
         if (message.type === 'compared' || message.type === 'selected') return onResponse(server)
         if (message.type === 'paxosPrepare') return onPrepare(server, message)
         if ('ballot' in message) {

@@ -101,7 +101,7 @@ interface SentRequest {
  */
 export const replicasStoreWhatTheyAcknowledge: Property = createSendProperty<CassandraMessage>(
   'replicas store what they acknowledge',
-  [cassandra.kind],
+  [cassandra],
   (nodes) => {
     const servers = indexServers(nodes)
     /** By the coordinator, and the id of the request or hint. */
@@ -131,9 +131,7 @@ export const replicasStoreWhatTheyAcknowledge: Property = createSendProperty<Cas
         lastEpochs.set(id, getEpoch(servers.get(id)!.state))
         return null
       },
-      onSend({ from, to, message, incarnation }) {
-        const server = servers.get(from)
-        if (server === undefined) return null
+      onSend({ from, to, message, incarnation }, server: Server) {
         if (message.type === 'hint') return checkHint(server, message)
         if (message.type === 'hinted') {
           const hint = hints.get(`${to} ${message.hint}`)

@@ -52,7 +52,7 @@ const hasApplied = (state: CassandraNode, { rows, paxos }: Stream) =>
  */
 export const ringChangesAreOrdered: Property = createSendProperty<CassandraMessage>(
   'ring changes take their steps in order',
-  [cassandra.kind],
+  [cassandra],
   (nodes) => {
     const servers = indexServers(nodes)
     /** By epoch, sender and recipient. */
@@ -98,9 +98,7 @@ export const ringChangesAreOrdered: Property = createSendProperty<CassandraMessa
     }
 
     return {
-      onSend({ from, to, message }) {
-        const server = servers.get(from)
-        if (server === undefined) return null
+      onSend({ from, to, message }, server: Server) {
         if (message.type === 'streamTaken') return checkStored(server, to, message.epoch)
         if (message.type !== 'stream') return null
         const name = `${message.epoch} ${from} ${to}`

@@ -71,7 +71,7 @@ interface Previous {
  * recovers a block under a new stamp, without its lease and without silent nodes.
  */
 export function commandsAreJustified(settings: Settings): Property {
-  return createSendProperty<HdfsMessage>('every command is justified', [nameNode.kind], () => {
+  return createSendProperty<HdfsMessage>('every command is justified', [nameNode], () => {
     /** The full reports sent so far, as DataNode, NameNode and epoch. */
     const reports = new Set<string>()
     const previous = new Map<NodeId, Previous>()
@@ -114,7 +114,7 @@ export function commandsAreJustified(settings: Settings): Property {
     }
 
     return {
-      onSend({ from, to, message }) {
+      onMessage({ from, to, message }) {
         if (message.type === 'blockReport' || message.type === 'registerDatanode')
           reports.add(`${from} ${to} ${message.epoch}`)
         return null

@@ -77,7 +77,7 @@ function checkChange(change: NamespaceChange, { namespace, recoveryIds }: Replay
  */
 export const editsAreValid: Property = createSendProperty<HdfsMessage>(
   'every edit is valid',
-  [nameNode.kind],
+  [nameNode],
   () => {
     /** By client and call id. */
     const calls = new Map<string, Call>()
@@ -131,7 +131,7 @@ export const editsAreValid: Property = createSendProperty<HdfsMessage>(
     }
 
     return {
-      onSend({ message }) {
+      onMessage({ message }) {
         if (message.type === 'nameNodeCall')
           calls.set(`${message.client} ${message.id}`, message.call)
         return null

@@ -41,7 +41,7 @@ function checkSegments(before: readonly Segment[], after: readonly Segment[]): s
  */
 export const journalNodesKeepPromises: Property = createSendProperty<HdfsMessage>(
   'JournalNodes keep their promises',
-  [journalNode.kind],
+  [journalNode],
   () => {
     const previous = new Map<NodeId, { promisedEpoch: number; segments: Segment[] }>()
     const finalizedEnds = new Map<number, string>()
@@ -72,7 +72,7 @@ export const journalNodesKeepPromises: Property = createSendProperty<HdfsMessage
         }
         return true
       },
-      onSend({ from, to, message }) {
+      onMessage({ from, to, message }) {
         if (message.type === 'journalReply') {
           const request = requests.get(`${to} ${message.round}`)
           if (!request || message.isRefused || request.type === 'getJournaledEdits') return null
@@ -104,7 +104,7 @@ const readOnlyCalls = ['locate', 'list', 'renewLease', 'leaveSafeMode']
  */
 export const repliesAreDurable: Property = createSendProperty<HdfsMessage>(
   'NameNodes act on durable state',
-  [nameNode.kind],
+  [nameNode],
   (nodes) => {
     const journals = filterByKind(nodes, journalNode)
     const isMajority = (count: number) => 2 * count > journals.length
@@ -151,7 +151,7 @@ export const repliesAreDurable: Property = createSendProperty<HdfsMessage>(
     }
 
     return {
-      onSend({ from, to, message }) {
+      onMessage({ from, to, message }) {
         order++
         if (message.type === 'journalReply' && !message.isRefused)
           confirmations.set(`${to} ${from}`, order)

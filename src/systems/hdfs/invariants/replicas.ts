@@ -14,6 +14,7 @@ import { areIntact, type BlockId, countRecords, endOffset } from '../blocks.ts'
 import { dataNode } from '../data-node/data-node.ts'
 import type { DataNode, Replica } from '../data-node/state.ts'
 import type { HdfsMessage, Messages } from '../messages.ts'
+import { nameNode } from '../name-node/name-node.ts'
 
 /** The rules for one replica before and after an event. */
 function checkTransition(old: Replica | undefined, replica: Replica): string | null {
@@ -51,7 +52,7 @@ function checkReceivers({ receivers, replicas }: DataNode): string | null {
  */
 export const replicasKeepTheirRecords: Property = createSendProperty<HdfsMessage>(
   'replicas keep acknowledged records',
-  [dataNode.kind],
+  [dataNode, nameNode],
   (nodes) => {
     const dataNodes = filterByKind(nodes, dataNode)
     const previous = new Map(
@@ -134,7 +135,7 @@ export const replicasKeepTheirRecords: Property = createSendProperty<HdfsMessage
         const violation = checkNode(id, state, up)
         return violation === null || `${id} ${violation}`
       },
-      onSend({ to, message }) {
+      onMessage({ to, message }) {
         if (message.type === 'heartbeatReply')
           for (const command of message.commands) {
             if (command.type !== 'DNA_INVALIDATE') continue
@@ -168,7 +169,7 @@ function mayServe(
  */
 export const servedRecordsAreValid: Property = createSendProperty<HdfsMessage>(
   'DataNodes serve only valid records',
-  [dataNode.kind],
+  [dataNode],
   () => {
     /** By reader and DataNode: the number of unanswered requests; `request` is `null` if they overlap. */
     const reads = new Map<string, { count: number; request: Messages['readBlock'] | null }>()
@@ -208,7 +209,7 @@ export const servedRecordsAreValid: Property = createSendProperty<HdfsMessage>(
         }
         return null
       },
-      onSend({ from, to, message }) {
+      onMessage({ from, to, message }) {
         if (message.type === 'blockData') return checkRead(from, to, message)
         if (message.type === 'transferBlock' || message.type === 'writeBlock')
           return (

@@ -98,7 +98,7 @@ export class CommitTracker {
 
 /**
  * The tracker of each run, keyed by the run's first broker. The list of nodes cannot be the key: a
- * consumer embedded in another node is checked by a separate monitor with a different list.
+ * property of consumers that are embedded in other nodes gets a longer list.
  */
 const trackers = new WeakMap<object, CommitTracker>()
 

@@ -1,0 +1,142 @@
+import type { Micros } from '../../kernel/time.ts'
+import type { NodeId } from '../../node/context.ts'
+import type { Output, Send, SendWithOrigin } from '../../node/effects.ts'
+import type { NodeView, Property, WatchedNodes } from '../property.ts'
+import type { TraceMonitor } from '../trace-property.ts'
+import { CombinedMonitor, InnerMonitor } from './combined-monitor.ts'
+import { mainGroup, PartGroups, type PropertyScope } from './groups.ts'
+import type { PartPath } from './part-path.ts'
+
+/** The member that sent a message or emitted an output. */
+interface Source {
+  readonly groups: readonly string[]
+  /** `null` for a standalone node. */
+  readonly path: PartPath | null
+  /** The nested protocol within the member that caused the effect; `''` for the member itself. */
+  readonly innerOrigin: string
+}
+
+/** Runs one monitor per group, and shows each the events that it would see of standalone nodes. */
+export class GroupsMonitor extends CombinedMonitor implements TraceMonitor {
+  onSend?: (send: Send) => string | null
+  onOutput?: (output: Output) => string | null
+  private readonly property: Property
+  private readonly scope: PropertyScope
+  private readonly groups: PartGroups
+  private readonly nodes: WatchedNodes
+  private readonly innerByGroup = new Map<string, InnerMonitor>()
+
+  constructor(property: Property, scope: PropertyScope, nodes: WatchedNodes) {
+    super()
+    this.property = property
+    this.scope = scope
+    this.groups = new PartGroups(scope, nodes)
+    this.nodes = nodes
+    for (const group of this.groups.listPresent()) this.addMonitor(group)
+    // A hook makes the whole run report its effects. Until a group exists, its hooks are unknown.
+    const mayNeedHooks = this.inner.length === 0 && property.readsTrace === true
+    if (mayNeedHooks || this.hasHook('onSend')) this.onSend = (send) => this.forwardSend(send)
+    if (mayNeedHooks || this.hasHook('onOutput'))
+      this.onOutput = (output) => this.forwardOutput(output)
+  }
+
+  changed(node: NodeView, now: Micros): string | null {
+    for (const { group, view } of this.groups.listMembers(node)) {
+      const message = this.getOrStartMonitor(group).checkChange(view, now)
+      if (message !== null) return message
+    }
+    return null
+  }
+
+  /** Called for a change that is not checked now, because it is not yet durable. */
+  missed(node: NodeView): void {
+    for (const { group, view } of this.groups.listMembers(node))
+      this.innerByGroup.get(group)?.monitor.missed?.(view)
+  }
+
+  /** Called when a node joins or leaves the cluster. */
+  regrouped(node: NodeView, now: Micros): string | null {
+    return this.findViolation(({ group, monitor }) => {
+      let message: string | null = null
+      for (const view of this.groups.listViews(group, node))
+        message ??= monitor.regrouped?.(view, now) ?? null
+      return message
+    })
+  }
+
+  private forwardSend(send: Send): string | null {
+    const source = this.findSource(send.from, (send as SendWithOrigin).part)
+    return this.findViolation(({ group, monitor }) => {
+      if (source?.groups.includes(group)) return monitor.onSend?.(unwrapSend(send, source))
+      const isHidden =
+        this.groups.involves(group, send.from) ||
+        (source !== null && !this.groups.involves(group, send.to))
+      return isHidden ? null : monitor.onSend?.(send)
+    })
+  }
+
+  private forwardOutput(output: Output): string | null {
+    const source = this.findSource(output.node, output.part)
+    return this.findViolation(({ group, monitor }) => {
+      if (source?.groups.includes(group))
+        return monitor.onOutput?.({ ...output, part: source.innerOrigin })
+      const isHidden = source !== null || this.groups.involves(group, output.node)
+      return isHidden ? null : monitor.onOutput?.(output)
+    })
+  }
+
+  /**
+   * Finds the innermost member that contains an effect's origin, and starts its groups' monitors.
+   * Other groups see the effect only if it is a message to them. All groups see an effect without
+   * a source, except those with a part on that node: it has the node's id, and would be blamed.
+   */
+  private findSource(nodeId: NodeId, origin: string): Source | null {
+    const createSource = (group: string, path: PartPath | null, innerOrigin: string) => {
+      const groups = this.groups.listIncluding(group)
+      for (const name of groups) this.getOrStartMonitor(name)
+      return { groups, path, innerOrigin }
+    }
+    for (const path of this.scope.listPaths(nodeId)) {
+      const match = path.match(origin)
+      if (match === null) continue
+      const node = this.nodes.find(({ id }) => id === nodeId)!
+      return createSource(this.groups.openGroup(node, path, match.id), path, match.innerOrigin)
+    }
+    return this.scope.isStandalone(nodeId) ? createSource(mainGroup, null, origin) : null
+  }
+
+  private addMonitor(group: string): InnerMonitor {
+    const inner = new InnerMonitor(this.property, this.groups.getNodes(group), group)
+    this.inner.push(inner)
+    this.innerByGroup.set(group, inner)
+    return inner
+  }
+
+  private getOrStartMonitor(group: string): InnerMonitor {
+    let inner = this.innerByGroup.get(group)
+    if (inner === undefined) {
+      inner = this.addMonitor(group)
+      inner.monitor.started?.()
+      if (this.healedAt !== null) inner.monitor.healed?.(this.healedAt)
+    }
+    return inner
+  }
+}
+
+/** Returns a send with the message as the part sent it. `bytes` still includes the envelopes. */
+function unwrapSend(send: Send, { path }: Source): Send {
+  const message = path?.unwrap(send.message) ?? send.message
+  if (message === send.message) return send
+  const { from, to, at, incarnation, call } = send
+  return {
+    from,
+    to,
+    at,
+    incarnation,
+    message,
+    call,
+    get bytes() {
+      return send.bytes
+    },
+  }
+}
