@@ -28,6 +28,7 @@ import { register } from '../../checkers/models/register.ts'
 import { set } from '../../checkers/models/set.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
+import type { CheckerHooks, HistoryChecker } from './history-checker.ts'
 import { type Contract, contracts } from './history-contracts.ts'
 import { normalizeHistory, type Vocabulary } from './history-vocabulary.ts'
 import { checkEachKey } from './independent-keys.ts'
@@ -43,18 +44,6 @@ export interface HistoryCheckOptions {
   /** Comma-separated assumptions, which depend on the model. */
   readonly assume?: string
 }
-
-export interface CheckerHooks {
-  /** Polled periodically. Returning true aborts the search. */
-  readonly stop: () => boolean
-  /** Called when the verdict is known but its explanation is still being computed. */
-  readonly onEarlyVerdict: (result: HistoryVerdict) => void
-}
-
-export type HistoryChecker = (
-  history: History<ParsedInput, unknown>,
-  hooks: CheckerHooks,
-) => HistoryVerdict
 
 interface ModelEntry extends Vocabulary {
   readonly createModel: (

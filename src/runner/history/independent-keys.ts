@@ -1,6 +1,6 @@
 import { quoteValue } from '../../checkers/formats/form.ts'
 import type { HistoryVerdict } from '../../checkers/history-verdict.ts'
-import type { HistoryChecker } from './history-models.ts'
+import type { HistoryChecker } from './history-checker.ts'
 
 type ParsedHistory = Parameters<HistoryChecker>[0]
 

@@ -1,0 +1,15 @@
+import type { ParsedInput } from '../../checkers/formats/drains.ts'
+import type { History } from '../../checkers/history.ts'
+import type { HistoryVerdict } from '../../checkers/history-verdict.ts'
+
+export interface CheckerHooks {
+  /** Polled periodically. Returning true aborts the search. */
+  readonly stop: () => boolean
+  /** Called when the verdict is known but its explanation is still being computed. */
+  readonly onEarlyVerdict: (result: HistoryVerdict) => void
+}
+
+export type HistoryChecker = (
+  history: History<ParsedInput, unknown>,
+  hooks: CheckerHooks,
+) => HistoryVerdict
