@@ -19,6 +19,22 @@ export interface LinkLimits {
   readonly behaviour: LinkBehaviour
 }
 
+/** What one sampled fault does to the messages of its links. Times are in µs. */
+interface LinkEffect {
+  /** `null` stands for all nodes. */
+  readonly senders: ReadonlySet<string> | null
+  readonly receivers: ReadonlySet<string> | null
+  readonly loses?: boolean
+  readonly duplicates?: boolean
+  /** A high percentile of the degraded latency. */
+  readonly latency?: Micros
+  /** How long a clog holds messages back. */
+  readonly clog?: Micros
+  /** The extra delay of a `delay` fault, and whether only a copy of the message is delayed. */
+  readonly delay?: Micros
+  readonly replays?: boolean
+}
+
 // A latency sampler maps a uniform 32-bit draw to a latency, so these draws give the median and
 // the 99.6th percentile.
 const medianDraw = 0x8000_0000
@@ -33,12 +49,13 @@ export class AllowedDeliveries {
    * more, so it is then not allowed.
    */
   readonly limitsPartitions: boolean
-  /** Whether the scenario draws any fault that loses, delays or duplicates messages. */
+  /** Whether the scenario's faults allow losing, delaying or duplicating chosen messages. */
   readonly canDisturbMessages: boolean
   private readonly scenario: Scenario
   private readonly nodes: readonly string[]
   private readonly network: Network
   private readonly faults: readonly Fault[]
+  private readonly effects: readonly LinkEffect[]
   /** The links that some partition cuts, as `from · nodeCount + to`. */
   private cutLinks: Set<number> | null = null
   private readonly limitsByLink = new Map<number, LinkLimits>()
@@ -54,8 +71,12 @@ export class AllowedDeliveries {
     this.nodes = nodes
     this.network = new Network(nodes, network, 'link limits', locations)
     this.faults = faults
+    this.effects = faults.flatMap(describeEffect)
     this.limitsPartitions = limitsPartitions
-    this.canDisturbMessages = faults.some(({ type }) => /^(?:partition|degrade|delay)$/.test(type))
+    this.canDisturbMessages = faults.some(
+      ({ type }) =>
+        type === 'degrade' || type === 'delay' || (type === 'partition' && !limitsPartitions),
+    )
     const isServer = (id: string) => !scenario.nodes[id]!.definition.client
     const [first, last] = [nodes.findIndex(isServer), nodes.findLastIndex(isServer)]
     const behaviour =
@@ -79,48 +100,35 @@ export class AllowedDeliveries {
   private computeLimits(from: number, to: number): LinkLimits {
     const behaviour = this.network.getBehaviour(from, to)
     const [sender, receiver] = [this.nodes[from]!, this.nodes[to]!]
-    const coversLink = (fault: { from?: readonly string[]; to?: readonly string[] }) =>
-      fault.from?.includes(sender) !== false && fault.to?.includes(receiver) !== false
     const isRemote = this.network.crossesMachines(from, to)
-    const faults = isRemote ? this.faults : []
-    // A `degrade` fault changes a link's loss, duplication or latency. A `delay` fault adds `by`
-    // µs.
-    const changes = faults.flatMap((fault) =>
-      fault.type === 'degrade' && coversLink(fault) ? fault.change : [],
+    const effects = this.effects.filter(
+      ({ senders, receivers }) =>
+        isRemote && senders?.has(sender) !== false && receivers?.has(receiver) !== false,
     )
-    const delays = faults
-      .filter((fault) => fault.type === 'delay')
-      .filter((fault) => coversLink(fault) && fault.message === undefined)
     const canReorder = isRemote && !behaviour.isFifo
-    const degradedLatencies = changes.flatMap(({ latency }) =>
-      canReorder && latency !== undefined ? createLatencySampler(latency)(highDraw) : [],
-    )
-    // A message that was overtaken on a slow link may then be held back by a `clog` fault as well.
-    const clogDurations = faults.flatMap((fault) =>
-      fault.type === 'clog' && degradedLatencies.length > 0 && coversLink(fault)
-        ? (fault.lasts ?? 0)
-        : [],
-    )
+    const findMax = (field: 'latency' | 'clog' | 'delay') =>
+      effects.reduce((max, effect) => Math.max(max, effect[field] ?? 0), 0)
+    const isSlowed = canReorder && effects.some(({ latency }) => latency !== undefined)
     const { network } = this.scenario
     const linkOptions = network.links?.[`${sender}>${receiver}`]
     const isDuplicating =
       (linkOptions?.duplication ?? network.duplication ?? 0) > 0 ||
-      changes.some(({ duplication = 0 }) => duplication > 0)
+      effects.some(({ duplicates }) => duplicates)
     // A chosen arrival time overrides the link's own loss, and must not revive a dead link.
     const isDead = (linkOptions?.loss ?? network.loss ?? 0) >= 1_000_000
     return {
       canLose:
         isRemote &&
         !this.limitsPartitions &&
-        (changes.some(({ loss = 0 }) => loss > 0) || this.isEverCut(from, to)),
-      canDelay:
-        !isDead && (degradedLatencies.length > 0 || delays.some(({ duplicate }) => !duplicate)),
+        (effects.some(({ loses }) => loses) || this.isEverCut(from, to)),
+      canDelay: !isDead && (isSlowed || effects.some(({ replays }) => replays === false)),
       canDuplicate:
-        !isDead && ((canReorder && isDuplicating) || delays.some(({ duplicate }) => duplicate)),
+        !isDead && ((canReorder && isDuplicating) || effects.some(({ replays }) => replays)),
+      // A message that was overtaken on a slow link may then be held back by a clog as well.
       delayMax:
-        findMax([behaviour.latency(highDraw), ...degradedLatencies]) +
-        findMax(clogDurations) +
-        findMax(delays.map(({ by }) => by)),
+        Math.max(behaviour.latency(highDraw), isSlowed ? findMax('latency') : 0) +
+        (isSlowed ? findMax('clog') : 0) +
+        findMax('delay'),
       behaviour,
     }
   }
@@ -138,6 +146,20 @@ export class AllowedDeliveries {
   }
 }
 
-function findMax(values: readonly number[]): number {
-  return values.reduce((a, b) => Math.max(a, b), 0)
+function describeEffect(fault: Fault): LinkEffect | [] {
+  const links = ({ from, to }: { from?: readonly string[]; to?: readonly string[] }) => ({
+    senders: from ? new Set(from) : null,
+    receivers: to ? new Set(to) : null,
+  })
+  if (fault.type === 'clog') return { ...links(fault), clog: fault.lasts ?? 0 }
+  if (fault.type === 'delay' && fault.message === undefined)
+    return { ...links(fault), delay: fault.by, replays: fault.duplicate === true }
+  if (fault.type !== 'degrade') return []
+  const { loss = 0, duplication = 0, latency } = fault.change
+  return {
+    ...links(fault),
+    loses: loss > 0,
+    duplicates: duplication > 0,
+    ...(latency !== undefined && { latency: createLatencySampler(latency)(highDraw) }),
+  }
 }

@@ -170,8 +170,9 @@ export class GuidedRun implements DeliveryPolicy {
   next(from: number, to: number, message: AnyMessage, call: number): DeliveryDecision | null {
     const nth = this.counts.next(from, to)
     const { now } = this.context.simulation
-    if (from === to || now >= this.context.end) return null
+    if (now >= this.context.end) return null
     const messageClass = this.observeSend(from, to, message, now)
+    if (from === to) return null
     const sent = { from, to, message, call, nth, messageClass, sentAt: now }
     const decision = this.decide(sent)
     if (decision !== null) this.arrivals.decide(sent, decision.arrivals)
@@ -199,7 +200,7 @@ export class GuidedRun implements DeliveryPolicy {
     const { isServer, simulation } = this.context
     const messageClass = this.classifier.classify(message)
     if (!isServer[from]) return messageClass
-    if (isServer[to]) for (const nemesis of this.nemeses) nemesis.countSend(from)
+    if (isServer[to] && from !== to) for (const nemesis of this.nemeses) nemesis.countSend(from)
     this.reportStep('send', messageClass, from, now)
     // `hosts` are the running nodes, and `isReal` marks an unmodified Node.js program.
     const isProgram = simulation.hosts[from]!.spec.definition.isReal

@@ -37,6 +37,8 @@ export interface NemesisStrategy {
   readonly durations: Span
   /** The longest time in µs between a step and its fault. */
   readonly delayMax: Micros
+  /** Whether the fault comes even before the messages that the step sends to its own node. */
+  readonly isImmediate?: boolean
   /** The shortest time in µs between two faults, which lets the system make progress. */
   readonly cooldown: Micros
   /** The longest time in µs without a fault; `Infinity` to wait for a selected step. */
@@ -191,6 +193,7 @@ export class Nemesis {
 
   /** Draws the time in µs until the fault. It may fall into a blocking call of the actor. */
   private drawDelay(actor: number, now: Micros): Micros {
+    if (this.strategy.isImmediate) return 1
     const { random, simulation } = this.context
     const busyFor = simulation.hosts[actor]!.busyUntil - now
     if (busyFor > 1 && random.chance(1, 2)) return random.int(1, busyFor)

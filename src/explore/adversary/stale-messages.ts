@@ -80,7 +80,7 @@ export class StaleMessages {
   private readonly lateArrivals: Set<Micros>[]
   /** By link: the class of the last message, until one is sent in the other direction. */
   private readonly unanswered = new Map<number, number>()
-  /** By message class: the class that last followed it in the other direction. */
+  /** By message class: the class that first followed it in the other direction. */
   private readonly replyClasses: number[] = []
   /** By message class. */
   private getsStaleReplies: boolean[] = []
@@ -201,13 +201,16 @@ export class StaleMessages {
       .includes(true)
   }
 
-  /** Assumes that a message is the reply to the last one in the other direction. */
+  /**
+   * Assumes that a message is the reply to the last one in the other direction. The first guess is
+   * kept, because faults make later ones less reliable.
+   */
   private learnReplyClass({ from, to, messageClass }: OutgoingMessage): void {
     const { unanswered, replyClasses } = this
     const { length } = this.context.nodes
     const requestClass = unanswered.get(to * length + from) ?? -1
     unanswered.set(to * length + from, -1).set(from * length + to, messageClass)
-    if (requestClass >= 0) replyClasses[requestClass] = messageClass
+    if (requestClass >= 0) replyClasses[requestClass] ??= messageClass
   }
 
   /** Delivers a message after `delay` µs, if the link allows that. Returns whether it does. */

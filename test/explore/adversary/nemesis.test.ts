@@ -1,4 +1,4 @@
-import { always, chaos, defineNode, ms, scenario, seconds, simulate } from 'lightcone'
+import { always, chaos, crashes, defineNode, ms, scenario, seconds, simulate } from 'lightcone'
 import { expect, it } from 'vitest'
 import { AllowedFaults } from '../../../src/explore/adversary/allowed-faults.ts'
 import { GuidedRun } from '../../../src/explore/adversary/guided-run.ts'
@@ -43,10 +43,9 @@ const testScenario = scenario({
   until: seconds(2),
   holds: [always('no message is stale', server, (all) => !all.some((one) => one.hasHeardOlder))],
 })
-const allowedFaults = new AllowedFaults(testScenario)
 
 /** Crashes `n1` after every send, and returns the plan that repeats the run. */
-function crashAtSends(overrides) {
+function crashAtSends(overrides, subject = testScenario) {
   const kind = (drawer) => ({
     nemeses: [
       {
@@ -63,7 +62,8 @@ function crashAtSends(overrides) {
       },
     ],
   })
-  const guided = new GuidedRun(testScenario, allowedFaults, { seed: 'game 1', kind }, {}, true)
+  const allowedFaults = new AllowedFaults(subject)
+  const guided = new GuidedRun(subject, allowedFaults, { seed: 'game 1', kind }, {}, true)
   return guided.toPlan(guided.execute())
 }
 
@@ -83,3 +83,28 @@ it('waits for a client operation to succeed before it injects more faults', () =
   expect(whileStalled).toBe(2)
   expect(afterwards).toBeGreaterThan(5)
 })
+
+it.each([true, false])(
+  "isImmediate: %s decides the fate of a step's message to itself",
+  (isImmediate) => {
+    const echo = defineNode('echo', {
+      initial: () => ({ hasHeard: false }),
+      boot: (_state, ctx) => ctx.after(ms(700), 'call'),
+      timeout: { call: (_state, ctx) => ctx.send(ctx.self, { type: 'hello' }) },
+      on: {
+        hello(state) {
+          state.hasHeard = true
+        },
+      },
+    })
+    const loner = scenario({
+      title: 'A server that sends itself a message',
+      nodes: { n1: echo() },
+      faults: [crashes({ every: ms(100), downFor: [ms(1), ms(50)], atMost: 1 })],
+      until: seconds(1),
+      holds: [always('nothing is heard', echo, ([{ hasHeard }]) => !hasHeard)],
+    })
+    const plan = crashAtSends({ isImmediate }, loner)
+    expect(simulate(loner, { plan }).violations).toHaveLength(isImmediate ? 0 : 1)
+  },
+)

@@ -13,13 +13,11 @@ export const outageKinds: readonly AimedFaultKind[] = ['split', 'isolation', 'pa
 
 /** Cuts off one probable leader after another, while clients can still reach it. */
 export function drawFailovers(drawer: TacticDrawer): Tactics {
-  const { random, timeScale } = drawer
+  const { random } = drawer
   const outages: NemesisStrategy = {
     ...drawer.drawOutages(true),
     kinds: outageKinds.filter((kind) => drawer.allowedFaults.allows(kind)).slice(0, 1),
-    targets: ['busiest'],
-    delayMax: 0,
-    cooldown: timeScale * random.pick([0, 4, 8, 8]),
+    ...aimAtLeaders(drawer),
   }
   return {
     nemeses: [outages],
@@ -30,6 +28,25 @@ export function drawFailovers(drawer: TacticDrawer): Tactics {
 /** Cuts off one server after another, and delivers messages from earlier terms and requests. */
 export function drawStaleMessages(drawer: TacticDrawer): Tactics {
   return { nemeses: [drawIsolations(drawer)], staleMessages: drawer.drawStaleMessages() }
+}
+
+/**
+ * Cuts off one probable leader after another, and meanwhile delivers old messages of one type at a
+ * time across the cut. It may act on the replies without learning that it has been replaced.
+ */
+export function drawMessagesAcrossCuts(drawer: TacticDrawer): Tactics {
+  const { random, latency, timeScale } = drawer
+  return {
+    nemeses: [{ ...drawIsolations(drawer), ...aimAtLeaders(drawer) }],
+    staleMessages: {
+      ...archiveOnly,
+      archivesClassOneIn: random.pick([1, 2, 3]),
+      burstMax: 3,
+      isBurstOneClass: true,
+      burstSpread: latency,
+      isolatedBurstInterval: Math.ceil(timeScale * random.pick([0.1, 0.3])),
+    },
+  }
 }
 
 /**
@@ -127,6 +144,58 @@ export function drawDeadSenders(drawer: TacticDrawer): Tactics {
   }
 }
 
+/**
+ * Crashes every server that sends certain types of message, in the middle of the broadcast. When it
+ * repeats its requests after the restart, it receives the replies to the earlier ones.
+ */
+export function drawInterruptedBroadcasts(drawer: TacticDrawer): Tactics {
+  const restarts: NemesisStrategy = {
+    ...drawQuickRestarts(drawer, {
+      signals: ['send'],
+      eligibleOneIn: 4,
+      selectsOneIn: 1,
+      damping: 'none',
+      memory: 0,
+    }),
+    isImmediate: true,
+    followsUpOneIn: 0,
+    lastMessages: ['arrive', 'lost'],
+    faultsWithoutProgressMax: never,
+  }
+  return {
+    nemeses: [restarts],
+    staleMessages: { ...archiveOnly, answersClassOneIn: 1, answersRequestOneIn: 1 },
+  }
+}
+
+/**
+ * Delays some messages beyond a timeout, and meanwhile restarts servers at unusual sends. A server
+ * may have forgotten what it promised or refused by the time the delayed message arrives.
+ */
+export function drawRestartsDuringDelays(drawer: TacticDrawer): Tactics {
+  const { random, timeScale } = drawer
+  const restarts = drawQuickRestarts(drawer, {
+    signals: ['send'],
+    selectsOneIn: 1,
+    memory: 2 * timeScale,
+    ...random.pick([
+      { eligibleOneIn: 1, damping: 'recency' },
+      { eligibleOneIn: 3, damping: 'none' },
+    ] as const),
+  })
+  return {
+    nemeses: [{ ...restarts, followsUpOneIn: 0 }],
+    messageRules: {
+      ...drawer.drawMessageRules(),
+      scope: random.pick<RuleScope>(['class and link', 'class and receiver', 'message']),
+      ruleOneIn: random.pick([3, 5]),
+      actions: random.pick<MessageAction[]>([['delay'], ['delay'], ['delay', 'duplicate']]),
+      delayMax: timeScale * random.pick([2, 4]),
+      periodMax: timeScale * random.pick([3, 8]),
+    },
+  }
+}
+
 /** Loses all messages of some types on some links, for longer than a timeout. */
 export function drawLostTypes(drawer: TacticDrawer): Tactics {
   const { random, timeScale } = drawer
@@ -149,6 +218,11 @@ export function drawLostTypes(drawer: TacticDrawer): Tactics {
 /** Makes candidates race in a network that delays or loses half of the messages. */
 export function drawRaces(drawer: TacticDrawer): Tactics {
   return { messageRules: drawer.drawAsynchrony(), timers: simultaneousTimers }
+}
+
+function aimAtLeaders({ random, timeScale }: TacticDrawer) {
+  const cooldown = timeScale * random.pick([0, 4, 8, 8])
+  return { targets: ['busiest'], delayMax: 0, cooldown } as const
 }
 
 function drawIsolations(drawer: TacticDrawer): NemesisStrategy {

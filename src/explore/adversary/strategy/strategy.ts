@@ -12,11 +12,14 @@ import { drawDuration } from '../run-context.ts'
 import {
   drawDeadSenders,
   drawFailovers,
+  drawInterruptedBroadcasts,
   drawLostTypes,
+  drawMessagesAcrossCuts,
   drawRaces,
   drawRacingRestarts,
   drawRareSteps,
   drawRestartsAtFailovers,
+  drawRestartsDuringDelays,
   drawStaleMessages,
   outageKinds,
 } from './focused-tactics.ts'
@@ -55,17 +58,20 @@ export function listTurns(allowedFaults: AllowedFaults, traffic: TrafficProfile)
   const reorders = traffic.hasDatagrams && allowedFaults.deliveries.canDisturbMessages
   // Each entry has a kind, whether it applies, and its number of turns.
   const shares: [StrategyKind, boolean, number][] = [
-    ['mixed', true, 3],
-    [drawRestartsAtFailovers, crashes && isolates, 3],
+    ['mixed', true, reorders ? 2 : 3],
+    [drawRestartsAtFailovers, crashes && isolates, reorders ? 4 : 3],
+    [drawRestartsDuringDelays, crashes && reorders, 3],
     [drawFailovers, isCluster && outageKinds.some((kind) => allowedFaults.allows(kind)), 3],
     [drawStaleMessages, isolates && reorders, 2],
+    [drawMessagesAcrossCuts, isolates && reorders, 2],
     [drawRacingRestarts, crashes, 2],
     // Without datagrams, recovery is most of what can go wrong.
     [drawRareSteps, crashes, reorders ? 2 : 6],
     [drawDeadSenders, crashes && reorders, 2],
-    [drawLostTypes, reorders, 2],
-    // If a protocol makes just one decision, little matters but the order of its first messages.
-    [drawRaces, reorders, traffic.settlesEarly ? 20 : 1],
+    [drawLostTypes, reorders, 3],
+    // If a protocol makes just one decision, little matters but what becomes of its first messages.
+    [drawRaces, reorders, traffic.settlesEarly ? 60 : 1],
+    [drawInterruptedBroadcasts, crashes && reorders, traffic.settlesEarly ? 40 : 1],
   ]
   const turns = shares.flatMap(([kind, applies, count]) =>
     applies ? Array.from({ length: count }, (_, turn) => ({ kind, position: turn / count })) : [],

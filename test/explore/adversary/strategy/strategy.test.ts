@@ -27,8 +27,8 @@ function listNames(faults, { servers = 3, repeats = true } = {}) {
 
 it('tries every strategy before it repeats one', () => {
   const names = listNames([chaos()])
-  expect(new Set(names.slice(0, 9))).toEqual(new Set(names))
-  expect(new Set(names).size).toBe(9)
+  expect(new Set(names.slice(0, 12))).toEqual(new Set(names))
+  expect(new Set(names).size).toBe(12)
 })
 
 it('leaves out the strategies that cannot act', () => {
@@ -42,8 +42,9 @@ it('leaves out the strategies that cannot act', () => {
   )
 })
 
-it('prefers races if the nodes fall silent early', () => {
-  const share = (names) => names.filter((name) => name === 'drawRaces').length / names.length
+it('prefers races and interrupted broadcasts if the nodes fall silent early', () => {
+  const share = (names) =>
+    names.filter((name) => /Races|InterruptedBroadcasts/.test(name)).length / names.length
   expect(share(listNames([chaos()]))).toBeLessThan(0.1)
-  expect(share(listNames([chaos()], { repeats: false }))).toBeGreaterThan(0.5)
+  expect(share(listNames([chaos()], { repeats: false }))).toBeGreaterThan(0.7)
 })

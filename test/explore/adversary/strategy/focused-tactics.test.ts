@@ -1,0 +1,72 @@
+import {
+  chaos,
+  cluster,
+  keyValueWorkload,
+  logClient,
+  ms,
+  scenario,
+  seconds,
+  simulate,
+  withParameters,
+} from 'lightcone'
+import { multiPaxos, multiPaxosStateMachineSafety } from 'lightcone/paxos'
+import { expect, it } from 'vitest'
+import { createPlainScenario } from '../../../../bench/bugs/plain.ts'
+import twoPhaseCommit from '../../../../bench/search/tuned/two-phase-commit.js'
+import { AllowedFaults } from '../../../../src/explore/adversary/allowed-faults.ts'
+import { GuidedRun } from '../../../../src/explore/adversary/guided-run.ts'
+import {
+  drawInterruptedBroadcasts,
+  drawMessagesAcrossCuts,
+  drawRestartsDuringDelays,
+} from '../../../../src/explore/adversary/strategy/focused-tactics.ts'
+
+const servers = ['n1', 'n2', 'n3', 'n4', 'n5']
+const busyClient = logClient({
+  servers,
+  workload: keyValueWorkload({ keys: 1 }),
+  operations: 120,
+  thinkTime: [ms(5), ms(50)],
+  timeout: ms(50),
+})
+
+const createMultiPaxos = (bug) =>
+  scenario({
+    title: 'Multi-Paxos under chaos',
+    nodes: { ...cluster(5, multiPaxos({ bug })), ...cluster(3, busyClient, 'c') },
+    faults: [chaos()],
+    healAt: seconds(4),
+    until: seconds(4.2),
+    holds: [multiPaxosStateMachineSafety],
+  })
+const createPaxos = (name) => createPlainScenario({ protocol: 'paxos', name }, 3)
+const createCommit = (bug = '') => withParameters(twoPhaseCommit, { bug })
+
+it.for([
+  ['leader-learns-from-a-late-catch-up', drawMessagesAcrossCuts, createMultiPaxos],
+  ['reuses-ballots', drawInterruptedBroadcasts, createPaxos],
+  ['refusal-not-saved', drawRestartsDuringDelays, createCommit],
+])(
+  '%s is found, by a plan that is harmless without it',
+  { tags: 'long' },
+  ([bug, kind, create]) => {
+    const faulty = create(bug)
+    const allowedFaults = new AllowedFaults(faulty)
+    for (let number = 1; number <= 2_000; number++) {
+      const guided = new GuidedRun(
+        faulty,
+        allowedFaults,
+        { seed: `game ${number}`, kind },
+        {},
+        true,
+      )
+      const run = guided.execute()
+      if (run.violations.length === 0) continue
+      const plan = guided.toPlan(run)
+      expect(simulate(faulty, { plan }).violations[0].property).toBe(run.violations[0].property)
+      expect(simulate(create(), { plan }).violations).toEqual([])
+      return
+    }
+    expect.unreachable('No guided run found the bug.')
+  },
+)
