@@ -308,10 +308,10 @@ function parseKey(key: unknown, line: number): string | number | undefined {
 
 function hasIndependentKeys(drafts: readonly OperationDraft[]): boolean {
   if (!drafts.every(({ key, argument }) => key === undefined && isPair(argument))) return false
-  // A plain transaction's first item is a micro-operation, never a key.
-  if (
-    drafts.some(({ f, argument }) => f === 'txn' && isPair(argument) && Array.isArray(argument[1]))
-  )
+  // A plain transaction's first item is a micro-operation, never a key. The micro-operations may be
+  // logged only on completion.
+  const hasKeyedList = (pair: unknown) => isPair(pair) && Array.isArray(pair[1])
+  if (drafts.some(({ f, argument, value }) => f === 'txn' && [argument, value].some(hasKeyedList)))
     return true
   const takesNoArgument = ({ f }: OperationDraft) => isQuery(f) || isLockFunction(f)
   if (

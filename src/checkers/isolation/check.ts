@@ -68,6 +68,10 @@ export function resolveSettings({ level, examples, effort }: IsolationOptions): 
   }
 }
 
+/** The `reason` of the unknown verdict of a history without anomalies or dependencies. */
+export const noDependenciesReason =
+  'No transaction read or overwrote what another wrote, so this history could not have shown an anomaly.'
+
 /**
  * Adds the dependency cycles to the findings and computes the verdict.
  * @param search called if the known dependencies violate nothing; returns why the result is
@@ -84,10 +88,7 @@ export function checkCycles(
 ): IsolationResult {
   const { level, orders, budget, findings } = settings
   const history = transactions.operations
-  const vacuousReason =
-    graph.size > 0
-      ? null
-      : 'No transaction read or overwrote what another wrote, so this history could not have shown an anomaly.'
+  const vacuousReason = graph.size > 0 ? null : noDependenciesReason
   if (orders.includes(PROCESS)) addSessionOrder(graph, history)
   if (orders.includes(REALTIME)) addRealTimeOrder(graph, history)
   const { cycles, complete } = findCycles(

@@ -4,6 +4,7 @@
 import type { ParsedInput } from '../../checkers/formats/drains.ts'
 import type { History } from '../../checkers/history.ts'
 import type { HistoryVerdict } from '../../checkers/history-verdict.ts'
+import { noDependenciesReason } from '../../checkers/isolation/check.ts'
 import {
   type ConsistencyModel,
   parseConsistencyModel,
@@ -31,7 +32,7 @@ import { didYouMean } from '../../kernel/nearest.ts'
 import type { CheckerHooks, HistoryChecker } from './history-checker.ts'
 import { type Contract, contracts } from './history-contracts.ts'
 import { normalizeHistory, type Vocabulary } from './history-vocabulary.ts'
-import { checkEachKey } from './independent-keys.ts'
+import { checkEachKey, type KeyVerdict } from './independent-keys.ts'
 
 /** The command-line options that select the model to check a history against. */
 export interface HistoryCheckOptions {
@@ -59,13 +60,8 @@ interface ModelEntry extends Vocabulary {
 function defineModelEntry<State, Input, Output>(
   functions: readonly string[],
   createModel: (initial: unknown, failures: 'ignored' | 'observed') => Model<State, Input, Output>,
-  microOperations?: readonly string[],
 ): ModelEntry {
-  return {
-    functions,
-    createModel: createModel as unknown as ModelEntry['createModel'],
-    ...(microOperations && { microOperations }),
-  }
+  return { functions, createModel: createModel as unknown as ModelEntry['createModel'] }
 }
 
 const initialOption = (initial: unknown) => (initial === undefined ? {} : { initial })
@@ -81,11 +77,18 @@ const models: Readonly<Record<string, ModelEntry>> = {
   'key-value': defineModelEntry(['read', 'write', 'append'], (initial) =>
     keyValue(initialOption(initial) as object),
   ),
-  'multi-register': defineModelEntry(
-    ['txn'],
-    (initial) => multiRegister(initialOption(initial) as object),
-    ['r', 'w'],
-  ),
+  'multi-register': {
+    ...defineModelEntry(['txn'], (initial) => multiRegister(initialOption(initial) as object)),
+    microOperations: ['r', 'w'],
+    argumentRules: {
+      txn: [
+        'a list of ["r", key, value] and ["w", key, value]',
+        (value) =>
+          Array.isArray(value) &&
+          value.every((item) => Array.isArray(item) && typeof item[0] === 'string'),
+      ],
+    },
+  },
   counter: {
     ...defineModelEntry(['read', 'add'], (initial) => counter(initialOption(initial) as object)),
     argumentRules: { add: ['a number', Number.isFinite] },
@@ -155,7 +158,7 @@ export function createHistoryChecker(checkOptions: HistoryCheckOptions): History
   if (isolation !== undefined) {
     if (initial !== undefined)
       throw new UsageError(
-        `Expected no --initial with --model ${name}, whose objects all begin empty.`,
+        `Expected no --initial with --model ${name}, which infers the initial values from the reads.`,
       )
     const level = parseConsistencyModel(consistency ?? isolation.level)
     const assumed = (assume?.split(',') ?? []).map(
@@ -163,16 +166,21 @@ export function createHistoryChecker(checkOptions: HistoryCheckOptions): History
         assumptions[parseChoice('--assume', item.trim(), Object.keys(assumptions) as never[])],
     )
     const options: RegisterOptions = Object.assign({ level }, ...assumed)
-    return checkEachKey((history, { onEarlyVerdict }) => {
+    return (history, hooks) => {
       const transactions = normalizeHistory(name, isolation, history)
-      const result = isolation.check(transactions, options)
-      if (result.verdict !== 'unknown' || result.complete) return summarizeIsolationResult(result)
-      // The search ran out of its step budget (`effort`). Report that, then retry without one.
-      onEarlyVerdict(summarizeIsolationResult(result))
-      return summarizeIsolationResult(
-        isolation.check(transactions, { ...options, effort: Number.MAX_SAFE_INTEGER }),
-      )
-    })
+      let isComplete = true
+      const check = (limits: Pick<RegisterOptions, 'effort'>) =>
+        checkEachKey(transactions, hooks, (operations) => {
+          const result = isolation.check(operations, { ...options, ...limits })
+          isComplete &&= result.verdict !== 'unknown' || result.complete
+          return summarizeIsolationResult(result)
+        })
+      const result = check({})
+      if (result.verdict !== 'unknown' || isComplete) return result
+      // A search ran out of its step budget (`effort`). Report that, then retry without one.
+      hooks.onEarlyVerdict(result)
+      return check({ effort: Number.MAX_SAFE_INTEGER })
+    }
   }
   if (name === 'bank') {
     if (consistency !== undefined)
@@ -197,10 +205,15 @@ export function createHistoryChecker(checkOptions: HistoryCheckOptions): History
   }
   const { createModel, ...vocabulary } = models[name]!
   const model = createModel(parseInitial(initial), failures)
-  const check: HistoryChecker = (history, hooks) =>
-    checkLinearizable(normalizeHistory(name, vocabulary, history), model, hooks)
-  // The models without transactions separate the keys themselves.
-  return vocabulary.microOperations === undefined ? check : checkEachKey(check)
+  return (history, hooks) => {
+    const operations = normalizeHistory(name, vocabulary, history)
+    // The models without transactions separate the keys themselves.
+    if (vocabulary.microOperations === undefined) return checkLinearizable(operations, model, hooks)
+    return checkEachKey(operations, hooks, (transactions, keyHooks) => ({
+      ...checkLinearizable(transactions, model, keyHooks),
+      isVacuous: !transactions.some(({ outcome }) => outcome === 'ok'),
+    }))
+  }
 }
 
 /** @throws UsageError for an option that the contract does not support. */
@@ -263,7 +276,7 @@ function checkLinearizable(
   }
 }
 
-function summarizeIsolationResult(result: IsolationResult): HistoryVerdict {
+function summarizeIsolationResult(result: IsolationResult): KeyVerdict {
   // `ruledOut` lists the weakest isolation levels that the history violates, and `strongestLeft`
   // the strongest ones that it may satisfy.
   const { verdict, reason, level, counts, ruledOut, strongestLeft, anomalies } = result
@@ -286,7 +299,7 @@ function summarizeIsolationResult(result: IsolationResult): HistoryVerdict {
     strongestLeft,
     anomalies: explanations,
   }
-  return { verdict, explanation, details }
+  return { verdict, explanation, details, isVacuous: reason === noDependenciesReason }
 }
 
 /** Parses Clojure's `nil` or JSON. Anything else is treated as a string. */

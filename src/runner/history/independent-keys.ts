@@ -1,38 +1,52 @@
 import { quoteValue } from '../../checkers/formats/form.ts'
 import type { HistoryVerdict } from '../../checkers/history-verdict.ts'
-import type { HistoryChecker } from './history-checker.ts'
+import type { CheckerHooks, HistoryChecker } from './history-checker.ts'
 
 type ParsedHistory = Parameters<HistoryChecker>[0]
 
-/**
- * Wraps a checker of transactions so that it checks each independent key's operations separately,
- * as `jepsen.independent` does. Registers of the same name under different keys are unrelated.
- */
-export function checkEachKey(check: HistoryChecker): HistoryChecker {
-  return (history, hooks) => {
-    const byKey = new Map<unknown, ParsedHistory[number][]>()
-    for (const operation of history) {
-      const key = operation.input.key ?? ''
-      if (!byKey.has(key)) byKey.set(key, [])
-      byKey.get(key)!.push(operation)
-    }
-    if (byKey.size <= 1) return check(history, hooks)
+export interface KeyVerdict extends HistoryVerdict {
+  /** Whether it is unknown only because the operations could not have shown a violation. */
+  readonly isVacuous?: boolean
+}
 
-    let undecided: HistoryVerdict | undefined
-    for (const [key, operations] of byKey) {
-      const result = addKey(
-        key,
-        check(operations, {
-          ...hooks,
-          onEarlyVerdict: (early) => hooks.onEarlyVerdict(addKey(key, early)),
-        }),
-      )
-      if (result.verdict === 'invalid') return result
-      if (result.verdict === 'unknown') undecided ??= result
-    }
-    const explanation = `The history of each of the ${byKey.size} independent keys is valid.`
-    return undecided ?? { verdict: 'valid', explanation, details: {} }
+/**
+ * Checks each independent key's transactions separately, as `jepsen.independent` does. Registers of
+ * the same name under different keys are unrelated. A test usually ends with keys that it has
+ * barely used, so vacuous keys make the verdict unknown only if there are no others.
+ */
+export function checkEachKey(
+  history: ParsedHistory,
+  hooks: CheckerHooks,
+  check: (operations: ParsedHistory, hooks: CheckerHooks) => KeyVerdict,
+): HistoryVerdict {
+  const byKey = new Map<unknown, ParsedHistory[number][]>()
+  for (const operation of history) {
+    const key = operation.input.key ?? ''
+    if (!byKey.has(key)) byKey.set(key, [])
+    byKey.get(key)!.push(operation)
   }
+  if (byKey.size <= 1) {
+    const { verdict, explanation, details } = check(history, hooks)
+    return { verdict, explanation, details }
+  }
+
+  let undecided: HistoryVerdict | undefined
+  const vacuous: HistoryVerdict[] = []
+  for (const [key, operations] of byKey) {
+    const result = check(operations, {
+      ...hooks,
+      onEarlyVerdict: (early) => hooks.onEarlyVerdict(addKey(key, early)),
+    })
+    if (result.verdict === 'invalid') return addKey(key, result)
+    if (result.isVacuous) vacuous.push(addKey(key, result))
+    else if (result.verdict === 'unknown') undecided ??= addKey(key, result)
+  }
+  if (undecided !== undefined) return undecided
+  if (vacuous.length === byKey.size) return vacuous[0]!
+  const caveat =
+    vacuous.length === 0 ? '' : ` ${vacuous.length} of them could not have shown a violation.`
+  const explanation = `The history of each of the ${byKey.size} independent keys is valid.${caveat}`
+  return { verdict: 'valid', explanation, details: {} }
 }
 
 function addKey(key: unknown, { verdict, explanation, details }: HistoryVerdict): HistoryVerdict {

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { ednLinesOf } from '../../../src/checkers/formats/edn-lines.ts'
 import { readHistory } from '../../../src/checkers/formats/history-reader.ts'
+import { UsageError } from '../../../src/kernel/errors.ts'
 import { createHistoryChecker } from '../../../src/runner/history/history-models.ts'
 
 /** A history in which one process completes these transactions, each as `[key, value]`. */
@@ -16,24 +17,64 @@ const parse = (...transactions: string[]) =>
 
 const hooks = { stop: () => false, onEarlyVerdict: () => undefined }
 
+const valid = ['[1 [[:w :x 1]]]', '[1 [[:r :x 1]]]']
+const check = (model: string, history: ReturnType<typeof parse>) =>
+  createHistoryChecker({ model, failures: 'ignored' })(history, hooks)
+
 it.each(['multi-register', 'rw-register'])('%s checks independent keys separately', (model) => {
-  const check = createHistoryChecker({ model, failures: 'ignored' })
   const first = ['[1 [[:w :x 1] [:r :x 1]]]', '[1 [[:r :x 1]]]']
   const second = ['[2 [[:r :x nil] [:w :x 1]]]', '[2 [[:r :x 1]]]']
-  expect(check(parse(...first, ...second), hooks).verdict).toBe('valid')
-  expect(check(parse(...first, ...second, '[2 [[:r :x nil]]]'), hooks)).toMatchObject({
+  expect(check(model, parse(...first, ...second)).verdict).toBe('valid')
+  expect(check(model, parse(...first, ...second, '[2 [[:r :x nil]]]'))).toMatchObject({
     verdict: 'invalid',
     explanation: expect.stringContaining('Independent key 2: '),
     details: { key: 2 },
   })
 })
 
-it('an undecided key makes the verdict unknown', () => {
-  const history = readHistory(`{:process 0, :type :invoke, :f :txn, :value [1 [[:w :x 1]]]}
-{:process 1, :type :invoke, :f :txn, :value [2 [[:w :x 1]]]}
-{:process 1, :type :ok, :f :txn, :value [2 [[:w :x 1]]]}`)
-  const check = createHistoryChecker({ model: 'multi-register', failures: 'ignored' })
-  expect(check(history, hooks)).toMatchObject({ verdict: 'unknown', details: { key: 1 } })
+it('an undecided key makes the verdict unknown, unless a later key is invalid', () => {
+  // The checker needs unique writes.
+  const undecided = ['[2 [[:w :x 1]]]', '[2 [[:w :x 1]]]', '[2 [[:r :x 1]]]']
+  expect(check('rw-register', parse(...valid, ...undecided))).toMatchObject({
+    verdict: 'unknown',
+    details: { key: 2 },
+  })
+  expect(check('rw-register', parse(...undecided, ...valid, '[1 [[:r :x nil]]]'))).toMatchObject({
+    verdict: 'invalid',
+    details: { key: 1 },
+  })
+})
+
+it.each(['multi-register', 'rw-register'])('%s needs only one key that is not vacuous', (model) => {
+  const abandon = (history: ReturnType<typeof parse>, keys: number[]) =>
+    history.map(({ output, ...operation }) =>
+      keys.includes(operation.input.key as number)
+        ? { ...operation, outcome: 'indeterminate' as const, returned: null }
+        : { ...operation, output },
+    )
+  const history = parse('[1 [[:w :x 1]]]', '[2 [[:w :x 1]]]', '[2 [[:r :x 1]]]')
+  expect(check(model, abandon(history, [1]))).toMatchObject({
+    verdict: 'valid',
+    explanation: expect.stringContaining('1 of them could not have shown a violation'),
+  })
+  expect(check(model, abandon(history, [1, 2])).verdict).toBe('unknown')
+})
+
+it.each(['multi-register', 'rw-register'])('%s rejects a keyed write before checking', (model) => {
+  // Without the write, the first key would be invalid.
+  const transactions = parse(...valid, '[1 [[:r :x 2]]]')
+  const write = { ...transactions[0]!, input: { f: 'write', key: 'x', value: 2 } }
+  expect(() => check(model, [...transactions, write])).toThrow(/\(txn\), got write/)
+})
+
+it.each(['multi-register', 'rw-register'])('%s rejects keys on only some values', (model) => {
+  expect(() => check(model, parse(...valid, '[[:r :x 1]]'))).toThrow(UsageError)
+})
+
+it('detects the keys of transactions that are logged only on completion', () => {
+  const [operation] = readHistory(`{:process 0, :type :invoke, :f :txn, :value [7 nil]}
+{:process 0, :type :ok, :f :txn, :value [7 [[:w :x 1]]]}`)
+  expect(operation).toMatchObject({ input: { key: 7 }, output: [['w', 'x', 1]] })
 })
 
 it('transactions with independent keys are exported and read back', () => {
