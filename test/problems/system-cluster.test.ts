@@ -1,9 +1,11 @@
 import { describe, expect, expectTypeOf, it } from 'vitest'
 import { checkpointLeaseCluster } from '../../src/entries/checkpoint-lease.ts'
 import { leaseLockCluster } from '../../src/entries/lease-lock.ts'
+import { raft, raftInvariants } from '../../src/entries/raft.ts'
 import { rangeCluster } from '../../src/entries/ranges.ts'
 import {
   at,
+  cluster,
   crash,
   defineNode,
   ms,
@@ -83,8 +85,8 @@ describe('several systems on Raft in one scenario', () => {
   it.each([
     ['lock', locks],
     ['replica', replicas],
-  ])('a bug in the Raft of the %s servers violates the shared property', (prefix, cluster) => {
-    expect(run(splitBrain(cluster)).violations[0]).toMatchObject({
+  ])('a bug in the Raft of the %s servers violates the shared property', (prefix, system) => {
+    expect(run(splitBrain(system)).violations[0]).toMatchObject({
       property: 'election safety',
       message: expect.stringMatching(`${prefix}\\d and ${prefix}\\d both became leader in term 1`),
     })
@@ -93,6 +95,16 @@ describe('several systems on Raft in one scenario', () => {
   it("another system's leader does not satisfy a system's liveness", () => {
     const { violations } = run({}, [at(0, crash('lock1')), at(0, crash('lock2'))])
     expect(violations.map(({ property }) => property)).toEqual(['a leader is elected'])
+  })
+
+  it("Raft's invariants accept ranges, whose groups start from a snapshot", () => {
+    const subject = scenario({
+      title: 'Raft beside ranges',
+      nodes: { ...cluster(3, raft()), ...ranges.nodes },
+      until: ms(500),
+      holds: [...raftInvariants, ...ranges.safety],
+    })
+    expect(simulate(subject, { seed: 1 }).verdict).toBe('passed')
   })
 
   it('a cluster whose servers another has replaced is an error', () => {

@@ -114,6 +114,8 @@ export const majoritiesCommit: Property = {
         if (role.type === 'leader')
           memory.leaders[index] = { term: currentTerm, commitIndex, configurationIndex }
         if (commitIndex <= memory.committed) return null
+        // No leader commits the entry of term 0 with which `seedInitialSnapshot` founds a group.
+        if (commitIndex === 1 && termAt(server, 1) === 0) return null
         // Allow for a leader that stepped down on committing a configuration that excludes it.
         if (role.type !== 'leader' && before?.term !== currentTerm)
           return `${id} considers entry ${commitIndex} committed, but no leader does`
