@@ -172,6 +172,7 @@ export class GuidedRun implements DeliveryPolicy {
     const { now } = this.context.simulation
     if (now >= this.context.end) return null
     const messageClass = this.observeSend(from, to, message, now)
+    // A message to the sender itself can trigger a fault, but is never lost or delayed.
     if (from === to) return null
     const sent = { from, to, message, call, nth, messageClass, sentAt: now }
     const decision = this.decide(sent)

@@ -37,7 +37,7 @@ export interface NemesisStrategy {
   readonly durations: Span
   /** The longest time in µs between a step and its fault. */
   readonly delayMax: Micros
-  /** Whether the fault comes even before the messages that the step sends to its own node. */
+  /** Whether the fault comes after 1 µs, before the step's messages to its own node arrive. */
   readonly isImmediate?: boolean
   /** The shortest time in µs between two faults, which lets the system make progress. */
   readonly cooldown: Micros

@@ -35,8 +35,8 @@ export interface OutgoingMessage extends IndexedMessage {
 }
 
 /**
- * The usual minimum time in µs from a node's step to the fault or late message that it triggers. Events
- * at the same time may replay in another order, and a node's message to itself takes 1 µs.
+ * The usual minimum time in µs from a node's step to the fault or late message that it triggers.
+ * Events at the same time may replay in another order, and a node's message to itself takes 1 µs.
  */
 export const delayMin: Micros = 5
 

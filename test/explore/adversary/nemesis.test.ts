@@ -85,7 +85,7 @@ it('waits for a client operation to succeed before it injects more faults', () =
 })
 
 it.each([true, false])(
-  "isImmediate: %s decides the fate of a step's message to itself",
+  "a crash precedes a step's message to its own node only if isImmediate (%s)",
   (isImmediate) => {
     const echo = defineNode('echo', {
       initial: () => ({ hasHeard: false }),

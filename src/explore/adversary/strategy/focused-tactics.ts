@@ -32,7 +32,7 @@ export function drawStaleMessages(drawer: TacticDrawer): Tactics {
 
 /**
  * Cuts off one probable leader after another, and meanwhile delivers old messages of one type at a
- * time across the cut. It may act on the replies without learning that it has been replaced.
+ * time across the cut. The leader may act on the replies without learning that it is deposed.
  */
 export function drawMessagesAcrossCuts(drawer: TacticDrawer): Tactics {
   const { random, latency, timeScale } = drawer

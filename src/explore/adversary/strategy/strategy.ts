@@ -69,7 +69,7 @@ export function listTurns(allowedFaults: AllowedFaults, traffic: TrafficProfile)
     [drawRareSteps, crashes, reorders ? 2 : 6],
     [drawDeadSenders, crashes && reorders, 2],
     [drawLostTypes, reorders, 3],
-    // If a protocol makes just one decision, little matters but what becomes of its first messages.
+    // If a protocol makes just one decision, only the delivery of its first messages matters.
     [drawRaces, reorders, traffic.settlesEarly ? 60 : 1],
     [drawInterruptedBroadcasts, crashes && reorders, traffic.settlesEarly ? 40 : 1],
   ]
