@@ -2,6 +2,7 @@
 // `violates` (expected to fail) and `reaches` (coverage goals). A definition with `run` is a
 // generator node: a coroutine instead of handlers.
 
+import { isCombined } from '../checkers/parts/part-properties.ts'
 import type { Property } from '../checkers/property.ts'
 import { UsageError } from '../kernel/errors.ts'
 import { didYouMean } from '../kernel/nearest.ts'
@@ -132,8 +133,13 @@ function requireClockSupport(scenario: Scenario, { clock, mayEnd }: VerifyBounds
 /**
  * The model checker needs a property's `rule`: its declarative form, which keeps no private state.
  */
-function requireRule({ name, rule, readsTrace }: Property, title: string): void {
+function requireRule(property: Property, title: string): void {
+  const { name, rule, readsTrace } = property
   if (name === noCrash.name) return
+  if (isCombined(property))
+    throw new UsageError(
+      `Expected the properties of '${title}' to have distinct names when it is verified, got several named '${name}'; rename them, or verify one system at a time.`,
+    )
   if (readsTrace && rule === undefined)
     throw new UsageError(
       `Expected no property over messages, and no liveness property over outputs, where '${title}' is verified, got '${name}'; check it with run, or write it with onOutput, alwaysWithMemory or eventually.`,

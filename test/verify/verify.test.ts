@@ -589,6 +589,9 @@ describe('verify', () => {
     const secretive: Property = { ...below(3), name: 'secretive' }
     const { rule: _, ...withoutRule } = secretive
     expect(refused({ holds: [withoutRule] })).toThrow(/'secretive' keeps private state/)
+    expect(refused({ holds: [secretive, { ...below(4), name: 'secretive' }] })).toThrow(
+      /distinct names .* several named 'secretive'/,
+    )
   })
 
   it('rejects states that are not plain data', () => {

@@ -46,6 +46,11 @@ export function bindProperties(
   })
 }
 
+/** Whether `bindProperties` has made this property from several of one name. */
+export function isCombined(property: Property): boolean {
+  return (originals.get(property)?.length ?? 1) > 1
+}
+
 /**
  * Extends a property to nested protocols (parts) at any depth; `groups.ts` describes which are
  * checked together. Returns the property unchanged if it reads no part.

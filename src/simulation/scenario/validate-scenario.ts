@@ -194,7 +194,7 @@ function validateProperties(parts: Definition, ids: readonly string[]): void {
         list === 'holds' && earlierType === property.type && earlierType !== 'distribution'
       if (earlierType !== undefined && !isCombined)
         throw invalid(
-          `Expected each property once in the scenario '${parts.title}', got '${property.name}' twice.`,
+          `Expected each property once in the scenario '${parts.title}', got '${property.name}' twice. Rename one: only properties of the same type under holds can share a name.`,
         )
       typesByName.set(property.name, property.type)
       if ((property.type === 'sometimes') !== (list === 'reaches'))
