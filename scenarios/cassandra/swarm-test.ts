@@ -132,6 +132,9 @@ const driver = part('driver', cassandraClient, {
   },
 })
 
+/** The driver sends one statement at a time, so a longer queue could outlast the run. */
+const pendingCountMax = 25
+
 /** Queues statements at a nested driver for two seconds. */
 const app = defineNode<App, never, { serial: 'SERIAL' | 'LOCAL_SERIAL' }, 'next'>('app', {
   client: true,
@@ -140,8 +143,10 @@ const app = defineNode<App, never, { serial: 'SERIAL' | 'LOCAL_SERIAL' }, 'next'
   boot: (_state, ctx) => ctx.after(ms(50), 'next'),
   timeout: {
     next(state, ctx) {
-      state.pendingCount++
-      driver.ask(state, ctx, drawStatement(ctx.random, `app ${ctx.now}`, ctx.options.serial))
+      if (state.pendingCount < pendingCountMax) {
+        state.pendingCount++
+        driver.ask(state, ctx, drawStatement(ctx.random, `app ${ctx.now}`, ctx.options.serial))
+      }
       if (ctx.now < seconds(2)) ctx.after([1, ms(300)], 'next')
     },
   },
