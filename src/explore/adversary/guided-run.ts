@@ -112,6 +112,7 @@ export class GuidedRun implements DeliveryPolicy {
       fixedTarget,
       crashesOneNode,
       end,
+      selfSendTimes: nodes.map(() => -1),
     }
     this.context = context
     this.counts = new LinkMessageCounter(nodes.length)
@@ -173,7 +174,10 @@ export class GuidedRun implements DeliveryPolicy {
     if (now >= this.context.end) return null
     const messageClass = this.observeSend(from, to, message, now)
     // A message to the sender itself can trigger a fault, but is never lost or delayed.
-    if (from === to) return null
+    if (from === to) {
+      this.context.selfSendTimes[from] = now
+      return null
+    }
     const sent = { from, to, message, call, nth, messageClass, sentAt: now }
     const decision = this.decide(sent)
     if (decision !== null) this.arrivals.decide(sent, decision.arrivals)

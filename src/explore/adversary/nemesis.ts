@@ -193,8 +193,9 @@ export class Nemesis {
 
   /** Draws the time in µs until the fault. It may fall into a blocking call of the actor. */
   private drawDelay(actor: number, now: Micros): Micros {
-    if (this.strategy.isImmediate) return 1
-    const { random, simulation } = this.context
+    const { random, simulation, selfSendTimes } = this.context
+    // A message that the actor has already sent itself would precede the fault, but not in a replay.
+    if (this.strategy.isImmediate && selfSendTimes[actor] !== now) return 1
     const busyFor = simulation.hosts[actor]!.busyUntil - now
     if (busyFor > 1 && random.chance(1, 2)) return random.int(1, busyFor)
     return delayMin + random.int(0, this.strategy.delayMax)

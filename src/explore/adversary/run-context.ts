@@ -20,6 +20,8 @@ export interface RunContext {
   readonly crashesOneNode: boolean
   /** The time in µs by which faults have ended and late messages have arrived. */
   readonly end: Micros
+  /** By node index: when it last sent a message to itself, in µs. */
+  readonly selfSendTimes: Micros[]
 }
 
 /** A message at the moment it is sent. */
