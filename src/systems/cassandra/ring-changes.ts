@@ -23,6 +23,8 @@ export const createRingChangeProgress = (): RingChangeProgress => ({
 
 const listServers = (ctx: Ctx) => (ctx as Ctx & SameKindCheck).listSameKindDeclarations()
 
+const canFound = ({ options }: NodeSpec) => !(options as CassandraOptions | undefined)?.bootstrap
+
 /**
  * Returns the first ring, or `null` if this node must fetch a ring from its peers. Its members are
  * the servers that are present at the start of the run. If none of those can found the cluster,
@@ -34,7 +36,6 @@ const listServers = (ctx: Ctx) => (ctx as Ctx & SameKindCheck).listSameKindDecla
 export function getFirstRing(ctx: Ctx): Ring | null {
   if (ctx.options.bootstrap) return null
   const servers = listServers(ctx)
-  const canFound = ({ options }: NodeSpec) => !(options as CassandraOptions | undefined)?.bootstrap
   const isFoundedAtStart = servers.some(([, spec]) => !spec.isLater && canFound(spec))
   const members = servers
     .filter(([, spec]) => !spec.isLater || (!isFoundedAtStart && canFound(spec)))
@@ -78,9 +79,13 @@ export function advanceRingChange(state: CassandraNode, ctx: Ctx): void {
 
 function requestRing(ctx: Ctx): void {
   const message = { type: 'ringWanted' } as const
-  if (ctx.peers.length > 0) ctx.send(ctx.randomPeer(), message)
+  const others = listServers(ctx).filter(([node]) => node !== ctx.self)
+  const knowsFounder = others.some(
+    ([node, spec]) => ctx.peers.includes(node) && (!spec.isLater || canFound(spec)),
+  )
+  if (knowsFounder) ctx.send(ctx.randomPeer(), message)
   // This node started before all founders, and `ctx.peers` does not grow.
-  else for (const [node] of listServers(ctx)) if (node !== ctx.self) ctx.send(node, message)
+  else for (const [node] of others) ctx.send(node, message)
 }
 
 function getDesiredChange(

@@ -74,4 +74,13 @@ describe('the first ring', () => {
     const faults = ['n4', 'n1', 'n2', 'n3'].map((node, index) => at(ms(10 + index), addNode(node)))
     expect(runServers({ nodes, faults })).toEqual(joined)
   })
+
+  it('reaches a joining node whose only peer is another joining node', () => {
+    const nodes = { ...cluster(3, later(cassandra())), n4: joiner, n5: joiner, other: bystander() }
+    const faults = [
+      ...['n5', 'n4', 'n1', 'n2', 'n3'].map((node, index) => at(ms(10 + index), addNode(node))),
+      at(ms(20), crash('n5')),
+    ]
+    expect(runServers({ nodes, faults })).toEqual(joined)
+  })
 })
