@@ -6,5 +6,6 @@ itPassesScenarios('lease-lock', {
   'a-minority-is-down': 1,
   'a-waiter-renews-too-late': 1,
   'a-token-stops-who-stood-still': 2,
+  'a-lease-outlasts-its-leader': 1,
   'wall-clocks-jump': 1,
 })
