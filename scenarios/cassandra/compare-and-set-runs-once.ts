@@ -16,6 +16,7 @@ import {
 
 // n1 to n3 replicate these keys, so n4 only coordinates.
 const [first, second, third, fourth, fifth, sixth] = ['k1', 'k9', 'k10', 'k16', 'k28', 'k39']
+const seventh = 'k32'
 const store = cassandraCluster({ servers: 4, timeout: seconds(1) })
 
 /** One more than the accepted writes that a replica remembers. */
@@ -40,10 +41,13 @@ const script = createScript([
   // A reader finishes the proposal. The replicas restart, and acknowledge its duplicate again.
   [100, 'n4', compareAndSet(first, { a: null }, { a: 1 }), applied({}), after(400)],
   [200, 'n1', select(first, 'SERIAL'), selected({ a: 1 })],
+  // A write to another key meanwhile does not make them forget it.
+  [400, 'n1', compareAndSet(seventh, {}, { a: 1 }), applied({})],
   // Replicas reject a duplicate of the prepare, which does not mean that they rejected the write.
   [600, 'n4', compareAndSet(first, { a: 1 }, { a: 2 }), applied({ a: 1 }), after(300)],
   [700, 'n1', select(first, 'SERIAL'), selected({ a: 2 })],
-  // The duplicate of the proposal is too old for the replicas to tell whether they accepted it.
+  // The duplicates of the prepare and the proposal are too old for the replicas to tell whether
+  // they accepted the write.
   [1_000, 'n4', compareAndSet(second, { a: null }, { a: 0 }), timedOut, after(1_000)],
   ...laterWrites,
   // All replicas reject the proposal, so the statement runs again after a back-off.
@@ -105,6 +109,7 @@ export default scenario({
     delayAt(600, { type: 'paxosPrepare', duplicate: true, by: ms(200) }),
     delayAt(1_000, { type: 'paxosAccepted' }),
     delayAt(1_000, { type: 'paxosPropose', duplicate: true, by: ms(600) }),
+    delayAt(1_000, { type: 'paxosPrepare', duplicate: true, by: ms(600) }),
     delayAt(2_200, { type: 'paxosPropose', by: ms(100) }),
     delayAt(2_500, { type: 'paxosPropose', to: ['n2', 'n3'], by: ms(100) }),
     delayAt(2_540, { from: ['n2'], to: ['n1'] }),
@@ -127,5 +132,5 @@ export default scenario({
     at(ms(4_750), crash('n4', { lasts: ms(20) })),
   ],
   until: seconds(5),
-  holds: [...store.safety.filter(({ name }) => name.includes('Paxos')), ...script.properties],
+  holds: [...store.safety.filter(({ name }) => /Paxos|acceptors/.test(name)), ...script.properties],
 })

@@ -58,6 +58,10 @@ const script = createScript([
   [350, 'driver', update('explicit', { a: 2 }, 'ALL', 0), written],
   [400, 'driver', deleteRow('explicit', 'ALL', 0), written],
   [450, 'driver', select('explicit', 'ALL'), selected({ a: 1 })],
+  // A coordinator's timestamp is the time on its clock.
+  [300, 'n1', update('clock', { a: 2 }, 'ALL', ms(300)), written],
+  [350, 'n3', update('clock', { a: 1 }, 'ALL'), written],
+  [400, 'n1', select('clock', 'ALL'), selected({ a: 1 })],
   // The timestamps of a coordinator and of a driver increase although their clocks jump back.
   ...['n2', 'driver'].flatMap((via): Step[] => [
     [500, via, update(via, { a: 2 }, 'ALL'), written],

@@ -28,6 +28,9 @@ const script = createScript([
   [150, 'n2', deleteRow('deleted', 'ONE', 30), written],
   [150, 'n2', update('slow', { a: 1 }, 'ONE'), written],
   [200, 'n3', update('columns', { c: 3 }, 'ONE'), written],
+  [100, 'n1', update('late', { a: 1 }, 'ONE'), written],
+  [150, 'n2', update('late', { b: 2 }, 'ONE'), written],
+  [200, 'n3', update('late', { c: 3 }, 'ONE'), written],
   // No hint has brought the other columns.
   [650, 'n1', select('columns', 'ONE'), selected({ a: 1 })],
   // The read merges all rows, and repairs every replica.
@@ -49,6 +52,8 @@ const script = createScript([
   // n1's duplicate acknowledgements do not replace that of n3, for a read repair or a write.
   [1_300, 'n2', select('slow', 'ALL'), selected({ a: 1 }), after(120)],
   [1_300, 'n2', update('other', { a: 1 }, 'ALL'), written, after(120)],
+  // n2 responds after the repair of n1 and n3 has begun, and does not change its row.
+  [1_500, 'n1', select('late', 'QUORUM'), selected({ a: 1, c: 3 }), after(150)],
 ])
 
 export default scenario({
@@ -64,7 +69,9 @@ export default scenario({
     delayAt(1_000, { type: 'read', to: ['n2'], lasts: ms(200) }),
     delayAt(1_300, { type: 'mutated', from: ['n1'], duplicate: true, by: ms(10) }),
     delayAt(1_300, { type: 'mutated', from: ['n3'], by: ms(120), lasts: ms(100) }),
+    delayAt(1_500, { type: 'readResponse', from: ['n2'], by: ms(60), lasts: ms(60) }),
+    delayAt(1_550, { type: 'readRepair', by: ms(100) }),
   ],
-  until: ms(1_600),
+  until: ms(1_800),
   holds: script.properties,
 })

@@ -58,7 +58,10 @@ export default scenario({
     client: script.client,
     operator: nodetool({
       commands: [
-        // The join interrupts the first repair, and postpones the second.
+        // One of these sends n2 the row that it missed, which also arrives after the join.
+        { after: ms(400), node: 'n1', command: 'repair' },
+        { after: ms(400), node: 'n3', command: 'repair' },
+        // The join interrupts the next repair, and postpones the one after it.
         { after: ms(550), node: 'n1', command: 'repair' },
         { after: ms(1_000), node: 'n2', command: 'repair' },
         { after: ms(3_200), node: 'n4', command: 'decommission' },
@@ -72,6 +75,7 @@ export default scenario({
     delayAt(200, { type: 'paxosCommit' }),
     delayAt(300, { type: 'mutation', to: ['n2'] }),
     delayAt(400, { type: 'hint', by: ms(2_300), lasts: seconds(2) }),
+    delayAt(400, { type: 'sync', to: ['n2'], by: ms(2_300) }),
     delayAt(550, { type: 'validated', by: ms(400) }),
     at(ms(600), addNode('n4')),
     delayAt(600, { type: 'stream', from: ['n2'], lasts: ms(800) }),

@@ -65,6 +65,7 @@ it("spreads a site's replicas over different racks while unused racks remain", (
   const racksOf = (nodes: readonly string[]) => nodes.map((node) => node[0]!).sort()
   for (const nodes of placeKeys({ east: 3, west: 1 }))
     expect(racksOf(nodes)).toEqual(['a', 'b', 'c', 'x'])
+  for (const nodes of placeKeys({ east: 2 })) expect(new Set(racksOf(nodes)).size).toBe(2)
   for (const nodes of placeKeys({ east: 4 })) {
     expect(new Set(nodes).size).toBe(4)
     expect(new Set(racksOf(nodes))).toEqual(new Set(['a', 'b', 'c']))

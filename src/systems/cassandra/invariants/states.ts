@@ -33,7 +33,7 @@ export const ringsAgree: Property = alwaysWithMemory(
 )
 
 /**
- * An acceptor keeps what it has accepted until a later proposal replaces it.
+ * An acceptor keeps what it has accepted or committed until a later proposal replaces it.
  *
  * Its promise for a key never decreases, even in a crash, and it accepts nothing below
  * it. Ring changes move these registers between nodes, so each epoch is checked separately.
@@ -58,6 +58,8 @@ export const acceptorsKeepPromises: Property = alwaysWithMemory(
       if (after === before) continue
       if (after === null || compareBallots(after.promised, before.promised) < 0)
         return `${id} forgot its promise of ${formatValue(before.promised)} for ${key}`
+      if (compareBallots(after.committed?.ballot ?? null, before.committed?.ballot ?? null) < 0)
+        return `${id} forgot that it committed ${formatValue(before.committed!.ballot)} for ${key}`
       const ballot = after.accepted?.ballot ?? null
       const isNew = ballot !== null && compareBallots(ballot, before.accepted?.ballot ?? null) !== 0
       // While a node joins or leaves (`ring.moving`), older proposals also arrive by streaming.
