@@ -26,12 +26,15 @@ export default scenario({
         unlock(2_500, relative),
         unlock(2_500, 'second'),
         lock(4_700, relative, 4, [5_000, 5_030]),
+        unlock(4_900, 'third'),
       ],
       bob: [lock(1_100, absolute, 2, [3_390, 3_720]), unlock(4_000, absolute)],
       cat: [
         lock(1_100, 'third', 1),
         lock(1_300, full, 3, [4_000, 4_030]),
         unlock(4_800, 'third'),
+        // The response to the release is not a grant for this request.
+        lock(4_801, 'third', 3, [4_900, 4_930]),
         unlock(5_000, full),
       ],
     },

@@ -17,6 +17,7 @@ const directory = describeFile('private')
 const file = describeFile('private/file')
 const other = describeFile('private/other')
 const late = describeFile('late')
+const raced = describeFile('raced')
 
 const acl = { read: 'readers', write: 'writers', change: 'admins' }
 const openForReading = file.request('open', { mode: 'read' })
@@ -56,6 +57,12 @@ export default scenario({
         call(1_530, file.write('early', { ifGeneration: 2 }), refused(/generation 1/)),
         call(1_540, file.write('never', { ifGeneration: 0 }), refused(/generation 1/)),
         call(1_550, file.write('second', { ifGeneration: 1 }), done(2)),
+        call(1_580, directory.request('delete'), refused(/has children/)),
+        call(1_590, other.request('delete'), done(null)),
+        call(1_620, directory.request('readDir'), done(['file'])),
+        // This waits for Cat's cache, so the creations of Bob and Cat follow it in the log.
+        call(1_650, raced.create({ ephemeral: true, acl: { write: 'admins' } }), opened),
+        call(1_700, raced.close, done(null)),
       ],
       bob: [
         call(1_100, file.open, denied),
@@ -70,8 +77,12 @@ export default scenario({
         call(1_160, other.open, opened),
         call(1_400, file.read, done({ contents: 'first', aclGeneration: 2 })),
         call(1_410, file.open, opened),
+        call(1_411, file.request('readDir'), done([])),
         // Events go to the latest open.
         event([1_550, 1_580], file.modified, 1_410),
+        call(1_651, raced.create(), denied),
+        // The refused open does not keep the ephemeral file.
+        call(1_750, raced.open, missing),
       ],
       cat: [
         call(1_200, openForReading, denied),
@@ -82,6 +93,9 @@ export default scenario({
         call(1_350, late.open, opened),
         call(1_360, file.request('setAcl', { acl: {} }), done(2)),
         call(1_380, file.close, done(null)),
+        call(1_600, raced.open, missing),
+        call(1_651, raced.create(), opened),
+        call(1_700, raced.close, done(null)),
       ],
     },
   ),

@@ -66,6 +66,9 @@ export default scenario({
         call(1_300, data.read, done({ contents: 'first' })),
         call(1_400, data.close, done(null)),
         call(2_020, data.open, opened, failover),
+        // Before the sweep, closing the only known handle of an inherited file does not delete it.
+        call(3_010, forbidden.request('open', { mode: 'read' }), opened),
+        call(3_040, forbidden.close, done(null)),
         call(3_050, data.read, done({ contents: 'second', contentGeneration: 3 })),
         event([3_100, 3_130], data.modified, 2_020),
         call(3_150, data.read, done({ contents: 'third' })),

@@ -11,6 +11,7 @@ import {
 } from './scripted-users.ts'
 
 const file = describeFile('lock')
+const other = describeFile('other')
 const [first, second, shared] = [file.sequencer(1), file.sequencer(2), file.sequencer(3, 'shared')]
 const getSequencer = file.request('getSequencer')
 const check = (sequencer: object) => file.request('checkSequencer', { sequencer })
@@ -68,6 +69,10 @@ export default scenario({
         call(1_300, file.read, done({ contents: '' })),
         event([1_380, 1_410], file.modified, 1_020),
         call(1_700, file.release, done(true)),
+        // Deleting a second lock does not reset the generations of the first.
+        call(1_800, other.create(), opened),
+        call(1_840, other.acquire(), done(other.sequencer(1))),
+        call(1_930, other.request('delete'), done(null)),
       ],
       cat: [
         call(1_400, file.open, opened),

@@ -21,4 +21,9 @@ itPassesScenarios('chubby', {
   'handles-and-locks-survive-a-failover': 1,
   'late-messages-change-no-response': 1,
   'waiters-get-a-lock-in-order': 1,
+  'a-long-lease-outlives-its-master': 1,
+  'a-waiting-write-ends-with-its-session': 1,
+  'old-sessions-and-masters-answer-late': 1,
+  'opens-race-with-an-ephemeral-file': 1,
+  'each-replica-is-cut-off-in-turn': 2,
 })

@@ -25,6 +25,11 @@ itPassesScenarios('zookeeper', {
   'a-session-resumes-with-its-watches': 1,
   'an-epoch-exceeds-every-promise': 1,
   'an-expiry-outlives-its-leader': 1,
+  'a-follower-refuses-an-earlier-epoch': 1,
+  'a-session-moves-to-another-server': 1,
+  'invalid-writes-are-refused': 1,
+  'the-longest-history-of-an-epoch-wins': 1,
+  'zxids-of-two-epochs-share-a-counter': 1,
   'swarm-test': 6,
   'workers-take-turns-under-chaos': 15,
 })

@@ -112,6 +112,17 @@ it('a late copy of a tryAcquire that was refused does not take the lock', () => 
   expect(ask(bob, { type: 'tryAcquire', path }, 9)).toEqual({ refused: 'locked' })
 })
 
+it('the retried end of a lock-delay does not end that of the next generation', () => {
+  const { database, apply, ask, ann, bob } = cell()
+  const end = { f: 'endLockDelay', path, lockGeneration: 1 } as const
+  for (const session of [ann, bob]) {
+    expect(ask(session, { type: 'acquire', path, lockDelay })).toHaveProperty('value')
+    apply({ f: 'endSession', session })
+    apply(end)
+  }
+  expect(database.files[path]!.isDelayed).toBe(true)
+})
+
 it("the retried end of a shared holder's lock-delay does not end that of the next", () => {
   const { database, apply, ask, ann, bob } = cell()
   for (const session of [ann, bob])

@@ -77,3 +77,30 @@ it('a re-elected leader refuses a write that was forwarded to it in an earlier e
     { value: ['second'] },
   ])
 })
+
+it('a write that a follower forwarded before its restart does not follow a newer one', () => {
+  const three = zookeeperCluster({ tick: ms(100), finalizeWait: ms(20) })
+  const { received } = runUsers(
+    zookeeperClient,
+    { nodes: three.nodes, client: { servers: ['n1'], sessionTimeout: seconds(2) } },
+    {
+      ann: {
+        1100: { type: 'create', path: '/first', data: '' },
+        1600: { type: 'create', path: '/second', data: '' },
+        2800: { type: 'getChildren', path: '/' },
+      },
+    },
+    [
+      // The first write is still in flight when ann resumes her session at the same server. The
+      // leader would accept it from n1, but n1's new connection has replaced the old one.
+      at(ms(1_090), delayMessages({ type: 'submit', from: ['n1'], count: 1, by: ms(850) })),
+      at(ms(1_110), crash('n1', { lasts: ms(10) })),
+    ],
+    seconds(4),
+  )
+  expect(received.ann).toMatchObject([
+    { why: 'connectionLoss' },
+    { value: '/second' },
+    { value: ['second'] },
+  ])
+})
