@@ -4,6 +4,7 @@ import type { SeedRange } from '../campaign/seed-range.ts'
 import { createThreadPool } from '../threads/thread-pool.ts'
 import { createWatchdogBuffer, startWatchdog, watchdogLayout } from '../threads/watchdog.ts'
 import type { BaselineTask, MutantTask } from '../workers/mutate-worker.ts'
+import { computeEventLimit } from './event-limit.ts'
 import type { InstrumentedCode } from './instrumented-bundle.ts'
 import type { Baseline, BaselineRun, MutantResult } from './trial.ts'
 
@@ -54,11 +55,15 @@ export class MutationCampaign {
     baselineRuns: readonly BaselineRun[],
     onResult: (mutant: number, result: MutantResult) => void,
   ): Promise<void> {
+    const scenarios = new Set(baselineRuns.map(({ scenario }) => scenario))
+    const eventLimits = new Map(
+      [...scenarios].map((scenario) => [scenario, computeEventLimit(baselineRuns, scenario)]),
+    )
     const remaining = mutantIds.values()
     const work = async () => {
       for (const mutant of remaining) {
         if (this.options.signal.aborted) return
-        const result = await this.runMutant(mutant, baselineRuns)
+        const result = await this.runMutant(mutant, baselineRuns, eventLimits)
         if (result !== null) onResult(mutant, result)
       }
     }
@@ -72,6 +77,7 @@ export class MutationCampaign {
   private async runMutant(
     mutant: number,
     baselineRuns: readonly BaselineRun[],
+    eventLimits: MutantTask['eventLimits'],
   ): Promise<MutantResult | null> {
     // `reached[mutant]` is 1 if the run executed the mutant's code.
     const notCovering = baselineRuns.filter(({ reached }) => reached[mutant] === 0)
@@ -100,6 +106,7 @@ export class MutationCampaign {
       mutant,
       trials,
       expectedProperties,
+      eventLimits,
     })
     if (!('abortReason' in result)) return result
     if (result.abortReason === null) return null

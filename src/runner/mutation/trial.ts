@@ -14,6 +14,7 @@ export interface Trial {
 export interface BaselineRun extends Trial {
   /** The trace hash. For a guided run, the number of events. */
   readonly hash: string
+  readonly events: number
   /** The expected violations and `sometimes` properties that the run reached. */
   readonly reachedProperties: readonly string[]
   /** Indexed by mutant ID: 1 if a node executed the mutant's site. */

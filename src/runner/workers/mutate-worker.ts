@@ -40,6 +40,8 @@ export interface MutantTask extends CodeTask {
   readonly trials: readonly (Trial & { readonly hash: string })[]
   /** Expected violations and `sometimes` properties that these trials must still reach. */
   readonly expectedProperties: readonly (Trial & { readonly name: string })[]
+  /** By scenario index: a run that reaches this many events kills the mutant. */
+  readonly eventLimits: ReadonlyMap<number, number>
 }
 
 /** Worker entry point: runs a baseline or a mutant. */
@@ -74,7 +76,7 @@ async function createRunner({ code, mutants, mutatesClients }: CodeTask): Promis
 
 /** Runs scenarios with one mutant, or none, enabled. */
 class MutantRunner {
-  private readonly scenarios: readonly Scenario[]
+  private readonly scenarios: Scenario[]
   private readonly adversaries: Adversary[] = []
   private readonly mutantSwitch: MutantSwitch
 
@@ -102,10 +104,11 @@ class MutantRunner {
         tally.games++
         tally.eventsOfGames += outcome.events
       }
-      const { hash, reachedNames } = outcome
+      const { hash, events, reachedNames } = outcome
       baselineRuns.push({
         ...trial,
         hash,
+        events,
         reachedProperties: reachedNames,
         reached: this.mutantSwitch.reached.slice(),
       })
@@ -128,14 +131,22 @@ class MutantRunner {
   }
 
   runMutant(
-    { mutant, trials, expectedProperties }: MutantTask,
+    { mutant, trials, expectedProperties, eventLimits }: MutantTask,
     progressCounters: Int32Array,
   ): MutantResult {
     this.mutantSwitch.activeMutant = mutant
+    for (const [index, limit] of eventLimits) {
+      const scenario = this.scenarios[index]!
+      this.scenarios[index] = { ...scenario, events: Math.min(scenario.events, limit) }
+    }
     let differed = false
     const reachedKeys = new Set<string>()
     for (const { hash, ...trial } of trials) {
       const { reason, ...outcome } = this.runTrial(trial, progressCounters)
+      if (outcome.events >= eventLimits.get(trial.scenario)!) {
+        const flood = `it has not ended after ${outcome.events} events, far more than without the mutation; do its nodes flood each other with messages, or set timers without end?`
+        return { type: 'killed', failure: { ...trial, reason: flood } }
+      }
       if (reason !== null) return { type: 'killed', failure: { ...trial, reason } }
       if (outcome.hash !== hash) differed = true
       for (const name of outcome.reachedNames) reachedKeys.add(`${trial.scenario} ${name}`)

@@ -62,6 +62,26 @@ export default scenario({
 })
 `
 
+/** A node ticks until its count is reached. Without that bound, a run has a billion events. */
+const tickingProtocol = `
+import { always, cluster, defineNode, scenario, seconds } from 'lightcone'
+const node = defineNode<{ ticks: number }, never, Record<never, never>, 'tick'>('node', {
+  initial: () => ({ ticks: 0 }),
+  boot: (_state, ctx) => ctx.after(1, 'tick'),
+  on: {},
+  timeout: {
+    tick(state, ctx) {
+      if (++state.ticks < TICKS) ctx.after(1, 'tick')
+    },
+  },
+})
+const create = () => ({
+  title: 'One ticks', nodes: cluster(1, node()), until: seconds(1000),
+  holds: [always('it counts up', node, (states) => states.every(({ ticks }) => ticks >= 0))],
+})
+export default SCENARIO
+`
+
 /** A placement that hashes nothing: the key's number selects the primary. */
 const placement = `
 import { placementSuite } from 'lightcone/conformance'
@@ -135,6 +155,25 @@ describe('lightcone mutate', () => {
         },
       ]
     `)
+  })
+
+  it.each([
+    ['the minimum', 3, 'scenario(create())', 100_000],
+    // The boot is an event too.
+    ['100 times the baseline', 1_499, 'scenario(create())', 150_000],
+    [
+      'the minimum in a swarm test',
+      3,
+      'scenario({ size: 0 }, () => ({ ...create(), swarm: { size: [1, 2] } }))',
+      100_000,
+    ],
+  ])('kills a flood of events at %s', { tags: 'long' }, async (_name, ticks, scenario, limit) => {
+    const source = tickingProtocol.replace('TICKS', `${ticks}`).replace('SCENARIO', scenario)
+    command.write('ticking/ticker.ts', source)
+    const { out } = await command.run(['mutate', 'ticking/ticker.ts', ...quick, '--json'])
+    expect(out).toMatch(new RegExp(`"changed":"true","fate":"killed".*after ${limit} events`))
+    // One more tick is no flood.
+    expect(out).toMatch(/"changed":"\+\+state.ticks <= \d+","fate":"(?!killed)/)
   })
 
   it('mutates code whose result is cached at module level', { tags: 'long' }, async () => {
