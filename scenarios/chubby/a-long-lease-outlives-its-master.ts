@@ -26,6 +26,8 @@ export default scenario({
       ann: [
         status([1_000, 1_030], 'safe'),
         call(1_100, file.create(), opened),
+        // Ann stays out of jeopardy, so only the failover empties her cache.
+        call(1_200, file.read, done({ contents: '' })),
         event(failover, file.failOver, 1_100),
         call(6_450, file.read, done({ contents: '' })),
         status(inheritedLeaseEnd, 'jeopardy'),

@@ -67,13 +67,15 @@ export default scenario({
         call(4_520, file.write('second'), done(2), [4_590, 5_220]),
         call(8_100, file.write('third'), done(3), [8_390, 8_720]),
       ],
+      // This result arrives during the pause, and is handled before the overdue lease timer.
+      cat: [call(7_999, describeFile('other').create(), expired, resumption)],
     },
   ),
   faults: [
     at(seconds(2), crash('n1', { lasts: ms(600) })),
     at(ms(4_500), isolate('ann', { lasts: ms(2_500) })),
     at(ms(4_510), clockJump('ann', -seconds(3))),
-    at(seconds(8), pause('ann', { lasts: seconds(1) })),
+    ...['ann', 'cat'].map((user) => at(seconds(8), pause(user, { lasts: seconds(1) }))),
     // A late notice of the old session's end must not end the new one.
     at(seconds(8), delayMessages({ type: 'sessionEnded', duplicate: true, by: ms(200) })),
   ],

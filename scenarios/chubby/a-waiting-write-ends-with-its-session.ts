@@ -12,6 +12,10 @@ import {
 
 const file = describeFile('file')
 const other = describeFile('other')
+const absent = describeFile('absent')
+
+const missing = refused(/there is no \//)
+const expired = refused(/session has expired/)
 
 /** Ann's invalidations are late, but her KeepAlives still renew her session at the master. */
 const invalidated = [2_300, 2_430] as const
@@ -27,13 +31,16 @@ export default scenario({
         call(1_000, other.create(), opened),
         call(1_100, file.read, done({ contents: 'old' })),
         call(1_100, other.read, done({ contents: '' })),
+        call(1_100, absent.open, missing),
         event(invalidated, other.modified, 1_000),
         call(2_500, file.read, done({ contents: 'old' })),
+        call(2_500, absent.open, missing),
       ],
       bob: [
         call(1_050, file.open, opened),
-        // Bob is cut off after this call, and the master ends his session.
-        call(1_300, file.write('never'), refused(/session has expired/), [2_200, 2_330]),
+        // Bob is cut off after these calls, and the master ends his session.
+        call(1_300, file.write('never'), expired, [2_200, 2_330]),
+        call(1_300, absent.create(), expired, [2_200, 2_330]),
       ],
       cat: [
         call(1_050, file.open, opened),

@@ -1,4 +1,4 @@
-import { at, constant, degrade, delayMessages, ms, scenario, seconds } from 'lightcone'
+import { at, constant, crash, degrade, delayMessages, ms, scenario } from 'lightcone'
 import { chubbyClient } from 'lightcone/chubby'
 import { call, defineScriptedCell, describeFile, done, opened, refused } from './scripted-users.ts'
 
@@ -8,6 +8,7 @@ const replicas = ['n1', 'n2', 'n3']
 const deleted = describeFile('deleted')
 const kept = describeFile('kept')
 const closed = describeFile('closed')
+const abandoned = describeFile('abandoned')
 
 const ephemeral = { ephemeral: true }
 const missing = refused(/there is no \//)
@@ -20,7 +21,7 @@ export default scenario({
   title: 'Opens and closes of an ephemeral file take effect in order while the log is behind',
   ...defineScriptedCell(
     chubbyClient,
-    { cell: { servers: 3, lease: seconds(2) }, client: { retryEvery: ms(250) } },
+    { cell: { servers: 3, lease: ms(600) }, client: { retryEvery: ms(250) } },
     {
       ann: [
         slowCall(1_310, deleted.create(ephemeral), opened),
@@ -42,13 +43,19 @@ export default scenario({
         slowCall(1_415, deleted.open, missing),
         slowCall(1_570, kept.create(ephemeral), opened),
         call(1_700, kept.read, done({ contents: '' })),
+        // The absence is not cached while the creation is uncommitted.
+        call(1_815, closed.open, missing),
         call(1_960, closed.open, missing),
+        call(2_550, abandoned.open, missing),
       ],
+      // This file is deleted once the end of Cat's session is committed.
+      cat: [slowCall(1_310, abandoned.create(ephemeral), opened)],
     },
   ),
   faults: [
     at(ms(1_200), degrade({ latency: constant(ms(10)) }, { from: replicas, to: replicas })),
     at(ms(1_809), delayMessages({ type: 'call', duplicate: true, by: ms(10), lasts: ms(2) })),
+    at(ms(1_400), crash('cat')),
   ],
-  until: ms(2_100),
+  until: ms(2_600),
 })

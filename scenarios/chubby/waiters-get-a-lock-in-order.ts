@@ -51,6 +51,9 @@ export default scenario({
         call(1_780, file.close, done(null)),
         call(1_790, file.open, opened),
         call(1_800, file.read, done({ contents: 'ann', contentGeneration: 2 })),
+        // Opening the file again drops the handle's stale sequencer.
+        call(1_810, file.request('setSequencer', { sequencer: second }), done(null)),
+        call(1_820, file.open, opened),
         call(1_860, check(shared), done(true)),
         call(1_880, file.acquire(), refused(/is gone/), [1_900, 1_930]),
         call(1_950, file.create(), opened),
@@ -73,6 +76,12 @@ export default scenario({
         call(1_800, other.create(), opened),
         call(1_840, other.acquire(), done(other.sequencer(1))),
         call(1_930, other.request('delete'), done(null)),
+        // A read through the old handle is not cached for the new one, nor is a read after a close.
+        call(2_100, file.open, opened),
+        call(2_101, file.read, refused(/is gone/)),
+        call(2_150, file.read, done({ contents: '' })),
+        call(2_200, file.close, done(null)),
+        call(2_230, file.read, refused(/not open/)),
       ],
       cat: [
         call(1_400, file.open, opened),
@@ -89,6 +98,9 @@ export default scenario({
         call(2_000, getSequencer, refused(/is gone/)),
         call(2_010, file.release, refused(/is gone/)),
         call(2_020, file.write('late'), refused(/is gone/)),
+        call(2_060, file.read, refused(/is gone/)),
+        call(2_100, file.open, opened),
+        call(2_150, file.read, done({ contents: '' })),
       ],
     },
   ),
