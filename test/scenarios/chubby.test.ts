@@ -25,5 +25,6 @@ itPassesScenarios('chubby', {
   'a-waiting-write-ends-with-its-session': 1,
   'old-sessions-and-masters-answer-late': 1,
   'opens-race-with-an-ephemeral-file': 1,
+  'a-retried-open-is-not-cached': 1,
   'each-replica-is-cut-off-in-turn': 2,
 })

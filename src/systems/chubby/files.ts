@@ -35,14 +35,19 @@ export function handleCall(cell: MasterContext, message: Messages['call']): void
   if (!ctx.options.rules.mayServe(master.unawareCount)) return
   // Remember the path, so that its handle and cache entry are cleaned up when the session ends.
   lease.used[request.path] = true
-  const localOutcome = findEarlierOpen(lease, message) ?? tryServeLocally(cell, message)
+  const earlierOutcome = findEarlierOpen(lease, message)
+  const localOutcome = earlierOutcome ?? tryServeLocally(cell, message)
   recordCall(lease, message, localOutcome)
   if (localOutcome !== null) {
     master.reads++
     const usage = getFileUsage(cell, request.path)
     const refusal = rejectStaleSequencer(cell.database, sequencer)
+    // The file may have been deleted since an earlier outcome.
     const isCacheable =
-      refusal === null && isCacheableResult(cell, request) && mayCache(cell, session, request.path)
+      refusal === null &&
+      earlierOutcome === null &&
+      isCacheableResult(cell, request) &&
+      mayCache(cell, session, request.path)
     if (isCacheable && !usage.cachedBy.includes(session)) usage.cachedBy.push(session)
     ctx.reply({ type: 'returned', session, number, outcome: refusal ?? localOutcome, isCacheable })
     return
