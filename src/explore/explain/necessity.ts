@@ -1,5 +1,8 @@
+import type { Micros } from '../../kernel/time.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import type { Run } from '../../simulation/simulation.ts'
+import type { Pin } from '../../simulation/transport/pinned-network.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
 import { applyWhatIf } from '../replay/what-if.ts'
 import type { TrialRunner } from '../shrink/trial-runner.ts'
@@ -30,13 +33,21 @@ export function findNecessaryEntries(
   const names = (Object.keys(entries) as (keyof ScriptEntries)[]).flatMap((kind) =>
     entries[kind].map((_, index) => `${kind}#${index + 1}`),
   )
-  const isOperation = (name: string) => Number(name.startsWith('operation'))
   const necessary = new Set<string>()
   let isComplete = true
   // The failing run sets the event limit of the others, any of which may be a livelock.
   if (names.length > 0 && !stop()) trials.fails(plan)
-  // Operations come last, because they matter least if time runs out.
-  for (const name of names.toSorted((a, b) => isOperation(a) - isOperation(b))) {
+  const run = entries.pin.length > 1 && !stop() ? trials.run(plan, { recordSent: true }) : null
+  const ofKind = (kind: keyof ScriptEntries) => names.filter((name) => name.startsWith(kind))
+  // Time may run out. Operations matter least. Among hundreds of pins, an early one is often needed
+  // only because its removal changes the rest of the run, so the latest are tested first.
+  const pinTimes = listPinTimes(entries.pin, run)
+  const pins = ofKind('pin')
+    .map((name, index) => ({ name, at: pinTimes[index]! }))
+    .sort((a, b) => b.at - a.at)
+    .map(({ name }) => name)
+  const ordered = [...ofKind('condition'), ...ofKind('fault'), ...pins, ...ofKind('timer')]
+  for (const name of [...ordered, ...ofKind('operation')]) {
     if (stop()) {
       isComplete = name.startsWith('operation')
       break
@@ -47,4 +58,15 @@ export function findNecessaryEntries(
       necessary.add(name)
   }
   return { necessary: new Set(names.filter((name) => necessary.has(name))), isComplete }
+}
+
+/** Returns when each pin last acts in the run, in µs: the arrival of its message, or its loss. */
+function listPinTimes(pins: readonly Pin[], run: Run | null): Micros[] {
+  const identify = ({ from, to, nth, over }: Pin) => `${from} ${to} ${nth} ${over}`
+  const times = new Map<string, Micros>()
+  for (const sent of run?.sent ?? []) {
+    const delays = sent.arrivals.filter((delay) => sent.at + delay <= run!.endedAt)
+    times.set(identify(sent), sent.at + Math.max(0, ...delays))
+  }
+  return pins.map((pin) => times.get(identify(pin)) ?? 0)
 }

@@ -70,3 +70,36 @@ it('a fault that only shifts a timer is not necessary', () => {
 it('a fault with a lasting effect is necessary', () => {
   expect(getNecessaryEntries(noneWorksAgain)).toEqual(['fault#1'])
 })
+
+it('if time runs out, the pins that act last have been tested', () => {
+  const counter = defineNode('counter', {
+    initial: () => ({ count: 0 }),
+    boot(_state, ctx) {
+      if (ctx.self === 'n1') for (let i = 0; i < 3; i++) ctx.send('n2', { type: 'add' })
+    },
+    on: {
+      add(state, _message, ctx) {
+        if (ctx.now >= ms(100)) state.count++
+      },
+    },
+  })
+  const fewAreLate = always('few are late', counter, (all) => all.every(({ count }) => count < 3))
+  const world = scenario({
+    title: 'Three late messages',
+    nodes: cluster(2, counter()),
+    until: seconds(1),
+    violates: [fewAreLate],
+  })
+  const pins = [200, 400, 300].map((delay, i) => ({
+    from: 'n1',
+    to: 'n2',
+    nth: i + 1,
+    arrivals: [ms(delay)],
+  }))
+  const plan = { ...planOf(world, 1), pins }
+  const events = [...simulate(world, { plan, record: true }).trace!.events]
+  const trials = new TrialRunner(world, fewAreLate.name)
+  // Two runs prepare the search, and two test one pin.
+  const result = findNecessaryEntries(world, plan, events, trials, () => trials.count >= 4)
+  expect(result).toEqual({ necessary: new Set(['pin#2']), isComplete: false })
+})
