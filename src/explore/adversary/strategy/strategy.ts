@@ -61,7 +61,7 @@ export function listTurns(allowedFaults: AllowedFaults, traffic: TrafficProfile)
     ['mixed', true, reorders ? 2 : 3],
     [drawRestartsAtFailovers, crashes && isolates, reorders ? 4 : 3],
     [drawRestartsDuringDelays, crashes && reorders, 3],
-    [drawFailovers, isCluster && outageKinds.some((kind) => allowedFaults.allows(kind)), 3],
+    [drawFailovers, isCluster && outageKinds.some((kind) => allowedFaults.allows(kind)), 4],
     [drawStaleMessages, isolates && reorders, 2],
     [drawMessagesAcrossCuts, isolates && reorders, 2],
     [drawRacingRestarts, crashes, 2],
