@@ -59,6 +59,7 @@ const changes: readonly ((sealed: Sealed) => object)[] = [
   ({ tag }) => ({ tag: `${tag}0` }),
   () => ({ keyId: secrets.length }),
   () => ({ keyId: 'length' }),
+  () => ({ from: null }),
   () => ({ tag: null }),
   () => ({ content: null }),
 ]
