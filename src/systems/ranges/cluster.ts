@@ -13,6 +13,7 @@ import {
   everyKeyIsServed,
   foundingMembersAgree,
   mergedRangesAreRemoved,
+  movesWaitForSplits,
   tombstonesAreKept,
 } from './properties.ts'
 import { rangeStore } from './store.ts'
@@ -55,6 +56,7 @@ export function rangeCluster(
       ...restrictToHost(rangeStore, [...raftSafety, raftStatesAgree]),
       eachKeyHasOneRange,
       foundingMembersAgree,
+      movesWaitForSplits,
       rangesHandOverTheirKeys,
       tombstonesAreKept,
     ],

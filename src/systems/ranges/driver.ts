@@ -1,11 +1,9 @@
 import { type Micros, ms } from '../../kernel/time.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
-import { ignore } from '../../node/ignore.ts'
 import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { getFirstRequestNumber } from '../../problems/request-ids.ts'
-import type { AdministratorResponse } from '../../protocols/raft/messages.ts'
 import { selectRules } from './bugs.ts'
 import type { DriverOrder, RangeReport, RangesMessage, RouteRequest } from './messages.ts'
 import { findRoute, forgetRoute, learnRoute, type Route } from './routes.ts'
@@ -52,7 +50,7 @@ export interface PlacementDriverOptions {
   /** Scripted actions, timed by the driver's clock. */
   readonly steps?: readonly Step[]
   /**
-   * Whether to number moves. A range then logs each move that it completes, so that an earlier
+   * Whether to number moves. A range then logs each move that it begins, so that an earlier
    * order that arrives late cannot undo it.
    * @defaultValue false
    */
@@ -87,15 +85,11 @@ const outdatedReportsMax = 10
  * The timers: `look` evaluates the load reports, `draw` issues a random order, and `step` a
  * scripted one.
  */
-type Ctx = Context<
-  RangesMessage | AdministratorResponse,
-  PlacementDriverOptions,
-  'look' | 'draw' | 'step'
->
+type Ctx = Context<RangesMessage, PlacementDriverOptions, 'look' | 'draw' | 'step'>
 
 const definition = defineNode<
   PlacementDriver,
-  RangesMessage | AdministratorResponse,
+  RangesMessage,
   PlacementDriverOptions,
   'look' | 'draw' | 'step'
 >('placement-driver', {
@@ -128,10 +122,6 @@ const definition = defineNode<
     locate(state, { key }: RouteRequest, ctx) {
       ctx.reply({ type: 'located', route: findRoute(state.routes, key) ?? null })
     },
-    // Raft's responses to a numbered move. The next report shows the result.
-    membershipChanged: ignore,
-    refused: ignore,
-    notLeader: ignore,
   },
   timeout: {
     look(state, ctx) {

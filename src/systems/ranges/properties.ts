@@ -5,6 +5,8 @@ import { equal } from '../../data/equal.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import { createRecoveryProperty } from '../../problems/recovery-property.ts'
+import { entriesFrom, getCurrentConfiguration } from '../../protocols/raft/log.ts'
+import type { RangeCommand } from './range.ts'
 import { type KeySpan, spansOverlap } from './routes.ts'
 import { getRange, hasGroup, listGroups, rangeStore } from './store.ts'
 
@@ -68,6 +70,28 @@ export const foundingMembersAgree: Property = alwaysWithMemory(
       const first = (founders[id] ??= { voters, by: storeId })
       if (!equal(first.voters, voters))
         return `${storeId} begins ${id} with ${voters.join(', ')}, and ${first.by} with ${first.voters.join(', ')}`
+    }
+    return true
+  },
+)
+
+/**
+ * A leader appends a joint configuration only when the splits before it are committed. Otherwise
+ * the members that it removes might never apply a split, and the new range would lack a majority.
+ */
+export const movesWaitForSplits: Property = alwaysWithMemory(
+  'moves wait for splits',
+  rangeStore,
+  () => ({}),
+  (_memory, store) => {
+    for (const group of listGroups(store)) {
+      const { role, commitIndex, configurationIndex } = group
+      if (role.type !== 'leader' || configurationIndex <= Math.max(commitIndex, role.noOpIndex))
+        continue
+      if (getCurrentConfiguration(group).outgoing === null) continue
+      for (const entry of entriesFrom(group, commitIndex + 1, configurationIndex - commitIndex))
+        if (entry.type === 'command' && (entry.command as RangeCommand).type === 'split')
+          return `${getRange(group).id} replaces its members while a split is uncommitted`
     }
     return true
   },

@@ -39,6 +39,8 @@ export interface Range extends KeySpan {
   absorbed: string[]
   /** Ranges that were just split off, for which the store has yet to create Raft groups. */
   born: SplitOffRange[]
+  /** The number of the latest move that has begun; absent before any numbered move. */
+  lastMove?: number
 }
 
 /** A range that was just split off. Its members are those of its parent at the split's entry. */
@@ -78,6 +80,11 @@ export type RangeCommand =
   | { readonly type: 'rollbackMerge'; readonly version: number }
   /** The neighbour has absorbed this range. */
   | { readonly type: 'end'; readonly version: number }
+  /**
+   * Lets the leader change the members, unless a move with this or a higher number has begun. The
+   * number is logged first, because a leader may be deposed, or remove itself, during the move.
+   */
+  | { readonly type: 'beginMove'; readonly sequence: number; readonly members: readonly NodeId[] }
 
 /**
  * Whether the target absorbed the source at `sourceVersion`. A refusal is final for that version.
@@ -98,6 +105,7 @@ export type RangeOutput =
    */
   | { readonly type: 'epochNotMatch'; readonly current: KeySpan & Pick<Route, 'id' | 'version'> }
   | MergeResult
+  | { readonly type: 'moveBegun'; readonly members: readonly NodeId[] }
   | { readonly type: 'changed'; readonly isChanged: boolean }
 
 /** Creates an empty range. */
@@ -178,6 +186,10 @@ function applyCommand(range: Range, command: RangeCommand): RangeOutput {
       }
       return { type: 'changed', isChanged }
     }
+    case 'beginMove':
+      if (command.sequence <= (range.lastMove ?? 0)) return { type: 'changed', isChanged: false }
+      range.lastMove = command.sequence
+      return { type: 'moveBegun', members: command.members }
     default:
       return command satisfies never
   }

@@ -204,7 +204,8 @@ function handleRangeOutput(
   else if (output.type === 'merged') {
     if (output.isMerged) report(state, id, ctx)
     if (replyTarget !== null) ctx.replyTo(replyTarget.caller, output)
-  } else if (output.isChanged) report(state, id, ctx)
+  } else if (output.type === 'moveBegun') changeMembers(state, id, output.members, ctx)
+  else if (output.isChanged) report(state, id, ctx)
 }
 
 /**
@@ -342,12 +343,8 @@ function handleDriverOrder(state: RangeStore, message: DriverOrder, ctx: Ctx): v
     }
     case 'move': {
       const { members, sequence } = message
-      if (sequence === undefined)
-        groups.ask(state, ctx, id, { type: 'changeMembership', members }, null)
-      // `pass` keeps the driver as the sender, because Raft tracks the last completed move per
-      // sender.
-      else if (sequence > getPendingMoveNumber(group))
-        groups.pass(state, ctx, id, { type: 'changeMembership', members, sequence })
+      if (sequence === undefined) changeMembers(state, id, members, ctx)
+      else propose(state, id, { type: 'beginMove', sequence, members }, null, ctx)
       return
     }
     case 'lead':
@@ -358,8 +355,9 @@ function handleDriverOrder(state: RangeStore, message: DriverOrder, ctx: Ctx): v
   }
 }
 
-const getPendingMoveNumber = ({ role }: Server): number =>
-  (role.type === 'leader' ? role.change?.id?.sequence : undefined) ?? 0
+function changeMembers(state: RangeStore, id: string, members: readonly NodeId[], ctx: Ctx): void {
+  groups.ask(state, ctx, id, { type: 'changeMembership', members }, null)
+}
 
 const definition = defineNode<RangeStore, RangesMessage, StoreSettings, 'report' | 'bury'>(
   'range-store',

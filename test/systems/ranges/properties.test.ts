@@ -4,6 +4,7 @@ import { ms, type Property, scenario, simulate } from '../../../src/index.ts'
 import { rangesHandOverTheirKeys } from '../../../src/systems/ranges/handover.ts'
 import {
   mergedRangesAreRemoved,
+  movesWaitForSplits,
   tombstonesAreKept,
 } from '../../../src/systems/ranges/properties.ts'
 import { createRange, type Range } from '../../../src/systems/ranges/range.ts'
@@ -78,4 +79,25 @@ it.each([
     holds: [mergedRangesAreRemoved],
   })
   expect(simulate(subject, { seed: 1 }).violations[0]?.property).toBe(property)
+})
+
+it.each([
+  [1, expect.stringContaining('a split is uncommitted')],
+  [2, null],
+])('movesWaitForSplits checks a joint configuration at commit index %i', (commitIndex, message) => {
+  const configuration = { voters: ['s2'], outgoing: ['s1'], learners: [] }
+  const leader = {
+    role: { type: 'leader', noOpIndex: 1 },
+    snapshot: { lastIndex: 1 },
+    log: [
+      { type: 'command', command: { type: 'split' } },
+      { type: 'configuration', configuration },
+    ],
+    commitIndex,
+    configurationIndex: 3,
+    replica: { machine: target },
+  }
+  const state = { parts: { ranges: { r1: { state: leader } } } }
+  const store = { id: 's1', index: 0, up: true, kind: 'range-store', state }
+  expect(movesWaitForSplits.monitor([store]).changed!(store, 0)).toEqual(message)
 })
