@@ -1,4 +1,5 @@
 import { at, crash, delayMessages, ms, scenario, sometimes } from 'lightcone'
+import { commitIndexGrows } from 'lightcone/raft'
 import { append, lead, move, read, runScript, type Step, split } from './scripted-requests.ts'
 
 // r1 begins on s1, s2 and s3, and r2 on s2, s3 and s4.
@@ -28,9 +29,11 @@ const steps: Step[] = [
   [4_010, 'ann', read(['r2.2', 2], 'q', [3])],
 ]
 
+const script = runScript({ servers: 5, splits: ['p'], snapshotThreshold }, steps)
+
 export default scenario({
   title: 'Replicas that apply a split late begin the new range with the same members and keys',
-  ...runScript({ servers: 5, splits: ['p'], snapshotThreshold }, steps),
+  ...script,
   faults: [
     // s1 crashes after it has asked for votes in r1.2, so the other replicas exist but are empty.
     at(ms(1_607), crash('s1', { lasts: ms(2_500) })),
@@ -48,5 +51,6 @@ export default scenario({
   ],
   healAt: ms(4_100),
   until: ms(4_500),
+  holds: [...script.holds, commitIndexGrows],
   reaches: [sometimes('a replica starts from its own split')],
 })

@@ -11,6 +11,8 @@ itPassesScenarios('caching', {
   'herd-waits-for-one-fill': 2,
   'cold-cluster-warms-up': 3,
   'write-from-the-far-region': 3,
+  'markers-bypass-the-warm-cluster': 1,
+  'cache-matches-its-model': 6,
   'two-regions-converge-after-chaos': 8,
 })
 
