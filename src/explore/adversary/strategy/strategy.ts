@@ -63,14 +63,14 @@ export function listTurns(allowedFaults: AllowedFaults, traffic: TrafficProfile)
     [drawRestartsDuringDelays, crashes && reorders, 3],
     [drawFailovers, isCluster && outageKinds.some((kind) => allowedFaults.allows(kind)), 4],
     [drawStaleMessages, isolates && reorders, 2],
-    [drawMessagesAcrossCuts, isolates && reorders, 2],
+    [drawMessagesAcrossCuts, isolates && reorders, 3],
     [drawRacingRestarts, crashes, 2],
     // Without datagrams, recovery is most of what can go wrong.
     [drawRareSteps, crashes, reorders ? 2 : 6],
     [drawDeadSenders, crashes && reorders, 2],
     [drawLostTypes, reorders, 3],
     // If a protocol makes just one decision, only the delivery of its first messages matters.
-    [drawRaces, reorders, traffic.settlesEarly ? 60 : 1],
+    [drawRaces, reorders, traffic.settlesEarly ? 80 : 1],
     [drawInterruptedBroadcasts, crashes && reorders, traffic.settlesEarly ? 40 : 1],
   ]
   const turns = shares.flatMap(([kind, applies, count]) =>
@@ -86,7 +86,9 @@ export function drawStrategy(
   allowedFaults: AllowedFaults,
   end: Micros,
 ): Strategy {
-  const timeScale = drawDuration(random, 12 * allowedFaults.deliveries.typicalLatency, end / 12)
+  // Messages across cuts need short outages, so that several fit into the longest message delay.
+  const timeScaleMax = end / (kind === drawMessagesAcrossCuts ? 48 : 12)
+  const timeScale = drawDuration(random, 12 * allowedFaults.deliveries.typicalLatency, timeScaleMax)
   const common = {
     timeScale,
     keepsBackgroundFaults: end === 0,
