@@ -4,7 +4,10 @@ import { createPlainScenario } from '../../bench/bugs/plain.ts'
 import { bugZoo } from '../../src/explore/bug-zoo.ts'
 import { check } from '../../src/testing/fast-check.ts'
 
-/** docs/faults.md explains why these bugs are not found. */
+/**
+ * docs/faults.md explains why two of these cannot occur. `reuses-ballots` can need more seeds, and
+ * focused-tactics.test.ts finds it faster.
+ */
 const knownMisses = /^(commits-older-term-by-count|reuses-ballots|counts-votes-as-a-list among 3)/
 
 const scenarios = bugZoo.flatMap((bug) =>
