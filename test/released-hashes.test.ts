@@ -3,39 +3,57 @@ import { expect, test } from 'vitest'
 import { cases } from './cases.ts'
 import { hashRuns, importScenario, recordedRuns } from './released/scenario-hashes.ts'
 
-// Every scenario that 5c2a81a shipped still has its properties and gives the same runs. A hash may
-// change only where the released run was wrong: see released/5c2a81a/corrected/README.md.
+// Every scenario that a release shipped still has its properties and gives the same runs. A hash may
+// change only where the released run was wrong: see released/522248f/corrected/README.md.
 
-const folder = 'test/released/5c2a81a'
-const readJson = (path: string) => JSON.parse(readFileSync(`${folder}/${path}`, 'utf8'))
+function readRelease(commit: string) {
+  const folder = `test/released/${commit}`
+  const readJson = (path: string) => JSON.parse(readFileSync(`${folder}/${path}`, 'utf8'))
+  const hashes: Record<string, string[]> = readJson('hashes.json')
+  const properties: Record<string, string[]> = readJson('properties.json')
+  const corrections = readdirSync(`${folder}/corrected`)
+    .filter((file) => file.endsWith('.json'))
+    .flatMap((file) =>
+      Object.entries<{ reason: string; hashes: string[] }>(readJson(`corrected/${file}`)),
+    )
+  const corrected = new Map(corrections)
+  const getExpectedHashes = (name: string) => corrected.get(name)?.hashes ?? hashes[name]!
+  return { commit, hashes, properties, corrections, getExpectedHashes }
+}
 
-const released: Record<string, string[]> = readJson('hashes.json')
-const releasedProperties: Record<string, string[]> = readJson('properties.json')
-const corrections = readdirSync(`${folder}/corrected`)
-  .filter((file) => file.endsWith('.json'))
-  .flatMap((file) =>
-    Object.entries<{ reason: string; hashes: string[] }>(readJson(`corrected/${file}`)),
-  )
-const corrected = new Map(corrections)
+const previous = readRelease('5c2a81a')
+const latest = readRelease('522248f')
 
-test.for(Object.keys(released))('%s', async (name) => {
+test.for(Object.keys(latest.hashes))('%s', async (name) => {
   const scenario = await importScenario(name)
   const properties = [...scenario.holds, ...scenario.violates].map((property) => property.name)
-  expect(properties).toEqual(expect.arrayContaining(releasedProperties[name]!))
+  expect(properties).toEqual(expect.arrayContaining(latest.properties[name]!))
 
   const count = cases(recordedRuns.length, 1)
-  const expected = (corrected.get(name)?.hashes ?? released[name]!).slice(0, count)
+  const expected = latest.getExpectedHashes(name).slice(0, count)
   const actual = hashRuns(scenario, count)
   const hint =
     `${actual}` === `${expected}` ? '' : `"hashes": ${JSON.stringify(hashRuns(scenario))}`
   expect(actual, hint).toEqual(expected)
 })
 
-test('each corrected scenario is listed once, has a reason and differs from the release', () => {
-  expect(corrected.size).toBe(corrections.length)
-  for (const [name, { reason, hashes }] of corrections) {
-    expect(reason, name).toMatch(/\w/)
-    expect(released[name], name).toHaveLength(hashes.length)
-    expect(hashes, name).not.toEqual(released[name])
+test('the latest release has the scenarios, properties and corrected runs of the previous one', () => {
+  for (const name of Object.keys(previous.hashes)) {
+    expect(latest.hashes[name], name).toEqual(previous.getExpectedHashes(name))
+    expect(latest.properties[name], name).toEqual(
+      expect.arrayContaining(previous.properties[name]!),
+    )
   }
 })
+
+test.for([previous, latest])(
+  'each corrected scenario of $commit is listed once, has a reason and differs from the release',
+  ({ hashes: released, corrections }) => {
+    expect(new Map(corrections).size).toBe(corrections.length)
+    for (const [name, { reason, hashes }] of corrections) {
+      expect(reason, name).toMatch(/\w/)
+      expect(released[name], name).toHaveLength(hashes.length)
+      expect(hashes, name).not.toEqual(released[name])
+    }
+  },
+)

@@ -1,4 +1,6 @@
+import { spawnSync } from 'node:child_process'
 import { cpSync, readFileSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { planOf } from 'lightcone'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { recordRun } from '../src/explore/recording/recording.ts'
@@ -9,13 +11,23 @@ import type { ApiReport } from './released/api-report.ts'
 import { type CommandReport, reportCommands } from './released/command-report.ts'
 import lock from './released/lock.ts'
 
-// The files in released/5c2a81a describe that release or were written by it. Never change them:
+// The files in released/<commit> describe that release or were written by it. Never change them:
 // a failure here means that a user's program or stored file has stopped working.
 
 const folder = 'test/released/5c2a81a'
-const read = (name: string) => readFileSync(`${folder}/${name}`, 'utf8')
+const read = (name: string, release = '5c2a81a') =>
+  readFileSync(`test/released/${release}/${name}`, 'utf8')
 const splitLines = (text: string) => text.trim().split('\n')
 const parseLines = (text: string) => splitLines(text).map((line) => JSON.parse(line))
+
+/** Creates a project with the files that a release wrote, and the scenarios that they refer to. */
+function createProject(release: string): BuiltCommand {
+  const command = new BuiltCommand()
+  cpSync(`test/released/${release}`, command.folder, { recursive: true })
+  for (const name of ['election', 'lock', 'register'])
+    command.write(`scenarios/${name}.ts`, readFileSync(`test/released/${name}.ts`, 'utf8'))
+  return command
+}
 
 /** The items of `released` that `current` lacks, each after its key. */
 function findMissing(
@@ -27,18 +39,74 @@ function findMissing(
   )
 }
 
-describe('the API of 5c2a81a', () => {
-  const released: ApiReport = JSON.parse(read('api.json'))
+describe.each(['5c2a81a', '522248f'])('the interface of %s', (release) => {
+  let command: BuiltCommand
+
+  beforeAll(() => {
+    command = createProject(release)
+  })
+
+  afterAll(() => command.remove())
 
   test('keeps every value, type, member and argument of every entry point', {
     tags: 'long',
   }, async () => {
     const { reportApi } = await import('./released/api-report.ts')
+    const released: ApiReport = JSON.parse(read('api.json', release))
     const current = reportApi(builtPackage())
     const missing = Object.keys(released).flatMap((entry) =>
       findMissing(released[entry]!, current[entry]).map((fact) => `${entry}: ${fact}`),
     )
     expect(missing).toEqual([])
+  })
+
+  test('keeps every command and flag', async () => {
+    const released: CommandReport = JSON.parse(read('commands.json', release))
+    const current = await reportCommands(
+      async (path) => (await command.run([...path, '--help'])).out,
+    )
+    expect(findMissing(released, current)).toEqual([])
+  })
+
+  test('keeps every exercise', async () => {
+    const { out } = await command.run(['learn', '--list'])
+    const names = splitLines(read('exercises.txt', release))
+    expect(names.filter((name) => !out.includes(name))).toEqual([])
+  })
+})
+
+describe('the stored files of 522248f', () => {
+  let command: BuiltCommand
+
+  beforeAll(() => {
+    command = createProject('522248f')
+  })
+
+  afterAll(() => command.remove())
+
+  test('a saved failure is reproduced', async () => {
+    const { out } = await command.run(['corpus', 'list', '--json'])
+    expect(parseLines(out).map(({ outcome }) => outcome)).toEqual(['reproduced'])
+  })
+
+  test('a checkpoint resumes', async () => {
+    const args = ['verify', '--resume', 'election.checkpoint', '--states', '9999', '--json']
+    const { out } = await command.run([...args, '--budget', '0s'])
+    expect(JSON.parse(out)).toMatchObject({ verdict: 'violated', states: 1_096 })
+  })
+
+  test('a saved inline failure is replayed before any seed', { tags: 'long' }, () => {
+    command.link('node_modules/lightcone', builtPackage())
+    command.link('node_modules/vitest', 'node_modules/vitest')
+    command.write('package.json', '{ "type": "module" }')
+    command.write('inline.test.ts', read('inline.test.ts.txt', '522248f'))
+    const vitest = [resolve('node_modules/vitest/vitest.mjs'), 'run']
+    const { stderr } = spawnSync(process.execPath, vitest, {
+      cwd: command.folder,
+      encoding: 'utf8',
+    })
+    expect(stderr).toContain('expected +0 to be 1')
+    expect(stderr).toMatch(/saved failure.*no-crash-\w+\.json/i)
   })
 })
 
@@ -46,21 +114,10 @@ describe('the command line of 5c2a81a', () => {
   let command: BuiltCommand
 
   beforeAll(() => {
-    command = new BuiltCommand()
-    cpSync(folder, command.folder, { recursive: true })
-    for (const name of ['lock', 'register'])
-      command.write(`scenarios/${name}.ts`, readFileSync(`test/released/${name}.ts`, 'utf8'))
+    command = createProject('5c2a81a')
   })
 
   afterAll(() => command.remove())
-
-  test('keeps every command and flag', async () => {
-    const released: CommandReport = JSON.parse(read('commands.json'))
-    const current = await reportCommands(
-      async (path) => (await command.run([...path, '--help'])).out,
-    )
-    expect(findMissing(released, current)).toEqual([])
-  })
 
   test('reproduces its saved failures', async () => {
     const { out } = await command.run(['corpus', 'list', '--json'])
@@ -81,10 +138,9 @@ describe('the command line of 5c2a81a', () => {
     expect(parseLines(out)).toMatchObject(parseLines(read('ledger-report.jsonl')))
   })
 
-  test('reads its course progress, and has all its exercises', async () => {
+  test('reads its course progress', async () => {
     const { out } = await command.run(['learn', '--list'])
     expect(out).toMatch(/\b2 of \d+ done/)
-    expect(splitLines(read('exercises.txt')).filter((name) => !out.includes(name))).toEqual([])
   })
 })
 

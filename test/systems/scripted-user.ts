@@ -1,6 +1,6 @@
 import {
-  constant,
   type Context,
+  constant,
   defineNode,
   type Micros,
   ms,

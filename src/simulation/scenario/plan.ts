@@ -1,5 +1,5 @@
 import type { Fault, TimedFault } from '../../faults/fault.ts'
-import type { FaultGenerator, FaultOutlook as FaultContext } from '../../faults/generator.ts'
+import type { FaultOutlook as FaultContext, FaultGenerator } from '../../faults/generator.ts'
 import { validateFault } from '../../faults/validate.ts'
 import { activities, runAsActivity } from '../../kernel/activity.ts'
 import { Random } from '../../kernel/random.ts'

@@ -5,8 +5,8 @@ import {
   at,
   isolate,
   ms,
-  type Scenario,
   type Property,
+  type Scenario,
   scenario,
   simulate,
 } from '../../../src/index.ts'
