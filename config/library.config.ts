@@ -69,7 +69,9 @@ function selectChunk(path: string, graph: Rolldown.ChunkingContext): string | nu
   if (protocolFolder !== undefined) return protocolFolder
   if (/^(entries\/|lightcone\.ts)/.test(file) || !isImportedBy('lightcone')) return null
   // HTML reports never need `tools`, and tree shaking cannot remove all of it.
-  return /^(explore\/|verify\/|faults\/parse|index\.ts)/.test(file) ? 'tools' : 'problems'
+  return /^(explore\/|verify\/|simulator\/faults\/parse|index\.ts)/.test(file)
+    ? 'tools'
+    : 'problems'
 }
 
 // Bundles the library into a few chunks. With hundreds of modules, the CLI and each worker would

@@ -1,95 +1,6 @@
 // The engine's public exports, in layer order. Each protocol and system has its own entry point in
 // entries/.
 
-// Properties
-export { always } from './checkers/always.ts'
-export { alwaysStep } from './checkers/always-step.ts'
-export { alwaysWithMemory } from './checkers/always-with-memory.ts'
-export { type Bound, mean, percentile } from './checkers/distribution.ts'
-// `each` and `summed` build predicates that are re-evaluated only for changed nodes.
-export { each } from './checkers/each.ts'
-export { eventually } from './checkers/eventually.ts'
-export { eventuallyAlways } from './checkers/eventually-always.ts'
-export { ednLinesOf } from './checkers/formats/edn-lines.ts'
-// Histories and their checkers
-// `formatOf` detects a history file's format.
-export {
-  formatOf,
-  type HistoryFormat,
-  HistoryReader,
-  type HistoryReaderOptions,
-  readHistory,
-} from './checkers/formats/history-reader.ts'
-export { jsonLinesOf } from './checkers/formats/json-lines.ts'
-export type { History, Operation, Outcome } from './checkers/history.ts'
-// The property that Kafka-style logs lose, duplicate and reorder nothing.
-export { intactLogs } from './checkers/intact-logs.ts'
-export type { IsolationOptions } from './checkers/isolation/check.ts'
-export {
-  type AnomalyName,
-  CONSISTENCY_MODELS,
-  type ConsistencyModel,
-} from './checkers/isolation/consistency-model.ts'
-export type { Anomaly, Dependency, IsolationResult } from './checkers/isolation/findings.ts'
-export { checkListAppend } from './checkers/isolation/lists/list-append.ts'
-export { checkReadWriteRegister } from './checkers/isolation/registers/read-write-register.ts'
-export type { ListAppend, ReadWrite, Transaction } from './checkers/isolation/transaction.ts'
-export {
-  checkLinearizability,
-  type Linearizability,
-  type LinearizabilityOptions,
-  type Linearization,
-} from './checkers/linearizability/check.ts'
-export { describeViolation } from './checkers/linearizability/format.ts'
-export {
-  type Access,
-  type Impossible,
-  impossible,
-  type Key,
-  type Model,
-} from './checkers/linearizability/model.ts'
-export { linearizable } from './checkers/linearizable.ts'
-export type { LogAnomaly, LogAnomalyName } from './checkers/logs/anomalies.ts'
-export { checkLogs, type LogOptions, type LogResult } from './checkers/logs/check.ts'
-export type { LogRecord, SendOrPoll, SendsAndPolls } from './checkers/logs/operations.ts'
-export { casRegister as casRegisterModel } from './checkers/models/cas-register.ts'
-export { counter as counterModel } from './checkers/models/counter.ts'
-export { keyValue as keyValueModel } from './checkers/models/key-value.ts'
-export { multiRegister as multiRegisterModel } from './checkers/models/multi-register.ts'
-export { mutex as mutexModel } from './checkers/models/mutex.ts'
-export { queue as queueModel } from './checkers/models/queue.ts'
-export { register as registerModel } from './checkers/models/register.ts'
-export { set as setModel } from './checkers/models/set.ts'
-export {
-  checkOrderedSequential,
-  type OrderedSequentialOptions,
-  type OrderedSequentialResult,
-} from './checkers/ordered-sequential/check.ts'
-export type { StoreAnswer, StoreOperation } from './checkers/ordered-sequential/operations.ts'
-export { orderedSequential } from './checkers/ordered-sequential.ts'
-// A `Follower` is a predicate's incremental evaluator.
-export type { Follower, Predicate, StatesOf } from './checkers/predicate.ts'
-// An `Answer` is a predicate's result, and an `Ending` the data about a finished run.
-export {
-  type Answer,
-  type DistributionVerdict,
-  type Ending,
-  type Monitor,
-  type NodeView,
-  type Property,
-  undecided,
-} from './checkers/property.ts'
-export { allEqual } from './checkers/replicas/all-equal.ts'
-export { convergent, type Replicated } from './checkers/replicas/convergent.ts'
-export { serializable } from './checkers/serializable.ts'
-export { sometimes } from './checkers/sometimes.ts'
-export { type Sums, summed } from './checkers/summed.ts'
-export {
-  type MessageLimitOptions,
-  messageLimit,
-  type TracePropertyOptions,
-  traceProperty,
-} from './checkers/trace-property.ts'
 // Debugging failures: diff, explain, shrink
 // A `Parting` shows the events around the divergence of two runs; `scriptDifference` compares their
 // inputs.
@@ -106,139 +17,6 @@ export type { PlanSize } from './explore/shrink/plan-size.ts'
 export { shrink } from './explore/shrink/shrink.ts'
 // Shrinking minimizes a failing run; `Shrunk` is its result.
 export type { ShrinkOptions, Shrunk } from './explore/shrink/shrink-session.ts'
-// Faults
-export type { Budget } from './faults/budget.ts'
-export { type DelayOptions, delayMessages } from './faults/delay.ts'
-export { describeFault, describeTimedFault } from './faults/describe.ts'
-// A `Place` is a machine, rack or site, an `Intrusion` a man-in-the-middle attack, and a clog holds
-// messages back.
-export {
-  addNode,
-  alterMessage,
-  at,
-  type ConditionalFault,
-  clockDrift,
-  clockJump,
-  clog,
-  crash,
-  degrade,
-  diskFault,
-  type Fault,
-  type FaultType,
-  forgeMessage,
-  heal,
-  type Intrusion,
-  isolate,
-  type NodeFaultFactory,
-  type Outage,
-  type Place,
-  partition,
-  partitionBridge,
-  partitionOneWay,
-  partitionRing,
-  pause,
-  removeNode,
-  replayMessage,
-  restart,
-  resume,
-  type States,
-  slow,
-  type TimedFault,
-  upgrade,
-  wipe,
-  writeBack,
-} from './faults/fault.ts'
-// `FaultOutlook` is a fault generator's context, and a `Span` a range of times.
-export type { FaultGenerator, FaultOutlook, Span } from './faults/generator.ts'
-export { type ChaosOptions, chaos } from './faults/generators/chaos.ts'
-export { type ChurnOptions, churn } from './faults/generators/churn.ts'
-export { type ClockSkewOptions, clockSkews } from './faults/generators/clock-skews.ts'
-export { type ClogOptions, clogs } from './faults/generators/clogs.ts'
-export { type CrashOptions, crashes } from './faults/generators/crashes.ts'
-export { type DegradationOptions, degradations } from './faults/generators/degradations.ts'
-export { type DiskFaultOptions, diskFaults } from './faults/generators/disk-faults.ts'
-export { type IntrusionOptions, intrusions } from './faults/generators/intrusions.ts'
-export { type LateMessageOptions, lateMessages } from './faults/generators/late-messages.ts'
-export { type PartitionOptions, partitions } from './faults/generators/partitions.ts'
-export { type PauseOptions, pauses } from './faults/generators/pauses.ts'
-export { type SlowdownOptions, slowdowns } from './faults/generators/slowdowns.ts'
-// Combines fault generators under one limit on nodes down at once.
-export { together } from './faults/generators/together.ts'
-export { type UpgradeOptions, upgrades } from './faults/generators/upgrades.ts'
-export { parseFault, parseTimedFault } from './faults/parse.ts'
-export {
-  type FaultTrigger,
-  type FaultTriggerOptions,
-  faultTrigger,
-  type TriggerContext,
-} from './faults/trigger.ts'
-// Time, sizes and randomness
-export { type Bytes, gigabits, kilobytes, megabits, megabytes } from './kernel/bytes.ts'
-export { UsageError, type UsageErrorCode } from './kernel/errors.ts'
-export { oneIn, type PerMillion, percent } from './kernel/probability.ts'
-export { Random } from './kernel/random.ts'
-export { formatTime, type Micros, minutes, ms, parseTime, seconds, us } from './kernel/time.ts'
-// Metrics
-export type { Estimate } from './metrics/estimate.ts'
-export { type Measures, Series, type Summary } from './metrics/series.ts'
-// Networks and disks
-export type { ConnectionTimeouts } from './network/connection-timeouts.ts'
-export {
-  bimodal,
-  constant,
-  exponential,
-  type Latency,
-  logNormal,
-  uniform,
-} from './network/latency.ts'
-export type { LinkOptions } from './network/link-behaviour.ts'
-export type { NetworkOptions } from './network/network.ts'
-export type { PartitionShape } from './network/partition.ts'
-export { type Location, lan, type Topology, threeZones, worldWide } from './network/topology.ts'
-// Nodes
-export { type Arrivals, bursts, daily, evenly, poisson, type RatePoint } from './node/arrivals.ts'
-export type { Disconnected } from './node/connection.ts'
-export type {
-  AnyMessage,
-  BaseContext,
-  Caller,
-  Connection,
-  Context,
-  Delay,
-  Disk,
-  NodeId,
-  NodeKind,
-  ProgramContext,
-  Removal,
-  Suspension,
-  Synced,
-  Wait,
-} from './node/context.ts'
-// A program is a node written as a generator function. `later` declares a node that joins mid-run.
-export { cluster, defineNode, defineProgram, later } from './node/define-node.ts'
-// `Outlook` is a workload generator's context.
-export type { NodeFactory, NodeSpec, Outlook } from './node/definition.ts'
-// The arguments of `defineNode` and `defineProgram`.
-export type { NodeParts, ProgramParts } from './node/definition-fields.ts'
-export type { Output, Send } from './node/effects.ts'
-export type { Hardware, MachineHardware } from './node/hardware.ts'
-export { hmac } from './node/hmac.ts'
-export type { ClockOptions } from './node/instance/clock.ts'
-// Detects which portions of a node's state have changed.
-export type { News } from './node/instance/dirty-tracker.ts'
-export { type MachineOptions, racks } from './node/machine.ts'
-// A part is a protocol nested in a node; `PartParts` holds its options.
-export {
-  type AnyPart,
-  type Part,
-  type PartParts,
-  type Parts,
-  part,
-  parts,
-} from './node/parts/part.ts'
-export type { Sizes } from './node/sizes.ts'
-// The cost of `ctx.work`; a `SettledCost` has been sampled from its distribution.
-export type { Cost, Load, Pool, SettledCost } from './node/work.ts'
 export {
   type CommitProcess,
   type CommitRequest,
@@ -311,18 +89,334 @@ export {
 export type { StateMachine } from './problems/state-machine.ts'
 export { transactionalRegisters } from './problems/transactional-registers.ts'
 export { fixedVote, type TransactionalResource } from './problems/transactional-resource.ts'
-export type { FaultCoverageKind, FaultCoveragePoint } from './simulation/faults/fault-coverage.ts'
+// Workloads
+export {
+  everyKeyValueOperationReturns,
+  type KeyValueClient,
+  type KeyValueClientOperation,
+  type KeyValueClientOptions,
+  keyValueClient,
+} from './problems/workloads/key-value-client.ts'
+export type { KeyOptions } from './problems/workloads/keys.ts'
+export { fencingTokensIncrease, oneHolderAtATime } from './problems/workloads/lock-properties.ts'
+// `everyWorkerHasItsTurns` checks that every lock client finishes its critical sections.
+export {
+  everyWorkerHasItsTurns,
+  type LockWorker,
+  type LockWorkerOptions,
+  lockWorker,
+} from './problems/workloads/lock-worker.ts'
+export {
+  bankWorkload,
+  casWorkload,
+  counterWorkload,
+  keyValueWorkload,
+  listAppendWorkload,
+  lockWorkload,
+  queueWorkload,
+  registerWorkload,
+  setWorkload,
+} from './problems/workloads/mixes.ts'
+// A client's request rate.
+export type { PaceOptions } from './problems/workloads/pace.ts'
+export type { RegisterClient, RegisterClientOptions } from './problems/workloads/register-client.ts'
+export {
+  everyOperationReturns,
+  type LogClient,
+  type LogClientOperation,
+  type LogClientOptions,
+  logClient,
+} from './problems/workloads/replicated-log-client.ts'
+export {
+  type TransactionClient,
+  type TransactionClientOptions,
+  type TransactionWorkload,
+  transactionClient,
+} from './problems/workloads/transaction-client.ts'
+export {
+  listAppendTransactions,
+  transfers as transferTransactions,
+} from './problems/workloads/transactions.ts'
+export type { Workload } from './problems/workloads/workload.ts'
+// Properties
+export { always } from './simulator/checkers/always.ts'
+export { alwaysStep } from './simulator/checkers/always-step.ts'
+export { alwaysWithMemory } from './simulator/checkers/always-with-memory.ts'
+export { type Bound, mean, percentile } from './simulator/checkers/distribution.ts'
+// `each` and `summed` build predicates that are re-evaluated only for changed nodes.
+export { each } from './simulator/checkers/each.ts'
+export { eventually } from './simulator/checkers/eventually.ts'
+export { eventuallyAlways } from './simulator/checkers/eventually-always.ts'
+export { ednLinesOf } from './simulator/checkers/formats/edn-lines.ts'
+// Histories and their checkers
+// `formatOf` detects a history file's format.
+export {
+  formatOf,
+  type HistoryFormat,
+  HistoryReader,
+  type HistoryReaderOptions,
+  readHistory,
+} from './simulator/checkers/formats/history-reader.ts'
+export { jsonLinesOf } from './simulator/checkers/formats/json-lines.ts'
+export type { History, Operation, Outcome } from './simulator/checkers/history.ts'
+// The property that Kafka-style logs lose, duplicate and reorder nothing.
+export { intactLogs } from './simulator/checkers/intact-logs.ts'
+export type { IsolationOptions } from './simulator/checkers/isolation/check.ts'
+export {
+  type AnomalyName,
+  CONSISTENCY_MODELS,
+  type ConsistencyModel,
+} from './simulator/checkers/isolation/consistency-model.ts'
+export type {
+  Anomaly,
+  Dependency,
+  IsolationResult,
+} from './simulator/checkers/isolation/findings.ts'
+export { checkListAppend } from './simulator/checkers/isolation/lists/list-append.ts'
+export { checkReadWriteRegister } from './simulator/checkers/isolation/registers/read-write-register.ts'
+export type {
+  ListAppend,
+  ReadWrite,
+  Transaction,
+} from './simulator/checkers/isolation/transaction.ts'
+export {
+  checkLinearizability,
+  type Linearizability,
+  type LinearizabilityOptions,
+  type Linearization,
+} from './simulator/checkers/linearizability/check.ts'
+export { describeViolation } from './simulator/checkers/linearizability/format.ts'
+export {
+  type Access,
+  type Impossible,
+  impossible,
+  type Key,
+  type Model,
+} from './simulator/checkers/linearizability/model.ts'
+export { linearizable } from './simulator/checkers/linearizable.ts'
+export type { LogAnomaly, LogAnomalyName } from './simulator/checkers/logs/anomalies.ts'
+export { checkLogs, type LogOptions, type LogResult } from './simulator/checkers/logs/check.ts'
+export type { LogRecord, SendOrPoll, SendsAndPolls } from './simulator/checkers/logs/operations.ts'
+export { casRegister as casRegisterModel } from './simulator/checkers/models/cas-register.ts'
+export { counter as counterModel } from './simulator/checkers/models/counter.ts'
+export { keyValue as keyValueModel } from './simulator/checkers/models/key-value.ts'
+export { multiRegister as multiRegisterModel } from './simulator/checkers/models/multi-register.ts'
+export { mutex as mutexModel } from './simulator/checkers/models/mutex.ts'
+export { queue as queueModel } from './simulator/checkers/models/queue.ts'
+export { register as registerModel } from './simulator/checkers/models/register.ts'
+export { set as setModel } from './simulator/checkers/models/set.ts'
+export {
+  checkOrderedSequential,
+  type OrderedSequentialOptions,
+  type OrderedSequentialResult,
+} from './simulator/checkers/ordered-sequential/check.ts'
+export type {
+  StoreAnswer,
+  StoreOperation,
+} from './simulator/checkers/ordered-sequential/operations.ts'
+export { orderedSequential } from './simulator/checkers/ordered-sequential.ts'
+// A `Follower` is a predicate's incremental evaluator.
+export type { Follower, Predicate, StatesOf } from './simulator/checkers/predicate.ts'
+// An `Answer` is a predicate's result, and an `Ending` the data about a finished run.
+export {
+  type Answer,
+  type DistributionVerdict,
+  type Ending,
+  type Monitor,
+  type NodeView,
+  type Property,
+  undecided,
+} from './simulator/checkers/property.ts'
+export { allEqual } from './simulator/checkers/replicas/all-equal.ts'
+export { convergent, type Replicated } from './simulator/checkers/replicas/convergent.ts'
+export { serializable } from './simulator/checkers/serializable.ts'
+export { sometimes } from './simulator/checkers/sometimes.ts'
+export { type Sums, summed } from './simulator/checkers/summed.ts'
+export {
+  type MessageLimitOptions,
+  messageLimit,
+  type TracePropertyOptions,
+  traceProperty,
+} from './simulator/checkers/trace-property.ts'
+// Faults
+export type { Budget } from './simulator/faults/budget.ts'
+export { type DelayOptions, delayMessages } from './simulator/faults/delay.ts'
+export { describeFault, describeTimedFault } from './simulator/faults/describe.ts'
+// A `Place` is a machine, rack or site, an `Intrusion` a man-in-the-middle attack, and a clog holds
+// messages back.
+export {
+  addNode,
+  alterMessage,
+  at,
+  type ConditionalFault,
+  clockDrift,
+  clockJump,
+  clog,
+  crash,
+  degrade,
+  diskFault,
+  type Fault,
+  type FaultType,
+  forgeMessage,
+  heal,
+  type Intrusion,
+  isolate,
+  type NodeFaultFactory,
+  type Outage,
+  type Place,
+  partition,
+  partitionBridge,
+  partitionOneWay,
+  partitionRing,
+  pause,
+  removeNode,
+  replayMessage,
+  restart,
+  resume,
+  type States,
+  slow,
+  type TimedFault,
+  upgrade,
+  wipe,
+  writeBack,
+} from './simulator/faults/fault.ts'
+// `FaultOutlook` is a fault generator's context, and a `Span` a range of times.
+export type { FaultGenerator, FaultOutlook, Span } from './simulator/faults/generator.ts'
+export { type ChaosOptions, chaos } from './simulator/faults/generators/chaos.ts'
+export { type ChurnOptions, churn } from './simulator/faults/generators/churn.ts'
+export { type ClockSkewOptions, clockSkews } from './simulator/faults/generators/clock-skews.ts'
+export { type ClogOptions, clogs } from './simulator/faults/generators/clogs.ts'
+export { type CrashOptions, crashes } from './simulator/faults/generators/crashes.ts'
+export {
+  type DegradationOptions,
+  degradations,
+} from './simulator/faults/generators/degradations.ts'
+export { type DiskFaultOptions, diskFaults } from './simulator/faults/generators/disk-faults.ts'
+export { type IntrusionOptions, intrusions } from './simulator/faults/generators/intrusions.ts'
+export {
+  type LateMessageOptions,
+  lateMessages,
+} from './simulator/faults/generators/late-messages.ts'
+export { type PartitionOptions, partitions } from './simulator/faults/generators/partitions.ts'
+export { type PauseOptions, pauses } from './simulator/faults/generators/pauses.ts'
+export { type SlowdownOptions, slowdowns } from './simulator/faults/generators/slowdowns.ts'
+// Combines fault generators under one limit on nodes down at once.
+export { together } from './simulator/faults/generators/together.ts'
+export { type UpgradeOptions, upgrades } from './simulator/faults/generators/upgrades.ts'
+export { parseFault, parseTimedFault } from './simulator/faults/parse.ts'
+export {
+  type FaultTrigger,
+  type FaultTriggerOptions,
+  faultTrigger,
+  type TriggerContext,
+} from './simulator/faults/trigger.ts'
+// Time, sizes and randomness
+export { type Bytes, gigabits, kilobytes, megabits, megabytes } from './simulator/kernel/bytes.ts'
+export { UsageError, type UsageErrorCode } from './simulator/kernel/errors.ts'
+export { oneIn, type PerMillion, percent } from './simulator/kernel/probability.ts'
+export { Random } from './simulator/kernel/random.ts'
+export {
+  formatTime,
+  type Micros,
+  minutes,
+  ms,
+  parseTime,
+  seconds,
+  us,
+} from './simulator/kernel/time.ts'
+// Metrics
+export type { Estimate } from './simulator/metrics/estimate.ts'
+export { type Measures, Series, type Summary } from './simulator/metrics/series.ts'
+// Networks and disks
+export type { ConnectionTimeouts } from './simulator/network/connection-timeouts.ts'
+export {
+  bimodal,
+  constant,
+  exponential,
+  type Latency,
+  logNormal,
+  uniform,
+} from './simulator/network/latency.ts'
+export type { LinkOptions } from './simulator/network/link-behaviour.ts'
+export type { NetworkOptions } from './simulator/network/network.ts'
+export type { PartitionShape } from './simulator/network/partition.ts'
+export {
+  type Location,
+  lan,
+  type Topology,
+  threeZones,
+  worldWide,
+} from './simulator/network/topology.ts'
+// Nodes
+export {
+  type Arrivals,
+  bursts,
+  daily,
+  evenly,
+  poisson,
+  type RatePoint,
+} from './simulator/node/arrivals.ts'
+export type { Disconnected } from './simulator/node/connection.ts'
+export type {
+  AnyMessage,
+  BaseContext,
+  Caller,
+  Connection,
+  Context,
+  Delay,
+  Disk,
+  NodeId,
+  NodeKind,
+  ProgramContext,
+  Removal,
+  Suspension,
+  Synced,
+  Wait,
+} from './simulator/node/context.ts'
+// A program is a node written as a generator function. `later` declares a node that joins mid-run.
+export { cluster, defineNode, defineProgram, later } from './simulator/node/define-node.ts'
+// `Outlook` is a workload generator's context.
+export type { NodeFactory, NodeSpec, Outlook } from './simulator/node/definition.ts'
+// The arguments of `defineNode` and `defineProgram`.
+export type { NodeParts, ProgramParts } from './simulator/node/definition-fields.ts'
+export type { Output, Send } from './simulator/node/effects.ts'
+export type { Hardware, MachineHardware } from './simulator/node/hardware.ts'
+export { hmac } from './simulator/node/hmac.ts'
+export type { ClockOptions } from './simulator/node/instance/clock.ts'
+// Detects which portions of a node's state have changed.
+export type { News } from './simulator/node/instance/dirty-tracker.ts'
+export { type MachineOptions, racks } from './simulator/node/machine.ts'
+// A part is a protocol nested in a node; `PartParts` holds its options.
+export {
+  type AnyPart,
+  type Part,
+  type PartParts,
+  type Parts,
+  part,
+  parts,
+} from './simulator/node/parts/part.ts'
+export type { Sizes } from './simulator/node/sizes.ts'
+// The cost of `ctx.work`; a `SettledCost` has been sampled from its distribution.
+export type { Cost, Load, Pool, SettledCost } from './simulator/node/work.ts'
+export type {
+  FaultCoverageKind,
+  FaultCoveragePoint,
+} from './simulator/simulation/faults/fault-coverage.ts'
 // Runs
-export { noCrash, type PropertyReport } from './simulation/properties/property-checker.ts'
-export type { Violation } from './simulation/properties/violation.ts'
-export type { MessagePattern, ScriptContext, ScriptWait } from './simulation/reactions/script.ts'
+export { noCrash, type PropertyReport } from './simulator/simulation/properties/property-checker.ts'
+export type { Violation } from './simulator/simulation/properties/violation.ts'
+export type {
+  MessagePattern,
+  ScriptContext,
+  ScriptWait,
+} from './simulator/simulation/reactions/script.ts'
 export {
   type ScriptedScenarioOptions,
   scriptedScenario,
-} from './simulation/reactions/scripted-scenario.ts'
-export type { MessageCounts, Statistics } from './simulation/recording/statistics.ts'
-export { scenario } from './simulation/scenario/define-scenario.ts'
-export { withParameters } from './simulation/scenario/parameters.ts'
+} from './simulator/simulation/reactions/scripted-scenario.ts'
+export type { MessageCounts, Statistics } from './simulator/simulation/recording/statistics.ts'
+export { scenario } from './simulator/simulation/scenario/define-scenario.ts'
+export { withParameters } from './simulator/simulation/scenario/parameters.ts'
 // A `Plan` holds all inputs of a run, and `OtherChance` is a switch of seed during one.
 export {
   type OtherChance,
@@ -330,7 +424,7 @@ export {
   planOf,
   type RandomSource,
   type Seed,
-} from './simulation/scenario/plan.ts'
+} from './simulator/simulation/scenario/plan.ts'
 // `ScenarioParts` is the argument of `scenario`; `Variable` holds a scenario's parameters.
 export {
   isScenario,
@@ -339,27 +433,31 @@ export {
   type Scenario,
   type ScenarioParts,
   type Variable,
-} from './simulation/scenario/scenario.ts'
+} from './simulator/simulation/scenario/scenario.ts'
 // A pin fixes one timer's delay or one message's delivery, instead of a random choice.
-export type { TimerPin } from './simulation/scenario/timer-pins.ts'
-export type { VerifyBounds, VerifyNetwork } from './simulation/scenario/verify-bounds.ts'
-export { rewind, simulate } from './simulation/simulate.ts'
+export type { TimerPin } from './simulator/simulation/scenario/timer-pins.ts'
+export type { VerifyBounds, VerifyNetwork } from './simulator/simulation/scenario/verify-bounds.ts'
+export { rewind, simulate } from './simulator/simulation/simulate.ts'
 export {
   type Run,
   Simulation,
   type SimulationOptions,
   type Trace,
-} from './simulation/simulation.ts'
-export type { Pin, PinnedNetwork, SentMessage } from './simulation/transport/pinned-network.ts'
-export type { DiskFaultKind } from './storage/disk.ts'
-export { decodeRecords, encodeRecord, type ReadRecords } from './storage/records.ts'
+} from './simulator/simulation/simulation.ts'
+export type {
+  Pin,
+  PinnedNetwork,
+  SentMessage,
+} from './simulator/simulation/transport/pinned-network.ts'
+export type { DiskFaultKind } from './simulator/storage/disk.ts'
+export { decodeRecords, encodeRecord, type ReadRecords } from './simulator/storage/records.ts'
 // Traces
-export { chromeTrace } from './trace/exporters/chrome.ts'
-export { traceJsonLines } from './trace/exporters/json-lines.ts'
-export { mermaidDiagram } from './trace/exporters/mermaid.ts'
-export { shivizLog, shivizParser } from './trace/exporters/shiviz.ts'
+export { chromeTrace } from './simulator/trace/exporters/chrome.ts'
+export { traceJsonLines } from './simulator/trace/exporters/json-lines.ts'
+export { mermaidDiagram } from './simulator/trace/exporters/mermaid.ts'
+export { shivizLog, shivizParser } from './simulator/trace/exporters/shiviz.ts'
 // The `Journal` is the ordered log of a run's events.
-export { type EventKind, Journal, type TraceEvent } from './trace/journal.ts'
+export { type EventKind, Journal, type TraceEvent } from './simulator/trace/journal.ts'
 // Model checking
 export type { Counterexample } from './verify/counterexample.ts'
 export { type OrderName, orderNames } from './verify/order/order-names.ts'
@@ -374,52 +472,3 @@ export type { VerifyOptions } from './verify/verify-options.ts'
 export type { NodeStates, VisitedState } from './verify/visited-state.ts'
 // A trace that reaches a target state.
 export type { Witness } from './verify/witness.ts'
-// Workloads
-export {
-  everyKeyValueOperationReturns,
-  type KeyValueClient,
-  type KeyValueClientOperation,
-  type KeyValueClientOptions,
-  keyValueClient,
-} from './workloads/key-value-client.ts'
-export type { KeyOptions } from './workloads/keys.ts'
-export { fencingTokensIncrease, oneHolderAtATime } from './workloads/lock-properties.ts'
-// `everyWorkerHasItsTurns` checks that every lock client finishes its critical sections.
-export {
-  everyWorkerHasItsTurns,
-  type LockWorker,
-  type LockWorkerOptions,
-  lockWorker,
-} from './workloads/lock-worker.ts'
-export {
-  bankWorkload,
-  casWorkload,
-  counterWorkload,
-  keyValueWorkload,
-  listAppendWorkload,
-  lockWorkload,
-  queueWorkload,
-  registerWorkload,
-  setWorkload,
-} from './workloads/mixes.ts'
-// A client's request rate.
-export type { PaceOptions } from './workloads/pace.ts'
-export type { RegisterClient, RegisterClientOptions } from './workloads/register-client.ts'
-export {
-  everyOperationReturns,
-  type LogClient,
-  type LogClientOperation,
-  type LogClientOptions,
-  logClient,
-} from './workloads/replicated-log-client.ts'
-export {
-  type TransactionClient,
-  type TransactionClientOptions,
-  type TransactionWorkload,
-  transactionClient,
-} from './workloads/transaction-client.ts'
-export {
-  listAppendTransactions,
-  transfers as transferTransactions,
-} from './workloads/transactions.ts'
-export type { Workload } from './workloads/workload.ts'

@@ -13,15 +13,15 @@ import membership from '../scenarios/raft/membership-grows-under-chaos.ts'
 import removed from '../scenarios/raft/removed-server-disturbs-nobody.ts'
 import sites from '../scenarios/three-phase-commit/bank-transfers-while-sites-crash.ts'
 import banks from '../scenarios/two-phase-commit/bank-transfers-under-chaos.ts'
-import type { NodeDefinition, NodeSpec } from '../src/node/definition.ts'
 import type { MultiPaxosNode } from '../src/protocols/paxos/multi/state.ts'
 import {
   leadersHaveVotes,
   matchIndexIsTrue,
 } from '../src/protocols/raft/properties/leader-properties.ts'
 import type { Server as RaftServer } from '../src/protocols/raft/state.ts'
-import type { Scenario } from '../src/simulation/scenario/scenario.ts'
-import { simulate } from '../src/simulation/simulate.ts'
+import type { NodeDefinition, NodeSpec } from '../src/simulator/node/definition.ts'
+import type { Scenario } from '../src/simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../src/simulator/simulation/simulate.ts'
 
 type Mutation = (spec: NodeSpec) => NodeSpec
 

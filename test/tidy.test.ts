@@ -63,7 +63,7 @@ describe('this project', () => {
     expect(sources.flatMap(findHouseViolations)).toEqual([])
   })
 
-  it.each(['src/kernel', 'scenarios/raft', 'test/kernel', 'bench', '.'])(
+  it.each(['src/simulator/kernel', 'scenarios/raft', 'test/simulator/kernel', 'bench', '.'])(
     'formats the files in %s',
     (folder) => {
       const formatted = execFileSync(
@@ -88,9 +88,9 @@ function layers(path: string, ...imports: string[]): RuleViolation[] {
 
 describe('the layer rule', () => {
   it.each([
-    ['src/kernel/random.ts', '../network/link.ts'],
-    ['src/node/context.ts', '../simulation/run.ts'],
-    ['src/checkers/property.ts', '../problems/consensus.ts'],
+    ['src/simulator/kernel/random.ts', '../network/link.ts'],
+    ['src/simulator/node/context.ts', '../simulation/run.ts'],
+    ['src/simulator/checkers/property.ts', '../../problems/consensus.ts'],
     ['src/explore/shrink.ts', '../index.ts'],
     ['src/index.ts', './cli/main.ts'],
     ['src/runner/package-paths.ts', '../learn/grading/workspace.ts'],
@@ -102,8 +102,8 @@ describe('the layer rule', () => {
   })
 
   it.each([
-    ['src/network/link.ts', '../storage/disk.ts'],
-    ['src/workloads/bank.ts', '../protocols/raft.ts'],
+    ['src/simulator/network/link.ts', '../storage/disk.ts'],
+    ['src/problems/workloads/bank.ts', '../../protocols/raft.ts'],
     ['src/cli/main.ts', '../testing/vitest.ts'],
   ])('rejects %s importing %s from the same layer', (path, specifier) => {
     expect(layers(path, specifier)).toEqual([expect.stringContaining('folders of one rank')])
@@ -117,9 +117,13 @@ describe('the layer rule', () => {
   })
 
   it('rejects a protocol that imports simulator internals', () => {
-    const beneath = ['../../network/link.ts', '../../faults/fault.ts', '../../trace/journal.ts']
+    const beneath = [
+      '../../simulator/network/link.ts',
+      '../../simulator/faults/fault.ts',
+      '../../simulator/trace/journal.ts',
+    ]
     expect(
-      layers('src/protocols/raft/server.ts', ...beneath, '../../kernel/event-queue.ts'),
+      layers('src/protocols/raft/server.ts', ...beneath, '../../simulator/kernel/event-queue.ts'),
     ).toEqual(Array.from({ length: 4 }, () => expect.stringContaining('protocols see only')))
   })
 
@@ -128,13 +132,20 @@ describe('the layer rule', () => {
       layers('src/systems/kafka/broker.ts', '../../protocols/raft/raft.ts', './log.ts'),
     ).toEqual([])
     expect(layers('src/systems/kafka/broker.ts', '../chubby/cell.ts')).toHaveLength(1)
-    expect(layers('src/systems/kafka/broker.ts', '../../simulation/scenario.ts')).toHaveLength(1)
+    expect(
+      layers('src/systems/kafka/broker.ts', '../../simulator/simulation/scenario.ts'),
+    ).toHaveLength(1)
     expect(layers('src/protocols/raft/raft.ts', '../../systems/kafka/broker.ts')).toHaveLength(1)
   })
 
   it('lets a protocol import the node API, checkers, its problem, time, errors and logarithms', () => {
-    const seen = ['kernel/errors.ts', 'kernel/time.ts', 'kernel/logarithm.ts', 'node/context.ts']
-    const imports = [...seen, 'checkers/property.ts', 'problems/consensus.ts'].map(
+    const seen = [
+      'simulator/kernel/errors.ts',
+      'simulator/kernel/time.ts',
+      'simulator/kernel/logarithm.ts',
+      'simulator/node/context.ts',
+    ]
+    const imports = [...seen, 'simulator/checkers/property.ts', 'problems/consensus.ts'].map(
       (path) => `../${path}`,
     )
     expect(layers('src/protocols/raft.ts', ...imports, 'immer', '@noble/hashes/legacy.js')).toEqual(
@@ -144,7 +155,13 @@ describe('the layer rule', () => {
 
   it('rejects Node.js modules, unlisted packages and imports from outside src/', () => {
     expect(
-      layers('src/kernel/random.ts', 'node:crypto', 'commander', 'immerse', '../../test/a.ts'),
+      layers(
+        'src/simulator/kernel/random.ts',
+        'node:crypto',
+        'commander',
+        'immerse',
+        '../../../test/a.ts',
+      ),
     ).toHaveLength(4)
     expect(layers('src/cli/main.ts', 'node:fs', 'commander', 'immer')).toEqual([])
   })
@@ -178,13 +195,15 @@ describe('the layer rule', () => {
   })
 
   it.each([
-    `export * from '../cli/main.ts'`,
-    `export { main } from '../cli/main.ts'`,
-    `import type { Main } from '../cli/main.ts'`,
-    `type Main = import('../cli/main.ts').Main`,
-    `const main = () => import('../cli/main.ts')`,
+    `export * from '../../cli/main.ts'`,
+    `export { main } from '../../cli/main.ts'`,
+    `import type { Main } from '../../cli/main.ts'`,
+    `type Main = import('../../cli/main.ts').Main`,
+    `const main = () => import('../../cli/main.ts')`,
   ])('reads %s as an import', (code) => {
-    expect(findLayerViolations(parseSource('src/kernel/planted.ts', code))).toHaveLength(1)
+    expect(findLayerViolations(parseSource('src/simulator/kernel/planted.ts', code))).toHaveLength(
+      1,
+    )
   })
 
   it('does not take a comment, a string, a template or a regular expression for an import', () => {
@@ -194,11 +213,11 @@ describe('the layer rule', () => {
       `const text = "import '../cli/main.ts'" + \`import '../cli/main.ts'\``,
       `const pattern = /import '..\\/cli\\/main.ts'/`,
     ].join('\n')
-    expect(findLayerViolations(parseSource('src/kernel/planted.ts', code))).toEqual([])
+    expect(findLayerViolations(parseSource('src/simulator/kernel/planted.ts', code))).toEqual([])
   })
 })
 
-function engine(code: string, path = 'src/kernel/planted.ts'): RuleViolation[] {
+function engine(code: string, path = 'src/simulator/kernel/planted.ts'): RuleViolation[] {
   return findEngineViolations(parseSource(path, code))
 }
 
@@ -273,7 +292,7 @@ describe('the engine rule', () => {
 
   it('reports the location and the alternative', () => {
     expect(engine('\nconst now = Date.now()')).toEqual([
-      'src/kernel/planted.ts:2 names `Date`; use virtual time (`ctx.now`, `ctx.after`)',
+      'src/simulator/kernel/planted.ts:2 names `Date`; use virtual time (`ctx.now`, `ctx.after`)',
     ])
   })
 
@@ -287,12 +306,12 @@ describe('the engine rule', () => {
       'src/cli/main.ts',
       'src/testing/vitest.ts',
       'src/viewer/page.ts',
-      'test/kernel/random.test.ts',
+      'test/simulator/kernel/random.test.ts',
     ]
     expect(unbound.filter(isEngine)).toEqual([])
-    expect(['src/index.ts', 'src/kernel/random.ts', 'src/explore/shrink.ts'].every(isEngine)).toBe(
-      true,
-    )
+    expect(
+      ['src/index.ts', 'src/simulator/kernel/random.ts', 'src/explore/shrink.ts'].every(isEngine),
+    ).toBe(true)
   })
 })
 
@@ -302,11 +321,11 @@ const everything = (): boolean => true
 describe('the file naming rule', () => {
   it.each([
     'src/utils/clock.ts',
-    'src/kernel/helpers.ts',
-    'src/kernel/string-utils.ts',
+    'src/simulator/kernel/helpers.ts',
+    'src/simulator/kernel/string-utils.ts',
     'test/common/clock.ts',
-    'src/node/types.ts',
-    'src/kernel/index.ts',
+    'src/simulator/node/types.ts',
+    'src/simulator/kernel/index.ts',
     'scenarios/leader-crashes.ts',
     'scenarios/raft/crash.ts',
     'scenarios/raft/LeaderCrashes.ts',
@@ -325,8 +344,8 @@ describe('the file naming rule', () => {
 
   it('rejects a test that mirrors no source file', () => {
     const tests = [
-      'test/kernel/gone.test.ts',
-      'test/kernel/golden/trace.txt',
+      'test/simulator/kernel/gone.test.ts',
+      'test/simulator/kernel/golden/trace.txt',
       'test/scenarios/raft/gone.test.ts',
     ]
     expect(tests.flatMap((path) => findPathViolations(path, nothing))).toHaveLength(tests.length)
@@ -335,11 +354,13 @@ describe('the file naming rule', () => {
 
   it('lets a test mirror a file, a folder or a scenario', () => {
     const exists = (path: string): boolean =>
-      ['src/kernel/random.ts', 'src/protocols/raft', 'scenarios/raft/leader-crashes.ts'].includes(
-        path,
-      )
+      [
+        'src/simulator/kernel/random.ts',
+        'src/protocols/raft',
+        'scenarios/raft/leader-crashes.ts',
+      ].includes(path)
     const tests = [
-      'kernel/random.test.ts',
+      'simulator/kernel/random.test.ts',
       'protocols/raft.test.ts',
       'scenarios/raft/leader-crashes.test.ts',
     ]
@@ -348,7 +369,7 @@ describe('the file naming rule', () => {
   })
 })
 
-function house(code: string, path = 'test/kernel/planted.test.ts'): RuleViolation[] {
+function house(code: string, path = 'test/simulator/kernel/planted.test.ts'): RuleViolation[] {
   return findHouseViolations(parseSource(path, code))
 }
 
@@ -392,12 +413,14 @@ describe('the house rule', () => {
 
   it('allows only test files to import the case-count helper', () => {
     const code = `import { cases } from '../cases.ts'`
-    expect(house(code, 'test/kernel/clocks.ts')).toHaveLength(1)
+    expect(house(code, 'test/simulator/kernel/clocks.ts')).toHaveLength(1)
     expect(house(code)).toEqual([])
   })
 
   it('rejects an expected type error in src', () => {
-    expect(house('// @ts-expect-error: it is wrong', 'src/kernel/planted.ts')).toHaveLength(1)
+    expect(
+      house('// @ts-expect-error: it is wrong', 'src/simulator/kernel/planted.ts'),
+    ).toHaveLength(1)
   })
 })
 

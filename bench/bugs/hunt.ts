@@ -1,9 +1,9 @@
 import { GuidedRunScheduler } from '../../src/explore/adversary/guided-run-budget.ts'
 import type { StrategyName } from '../../src/explore/search/strategy-names.ts'
-import type { Violation } from '../../src/simulation/properties/violation.ts'
-import type { Plan } from '../../src/simulation/scenario/plan.ts'
-import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
-import { simulate } from '../../src/simulation/simulate.ts'
+import type { Violation } from '../../src/simulator/simulation/properties/violation.ts'
+import type { Plan } from '../../src/simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../../src/simulator/simulation/simulate.ts'
 
 /** The result of a search for a violation. */
 export interface SearchResult {

@@ -1,7 +1,7 @@
 import { bugZoo, type ZooEntry } from '../../src/explore/bug-zoo.ts'
 import { loadScenario } from '../../src/runner/loader/scenario-loader.ts'
-import { withParameters } from '../../src/simulation/scenario/parameters.ts'
-import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
+import { withParameters } from '../../src/simulator/simulation/scenario/parameters.ts'
+import type { Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'
 import { createChaosScenario } from './chaos.ts'
 import { createPlainScenario } from './plain.ts'
 

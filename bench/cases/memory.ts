@@ -1,8 +1,8 @@
-import { ms, seconds } from '../../src/kernel/time.ts'
-import { uniform } from '../../src/network/latency.ts'
-import { cluster, defineNode } from '../../src/node/define-node.ts'
-import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
-import { Simulation } from '../../src/simulation/simulation.ts'
+import { ms, seconds } from '../../src/simulator/kernel/time.ts'
+import { uniform } from '../../src/simulator/network/latency.ts'
+import { cluster, defineNode } from '../../src/simulator/node/define-node.ts'
+import { scenario } from '../../src/simulator/simulation/scenario/define-scenario.ts'
+import { Simulation } from '../../src/simulator/simulation/simulation.ts'
 
 type Message = { readonly type: 'pass' }
 

@@ -1,7 +1,7 @@
 import FlatQueue from 'flatqueue'
 import { Heap } from 'heap-js'
 import TinyQueue from 'tinyqueue'
-import { EventQueue, headerWords } from '../../src/kernel/event-queue.ts'
+import { EventQueue, headerWords } from '../../src/simulator/kernel/event-queue.ts'
 import { nanosecondsPer } from '../stopwatch.ts'
 
 interface AnyQueue {

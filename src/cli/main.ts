@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 import Module from 'node:module'
-import { UsageError } from '../kernel/errors.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
 import { declareProgram } from './declarations/program.ts'
 import { type ExitCode, exitCodes } from './exit-codes.ts'
 

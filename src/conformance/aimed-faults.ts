@@ -3,13 +3,17 @@
  * message that it has not sent lately has probably changed its role (it votes, takes over or
  * recovers), and that is when a fault is most likely to expose a bug.
  */
-import { delayMessages } from '../faults/delay.ts'
-import { crash, type Fault, partition, partitionOneWay, pause } from '../faults/fault.ts'
-import { drawLogUniform } from '../faults/generator.ts'
-import { type FaultTrigger, faultTrigger, type TriggerContext } from '../faults/trigger.ts'
-import type { Random } from '../kernel/random.ts'
-import type { Micros } from '../kernel/time.ts'
-import type { NodeId } from '../node/context.ts'
+import { delayMessages } from '../simulator/faults/delay.ts'
+import { crash, type Fault, partition, partitionOneWay, pause } from '../simulator/faults/fault.ts'
+import { drawLogUniform } from '../simulator/faults/generator.ts'
+import {
+  type FaultTrigger,
+  faultTrigger,
+  type TriggerContext,
+} from '../simulator/faults/trigger.ts'
+import type { Random } from '../simulator/kernel/random.ts'
+import type { Micros } from '../simulator/kernel/time.ts'
+import type { NodeId } from '../simulator/node/context.ts'
 
 export type AimedFaultKind = 'crash' | 'partition' | 'pause' | 'delay'
 

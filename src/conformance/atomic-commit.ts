@@ -1,8 +1,8 @@
-import { cluster } from '../node/define-node.ts'
-import type { NodeSpec } from '../node/definition.ts'
-import * as is from '../options/checks.ts'
 import type { TransactionalResource } from '../problems/transactional-resource.ts'
-import type { Scenario } from '../simulation/scenario/scenario.ts'
+import { cluster } from '../simulator/node/define-node.ts'
+import type { NodeSpec } from '../simulator/node/definition.ts'
+import * as is from '../simulator/options/checks.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { clientsMakeProgress } from './client-progress.ts'
 import {
   commitAgreement,

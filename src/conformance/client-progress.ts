@@ -1,7 +1,7 @@
-import { filterByKind, type Property } from '../checkers/property.ts'
-import { formatTime, type Micros } from '../kernel/time.ts'
-import type { NodeKind } from '../node/context.ts'
-import type { ClientProgress } from '../workloads/client-progress.ts'
+import type { ClientProgress } from '../problems/workloads/client-progress.ts'
+import { filterByKind, type Property } from '../simulator/checkers/property.ts'
+import { formatTime, type Micros } from '../simulator/kernel/time.ts'
+import type { NodeKind } from '../simulator/node/context.ts'
 import type { Variant } from './suite.ts'
 
 /**

@@ -3,14 +3,15 @@
  * nodes' `prepared` and `decided` outputs and on the clients' responses. A `prepared` output
  * includes the participant's work, whose id links the transaction to a client's request.
  */
-import type { History } from '../checkers/history.ts'
-import type { Answer, Property } from '../checkers/property.ts'
-import { type TraceMonitor, traceProperty } from '../checkers/trace-property.ts'
-import { equal } from '../data/equal.ts'
-import { formatValue } from '../data/format.ts'
-import type { NodeId } from '../node/context.ts'
-import type { Output } from '../node/effects.ts'
+
 import type { Decision } from '../problems/atomic-commit.ts'
+import type { History } from '../simulator/checkers/history.ts'
+import type { Answer, Property } from '../simulator/checkers/property.ts'
+import { type TraceMonitor, traceProperty } from '../simulator/checkers/trace-property.ts'
+import { equal } from '../simulator/data/equal.ts'
+import { formatValue } from '../simulator/data/format.ts'
+import type { NodeId } from '../simulator/node/context.ts'
+import type { Output } from '../simulator/node/effects.ts'
 import { type AppendWork, appendResource, type Lists, type Transaction } from './commit-workload.ts'
 
 /** What the nodes have output about one transaction. */

@@ -1,9 +1,10 @@
 /** The clients and the data of the atomic commit suite. */
-import type { Micros } from '../kernel/time.ts'
-import type { NodeId, ProgramContext, Wait } from '../node/context.ts'
-import { defineNode, defineProgram } from '../node/define-node.ts'
+
 import type { CommitRequest, CommitResponse } from '../problems/atomic-commit.ts'
 import type { TransactionalResource } from '../problems/transactional-resource.ts'
+import type { Micros } from '../simulator/kernel/time.ts'
+import type { NodeId, ProgramContext, Wait } from '../simulator/node/context.ts'
+import { defineNode, defineProgram } from '../simulator/node/define-node.ts'
 
 /** A participant's share of a transaction: append `id` to the lists named by `keys`. */
 export interface AppendWork {

@@ -4,13 +4,13 @@
  * sender becomes its subject. Each stage injects faults, and says which later send starts the next
  * stage. One sequence runs at a time, and none knows anything about the protocol.
  */
-import { delayMessages } from '../faults/delay.ts'
-import { clockDrift, crash, type Fault, partition, pause } from '../faults/fault.ts'
-import { drawLogUniform } from '../faults/generator.ts'
-import { type FaultTrigger, faultTrigger } from '../faults/trigger.ts'
-import type { Random } from '../kernel/random.ts'
-import type { Micros } from '../kernel/time.ts'
-import type { NodeId } from '../node/context.ts'
+import { delayMessages } from '../simulator/faults/delay.ts'
+import { clockDrift, crash, type Fault, partition, pause } from '../simulator/faults/fault.ts'
+import { drawLogUniform } from '../simulator/faults/generator.ts'
+import { type FaultTrigger, faultTrigger } from '../simulator/faults/trigger.ts'
+import type { Random } from '../simulator/kernel/random.ts'
+import type { Micros } from '../simulator/kernel/time.ts'
+import type { NodeId } from '../simulator/node/context.ts'
 
 type FaultKind = 'crashes' | 'pauses' | 'partitions' | 'delays' | 'duplicates' | 'clockDrift'
 

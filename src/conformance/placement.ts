@@ -1,17 +1,17 @@
-import type { Property } from '../checkers/property.ts'
-import { traceProperty } from '../checkers/trace-property.ts'
-import { equal } from '../data/equal.ts'
-import type { AnyMessage } from '../node/context.ts'
-import { defineNode } from '../node/define-node.ts'
-import * as is from '../options/checks.ts'
 import {
   loadsOf,
   monotonicity,
   type Places,
   replicationFactor,
 } from '../protocols/consistent-hashing/placement/properties.ts'
-import { scenario } from '../simulation/scenario/define-scenario.ts'
-import type { Scenario } from '../simulation/scenario/scenario.ts'
+import type { Property } from '../simulator/checkers/property.ts'
+import { traceProperty } from '../simulator/checkers/trace-property.ts'
+import { equal } from '../simulator/data/equal.ts'
+import type { AnyMessage } from '../simulator/node/context.ts'
+import { defineNode } from '../simulator/node/define-node.ts'
+import * as is from '../simulator/options/checks.ts'
+import { scenario } from '../simulator/simulation/scenario/define-scenario.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 
 /**
  * A pure function from the members, in the order in which they joined, to a lookup. The lookup

@@ -3,14 +3,14 @@
  * seed draws a fault profile (the parameter `faults`) and a cluster size (`servers`). All durations
  * are multiples of the protocol's declared timeout, so a suite fits protocols of any speed.
  */
-import type { Property } from '../checkers/property.ts'
-import { formatTime, type Micros, ms } from '../kernel/time.ts'
-import { uniform } from '../network/latency.ts'
-import type { NodeId } from '../node/context.ts'
-import * as is from '../options/checks.ts'
-import { scenario } from '../simulation/scenario/define-scenario.ts'
-import type { Nodes, Scenario } from '../simulation/scenario/scenario.ts'
-import type { VerifyBounds } from '../simulation/scenario/verify-bounds.ts'
+import type { Property } from '../simulator/checkers/property.ts'
+import { formatTime, type Micros, ms } from '../simulator/kernel/time.ts'
+import { uniform } from '../simulator/network/latency.ts'
+import type { NodeId } from '../simulator/node/context.ts'
+import * as is from '../simulator/options/checks.ts'
+import { scenario } from '../simulator/simulation/scenario/define-scenario.ts'
+import type { Nodes, Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import type { VerifyBounds } from '../simulator/simulation/scenario/verify-bounds.ts'
 import {
   checkTolerance,
   createFaults,

@@ -1,6 +1,6 @@
 import { closeSync, existsSync, fsyncSync, openSync, renameSync, rmSync, writeSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { UsageError } from '../kernel/errors.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
 import { isFile } from './project.ts'
 
 const MAX_WRITE_BYTES = 1 << 28

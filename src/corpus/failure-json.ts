@@ -1,5 +1,5 @@
-import { toJsonValue } from '../data/serialize.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
+import { toJsonValue } from '../simulator/data/serialize.ts'
 
 /**
  * Formats a failure record as diff-friendly JSON, with one line per field, fault, operation and

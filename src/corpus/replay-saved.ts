@@ -1,8 +1,8 @@
 import { type ReplayOutcome, replay } from '../explore/replay/replay.ts'
-import { UsageError } from '../kernel/errors.ts'
-import type { Violation } from '../simulation/properties/violation.ts'
-import type { Scenario } from '../simulation/scenario/scenario.ts'
-import type { SimulationOptions } from '../simulation/simulation.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
+import type { Violation } from '../simulator/simulation/properties/violation.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import type { SimulationOptions } from '../simulator/simulation/simulation.ts'
 import type { SavedFailure } from './corpus.ts'
 
 /** The result of replaying a saved failure against the current code. */

@@ -5,7 +5,6 @@
  * `httpCall`, whose request and response are `HttpQuestion` and `HttpAnswer`.
  */
 
-export { runtimeFault } from '../faults/fault.ts'
 export type { ProgramOptions } from '../runtime/launch.ts'
 export { program, type Signal, signal } from '../runtime/program.ts'
 export {
@@ -15,3 +14,4 @@ export {
   httpCall,
   type Line,
 } from '../runtime/tcp-client.ts'
+export { runtimeFault } from '../simulator/faults/fault.ts'

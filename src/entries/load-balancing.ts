@@ -11,7 +11,7 @@
  * - A `Choice` records which server was picked, `Forwarded` is a request in progress, and a
  *   `Refusal` is why a request was not served.
  */
-export type { Duration } from '../node/duration.ts'
+export type { Duration } from '../simulator/node/duration.ts'
 export {
   type Backend,
   type BackendOptions,

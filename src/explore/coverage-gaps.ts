@@ -1,5 +1,8 @@
-import type { FaultCoverageKind, FaultCoveragePoint } from '../simulation/faults/fault-coverage.ts'
-import type { Scenario } from '../simulation/scenario/scenario.ts'
+import type {
+  FaultCoverageKind,
+  FaultCoveragePoint,
+} from '../simulator/simulation/faults/fault-coverage.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 
 /** With fewer opportunities than this, a missed coverage point is probably just bad luck. */
 const opportunitiesMin = 100

@@ -1,14 +1,14 @@
 // Compares two recorded runs, and describes where they first diverge.
 
-import { equal } from '../data/equal.ts'
-import { classify, isObject } from '../data/kind.ts'
-import { formatTime } from '../kernel/time.ts'
-import type { Plan } from '../simulation/scenario/plan.ts'
-import type { Scenario } from '../simulation/scenario/scenario.ts'
-import type { Trace } from '../simulation/simulation.ts'
-import type { EventKind, Journal, TraceEvent } from '../trace/journal.ts'
-import { shortJson } from '../trace/short-json.ts'
-import { describeEvent, formatTranscript } from '../trace/transcript.ts'
+import { equal } from '../simulator/data/equal.ts'
+import { classify, isObject } from '../simulator/data/kind.ts'
+import { formatTime } from '../simulator/kernel/time.ts'
+import type { Plan } from '../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import type { Trace } from '../simulator/simulation/simulation.ts'
+import type { EventKind, Journal, TraceEvent } from '../simulator/trace/journal.ts'
+import { shortJson } from '../simulator/trace/short-json.ts'
+import { describeEvent, formatTranscript } from '../simulator/trace/transcript.ts'
 import { formatScript } from './explain/script.ts'
 
 /** The first divergence between two recorded runs. */

@@ -1,7 +1,7 @@
 // Summarizes the metrics of runs across seeds.
 
-import { type Estimate, estimateMean } from '../metrics/estimate.ts'
-import type { Measures, Summary } from '../metrics/series.ts'
+import { type Estimate, estimateMean } from '../simulator/metrics/estimate.ts'
+import type { Measures, Summary } from '../simulator/metrics/series.ts'
 
 /** Summary statistics of one metric in one seed. */
 export interface SeedSummary extends Summary {

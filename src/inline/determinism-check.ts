@@ -1,8 +1,8 @@
-import { equal } from '../data/equal.ts'
 import { formatEventLine } from '../explore/replay/failure-record.ts'
-import { UsageError } from '../kernel/errors.ts'
-import type { Run } from '../simulation/simulation.ts'
-import { shortJson } from '../trace/short-json.ts'
+import { equal } from '../simulator/data/equal.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
+import type { Run } from '../simulator/simulation/simulation.ts'
+import { shortJson } from '../simulator/trace/short-json.ts'
 
 /**
  * Compares two runs of one plan (the same seed, faults and workload). If both were recorded, the

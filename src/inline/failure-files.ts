@@ -8,7 +8,7 @@ import { basename, dirname, join, relative } from 'node:path'
 import { corpusSubfolder, readCorpus, type SavedFailure, saveFailure } from '../corpus/corpus.ts'
 import { projectFolder } from '../corpus/project.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
-import { UsageError } from '../kernel/errors.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
 
 const slugLengthMax = 60
 

@@ -1,10 +1,10 @@
 // Converts between the values that the nodes of a `simulated()` test exchange and the engine's
 // messages, which are objects with a `type`.
 
-import { clone } from '../data/clone.ts'
-import { describeUnreadable, findUnsupported } from '../data/validate.ts'
-import { UsageError } from '../kernel/errors.ts'
-import type { AnyMessage } from '../node/context.ts'
+import { clone } from '../simulator/data/clone.ts'
+import { describeUnreadable, findUnsupported } from '../simulator/data/validate.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
+import type { AnyMessage } from '../simulator/node/context.ts'
 
 /** The field of an envelope, which carries a value that has no `type` of its own. */
 const contentsKey = '$'

@@ -3,7 +3,7 @@
 // `vm`'s `microtaskMode` covers only code of another context, which a test's imports are not.
 // `process._tickCallback` (DEP0134) does it, except when called from within a microtask.
 
-import { UsageError } from '../kernel/errors.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
 
 const { _tickCallback: tickCallback } = process as { _tickCallback?: () => void }
 // Read before the determinism guard, or a test's fake timers, can replace them.

@@ -1,4 +1,4 @@
-import type { EventDescriber, EventDescription } from '../node/event-describer.ts'
+import type { EventDescriber, EventDescription } from '../simulator/node/event-describer.ts'
 import { type CapturedStack, captureStack, findUserFrame, formatFrame } from './stack-frames.ts'
 
 interface DraftDescription {

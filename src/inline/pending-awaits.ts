@@ -3,7 +3,7 @@
 // callback runs. That is slow, so it is enabled only to diagnose a hang.
 
 import { promiseHooks } from 'node:v8'
-import type { Micros } from '../kernel/time.ts'
+import type { Micros } from '../simulator/kernel/time.ts'
 import type { Incarnation } from './incarnation.ts'
 import { getCurrentOwner, getOwner } from './ownership.ts'
 import type { RunState } from './run-state.ts'

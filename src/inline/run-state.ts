@@ -1,7 +1,7 @@
-import type { UsageError } from '../kernel/errors.ts'
-import type { Random } from '../kernel/random.ts'
-import type { Micros } from '../kernel/time.ts'
-import type { NodeEnvironment } from '../node/node-environment.ts'
+import type { UsageError } from '../simulator/kernel/errors.ts'
+import type { Random } from '../simulator/kernel/random.ts'
+import type { Micros } from '../simulator/kernel/time.ts'
+import type { NodeEnvironment } from '../simulator/node/node-environment.ts'
 
 /** A line that a node printed. */
 export interface OutputLine {

@@ -1,9 +1,9 @@
 // The API of a `simulated()` test. A node is either ordinary async code or a "handler node": a
 // state machine made with `defineNode`.
 
-import type { Fault } from '../faults/fault.ts'
-import type { Micros } from '../kernel/time.ts'
-import type { NodeSpec } from '../node/definition.ts'
+import type { Fault } from '../simulator/faults/fault.ts'
+import type { Micros } from '../simulator/kernel/time.ts'
+import type { NodeSpec } from '../simulator/node/definition.ts'
 
 /**
  * A node's connection to the simulated network and disk. Only the node's own code may use it. The

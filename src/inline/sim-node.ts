@@ -2,14 +2,14 @@
 // `Incarnation` is a simulated node from one start until its next crash. Its `describer` exists
 // only in a replay for a failure report, and `refuse` fails the test with a usage error.
 
-import { clone } from '../data/clone.ts'
-import { UsageError } from '../kernel/errors.ts'
-import { formatTime, type Micros, seconds } from '../kernel/time.ts'
-import type { AnyMessage, Caller } from '../node/context.ts'
-import { isThenable } from '../node/step.ts'
-import * as is from '../options/checks.ts'
-import { formatMessage } from '../trace/message-text.ts'
-import { shortJson } from '../trace/short-json.ts'
+import { clone } from '../simulator/data/clone.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
+import { formatTime, type Micros, seconds } from '../simulator/kernel/time.ts'
+import type { AnyMessage, Caller } from '../simulator/node/context.ts'
+import { isThenable } from '../simulator/node/step.ts'
+import * as is from '../simulator/options/checks.ts'
+import { formatMessage } from '../simulator/trace/message-text.ts'
+import { shortJson } from '../simulator/trace/short-json.ts'
 import { findCurrentNode, type Incarnation } from './incarnation.ts'
 import { copyData, getContents, toMessage } from './messages.ts'
 import type { SimNode } from './sim-interface.ts'

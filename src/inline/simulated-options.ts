@@ -1,7 +1,7 @@
-import type { Micros } from '../kernel/time.ts'
-import * as is from '../options/checks.ts'
-import type { Plan, Seed } from '../simulation/scenario/plan.ts'
-import type { Nodes, ScenarioParts } from '../simulation/scenario/scenario.ts'
+import type { Micros } from '../simulator/kernel/time.ts'
+import * as is from '../simulator/options/checks.ts'
+import type { Plan, Seed } from '../simulator/simulation/scenario/plan.ts'
+import type { Nodes, ScenarioParts } from '../simulator/simulation/scenario/scenario.ts'
 import { corpusChecks, explanationChecks } from '../testing/failure-options.ts'
 
 /** The options of `simulated`. Those that it shares with `scenario` have the same meaning. */

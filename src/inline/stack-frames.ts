@@ -1,6 +1,6 @@
 // Finds the user's own frames in stack traces.
 
-import { findSourceLocation, findUserFrames } from '../kernel/stack-frames.ts'
+import { findSourceLocation, findUserFrames } from '../simulator/kernel/stack-frames.ts'
 
 /** Async callers follow the engine's frames in a stack trace, beyond the default limit of 10. */
 export const deepStackLimit = 100

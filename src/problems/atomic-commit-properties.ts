@@ -1,6 +1,6 @@
-import type { NodeView, Property } from '../checkers/property.ts'
-import { type Micros, seconds } from '../kernel/time.ts'
-import * as is from '../options/checks.ts'
+import type { NodeView, Property } from '../simulator/checkers/property.ts'
+import { type Micros, seconds } from '../simulator/kernel/time.ts'
+import * as is from '../simulator/options/checks.ts'
 import {
   type CommitProcess,
   commitAgreement,

@@ -7,8 +7,8 @@ import {
   type NodeView,
   type Property,
   type WatchedNodes,
-} from '../checkers/property.ts'
-import type { NodeId, NodeKind } from '../node/context.ts'
+} from '../simulator/checkers/property.ts'
+import type { NodeId, NodeKind } from '../simulator/node/context.ts'
 
 /** A unique transaction identifier. */
 export type TransactionId = string

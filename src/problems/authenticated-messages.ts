@@ -1,14 +1,14 @@
 // Replay protection for authenticated messages, and properties that detect forgeries and replays.
 
-import { always } from '../checkers/always.ts'
-import { ChangeCursor, withChangeTracking } from '../checkers/changes/change-tracking.ts'
-import type { NodeView, Property, WatchedNodes } from '../checkers/property.ts'
-import { clone } from '../data/clone.ts'
-import { equal } from '../data/equal.ts'
-import { fingerprint } from '../data/fingerprint.ts'
-import { isImmutable } from '../data/freeze.ts'
-import { isObject } from '../data/kind.ts'
-import type { NodeKind } from '../node/context.ts'
+import { always } from '../simulator/checkers/always.ts'
+import { ChangeCursor, withChangeTracking } from '../simulator/checkers/changes/change-tracking.ts'
+import type { NodeView, Property, WatchedNodes } from '../simulator/checkers/property.ts'
+import { clone } from '../simulator/data/clone.ts'
+import { equal } from '../simulator/data/equal.ts'
+import { fingerprint } from '../simulator/data/fingerprint.ts'
+import { isImmutable } from '../simulator/data/freeze.ts'
+import { isObject } from '../simulator/data/kind.ts'
+import type { NodeKind } from '../simulator/node/context.ts'
 
 /** The sliding window with which a receiver detects replayed messages. */
 export interface ReplayWindow {

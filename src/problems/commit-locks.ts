@@ -1,6 +1,6 @@
-import { always } from '../checkers/always.ts'
-import type { Property } from '../checkers/property.ts'
-import type { NodeKind } from '../node/context.ts'
+import { always } from '../simulator/checkers/always.ts'
+import type { Property } from '../simulator/checkers/property.ts'
+import type { NodeKind } from '../simulator/node/context.ts'
 import type { TransactionId } from './atomic-commit.ts'
 
 /** A participant that holds locks for undecided transactions. */

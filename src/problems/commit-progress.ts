@@ -6,10 +6,10 @@ import {
   type Property,
   undecided,
   type WatchedNodes,
-} from '../checkers/property.ts'
-import { formatTime, type Micros } from '../kernel/time.ts'
-import type { NodeId } from '../node/context.ts'
-import * as is from '../options/checks.ts'
+} from '../simulator/checkers/property.ts'
+import { formatTime, type Micros } from '../simulator/kernel/time.ts'
+import type { NodeId } from '../simulator/node/context.ts'
+import * as is from '../simulator/options/checks.ts'
 import {
   type CommitProcess,
   type CommitStep,

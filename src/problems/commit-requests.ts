@@ -1,6 +1,6 @@
-import { alwaysStep } from '../checkers/always-step.ts'
-import type { Property } from '../checkers/property.ts'
-import type { NodeId, NodeKind } from '../node/context.ts'
+import { alwaysStep } from '../simulator/checkers/always-step.ts'
+import type { Property } from '../simulator/checkers/property.ts'
+import type { NodeId, NodeKind } from '../simulator/node/context.ts'
 
 /** A coordinator that tracks the latest request number of each client. */
 interface RequestCountingCoordinator {

@@ -1,7 +1,7 @@
-import { validateProperty } from '../checkers/arguments.ts'
-import { ChangeCursor, withChangeTracking } from '../checkers/changes/change-tracking.ts'
-import { createMemoryProperty, type Property } from '../checkers/property.ts'
-import type { NodeId, NodeKind } from '../node/context.ts'
+import { validateProperty } from '../simulator/checkers/arguments.ts'
+import { ChangeCursor, withChangeTracking } from '../simulator/checkers/changes/change-tracking.ts'
+import { createMemoryProperty, type Property } from '../simulator/checkers/property.ts'
+import type { NodeId, NodeKind } from '../simulator/node/context.ts'
 import type { TransactionId } from './atomic-commit.ts'
 
 /** A participant that tracks the status of each transaction while it is up. */

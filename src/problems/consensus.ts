@@ -1,12 +1,12 @@
-import { alwaysWithMemory } from '../checkers/always-with-memory.ts'
-import { eventually } from '../checkers/eventually.ts'
-import type { Property } from '../checkers/property.ts'
-import { clone } from '../data/clone.ts'
-import { equal } from '../data/equal.ts'
-import { formatValue } from '../data/format.ts'
-import type { Micros } from '../kernel/time.ts'
-import type { NodeKind } from '../node/context.ts'
-import * as is from '../options/checks.ts'
+import { alwaysWithMemory } from '../simulator/checkers/always-with-memory.ts'
+import { eventually } from '../simulator/checkers/eventually.ts'
+import type { Property } from '../simulator/checkers/property.ts'
+import { clone } from '../simulator/data/clone.ts'
+import { equal } from '../simulator/data/equal.ts'
+import { formatValue } from '../simulator/data/format.ts'
+import type { Micros } from '../simulator/kernel/time.ts'
+import type { NodeKind } from '../simulator/node/context.ts'
+import * as is from '../simulator/options/checks.ts'
 
 /** A client's request that a value be chosen. Clients repeat it until they get a response. */
 export type ConsensusRequest = { readonly type: 'propose'; readonly value: string }

@@ -5,9 +5,9 @@ import {
   createMemoryProperty,
   type Property,
   type WatchedNodes,
-} from '../checkers/property.ts'
-import { getField, setField } from '../data/kind.ts'
-import type { NodeId, NodeKind } from '../node/context.ts'
+} from '../simulator/checkers/property.ts'
+import { getField, setField } from '../simulator/data/kind.ts'
+import type { NodeId, NodeKind } from '../simulator/node/context.ts'
 
 /**
  * The version of a write, ordered by counter and then by writer so that no two writes share one

@@ -1,6 +1,10 @@
-import { createMemoryProperty, type NodeView, type Property } from '../checkers/property.ts'
-import { getField } from '../data/kind.ts'
-import type { NodeId } from '../node/context.ts'
+import {
+  createMemoryProperty,
+  type NodeView,
+  type Property,
+} from '../simulator/checkers/property.ts'
+import { getField } from '../simulator/data/kind.ts'
+import type { NodeId } from '../simulator/node/context.ts'
 import {
   type CommitProcess,
   type CommitStep,

@@ -1,13 +1,13 @@
-import { always } from '../checkers/always.ts'
-import { withChangeTracking } from '../checkers/changes/change-tracking.ts'
-import { findRepeatedEntry } from '../checkers/changes/repeated-entry.ts'
-import { each } from '../checkers/each.ts'
-import type { Property } from '../checkers/property.ts'
-import { UsageError } from '../kernel/errors.ts'
-import type { NodeId } from '../node/context.ts'
-import { defineNode } from '../node/define-node.ts'
-import { withParsedOptions } from '../node/parsed-options.ts'
-import * as is from '../options/checks.ts'
+import { always } from '../simulator/checkers/always.ts'
+import { withChangeTracking } from '../simulator/checkers/changes/change-tracking.ts'
+import { findRepeatedEntry } from '../simulator/checkers/changes/repeated-entry.ts'
+import { each } from '../simulator/checkers/each.ts'
+import type { Property } from '../simulator/checkers/property.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
+import type { NodeId } from '../simulator/node/context.ts'
+import { defineNode } from '../simulator/node/define-node.ts'
+import { withParsedOptions } from '../simulator/node/parsed-options.ts'
+import * as is from '../simulator/options/checks.ts'
 
 /**
  * A request to a *distributed lock*. A worker sends it to the lock client, a protocol embedded in

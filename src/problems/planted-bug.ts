@@ -1,4 +1,4 @@
-import * as is from '../options/checks.ts'
+import * as is from '../simulator/options/checks.ts'
 
 /**
  * A deliberate bug in a correct protocol, used to show that a property detects what it claims to.

@@ -5,9 +5,9 @@ import {
   toViolationMessage,
   undecided,
   type WatchedNodes,
-} from '../checkers/property.ts'
-import type { Micros } from '../kernel/time.ts'
-import type { NodeKind } from '../node/context.ts'
+} from '../simulator/checkers/property.ts'
+import type { Micros } from '../simulator/kernel/time.ts'
+import type { NodeKind } from '../simulator/node/context.ts'
 
 /**
  * Creates a liveness property that compares the end of a run with the moment at which faults end.

@@ -1,11 +1,15 @@
-import { alwaysWithMemory } from '../checkers/always-with-memory.ts'
-import { capture, equalsCapture, restoreCapture } from '../checkers/changes/captured-state.ts'
-import { isTracked, withChangeTracking } from '../checkers/changes/change-tracking.ts'
-import type { Property } from '../checkers/property.ts'
-import { clone } from '../data/clone.ts'
-import { equal } from '../data/equal.ts'
-import { formatValue } from '../data/format.ts'
-import type { NodeId, NodeKind } from '../node/context.ts'
+import { alwaysWithMemory } from '../simulator/checkers/always-with-memory.ts'
+import {
+  capture,
+  equalsCapture,
+  restoreCapture,
+} from '../simulator/checkers/changes/captured-state.ts'
+import { isTracked, withChangeTracking } from '../simulator/checkers/changes/change-tracking.ts'
+import type { Property } from '../simulator/checkers/property.ts'
+import { clone } from '../simulator/data/clone.ts'
+import { equal } from '../simulator/data/equal.ts'
+import { formatValue } from '../simulator/data/format.ts'
+import type { NodeId, NodeKind } from '../simulator/node/context.ts'
 import type { Applied, LoggedCommand } from './sessions.ts'
 
 /**

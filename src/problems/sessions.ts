@@ -1,6 +1,6 @@
 // Client sessions, which give the commands of a replicated log exactly-once semantics.
 
-import * as is from '../options/checks.ts'
+import * as is from '../simulator/options/checks.ts'
 import type { StateMachine } from './state-machine.ts'
 
 /** A client's entry in a replicated log. Protocols add their own entry types. */

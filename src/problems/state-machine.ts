@@ -1,4 +1,4 @@
-import * as is from '../options/checks.ts'
+import * as is from '../simulator/options/checks.ts'
 
 /**
  * A deterministic state machine. Replicas stay identical by applying the same commands in the same

@@ -1,7 +1,7 @@
-import { ms } from '../kernel/time.ts'
-import type { Context } from '../node/context.ts'
-import { defineNode } from '../node/define-node.ts'
-import type { NodeFactory } from '../node/definition.ts'
+import { ms } from '../simulator/kernel/time.ts'
+import type { Context } from '../simulator/node/context.ts'
+import { defineNode } from '../simulator/node/define-node.ts'
+import type { NodeFactory } from '../simulator/node/definition.ts'
 
 /** The enabled steps, by description. Each returns the state fields that it changes. */
 export type Steps<State> = Map<string, () => Partial<State>>

@@ -1,6 +1,6 @@
-import type { Property } from '../checkers/property.ts'
-import type { NodeId } from '../node/context.ts'
-import type { NodeSpec, UnlistedIds } from '../node/definition.ts'
+import type { Property } from '../simulator/checkers/property.ts'
+import type { NodeId } from '../simulator/node/context.ts'
+import type { NodeSpec, UnlistedIds } from '../simulator/node/definition.ts'
 
 /** An option of the cluster functions whose servers are `n1`, `n2`, … by default. */
 export interface ServerNaming<Prefix extends string = string> {

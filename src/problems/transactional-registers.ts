@@ -1,5 +1,5 @@
-import type { ListAppend, ReadWrite } from '../checkers/isolation/transaction.ts'
-import { getField, setField } from '../data/kind.ts'
+import type { ListAppend, ReadWrite } from '../simulator/checkers/isolation/transaction.ts'
+import { getField, setField } from '../simulator/data/kind.ts'
 import type { TransactionalResource } from './transactional-resource.ts'
 
 /** One step of a transaction, as in Jepsen: `[kind, key, value]` with kind `r`, `w` or `append`. */

@@ -1,4 +1,4 @@
-import * as is from '../options/checks.ts'
+import * as is from '../simulator/options/checks.ts'
 
 /**
  * The data that a transaction participant manages, with operations to lock, prepare and commit work

@@ -1,6 +1,6 @@
 import { TextDecoder } from 'node:util'
 import { detectEncoding } from '../corpus/text-file.ts'
-import { UsageError } from '../kernel/errors.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
 
 /**
  * Decodes a byte stream as UTF-8 or UTF-16, which Windows tools write. UTF-16 is detected by a

@@ -4,11 +4,11 @@
 // except for synchronous calls that block. The process exits when no ref'd handle remains.
 
 import type { EventEmitter } from 'node:events'
-import { UsageError } from '../kernel/errors.ts'
-import type { Micros } from '../kernel/time.ts'
-import type { NodeInstance } from '../node/instance/node-instance.ts'
-import type { RuntimeFaultKind } from '../node/runtime-fault-kinds.ts'
-import { restoreHooks } from '../simulation/determinism-guard.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
+import type { Micros } from '../simulator/kernel/time.ts'
+import type { NodeInstance } from '../simulator/node/instance/node-instance.ts'
+import type { RuntimeFaultKind } from '../simulator/node/runtime-fault-kinds.ts'
+import { restoreHooks } from '../simulator/simulation/determinism-guard.ts'
 import { describeCaller } from './describe/call-sites.ts'
 import { findDescriber, type ProgramDescriber } from './describe/program-describer.ts'
 import type { LaunchConfig } from './launch.ts'

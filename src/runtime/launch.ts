@@ -1,12 +1,12 @@
 import { realpathSync, statSync } from 'node:fs'
 import { basename, dirname, isAbsolute, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { UsageError } from '../kernel/errors.ts'
-import type { Random } from '../kernel/random.ts'
-import { type Micros, ms } from '../kernel/time.ts'
-import type { NodeId } from '../node/context.ts'
-import type { Outlook } from '../node/definition.ts'
-import * as is from '../options/checks.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
+import type { Random } from '../simulator/kernel/random.ts'
+import { type Micros, ms } from '../simulator/kernel/time.ts'
+import type { NodeId } from '../simulator/node/context.ts'
+import type { Outlook } from '../simulator/node/definition.ts'
+import * as is from '../simulator/options/checks.ts'
 import { ProjectImage, precompile, type SourceFile } from './loader/project-image.ts'
 
 /** Options for starting a Node.js program on a node. */

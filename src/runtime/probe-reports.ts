@@ -2,8 +2,8 @@
 // to the properties. A process's `describer` collects the text for `lightcone explain`, and is
 // `null` in an ordinary run.
 
-import { deserialize, serialize } from '../data/serialize.ts'
 import type * as Probe from '../entries/probe.ts'
+import { deserialize, serialize } from '../simulator/data/serialize.ts'
 import { currentProcess, type EmulatedProcess, perProcess } from './emulated-process.ts'
 
 /**

@@ -1,9 +1,9 @@
 // TCP and HTTP clients with which a scenario's own nodes talk to simulated Node.js programs.
 
-import { UsageError } from '../kernel/errors.ts'
-import type { Micros } from '../kernel/time.ts'
-import type { AnyMessage, ProgramContext, Wait } from '../node/context.ts'
-import * as is from '../options/checks.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
+import type { Micros } from '../simulator/kernel/time.ts'
+import type { AnyMessage, ProgramContext, Wait } from '../simulator/node/context.ts'
+import * as is from '../simulator/options/checks.ts'
 import { toHeaders } from './http/header-fields.ts'
 import { HttpParser, type MessageHead } from './http/parser.ts'
 import { type Packet, segmentSize, toLatin1 } from './sockets/packets.ts'

@@ -1,6 +1,6 @@
 import { normalize } from 'node:path'
 import { isFile } from '../corpus/project.ts'
-import { findUserFrames } from '../kernel/stack-frames.ts'
+import { findUserFrames } from '../simulator/kernel/stack-frames.ts'
 
 /** The innermost file on the stack that belongs to the user: usually the test. */
 export function findCallerFile(stack = new Error('caller').stack ?? ''): string | undefined {

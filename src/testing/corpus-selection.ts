@@ -15,7 +15,7 @@ import {
   type UnreadableFile,
 } from '../corpus/corpus.ts'
 import { findScenarioFile, isFolder, projectFolder } from '../corpus/project.ts'
-import type { Scenario } from '../simulation/scenario/scenario.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { findExportedScenarios } from './exported-scenarios.ts'
 import { readDefinition, type ScenarioLocation } from './scenario-file.ts'
 

@@ -6,9 +6,9 @@ import { createRecordFromExplanation } from '../explore/replay/create-failure-re
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import { encodeToken } from '../explore/replay/token.ts'
 import type { ShrinkOptions } from '../explore/shrink/shrink-session.ts'
-import { type Micros, seconds } from '../kernel/time.ts'
-import type { Plan } from '../simulation/scenario/plan.ts'
-import type { Scenario } from '../simulation/scenario/scenario.ts'
+import { type Micros, seconds } from '../simulator/kernel/time.ts'
+import type { Plan } from '../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { type Palette, plainPalette } from './palette.ts'
 
 /**

@@ -1,6 +1,6 @@
 import { realpathSync } from 'node:fs'
 import { isFile } from '../corpus/project.ts'
-import { isScenario, type Scenario } from '../simulation/scenario/scenario.ts'
+import { isScenario, type Scenario } from '../simulator/simulation/scenario/scenario.ts'
 
 /** The part of vitest's `WorkerGlobalState` that is read here; `check` must work without vitest. */
 interface VitestWorker {

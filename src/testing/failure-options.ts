@@ -1,4 +1,4 @@
-import * as is from '../options/checks.ts'
+import * as is from '../simulator/options/checks.ts'
 
 /**
  * Validators for the options that control how a failure is explained: `budget` is the time limit

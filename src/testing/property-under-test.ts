@@ -1,12 +1,12 @@
 // Selects the one property that a test checks. A scenario lists its properties under `holds` (must
 // hold), `violates` (expected to fail) and `reaches` (must occur in some run).
 
-import type { Property } from '../checkers/property.ts'
-import { UsageError } from '../kernel/errors.ts'
-import { didYouMean } from '../kernel/nearest.ts'
-import { noCrash } from '../simulation/properties/property-checker.ts'
-import type { Scenario } from '../simulation/scenario/scenario.ts'
-import type { Run } from '../simulation/simulation.ts'
+import type { Property } from '../simulator/checkers/property.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
+import { didYouMean } from '../simulator/kernel/nearest.ts'
+import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import type { Run } from '../simulator/simulation/simulation.ts'
 
 /**
  * Returns the given property, or the scenario's property with that name.

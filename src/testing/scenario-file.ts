@@ -7,7 +7,7 @@ import {
   isFolder,
   scenarioFolder,
 } from '../corpus/project.ts'
-import type { Scenario } from '../simulation/scenario/scenario.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { findExportedScenarios } from './exported-scenarios.ts'
 
 /** Hints about where a scenario is defined. */

@@ -1,6 +1,6 @@
 import { type ExpectStatic, expect } from 'vitest'
-import type { Model } from '../checkers/linearizability/model.ts'
-import type { Property } from '../checkers/property.ts'
+import type { Model } from '../simulator/checkers/linearizability/model.ts'
+import type { Property } from '../simulator/checkers/property.ts'
 import { toHaveExercised } from './vitest/exercised.ts'
 import { toBeLinearizable } from './vitest/linearizable.ts'
 import { type Replayable, toReplayIdentically } from './vitest/replay-identically.ts'

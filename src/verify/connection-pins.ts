@@ -1,7 +1,7 @@
-import type { Micros } from '../kernel/time.ts'
-import { type Disconnected, getPeer } from '../node/connection.ts'
-import type { Connection, NodeId } from '../node/context.ts'
-import type { Pin } from '../simulation/transport/pinned-network.ts'
+import type { Micros } from '../simulator/kernel/time.ts'
+import { type Disconnected, getPeer } from '../simulator/node/connection.ts'
+import type { Connection, NodeId } from '../simulator/node/context.ts'
+import type { Pin } from '../simulator/simulation/transport/pinned-network.ts'
 import type { Step } from './step.ts'
 
 /** The traffic towards one end of a connection. */

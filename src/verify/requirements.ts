@@ -2,16 +2,16 @@
 // `violates` (expected to fail) and `reaches` (coverage goals). A definition with `run` is a
 // generator node: a coroutine instead of handlers.
 
-import { isCombined } from '../checkers/parts/part-properties.ts'
-import type { Property } from '../checkers/property.ts'
-import { UsageError } from '../kernel/errors.ts'
-import { didYouMean } from '../kernel/nearest.ts'
-import { formatTime } from '../kernel/time.ts'
-import { wakeUpTimer } from '../node/generator/generator-run.ts'
-import { noCrash } from '../simulation/properties/property-checker.ts'
-import type { Scenario } from '../simulation/scenario/scenario.ts'
-import { selectVariant } from '../simulation/scenario/swarm.ts'
-import type { VerifyBounds } from '../simulation/scenario/verify-bounds.ts'
+import { isCombined } from '../simulator/checkers/parts/part-properties.ts'
+import type { Property } from '../simulator/checkers/property.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
+import { didYouMean } from '../simulator/kernel/nearest.ts'
+import { formatTime } from '../simulator/kernel/time.ts'
+import { wakeUpTimer } from '../simulator/node/generator/generator-run.ts'
+import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { selectVariant } from '../simulator/simulation/scenario/swarm.ts'
+import type { VerifyBounds } from '../simulator/simulation/scenario/verify-bounds.ts'
 
 /** Returns the scenario that is model-checked: the one built with `verify.parameters`, if any. */
 export function selectCheckedVariant(scenario: Scenario): Scenario {

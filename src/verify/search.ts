@@ -1,5 +1,5 @@
-import type { Scenario } from '../simulation/scenario/scenario.ts'
-import type { VerifyBounds } from '../simulation/scenario/verify-bounds.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import type { VerifyBounds } from '../simulator/simulation/scenario/verify-bounds.ts'
 import { blockedBy, StepGraph } from './liveness/step-graph.ts'
 import { type Fingerprint, FingerprintSet } from './order/fingerprints.ts'
 import { GrowingInts } from './order/growing-ints.ts'

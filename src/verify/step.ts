@@ -1,5 +1,5 @@
-import type { AnyMessage, Connection, NodeId } from '../node/context.ts'
-import { fsyncTimer } from '../simulation/scenario/timer-pins.ts'
+import type { AnyMessage, Connection, NodeId } from '../simulator/node/context.ts'
+import { fsyncTimer } from '../simulator/simulation/scenario/timer-pins.ts'
 import { type Action, actions, isMessageStep } from './states/action.ts'
 import type { LocalStates } from './states/nodes/local-states.ts'
 

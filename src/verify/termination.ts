@@ -1,4 +1,4 @@
-import type { VerifyBounds } from '../simulation/scenario/verify-bounds.ts'
+import type { VerifyBounds } from '../simulator/simulation/scenario/verify-bounds.ts'
 
 /**
  * Why a search ended before it had explored all states. `walks` is the limit on random walks;

@@ -1,5 +1,5 @@
-import { UsageError } from '../kernel/errors.ts'
-import type { Scenario } from '../simulation/scenario/scenario.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import type { Counterexample } from './counterexample.ts'
 import type { BlockingBound } from './liveness/fair-components.ts'
 import type { VerifyProgress } from './progress.ts'

@@ -1,8 +1,11 @@
-import * as is from '../options/checks.ts'
-import { invalidValue } from '../options/messages.ts'
-import type { Seed } from '../simulation/scenario/plan.ts'
-import { isScenario, type Scenario } from '../simulation/scenario/scenario.ts'
-import { type VerifyBounds, validateVerifyBounds } from '../simulation/scenario/verify-bounds.ts'
+import * as is from '../simulator/options/checks.ts'
+import { invalidValue } from '../simulator/options/messages.ts'
+import type { Seed } from '../simulator/simulation/scenario/plan.ts'
+import { isScenario, type Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import {
+  type VerifyBounds,
+  validateVerifyBounds,
+} from '../simulator/simulation/scenario/verify-bounds.ts'
 import { type OrderName, orderNames } from './order/order-names.ts'
 import type { VerifyProgress } from './progress.ts'
 import { selectCheckedVariant } from './requirements.ts'

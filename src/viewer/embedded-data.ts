@@ -1,7 +1,7 @@
-import { deserialize } from '../data/serialize.ts'
 import type { LiveScenario } from '../explore/recording/live-scenario.ts'
 import type { Recording } from '../explore/recording/recording.ts'
 import type { ReportOrigin } from '../explore/recording/report-origin.ts'
+import { deserialize } from '../simulator/data/serialize.ts'
 
 /** The data that an HTML report carries for the viewer. */
 export interface EmbeddedData {

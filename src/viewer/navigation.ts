@@ -1,4 +1,4 @@
-import type { EventKind } from '../trace/journal.ts'
+import type { EventKind } from '../simulator/trace/journal.ts'
 import { isNodeEvent, type Timeline } from './model/timeline.ts'
 
 /** The kinds of event that the user can step between. */

@@ -1,4 +1,4 @@
-import { deserialize, serialize } from '../data/serialize.ts'
+import { deserialize, serialize } from '../simulator/data/serialize.ts'
 import type { AxisKind } from './model/axis.ts'
 import type { Change } from './model/what-if/changes.ts'
 

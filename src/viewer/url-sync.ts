@@ -1,5 +1,5 @@
 import { effect } from '@preact/signals'
-import { equal } from '../data/equal.ts'
+import { equal } from '../simulator/data/equal.ts'
 import { type Panel, panels } from './display-options.ts'
 import { formatUrlState, isSameLocation, parseUrlState } from './url-state.ts'
 import type { Viewer } from './viewer.ts'

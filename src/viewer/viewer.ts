@@ -1,6 +1,6 @@
 import { batch, computed, effect, type ReadonlySignal, signal } from '@preact/signals'
 import type { FailureStep } from '../explore/recording/report-origin.ts'
-import type { Micros } from '../kernel/time.ts'
+import type { Micros } from '../simulator/kernel/time.ts'
 import { Colouring, whenIdle } from './colouring.ts'
 import { DisplayOptions } from './display-options.ts'
 import type { EmbeddedData } from './embedded-data.ts'

@@ -1,8 +1,8 @@
-import { exp } from '../../src/kernel/exponential.ts'
-import { ln } from '../../src/kernel/logarithm.ts'
-import { normalQuantile } from '../../src/kernel/normal-quantile.ts'
-import { Random } from '../../src/kernel/random.ts'
-import { TraceHash } from '../../src/kernel/trace-hash.ts'
+import { exp } from '../../src/simulator/kernel/exponential.ts'
+import { ln } from '../../src/simulator/kernel/logarithm.ts'
+import { normalQuantile } from '../../src/simulator/kernel/normal-quantile.ts'
+import { Random } from '../../src/simulator/kernel/random.ts'
+import { TraceHash } from '../../src/simulator/kernel/trace-hash.ts'
 
 const count = 2_000
 

@@ -1,6 +1,6 @@
-import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
-import { simulate } from '../../src/simulation/simulate.ts'
-import type { Run } from '../../src/simulation/simulation.ts'
+import type { Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../../src/simulator/simulation/simulate.ts'
+import type { Run } from '../../src/simulator/simulation/simulation.ts'
 
 /** The results that must be identical on every platform, above all the trace hash. */
 export type Outcome = Pick<Run, 'hash' | 'verdict' | 'events' | 'endedAt' | 'stats'> & {

@@ -7,12 +7,12 @@ import {
   pause,
   restart,
   slow,
-} from '../../src/faults/fault.ts'
-import { oneIn, percent } from '../../src/kernel/probability.ts'
-import { ms, seconds } from '../../src/kernel/time.ts'
-import { bimodal, exponential, logNormal, uniform } from '../../src/network/latency.ts'
-import { cluster, defineNode, defineProgram } from '../../src/node/define-node.ts'
-import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
+} from '../../src/simulator/faults/fault.ts'
+import { oneIn, percent } from '../../src/simulator/kernel/probability.ts'
+import { ms, seconds } from '../../src/simulator/kernel/time.ts'
+import { bimodal, exponential, logNormal, uniform } from '../../src/simulator/network/latency.ts'
+import { cluster, defineNode, defineProgram } from '../../src/simulator/node/define-node.ts'
+import { scenario } from '../../src/simulator/simulation/scenario/define-scenario.ts'
 
 type Message =
   | { readonly type: 'rumour'; readonly heard: number }

@@ -498,7 +498,7 @@ it('run does not load the model checker, protocols or history checkers unless th
   command.write('first-lock.ts', readFileSync('templates/lock.ts', 'utf8'))
   await command.run(['run', 'first-lock.ts', '--no-corpus'], { coverage: 'of-lock' })
   const loaded = command.loadedSources('of-lock')
-  expect(loaded).toContain('simulation/simulate.ts')
+  expect(loaded).toContain('simulator/simulation/simulate.ts')
   const unneeded =
     /^(verify\/verify|explore\/explain\/explain|course\/|protocols\/|checkers\/linearizability\/check)/
   expect(loaded.filter((path) => unneeded.test(path))).toEqual([])

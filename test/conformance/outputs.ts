@@ -1,5 +1,5 @@
 import type { Context, NodeSpec } from '../../src/index.ts'
-import type { AnyRecord } from '../../src/node/effects.ts'
+import type { AnyRecord } from '../../src/simulator/node/effects.ts'
 
 /** Makes a node misreport: its message handlers output what `rewrite` returns instead. */
 export function rewriteOutputs(

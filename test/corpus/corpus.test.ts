@@ -13,7 +13,7 @@ import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { corpusPath, readCorpus, removeFailure, saveFailure } from '../../src/corpus/corpus.ts'
 import { type FailureRecord, failureFormat } from '../../src/explore/replay/failure-record.ts'
-import { UsageError } from '../../src/kernel/errors.ts'
+import { UsageError } from '../../src/simulator/kernel/errors.ts'
 
 const failure: FailureRecord = {
   format: failureFormat,

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { hasExpectedOutcome, replaySaved } from '../../src/corpus/replay-saved.ts'
 import { createFailureRecord } from '../../src/explore/replay/create-failure-record.ts'
 import { shrink } from '../../src/explore/shrink/shrink.ts'
-import { planOf } from '../../src/simulation/scenario/plan.ts'
+import { planOf } from '../../src/simulator/simulation/scenario/plan.ts'
 import { forgetfulVoters, oneLeaderATerm } from '../explore/shrink/forgetful-voters.ts'
 
 const { plan, property } = shrink(forgetfulVoters, planOf(forgetfulVoters, 11), 'one leader a term')

@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { loadScenario } from '../../src/runner/loader/scenario-loader.ts'
-import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
-import { simulate } from '../../src/simulation/simulate.ts'
+import type { Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../../src/simulator/simulation/simulate.ts'
 
 /** A one-page protocol whose regions, between `// <name>` and `// </name>`, can be mutated. */
 export class Edition {

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest'
-import { always } from '../../src/checkers/always.ts'
-import { eventually } from '../../src/checkers/eventually.ts'
-import { at, crash } from '../../src/faults/fault.ts'
-import { ms } from '../../src/kernel/time.ts'
 import { explainFailure } from '../../src/learn/exercises/failing-run.ts'
-import { constant } from '../../src/network/latency.ts'
-import { defineNode, defineProgram } from '../../src/node/define-node.ts'
-import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
-import { planOf } from '../../src/simulation/scenario/plan.ts'
-import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
+import { always } from '../../src/simulator/checkers/always.ts'
+import { eventually } from '../../src/simulator/checkers/eventually.ts'
+import { at, crash } from '../../src/simulator/faults/fault.ts'
+import { ms } from '../../src/simulator/kernel/time.ts'
+import { constant } from '../../src/simulator/network/latency.ts'
+import { defineNode, defineProgram } from '../../src/simulator/node/define-node.ts'
+import { scenario } from '../../src/simulator/simulation/scenario/define-scenario.ts'
+import { planOf } from '../../src/simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'
 
 type Message = { type: 'knock' } | { type: 'come in' }
 

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
-import { simulate } from '../../src/simulation/simulate.ts'
+import type { Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../../src/simulator/simulation/simulate.ts'
 
 const folder = new URL('../../course/naive/', import.meta.url)
 

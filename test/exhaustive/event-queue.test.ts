@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 
-import { NumberedEntries } from '../kernel/numbered-entries.ts'
+import { NumberedEntries } from '../simulator/kernel/numbered-entries.ts'
 
 it('the event queue holds more than two million entries, some of them far in the future', () => {
   const queue = new NumberedEntries()

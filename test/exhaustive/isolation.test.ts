@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { checkListAppend } from '../../src/checkers/isolation/lists/list-append.ts'
-import { checkReadWriteRegister } from '../../src/checkers/isolation/registers/read-write-register.ts'
+import { checkListAppend } from '../../src/simulator/checkers/isolation/lists/list-append.ts'
+import { checkReadWriteRegister } from '../../src/simulator/checkers/isolation/registers/read-write-register.ts'
 
 describe('the isolation checker', () => {
   it('handles 100,000 transactions', () => {

@@ -15,8 +15,8 @@ import {
   seconds,
   simulate,
 } from '../../src/index.ts'
-import { estimateMean } from '../../src/metrics/estimate.ts'
-import type { Measures } from '../../src/metrics/series.ts'
+import { estimateMean } from '../../src/simulator/metrics/estimate.ts'
+import type { Measures } from '../../src/simulator/metrics/series.ts'
 import { itPassesScenarios } from '../scenarios/passing-scenarios.ts'
 
 itPassesScenarios('load-balancing', { 'every-policy-recovers-from-chaos': 500 })

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
 import { batchFromRun, evaluateBatch, mergeBatches } from '../../src/explore/batch.ts'
-import { crashes } from '../../src/faults/generators/crashes.ts'
-import { ms, seconds } from '../../src/kernel/time.ts'
-import { constant } from '../../src/network/latency.ts'
-import { cluster, defineNode, defineProgram } from '../../src/node/define-node.ts'
-import { part } from '../../src/node/parts/part.ts'
-import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
-import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
-import { simulate } from '../../src/simulation/simulate.ts'
+import { crashes } from '../../src/simulator/faults/generators/crashes.ts'
+import { ms, seconds } from '../../src/simulator/kernel/time.ts'
+import { constant } from '../../src/simulator/network/latency.ts'
+import { cluster, defineNode, defineProgram } from '../../src/simulator/node/define-node.ts'
+import { part } from '../../src/simulator/node/parts/part.ts'
+import { scenario } from '../../src/simulator/simulation/scenario/define-scenario.ts'
+import type { Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../../src/simulator/simulation/simulate.ts'
 
 interface Voter {
   boots: number

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { differenceOf } from '../../src/explore/diff.ts'
-import { ms } from '../../src/kernel/time.ts'
-import { simulate } from '../../src/simulation/simulate.ts'
-import { type EventKind, Journal } from '../../src/trace/journal.ts'
+import { ms } from '../../src/simulator/kernel/time.ts'
+import { simulate } from '../../src/simulator/simulation/simulate.ts'
+import { type EventKind, Journal } from '../../src/simulator/trace/journal.ts'
 import { forgetfulVoters } from './shrink/forgetful-voters.ts'
 
 type Entry = [

@@ -1,7 +1,7 @@
 /** For each test file, the exported properties that it makes fail. The list is model-labelled. */
 export const testedElsewhere: Readonly<Record<string, string>> = {
-  'checkers/always': 'alwaysStep alwaysWithMemory sometimes',
-  'checkers/eventually': 'eventuallyAlways',
+  'simulator/checkers/always': 'alwaysStep alwaysWithMemory sometimes',
+  'simulator/checkers/eventually': 'eventuallyAlways',
   'exhaustive/checkpoint-lease': 'oneTurnAtATime',
   'exhaustive/kafka': 'strongIsr weakIsr',
   'problems/atomic-commit': 'commitAgreement commitIfAllVotedYes noReversal',
@@ -26,7 +26,7 @@ export const testedElsewhere: Readonly<Record<string, string>> = {
   'protocols/viewstamped-replication/properties':
     'oneLogPerView preparedOperationsAreKept viewCompleteness',
   'scenarios/caching': 'writersReadTheirWrites',
-  'simulation/reactions/effect-feed': 'messageLimit traceProperty',
+  'simulator/simulation/reactions/effect-feed': 'messageLimit traceProperty',
   'systems/chubby/properties': 'leasesAreNeverShortened oneMasterAtATime',
   'systems/cluster-properties': 'resultsAreComplete',
   'systems/hdfs/client': 'everyBlockRegainsItsFactor everyRequestIsAnswered safeModeEnds',
@@ -39,5 +39,5 @@ export const testedElsewhere: Readonly<Record<string, string>> = {
   'systems/zookeeper/zab/invariants': 'acknowledgedIsLogged epochPromisesAreKept',
   'systems/zookeeper/zab/properties': `committedLogDurability globalPrimaryOrder integrity leadership
     localPrimaryOrder monotonicRead primaryIntegrity processConsistency`,
-  'workloads/lock-properties': 'fencingTokensIncrease oneHolderAtATime',
+  'problems/workloads/lock-properties': 'fencingTokensIncrease oneHolderAtATime',
 }

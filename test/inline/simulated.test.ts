@@ -19,7 +19,7 @@ import {
 } from 'lightcone'
 import { type Sim, simulated } from 'lightcone/inline'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { type Property, undecided } from '../../src/checkers/property.ts'
+import { type Property, undecided } from '../../src/simulator/checkers/property.ts'
 import { catchFailure, runOnce } from './run-once.ts'
 
 const network = { latency: uniform(ms(1), ms(20)) }

@@ -1,5 +1,5 @@
 /**
- * Values as text. This is the tests' own definition of equality: it shares no code with `src/data`.
+ * Values as text. This is the tests' own definition of equality: it shares no code with `src/simulator/data`.
  */
 
 /** The same text for values that differ only in order, in sharing and in `undefined` fields. */

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import type { Property } from '../../src/checkers/property.ts'
 import {
   type CommitStep,
   commitAgreement,
@@ -8,6 +7,7 @@ import {
   commitProcess,
   noReversal,
 } from '../../src/problems/atomic-commit.ts'
+import type { Property } from '../../src/simulator/checkers/property.ts'
 
 type Steps = { steps: CommitStep[] }
 

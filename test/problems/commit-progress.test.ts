@@ -13,9 +13,9 @@ import {
   verify,
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
-import { type Property, undecided } from '../../src/checkers/property.ts'
 import { type CommitStep, commitProcess } from '../../src/problems/atomic-commit.ts'
 import { allDecideAfterRepair, nonBlocking } from '../../src/problems/commit-progress.ts'
+import { type Property, undecided } from '../../src/simulator/checkers/property.ts'
 
 type Steps = { steps: CommitStep[] }
 

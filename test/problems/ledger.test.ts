@@ -8,10 +8,10 @@ import {
   verify,
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
-import type { NodeView } from '../../src/checkers/property.ts'
 import { type CommitStep, commitProcess } from '../../src/problems/atomic-commit.ts'
 import { type LedgerWork, ledger, moneyConserved } from '../../src/problems/ledger.ts'
 import type { Balances } from '../../src/problems/machines/bank.ts'
+import type { NodeView } from '../../src/simulator/checkers/property.ts'
 
 type Bank = { steps: CommitStep[]; balances: Balances }
 

@@ -1,10 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { at, crash, partition, type TimedFault } from '../../src/faults/fault.ts'
-import { UsageError } from '../../src/kernel/errors.ts'
-import { percent } from '../../src/kernel/probability.ts'
-import { ms, seconds, us } from '../../src/kernel/time.ts'
-import { constant } from '../../src/network/latency.ts'
 import { ledger } from '../../src/problems/ledger.ts'
+import { transactionClient } from '../../src/problems/workloads/transaction-client.ts'
+import { transfers } from '../../src/problems/workloads/transactions.ts'
 import { twoPhaseCommitBugs } from '../../src/protocols/two-phase-commit/bugs.ts'
 import { type Coordinator, coordinator } from '../../src/protocols/two-phase-commit/coordinator.ts'
 import {
@@ -13,11 +10,14 @@ import {
   participant,
 } from '../../src/protocols/two-phase-commit/participant.ts'
 import { twoPhaseCommitProperties as properties } from '../../src/protocols/two-phase-commit/properties.ts'
-import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
-import { simulate } from '../../src/simulation/simulate.ts'
-import { Simulation } from '../../src/simulation/simulation.ts'
-import { transactionClient } from '../../src/workloads/transaction-client.ts'
-import { transfers } from '../../src/workloads/transactions.ts'
+import { at, crash, partition, type TimedFault } from '../../src/simulator/faults/fault.ts'
+import { UsageError } from '../../src/simulator/kernel/errors.ts'
+import { percent } from '../../src/simulator/kernel/probability.ts'
+import { ms, seconds, us } from '../../src/simulator/kernel/time.ts'
+import { constant } from '../../src/simulator/network/latency.ts'
+import { scenario } from '../../src/simulator/simulation/scenario/define-scenario.ts'
+import { simulate } from '../../src/simulator/simulation/simulate.ts'
+import { Simulation } from '../../src/simulator/simulation/simulation.ts'
 import { createBankScenario } from './two-phase-commit/bank-scenario.ts'
 
 /** A coordinator c and two participants; each message takes 1 ms. */

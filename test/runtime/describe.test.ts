@@ -15,7 +15,7 @@ import {
   seconds,
   simulate,
 } from '../../src/index.ts'
-import { formatTcpData } from '../../src/trace/packet-text.ts'
+import { formatTcpData } from '../../src/simulator/trace/packet-text.ts'
 import { inlineProgram, writeTempFile } from './inline-programs.ts'
 
 /** Runs a scenario with describers, and checks that they leave the run unchanged. */

@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { at, cluster, crash, ms, type NodeSpec, scenario, simulate } from '../../src/index.ts'
-import { Random } from '../../src/kernel/random.ts'
 import { portableMath, power } from '../../src/runtime/realm/math.ts'
+import { Random } from '../../src/simulator/kernel/random.ts'
 import { inlineProgram, runAndGetOutput, writeTempFile } from './inline-programs.ts'
 
 const singleNodeScenario = (n1: NodeSpec) =>

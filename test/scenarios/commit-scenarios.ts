@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { isScenario, type Scenario } from '../../src/simulation/scenario/scenario.ts'
-import { simulate } from '../../src/simulation/simulate.ts'
+import { isScenario, type Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../../src/simulator/simulation/simulate.ts'
 import { correctTwin } from './correct-twin.ts'
 
 const seeds = 20

@@ -1,4 +1,4 @@
-import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
+import type { Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'
 
 /**
  * Returns the scenario without its planted bug, with its expected violations required to hold. For

@@ -26,9 +26,9 @@ import {
   simulate,
   traceProperty,
 } from '../../src/index.ts'
-import type { AnyMessage } from '../../src/node/context.ts'
-import type { NodeFactory } from '../../src/node/definition.ts'
 import type { SystemCluster } from '../../src/problems/system-cluster.ts'
+import type { AnyMessage } from '../../src/simulator/node/context.ts'
+import type { NodeFactory } from '../../src/simulator/node/definition.ts'
 
 interface System {
   readonly cluster: SystemCluster<object>

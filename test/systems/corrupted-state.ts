@@ -1,5 +1,5 @@
-import { clone } from '../../src/data/clone.ts'
 import type { Property } from '../../src/index.ts'
+import { clone } from '../../src/simulator/data/clone.ts'
 
 /** Nodes by id, each with its kind and state. */
 export type Snapshot = Record<string, readonly [kind: string, state: unknown]>

@@ -10,7 +10,7 @@ import {
   scenario,
   seconds,
 } from '../../src/index.ts'
-import type { NodeFactory } from '../../src/node/definition.ts'
+import type { NodeFactory } from '../../src/simulator/node/definition.ts'
 
 /** A user's requests by time in ms. `about` names the caller within the user. */
 export type Script = Record<

@@ -5,9 +5,9 @@ import { afterAll, describe, expect, it } from 'vitest'
 import '../../src/testing/vitest.ts'
 import { saveFailure } from '../../src/corpus/corpus.ts'
 import { createFailureRecord } from '../../src/explore/replay/create-failure-record.ts'
-import { withParameters } from '../../src/simulation/scenario/parameters.ts'
-import { planOf } from '../../src/simulation/scenario/plan.ts'
-import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
+import { withParameters } from '../../src/simulator/simulation/scenario/parameters.ts'
+import { planOf } from '../../src/simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'
 import { check } from '../../src/testing/fast-check.ts'
 import { createRare, rareSeed } from './rare-failure.ts'
 
@@ -142,9 +142,9 @@ it('the failures of other scenarios, and unrelated files, are left out', async (
 
 it('a saved failure of a swarm is replayed only for parameters that can draw it', async () => {
   const root = createProject({
-    'swarm.ts': `import { always } from ${JSON.stringify(resolve('src/checkers/always.ts'))}
-      import { defineNode } from ${JSON.stringify(resolve('src/node/define-node.ts'))}
-      import { scenario } from ${JSON.stringify(resolve('src/simulation/scenario/define-scenario.ts'))}
+    'swarm.ts': `import { always } from ${JSON.stringify(resolve('src/simulator/checkers/always.ts'))}
+      import { defineNode } from ${JSON.stringify(resolve('src/simulator/node/define-node.ts'))}
+      import { scenario } from ${JSON.stringify(resolve('src/simulator/simulation/scenario/define-scenario.ts'))}
       const node = defineNode('node', { initial: () => ({}), on: {} })
       export default scenario({ limit: 9 }, ({ limit }) => ({
         title: 'Swarm',
@@ -167,9 +167,9 @@ it('a saved failure of a swarm is replayed only for parameters that can draw it'
 
 it('a shrunk failure is skipped if other parameters add a node that its plan lacks', async () => {
   const root = createProject({
-    'sized.ts': `import { always } from ${JSON.stringify(resolve('src/checkers/always.ts'))}
-      import { cluster, defineNode } from ${JSON.stringify(resolve('src/node/define-node.ts'))}
-      import { scenario } from ${JSON.stringify(resolve('src/simulation/scenario/define-scenario.ts'))}
+    'sized.ts': `import { always } from ${JSON.stringify(resolve('src/simulator/checkers/always.ts'))}
+      import { cluster, defineNode } from ${JSON.stringify(resolve('src/simulator/node/define-node.ts'))}
+      import { scenario } from ${JSON.stringify(resolve('src/simulator/simulation/scenario/define-scenario.ts'))}
       const node = defineNode('node', {
         initial: () => ({}),
         boot(_, ctx) { ctx.send(ctx.options.last, { type: 'ping' }) },

@@ -1,10 +1,10 @@
-import { always } from '../../src/checkers/always.ts'
-import { sometimes } from '../../src/checkers/sometimes.ts'
-import { crashes } from '../../src/faults/generators/crashes.ts'
-import { ms, seconds } from '../../src/kernel/time.ts'
-import { uniform } from '../../src/network/latency.ts'
-import { cluster, defineNode, defineProgram } from '../../src/node/define-node.ts'
-import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
+import { always } from '../../src/simulator/checkers/always.ts'
+import { sometimes } from '../../src/simulator/checkers/sometimes.ts'
+import { crashes } from '../../src/simulator/faults/generators/crashes.ts'
+import { ms, seconds } from '../../src/simulator/kernel/time.ts'
+import { uniform } from '../../src/simulator/network/latency.ts'
+import { cluster, defineNode, defineProgram } from '../../src/simulator/node/define-node.ts'
+import { scenario } from '../../src/simulator/simulation/scenario/define-scenario.ts'
 
 type Message = { type: 'acquire' } | { type: 'granted' } | { type: 'release' }
 

@@ -1,8 +1,8 @@
-import { always } from '../../src/checkers/always.ts'
-import { defineNode } from '../../src/node/define-node.ts'
-import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
-import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
-import { simulate } from '../../src/simulation/simulate.ts'
+import { always } from '../../src/simulator/checkers/always.ts'
+import { defineNode } from '../../src/simulator/node/define-node.ts'
+import { scenario } from '../../src/simulator/simulation/scenario/define-scenario.ts'
+import type { Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../../src/simulator/simulation/simulate.ts'
 
 /** A scenario that fails for one seed in 300, by a violation or by throwing. */
 export function createRare(title: string, throws = false): Scenario {

@@ -7,7 +7,7 @@ import {
 } from './syntax.ts'
 
 /** Where users' values are compared and described. `checkers/formats` reads and writes JSON. */
-const handlesUserValues = /^src\/(checkers(?!\/formats)|problems|protocols|systems|workloads)\//
+const handlesUserValues = /^src\/(simulator\/checkers(?!\/formats)|problems|protocols|systems)\//
 
 /** JSON loses maps, sets and infinities, throws on a bigint and depends on key order. */
 export function findDataViolations(source: Source): RuleViolation[] {
@@ -21,11 +21,11 @@ export function findDataViolations(source: Source): RuleViolation[] {
 function describeMisuse(node: SyntaxNode, isStrict: boolean): string | null {
   const isEquality = node.type === 'BinaryExpression' && /^[!=]==$/.test(`${node.operator}`)
   if (isEquality && [node.left, node.right].some((side) => isJsonCall(side, 'stringify')))
-    return 'compares JSON texts; use `equal` from src/data'
+    return 'compares JSON texts; use `equal` from src/simulator/data'
   if (isJsonCall(node, 'parse') && isJsonCall((node.arguments as unknown[])[0], 'stringify'))
-    return 'copies through JSON; use `clone` from src/data'
+    return 'copies through JSON; use `clone` from src/simulator/data'
   return isStrict && isJsonCall(node, 'stringify')
-    ? 'calls `JSON.stringify`; use `equal`, `fingerprint`, `formatValue` or `serialize` from src/data'
+    ? 'calls `JSON.stringify`; use `equal`, `fingerprint`, `formatValue` or `serialize` from src/simulator/data'
     : null
 }
 

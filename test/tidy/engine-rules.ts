@@ -9,7 +9,7 @@ import {
 } from './syntax.ts'
 
 /** The one file that must name the ambient functions, in order to trap them. */
-export const ambientGuard = 'src/simulation/determinism-guard.ts'
+export const ambientGuard = 'src/simulator/simulation/determinism-guard.ts'
 
 /** Globals that would leak wall-clock time, randomness or the host into a run. */
 const ambientGlobals: Readonly<Record<string, string>> = {
@@ -113,7 +113,7 @@ function findGlobalViolations(source: Source): RuleViolation[] {
   const declared = listDeclaredNames(source)
   return listReferences(source).flatMap(({ name, start }) => {
     // State may contain dates, which have to be copied.
-    if (name === 'Date' && source.path === 'src/data/dates.ts') return []
+    if (name === 'Date' && source.path === 'src/simulator/data/dates.ts') return []
     const alternative = Object.hasOwn(ambientGlobals, name) ? ambientGlobals[name] : undefined
     if (alternative !== undefined)
       return [formatViolation(source, start, `names \`${name}\`; use ${alternative}`)]

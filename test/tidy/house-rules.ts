@@ -28,7 +28,7 @@ const projectTests = [
   'test/browser/',
   'test/course/',
   'test/docs/',
-  'test/data/modes.test.ts',
+  'test/simulator/data/modes.test.ts',
   'test/cases.ts',
   'test/fast-check.ts',
 ]

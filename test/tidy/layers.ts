@@ -14,20 +14,20 @@ import {
  * from a higher rank or another folder of the same rank.
  */
 const ranks: Readonly<Record<string, number>> = {
-  kernel: 0,
-  data: 1,
-  options: 2,
-  metrics: 3,
-  network: 3,
-  storage: 3,
-  node: 4,
-  faults: 5,
-  trace: 6,
-  checkers: 7,
+  'simulator/kernel': 0,
+  'simulator/data': 1,
+  'simulator/options': 2,
+  'simulator/metrics': 3,
+  'simulator/network': 3,
+  'simulator/storage': 3,
+  'simulator/node': 4,
+  'simulator/faults': 5,
+  'simulator/trace': 6,
+  'simulator/checkers': 7,
   problems: 8,
   protocols: 9,
-  workloads: 9,
-  simulation: 10,
+  'problems/workloads': 9,
+  'simulator/simulation': 10,
   systems: 10,
   conformance: 11,
   entries: 12,
@@ -58,27 +58,26 @@ const engineRank = 13
  * the simulator.
  */
 const protocolImports = [
-  'kernel/errors.ts',
-  'kernel/time.ts',
-  'kernel/exponential.ts',
-  'kernel/logarithm.ts',
-  'data/',
-  'options/',
-  'node/',
-  'checkers/',
+  'simulator/kernel/errors.ts',
+  'simulator/kernel/time.ts',
+  'simulator/kernel/exponential.ts',
+  'simulator/kernel/logarithm.ts',
+  'simulator/data/',
+  'simulator/options/',
+  'simulator/node/',
+  'simulator/checkers/',
   'problems/',
 ]
 
 /** Systems are built from protocols, and include their clients. */
 const systemImports = [
   ...protocolImports,
-  'kernel/bytes.ts',
-  'kernel/nearest.ts',
-  'kernel/random.ts',
-  'kernel/text-hash.ts',
-  'storage/records.ts',
+  'simulator/kernel/bytes.ts',
+  'simulator/kernel/nearest.ts',
+  'simulator/kernel/random.ts',
+  'simulator/kernel/text-hash.ts',
+  'simulator/storage/records.ts',
   'protocols/',
-  'workloads/',
 ]
 
 /**
@@ -227,12 +226,13 @@ function checkPackageImport(unit: string, rank: number, specifier: string): stri
     : `imports ${specifier}: of packages, ${unit} may import ${allowed.join(', ')}`
 }
 
-/** Returns a file's top-level folder in `src/`, or its own name if it is in none. */
+/** Returns the ranked folder of a file in `src/`, or its own name if it is in none. */
 function getUnit(path: string): string {
   // The entry points that need Node.
   if (/^src\/entries\/(host|maelstrom)\.ts$/.test(path)) return 'runtime'
   if (path === 'src/entries/inline.ts') return 'inline'
-  if (path.startsWith('src/learn/')) return path.split('/').slice(1, 3).join('/')
+  if (/^src\/(learn|simulator|problems\/workloads)\//.test(path))
+    return path.split('/').slice(1, 3).join('/')
   return path.split('/')[1] ?? ''
 }
 

@@ -1,8 +1,8 @@
 import { bundleView, evaluateView } from '../../config/view-scripts.ts'
-import type { Micros } from '../../src/kernel/time.ts'
-import { planOf } from '../../src/simulation/scenario/plan.ts'
-import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
-import { Simulation } from '../../src/simulation/simulation.ts'
+import type { Micros } from '../../src/simulator/kernel/time.ts'
+import { planOf } from '../../src/simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'
+import { Simulation } from '../../src/simulator/simulation/simulation.ts'
 import type { ProtocolView, ViewedNode } from '../../src/viewer/views/shared/protocol-view.ts'
 
 /** Renders a protocol view of a run as text: one line per row, with cells separated by bars. */

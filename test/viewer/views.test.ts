@@ -21,8 +21,8 @@ import search from '../../scenarios/search/a-slow-replica-is-put-on-probation.ts
 import spark from '../../scenarios/spark/lineage-rebuilds-what-was-lost.ts'
 import viewstamped from '../../scenarios/viewstamped-replication/a-view-change-keeps-what-was-acknowledged.ts'
 import zookeeper from '../../scenarios/zookeeper/workers-take-turns-under-chaos.ts'
-import { ms } from '../../src/kernel/time.ts'
-import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
+import { ms } from '../../src/simulator/kernel/time.ts'
+import type { Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'
 import { renderViewAsText } from './render-view-text.ts'
 
 // The text starts with each node's role, as shown on its lane.

@@ -1,11 +1,11 @@
 import { MessageChannel } from 'node:worker_threads'
-import { formatTime, parseTime } from '../../kernel/time.ts'
 import type { HistoryCheckOptions } from '../../runner/history/history-models.ts'
 import { runInWorker } from '../../runner/threads/thread-task.ts'
 import type {
   CheckHistoryTask,
   HistoryCheckResult,
 } from '../../runner/workers/check-history-worker.ts'
+import { formatTime, parseTime } from '../../simulator/kernel/time.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { console } from '../output/console.ts'
 import { pluralize } from '../output/number-format.ts'

@@ -9,11 +9,11 @@ import {
   isInconclusive,
   type SavedOutcome,
 } from '../../corpus/replay-saved.ts'
-import { UsageError } from '../../kernel/errors.ts'
-import { parseTime } from '../../kernel/time.ts'
 import { replaySavedFailures } from '../../runner/campaign/saved-failures.ts'
 import { findSingleScenarioFile, type ScenarioFile } from '../../runner/loader/scenario-files.ts'
 import { loadScenario } from '../../runner/loader/scenario-loader.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { parseTime } from '../../simulator/kernel/time.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { colorize } from '../output/colors.ts'
 import { console } from '../output/console.ts'

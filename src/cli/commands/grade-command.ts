@@ -1,5 +1,4 @@
 import { requireWritable, writeFileAtomically } from '../../corpus/atomic-write.ts'
-import { UsageError } from '../../kernel/errors.ts'
 import { shippedCourse } from '../../learn/grading/bundled-course.ts'
 import { findExercise, readCourse } from '../../learn/grading/course-folder.ts'
 import type { ExerciseFolder } from '../../learn/grading/exercise-folder.ts'
@@ -7,6 +6,7 @@ import { type GradedAnswer, listGrades, type StudentGrades } from '../../learn/g
 import { type GradeOptions, Grader, type LabParts } from '../../learn/grading/grader.ts'
 import { SandboxPool } from '../../learn/grading/sandbox-pool.ts'
 import { readSubmissions, type Submission } from '../../learn/grading/submissions.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { createInterruptSignal } from '../interruption.ts'
 import { parseJobs } from '../options/jobs.ts'

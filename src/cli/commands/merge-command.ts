@@ -1,7 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { isFile, isFolder } from '../../corpus/project.ts'
-import { UsageError } from '../../kernel/errors.ts'
 import {
   Campaign,
   type GenerationResult,
@@ -14,6 +13,7 @@ import { findMatchingFiles } from '../../runner/distributed/code-version.ts'
 import { readShardResults, sliceKey } from '../../runner/distributed/shard-file.ts'
 import { type AssignedGeneration, assignGenerations } from '../../runner/distributed/shards.ts'
 import { findScenarioFiles, listProjectFiles } from '../../runner/loader/scenario-files.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { parseOptionalJobs } from '../options/jobs.ts'
 import { loadFoundFiles } from '../options/scenario-arguments.ts'

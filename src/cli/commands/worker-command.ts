@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto'
 import { hostname } from 'node:os'
-import { UsageError } from '../../kernel/errors.ts'
 import { JobStream, listOpenRuns } from '../../runner/distributed/job-stream.ts'
 import {
   connectToRedis,
@@ -15,6 +14,7 @@ import {
   listProjectFiles,
   type ScenarioFile,
 } from '../../runner/loader/scenario-files.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { parseJobs } from '../options/jobs.ts'
 import { console } from '../output/console.ts'

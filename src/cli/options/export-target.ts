@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { UsageError } from '../../kernel/errors.ts'
 import { type ExportTarget, formats } from '../../runner/reports/export-file.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 
 /**
  * Resolves `--export` and `--format` (by default, inferred from the extension). Returns `null`

@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os'
-import { UsageError } from '../../kernel/errors.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 
 /**
  * Parses `--jobs`, which defaults to the number of cores.

@@ -1,7 +1,7 @@
-import { UsageError } from '../../kernel/errors.ts'
-import { hashText } from '../../kernel/text-hash.ts'
 import type { Mutant } from '../../runner/mutation/instrumentation.ts'
 import { MutantLocator } from '../../runner/mutation/mutant-locations.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { hashText } from '../../simulator/kernel/text-hash.ts'
 
 /** Selects the mutants to run. */
 export interface MutantSelection {

@@ -1,9 +1,9 @@
-import { UsageError } from '../../kernel/errors.ts'
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
 import type { LoadedScenario } from '../../runner/loader/scenario-loader.ts'
-import { checkParameters, pinParameters } from '../../simulation/scenario/parameters.ts'
-import type { Parameters } from '../../simulation/scenario/scenario.ts'
-import { selectVariant } from '../../simulation/scenario/swarm.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { checkParameters, pinParameters } from '../../simulator/simulation/scenario/parameters.ts'
+import type { Parameters } from '../../simulator/simulation/scenario/scenario.ts'
+import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 
 /**
  * Applies the values of `--param name=value` to a scenario.

@@ -1,5 +1,5 @@
-import { UsageError } from '../../kernel/errors.ts'
-import { didYouMean } from '../../kernel/nearest.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { didYouMean } from '../../simulator/kernel/nearest.ts'
 import type { Reductions } from '../../verify/states/transition-system.ts'
 
 /**

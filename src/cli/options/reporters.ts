@@ -1,8 +1,8 @@
 import { mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { requireWritable } from '../../corpus/atomic-write.ts'
-import { UsageError } from '../../kernel/errors.ts'
-import { didYouMean } from '../../kernel/nearest.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { didYouMean } from '../../simulator/kernel/nearest.ts'
 
 const REPORTER_NAMES = ['default', 'junit', 'github-actions']
 

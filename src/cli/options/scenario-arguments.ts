@@ -1,5 +1,4 @@
 import { relative } from 'node:path'
-import { UsageError } from '../../kernel/errors.ts'
 import {
   type FoundFile,
   requireProjectFiles,
@@ -10,6 +9,7 @@ import {
   loadScenario,
   tryLoadScenario,
 } from '../../runner/loader/scenario-loader.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import { console } from '../output/console.ts'
 
 /**

@@ -1,5 +1,5 @@
-import { UsageError } from '../../kernel/errors.ts'
 import type { SeedRange } from '../../runner/campaign/seed-range.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 
 /**
  * Parses `100` (seeds 1 to 100) or `5..20`.

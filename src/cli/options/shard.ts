@@ -1,4 +1,4 @@
-import { UsageError } from '../../kernel/errors.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 
 /** Shard `index` of `count`, one-based. */
 export interface Shard {

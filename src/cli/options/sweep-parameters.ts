@@ -1,5 +1,5 @@
-import { UsageError } from '../../kernel/errors.ts'
-import type { Parameters } from '../../simulation/scenario/scenario.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import type { Parameters } from '../../simulator/simulation/scenario/scenario.ts'
 
 /** A parameter and the values to sweep it over. */
 export interface SweepParameter {

@@ -12,7 +12,7 @@ import {
   type LoggedFailure,
 } from '../../runner/campaign-log/log-file.ts'
 import { formatRunName } from '../../runner/distributed/failure-line.ts'
-import { identifyFailure } from '../../simulation/properties/failure-identity.ts'
+import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import { formatColumns } from './columns.ts'
 import { formatCount, pluralize } from './number-format.ts'
 

@@ -1,10 +1,10 @@
-import { describeFault } from '../../faults/describe.ts'
-import type { Fault } from '../../faults/fault.ts'
-import { formatTime, type Micros } from '../../kernel/time.ts'
 import type { Server } from '../../protocols/raft/state.ts'
-import type { Plan } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import { rewind, simulate } from '../../simulation/simulate.ts'
+import { describeFault } from '../../simulator/faults/describe.ts'
+import type { Fault } from '../../simulator/faults/fault.ts'
+import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { rewind, simulate } from '../../simulator/simulation/simulate.ts'
 
 /**
  * Runs a plan (a run's inputs) for `lightcone demo`. Returns one line per fault and per client

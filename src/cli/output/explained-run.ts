@@ -1,6 +1,6 @@
-import { formatTime } from '../../kernel/time.ts'
-import type { Run } from '../../simulation/simulation.ts'
-import { getMessage } from '../../trace/violation-text.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
+import type { Run } from '../../simulator/simulation/simulation.ts'
+import { getMessage } from '../../simulator/trace/violation-text.ts'
 import { colorize } from './colors.ts'
 import { formatCount, pluralize } from './number-format.ts'
 

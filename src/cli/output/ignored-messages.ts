@@ -1,6 +1,6 @@
-import { findNearest } from '../../kernel/nearest.ts'
-import type { IgnoredMessages } from '../../simulation/recording/statistics.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { findNearest } from '../../simulator/kernel/nearest.ts'
+import type { IgnoredMessages } from '../../simulator/simulation/recording/statistics.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { formatCount } from './number-format.ts'
 
 /**

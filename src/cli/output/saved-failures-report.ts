@@ -1,7 +1,7 @@
 import type { UnreadableFile } from '../../corpus/corpus.ts'
 import { hasExpectedOutcome, type SavedOutcome } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
-import { hasOwnMessage } from '../../trace/violation-text.ts'
+import { hasOwnMessage } from '../../simulator/trace/violation-text.ts'
 import { colorize } from './colors.ts'
 
 /** Lists the saved failures that are unreadable or had an unexpected outcome. */

@@ -1,5 +1,5 @@
-import { getDisconnectReason } from '../../node/connection.ts'
-import { shortJson } from '../../trace/short-json.ts'
+import { getDisconnectReason } from '../../simulator/node/connection.ts'
+import { shortJson } from '../../simulator/trace/short-json.ts'
 import type { Happening } from '../../verify/step.ts'
 
 /**

@@ -4,7 +4,6 @@
 
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { version } from '../../corpus/version.ts'
-import { toJsonValue } from '../../data/serialize.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import { explanationText } from '../../explore/explain/explanation-text.ts'
 import {
@@ -12,11 +11,12 @@ import {
   createRecordFromExplanation,
 } from '../../explore/replay/create-failure-record.ts'
 import { encodeToken } from '../../explore/replay/token.ts'
-import { formatTime } from '../../kernel/time.ts'
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
 import type { VerifyResult } from '../../runner/workers/verify-worker.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import { formatMessageSuffix } from '../../trace/violation-text.ts'
+import { toJsonValue } from '../../simulator/data/serialize.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { formatMessageSuffix } from '../../simulator/trace/violation-text.ts'
 import type { Counterexample } from '../../verify/counterexample.ts'
 import { estimateStateCount } from '../../verify/order/estimate.ts'
 import type { VerifyProgress } from '../../verify/progress.ts'

@@ -1,9 +1,9 @@
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { UsageError } from '../../kernel/errors.ts'
 import { runInWorker } from '../../runner/threads/thread-task.ts'
 import type { ReportResult, ReportTask } from '../../runner/workers/report-worker.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 
 export interface ReportOptions {
   readonly scenario: Pick<Scenario, 'nodes'>

@@ -1,6 +1,6 @@
 import type { MetricOverview } from '../../explore/metric-summary.ts'
-import type { Chart, Curve } from '../../metrics/chart.ts'
-import type { Parameters } from '../../simulation/scenario/scenario.ts'
+import type { Chart, Curve } from '../../simulator/metrics/chart.ts'
+import type { Parameters } from '../../simulator/simulation/scenario/scenario.ts'
 import { cartesianProduct, type SweepParameter } from '../options/sweep-parameters.ts'
 
 /** The metrics for one combination of parameter values. */

@@ -1,5 +1,5 @@
-import { escapeMarkup } from '../../kernel/markup.ts'
-import { type Chart, renderChartsSvg } from '../../metrics/chart.ts'
+import { escapeMarkup } from '../../simulator/kernel/markup.ts'
+import { type Chart, renderChartsSvg } from '../../simulator/metrics/chart.ts'
 
 /** Renders a sweep's charts and tables as a self-contained HTML page. */
 export function renderSweepHtml(title: string, charts: readonly Chart[], tables: string): string {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
-import { escapeMarkup } from '../../kernel/markup.ts'
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
+import { escapeMarkup } from '../../simulator/kernel/markup.ts'
 
 /** Renders a scenario's error message, with a code excerpt if the message names a location. */
 export function renderErrorPage({ name, path }: ScenarioFile, message: string): string {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { UsageError } from '../../kernel/errors.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 
 const host = '127.0.0.1'
 const EVENTS_PATH = '/news'

@@ -1,14 +1,15 @@
 // Deprecated aliases of renamed exports. They stay exported from their original import paths. This
 // file is in a subfolder because every file directly in entries/ is an import path.
-import type { DistributionVerdict } from '../../checkers/property.ts'
-import { allEqual } from '../../checkers/replicas/all-equal.ts'
-import type { NodeFaultFactory } from '../../faults/fault.ts'
+
 import { storeAdministrator } from '../../protocols/consistent-hashing/administrator.ts'
 import type { PlacementViolation } from '../../protocols/consistent-hashing/placement/properties.ts'
+import type { DistributionVerdict } from '../../simulator/checkers/property.ts'
+import { allEqual } from '../../simulator/checkers/replicas/all-equal.ts'
+import type { NodeFaultFactory } from '../../simulator/faults/fault.ts'
 import type {
   FaultCoverageKind,
   FaultCoveragePoint,
-} from '../../simulation/faults/fault-coverage.ts'
+} from '../../simulator/simulation/faults/fault-coverage.ts'
 
 /** @deprecated Use {@link storeAdministrator}. */
 export const administrator: typeof storeAdministrator = storeAdministrator

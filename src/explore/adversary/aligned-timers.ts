@@ -1,7 +1,7 @@
-import type { Random } from '../../kernel/random.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { Delay, NodeId } from '../../node/context.ts'
-import type { TimerPin, TimerPolicy } from '../../simulation/scenario/timer-pins.ts'
+import type { Random } from '../../simulator/kernel/random.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Delay, NodeId } from '../../simulator/node/context.ts'
+import type { TimerPin, TimerPolicy } from '../../simulator/simulation/scenario/timer-pins.ts'
 
 export interface TimerStrategy {
   /** The number of distinct values that a randomized timer may take. */

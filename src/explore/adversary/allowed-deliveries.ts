@@ -1,11 +1,11 @@
-import type { Fault } from '../../faults/fault.ts'
-import type { Micros } from '../../kernel/time.ts'
-import { createLatencySampler } from '../../network/latency.ts'
-import type { LinkBehaviour } from '../../network/link-behaviour.ts'
-import { Network } from '../../network/network.ts'
-import { listCutPairs } from '../../network/partition.ts'
-import { resolveLocations } from '../../node/machine.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import type { Fault } from '../../simulator/faults/fault.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import { createLatencySampler } from '../../simulator/network/latency.ts'
+import type { LinkBehaviour } from '../../simulator/network/link-behaviour.ts'
+import { Network } from '../../simulator/network/network.ts'
+import { listCutPairs } from '../../simulator/network/partition.ts'
+import { resolveLocations } from '../../simulator/node/machine.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 
 /** What a guided run (one that observes the nodes and aims faults) may do to a link's messages. */
 export interface LinkLimits {

@@ -6,15 +6,19 @@
  * function enforces). The run is free to choose when, and (except for wipes and generators without
  * a budget) how often.
  */
-import type { Fault, TimedFault } from '../../faults/fault.ts'
-import type { FaultGenerator, FaultOutlook, Span } from '../../faults/generator.ts'
-import { faultLabel } from '../../faults/label.ts'
-import { listUnavoidableFaults } from '../../faults/program-faults.ts'
-import { Random } from '../../kernel/random.ts'
-import type { Micros } from '../../kernel/time.ts'
-import { listNamedNodes, type PartitionShape } from '../../network/partition.ts'
-import { createPlanWithout, getFaultContext, type Plan } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import type { Fault, TimedFault } from '../../simulator/faults/fault.ts'
+import type { FaultGenerator, FaultOutlook, Span } from '../../simulator/faults/generator.ts'
+import { faultLabel } from '../../simulator/faults/label.ts'
+import { listUnavoidableFaults } from '../../simulator/faults/program-faults.ts'
+import { Random } from '../../simulator/kernel/random.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import { listNamedNodes, type PartitionShape } from '../../simulator/network/partition.ts'
+import {
+  createPlanWithout,
+  getFaultContext,
+  type Plan,
+} from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { AllowedDeliveries } from './allowed-deliveries.ts'
 
 /**

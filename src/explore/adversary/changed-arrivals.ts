@@ -1,5 +1,9 @@
-import type { Micros } from '../../kernel/time.ts'
-import { type Pin, type SentMessage, toPin } from '../../simulation/transport/pinned-network.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import {
+  type Pin,
+  type SentMessage,
+  toPin,
+} from '../../simulator/simulation/transport/pinned-network.ts'
 
 /** The nth message on the link between two nodes, given by their indexes. */
 interface MessageKey {

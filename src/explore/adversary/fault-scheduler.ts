@@ -1,7 +1,7 @@
-import { type Fault, heal, restart, resume, type TimedFault } from '../../faults/fault.ts'
-import { type Span, sortByTime } from '../../faults/generator.ts'
-import { faultLabel } from '../../faults/label.ts'
-import type { Micros } from '../../kernel/time.ts'
+import { type Fault, heal, restart, resume, type TimedFault } from '../../simulator/faults/fault.ts'
+import { type Span, sortByTime } from '../../simulator/faults/generator.ts'
+import { faultLabel } from '../../simulator/faults/label.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import { type FaultTemplate, stopsNode } from './allowed-faults.ts'
 import { drawDuration, type RunContext } from './run-context.ts'
 

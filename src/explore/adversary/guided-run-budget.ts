@@ -2,8 +2,8 @@
 // the ordinary seeds. The budget is estimated CPU time, computed from counts of runs and events and
 // never from a clock, so a campaign gives the same results on any machine.
 
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import type { Run } from '../../simulation/simulation.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import type { Run } from '../../simulator/simulation/simulation.ts'
 import type { Batch } from '../batch.ts'
 import { Adversary } from './adversary.ts'
 import { hasAimableFaults, listPrograms, supportsGuidedSearch } from './allowed-faults.ts'

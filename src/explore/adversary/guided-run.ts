@@ -9,21 +9,21 @@
  * scenario ends all faults (`healAt`), after which the run continues undisturbed; and `toPlan`
  * lists every decision, so it replays without this class.
  */
-import type { NodeView, WatchedNodes } from '../../checkers/property.ts'
-import { sortByTime } from '../../faults/generator.ts'
-import { Random } from '../../kernel/random.ts'
-import { hashText } from '../../kernel/text-hash.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { AnyMessage } from '../../node/context.ts'
-import type { Plan } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import { type Run, Simulation } from '../../simulation/simulation.ts'
-import type { SimulationOptions } from '../../simulation/simulation-options.ts'
+import type { NodeView, WatchedNodes } from '../../simulator/checkers/property.ts'
+import { sortByTime } from '../../simulator/faults/generator.ts'
+import { Random } from '../../simulator/kernel/random.ts'
+import { hashText } from '../../simulator/kernel/text-hash.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { AnyMessage } from '../../simulator/node/context.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { type Run, Simulation } from '../../simulator/simulation/simulation.ts'
+import type { SimulationOptions } from '../../simulator/simulation/simulation-options.ts'
 import {
   type DeliveryDecision,
   type DeliveryPolicy,
   LinkMessageCounter,
-} from '../../simulation/transport/pinned-network.ts'
+} from '../../simulator/simulation/transport/pinned-network.ts'
 import { ChangeDetector, listKindsUnderTest } from '../search/change-detector.ts'
 import { AlignedTimers } from './aligned-timers.ts'
 import { type AllowedFaults, hasAimableFaults } from './allowed-faults.ts'

@@ -1,5 +1,5 @@
-import type { Micros } from '../../kernel/time.ts'
-import { listCutPairs, type PartitionShape } from '../../network/partition.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import { listCutPairs, type PartitionShape } from '../../simulator/network/partition.ts'
 import { drawOneIn, type RunContext } from './run-context.ts'
 
 export interface LossyPartitionStrategy {

@@ -1,4 +1,4 @@
-import type { AnyMessage } from '../../node/context.ts'
+import type { AnyMessage } from '../../simulator/node/context.ts'
 
 /** The limits on how much of a packet is inspected, in characters and in words. */
 const prefixLength = 160

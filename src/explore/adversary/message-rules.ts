@@ -1,5 +1,5 @@
-import type { Micros } from '../../kernel/time.ts'
-import type { DeliveryDecision } from '../../simulation/transport/pinned-network.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { DeliveryDecision } from '../../simulator/simulation/transport/pinned-network.ts'
 import { Quota } from './quota.ts'
 import { drawDuration, drawOneIn, type OutgoingMessage, type RunContext } from './run-context.ts'
 

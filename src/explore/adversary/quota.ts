@@ -1,4 +1,4 @@
-import type { Micros } from '../../kernel/time.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 
 /**
  * Limits how often a tactic acts. Beyond an initial amount, the quota accrues evenly over the run,

@@ -1,6 +1,6 @@
-import type { NodeView } from '../../checkers/property.ts'
-import { mix } from '../../kernel/mix.ts'
-import type { Micros } from '../../kernel/time.ts'
+import type { NodeView } from '../../simulator/checkers/property.ts'
+import { mix } from '../../simulator/kernel/mix.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import type { RunContext } from './run-context.ts'
 
 /**

@@ -1,8 +1,8 @@
-import { drawLogUniform } from '../../faults/generator.ts'
-import type { Random } from '../../kernel/random.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { Simulation } from '../../simulation/simulation.ts'
-import type { IndexedMessage } from '../../simulation/transport/pinned-network.ts'
+import { drawLogUniform } from '../../simulator/faults/generator.ts'
+import type { Random } from '../../simulator/kernel/random.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Simulation } from '../../simulator/simulation/simulation.ts'
+import type { IndexedMessage } from '../../simulator/simulation/transport/pinned-network.ts'
 import type { AllowedFaults } from './allowed-faults.ts'
 
 /** What the components of a guided run (one that observes the nodes and aims faults) share. */

@@ -1,4 +1,4 @@
-import type { Micros } from '../../kernel/time.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import type { ChangedArrivals } from './changed-arrivals.ts'
 import { type ArchivedMessage, MessageArchive } from './message-archive.ts'
 import { Quota } from './quota.ts'

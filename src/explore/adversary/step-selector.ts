@@ -1,5 +1,5 @@
-import type { Random } from '../../kernel/random.ts'
-import type { Micros } from '../../kernel/time.ts'
+import type { Random } from '../../simulator/kernel/random.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import { drawOneIn } from './run-context.ts'
 
 /**

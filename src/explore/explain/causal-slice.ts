@@ -8,16 +8,16 @@
 // ever. Two rules bound a rerun: a suppressed message that the original run did not have runs no
 // handler, and a rerun that exceeds its share of work counts as passing.
 
-import { cloneGraph } from '../../data/clone.ts'
-import { assert } from '../../kernel/errors.ts'
-import type { AnyMessage } from '../../node/context.ts'
-import type { NodeInstance } from '../../node/instance/node-instance.ts'
-import type { InterceptedEvent, Interceptor } from '../../simulation/interceptor.ts'
-import type { Violation } from '../../simulation/properties/violation.ts'
-import type { Plan } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import { Simulation } from '../../simulation/simulation.ts'
-import type { TraceEvent } from '../../trace/journal.ts'
+import { cloneGraph } from '../../simulator/data/clone.ts'
+import { assert } from '../../simulator/kernel/errors.ts'
+import type { AnyMessage } from '../../simulator/node/context.ts'
+import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
+import type { InterceptedEvent, Interceptor } from '../../simulator/simulation/interceptor.ts'
+import type { Violation } from '../../simulator/simulation/properties/violation.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { Simulation } from '../../simulator/simulation/simulation.ts'
+import type { TraceEvent } from '../../simulator/trace/journal.ts'
 import { minimise } from '../shrink/minimise.ts'
 import { EffectReplayer } from './effect-replayer.ts'
 

@@ -2,18 +2,18 @@
 // event log) leaves out: its state changes, the messages that it sent, the timers that it set, and
 // its source location.
 
-import { cloneGraph } from '../../data/clone.ts'
-import { findUserFrames } from '../../kernel/stack-frames.ts'
-import type { EventDescription } from '../../node/event-describer.ts'
-import { getMonotonicOrigin } from '../../node/instance/clock.ts'
-import type { NodeInstance } from '../../node/instance/node-instance.ts'
-import type { Interceptor } from '../../simulation/interceptor.ts'
-import type { Plan } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import { type Run, Simulation } from '../../simulation/simulation.ts'
-import { abbreviate } from '../../trace/abbreviate.ts'
-import type { TraceEvent } from '../../trace/journal.ts'
-import { type ChangeStyle, describeStateChanges } from '../../trace/state-changes.ts'
+import { cloneGraph } from '../../simulator/data/clone.ts'
+import { findUserFrames } from '../../simulator/kernel/stack-frames.ts'
+import type { EventDescription } from '../../simulator/node/event-describer.ts'
+import { getMonotonicOrigin } from '../../simulator/node/instance/clock.ts'
+import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
+import type { Interceptor } from '../../simulator/simulation/interceptor.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { type Run, Simulation } from '../../simulator/simulation/simulation.ts'
+import { abbreviate } from '../../simulator/trace/abbreviate.ts'
+import type { TraceEvent } from '../../simulator/trace/journal.ts'
+import { type ChangeStyle, describeStateChanges } from '../../simulator/trace/state-changes.ts'
 import {
   EffectRecorder,
   type Effects,

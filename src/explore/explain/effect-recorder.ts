@@ -1,10 +1,14 @@
-import { cloneGraph } from '../../data/clone.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { AnyMessage, Delay } from '../../node/context.ts'
-import type { NodeInstance } from '../../node/instance/node-instance.ts'
-import type { Plan } from '../../simulation/scenario/plan.ts'
-import { fsyncTimer, PinnedTimers, type TimerPolicy } from '../../simulation/scenario/timer-pins.ts'
-import type { TraceEvent } from '../../trace/journal.ts'
+import { cloneGraph } from '../../simulator/data/clone.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { AnyMessage, Delay } from '../../simulator/node/context.ts'
+import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import {
+  fsyncTimer,
+  PinnedTimers,
+  type TimerPolicy,
+} from '../../simulator/simulation/scenario/timer-pins.ts'
+import type { TraceEvent } from '../../simulator/trace/journal.ts'
 
 /** A message that an event sent. */
 export interface Send {

@@ -1,5 +1,5 @@
-import type { NodeInstance } from '../../node/instance/node-instance.ts'
-import type { SendArguments } from '../../simulation/interceptor.ts'
+import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
+import type { SendArguments } from '../../simulator/simulation/interceptor.ts'
 
 /** The side effects of an event that influence the rest of the run's random draws. */
 interface RecordedEffects {

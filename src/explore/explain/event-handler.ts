@@ -1,6 +1,6 @@
-import type { NodeDefinition } from '../../node/definition.ts'
-import { unwrapHandler } from '../../node/parts/compose-definition.ts'
-import type { TraceEvent } from '../../trace/journal.ts'
+import type { NodeDefinition } from '../../simulator/node/definition.ts'
+import { unwrapHandler } from '../../simulator/node/parts/compose-definition.ts'
+import type { TraceEvent } from '../../simulator/trace/journal.ts'
 
 /**
  * Returns the user's handler that an event ran; `null` if there is none, or for a Node.js program

@@ -2,13 +2,22 @@
 // states. A rerun that differs from the original, because some code noticed the proxies, is
 // discarded: the explanation then has less detail, but none that is wrong.
 
-import type { Monitor, NodeView, Property, WatchedNodes } from '../../checkers/property.ts'
-import type { TraceMonitor } from '../../checkers/trace-property.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { Interceptor } from '../../simulation/interceptor.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import { type Run, Simulation, type SimulationOptions } from '../../simulation/simulation.ts'
-import type { Journal } from '../../trace/journal.ts'
+import type {
+  Monitor,
+  NodeView,
+  Property,
+  WatchedNodes,
+} from '../../simulator/checkers/property.ts'
+import type { TraceMonitor } from '../../simulator/checkers/trace-property.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Interceptor } from '../../simulator/simulation/interceptor.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import {
+  type Run,
+  Simulation,
+  type SimulationOptions,
+} from '../../simulator/simulation/simulation.ts'
+import type { Journal } from '../../simulator/trace/journal.ts'
 import { handlerKinds } from './causal-trace.ts'
 import { type Reads, ReadTracker } from './read-tracker.ts'
 

@@ -1,5 +1,5 @@
-import { formatTime } from '../../kernel/time.ts'
-import { abbreviate } from '../../trace/abbreviate.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
+import { abbreviate } from '../../simulator/trace/abbreviate.ts'
 import type { FinalNode } from './causal-trace.ts'
 import type { Reads } from './read-tracker.ts'
 import type { Findings } from './timeline/required-steps.ts'

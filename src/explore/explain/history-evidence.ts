@@ -1,7 +1,7 @@
-import type { History, Operation } from '../../checkers/history.ts'
-import type { Property } from '../../checkers/property.ts'
-import { formatTime } from '../../kernel/time.ts'
-import { abbreviate } from '../../trace/abbreviate.ts'
+import type { History, Operation } from '../../simulator/checkers/history.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
+import { abbreviate } from '../../simulator/trace/abbreviate.ts'
 import { joinWithAnd } from './event-text.ts'
 
 /** The operations that a history checker objects to. */

@@ -1,6 +1,6 @@
-import { classify, isObject } from '../../data/kind.ts'
-import { createTrackedProxy } from '../../data/tracked-proxy.ts'
-import { abbreviate } from '../../trace/abbreviate.ts'
+import { classify, isObject } from '../../simulator/data/kind.ts'
+import { createTrackedProxy } from '../../simulator/data/tracked-proxy.ts'
+import { abbreviate } from '../../simulator/trace/abbreviate.ts'
 
 /** The fields of a state that some code read: each one's formatted value by its path, in order. */
 export type Reads = Map<string, string>

@@ -1,7 +1,7 @@
-import type { Micros } from '../../kernel/time.ts'
-import type { Delay, NodeId } from '../../node/context.ts'
-import type { TimerPolicy } from '../../simulation/scenario/timer-pins.ts'
-import type { TraceEvent } from '../../trace/journal.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Delay, NodeId } from '../../simulator/node/context.ts'
+import type { TimerPolicy } from '../../simulator/simulation/scenario/timer-pins.ts'
+import type { TraceEvent } from '../../simulator/trace/journal.ts'
 
 /**
  * Fires randomized timers at the same times as in an earlier run, if those are within the requested

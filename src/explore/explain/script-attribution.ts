@@ -1,8 +1,8 @@
-import type { Plan } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import { fsyncTimer } from '../../simulation/scenario/timer-pins.ts'
-import type { SentMessage } from '../../simulation/transport/pinned-network.ts'
-import type { TraceEvent } from '../../trace/journal.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { fsyncTimer } from '../../simulator/simulation/scenario/timer-pins.ts'
+import type { SentMessage } from '../../simulator/simulation/transport/pinned-network.ts'
+import type { TraceEvent } from '../../simulator/trace/journal.ts'
 import { type EffectRecorder, getMessage } from './effect-recorder.ts'
 import { listScriptEntries } from './script.ts'
 

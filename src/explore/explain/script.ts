@@ -1,12 +1,12 @@
-import { describeFault, describeTimedFault } from '../../faults/describe.ts'
-import type { TimedFault } from '../../faults/fault.ts'
-import { formatTime } from '../../kernel/time.ts'
-import type { Plan } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import { selectVariant } from '../../simulation/scenario/swarm.ts'
-import type { TimerPin } from '../../simulation/scenario/timer-pins.ts'
-import type { Pin } from '../../simulation/transport/pinned-network.ts'
-import { shortJson } from '../../trace/short-json.ts'
+import { describeFault, describeTimedFault } from '../../simulator/faults/describe.ts'
+import type { TimedFault } from '../../simulator/faults/fault.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
+import type { TimerPin } from '../../simulator/simulation/scenario/timer-pins.ts'
+import type { Pin } from '../../simulator/simulation/transport/pinned-network.ts'
+import { shortJson } from '../../simulator/trace/short-json.ts'
 
 /**
  * The removable entries of a plan (the inputs of a run). A plan's script is its human-readable

@@ -2,11 +2,11 @@
 // whose state grows. Such a run gets snapshots only where an explanation looks: at its end, around
 // its faults, and at the events that are known to matter.
 
-import { cloneGraph } from '../../data/clone.ts'
-import type { Plan } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import { Simulation } from '../../simulation/simulation.ts'
-import type { TraceEvent } from '../../trace/journal.ts'
+import { cloneGraph } from '../../simulator/data/clone.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { Simulation } from '../../simulator/simulation/simulation.ts'
+import type { TraceEvent } from '../../simulator/trace/journal.ts'
 import { handlerKinds } from './causal-trace.ts'
 
 /** A run with fewer events gets all snapshots, whatever its states. */

@@ -2,14 +2,14 @@
 // with a probe around the property's monitor (the object that evaluates it during a run), so
 // ordinary runs pay nothing, and the violation and its stored forms do not change.
 
-import type { Property, WatchedNodes } from '../../checkers/property.ts'
-import { classify, isObject } from '../../data/kind.ts'
-import type { Plan } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import { selectVariant } from '../../simulation/scenario/swarm.ts'
-import { simulate } from '../../simulation/simulate.ts'
-import { abbreviate } from '../../trace/abbreviate.ts'
-import { getMessage, hasOwnMessage } from '../../trace/violation-text.ts'
+import type { Property, WatchedNodes } from '../../simulator/checkers/property.ts'
+import { classify, isObject } from '../../simulator/data/kind.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
+import { simulate } from '../../simulator/simulation/simulate.ts'
+import { abbreviate } from '../../simulator/trace/abbreviate.ts'
+import { getMessage, hasOwnMessage } from '../../simulator/trace/violation-text.ts'
 import { restrictToProperty } from '../shrink/trial-runner.ts'
 
 const nodesMax = 7

@@ -1,5 +1,5 @@
-import type { Micros } from '../../kernel/time.ts'
-import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 
 /**
  * A line of a causal trace (the events that lead to a failure). `entry` is its event's index in the

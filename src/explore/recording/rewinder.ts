@@ -1,10 +1,10 @@
-import { clone } from '../../data/clone.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
-import { Checkpoints } from '../../simulation/checkpoints.ts'
-import type { Plan } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import { Simulation } from '../../simulation/simulation.ts'
+import { clone } from '../../simulator/data/clone.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import { Checkpoints } from '../../simulator/simulation/checkpoints.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { Simulation } from '../../simulator/simulation/simulation.ts'
 import { boot } from './recording.ts'
 
 /** A node's status, clocks and state at one step of a run. */

@@ -1,7 +1,7 @@
-import { UsageError } from '../../kernel/errors.ts'
-import { formatTime, type Micros, parseTime } from '../../kernel/time.ts'
-import type { Simulation } from '../../simulation/simulation.ts'
-import { describeEvent } from '../../trace/transcript.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { formatTime, type Micros, parseTime } from '../../simulator/kernel/time.ts'
+import type { Simulation } from '../../simulator/simulation/simulation.ts'
+import { describeEvent } from '../../simulator/trace/transcript.ts'
 
 /**
  * Where to stop a run: at a time in µs, after a 1-based event number, or after the first event

@@ -1,4 +1,4 @@
-import type { Journal } from '../../trace/journal.ts'
+import type { Journal } from '../../simulator/trace/journal.ts'
 import { type FailureRecord, formatEventLine } from './failure-record.ts'
 import { findDivergence } from './prefix-hashes.ts'
 

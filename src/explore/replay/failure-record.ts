@@ -1,9 +1,9 @@
-import { deserialize } from '../../data/serialize.ts'
-import { UsageError } from '../../kernel/errors.ts'
-import { formatTime } from '../../kernel/time.ts'
-import type { Plan } from '../../simulation/scenario/plan.ts'
-import type { Journal, TraceEvent } from '../../trace/journal.ts'
-import { describeEvent } from '../../trace/transcript.ts'
+import { deserialize } from '../../simulator/data/serialize.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Journal, TraceEvent } from '../../simulator/trace/journal.ts'
+import { describeEvent } from '../../simulator/trace/transcript.ts'
 import { computeTrail, isTrail, type Trail } from './prefix-hashes.ts'
 
 /**

@@ -1,7 +1,7 @@
-import { lossyJson } from '../../data/serialize.ts'
-import { hashText } from '../../kernel/text-hash.ts'
-import { TraceHash } from '../../kernel/trace-hash.ts'
-import type { TraceEvent } from '../../trace/journal.ts'
+import { lossyJson } from '../../simulator/data/serialize.ts'
+import { hashText } from '../../simulator/kernel/text-hash.ts'
+import { TraceHash } from '../../simulator/kernel/trace-hash.ts'
+import type { TraceEvent } from '../../simulator/trace/journal.ts'
 import { base64url } from './base64url.ts'
 
 /**

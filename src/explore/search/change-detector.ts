@@ -1,6 +1,6 @@
-import type { NodeView, WatchedNodes } from '../../checkers/property.ts'
-import { hashText } from '../../kernel/text-hash.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import type { NodeView, WatchedNodes } from '../../simulator/checkers/property.ts'
+import { hashText } from '../../simulator/kernel/text-hash.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { StateAbstraction } from './state-abstraction.ts'
 
 /**

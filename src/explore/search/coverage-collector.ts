@@ -1,7 +1,7 @@
-import { hashText } from '../../kernel/text-hash.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import type { Run } from '../../simulation/simulation.ts'
-import type { NodeWatcher } from '../../simulation/simulation-options.ts'
+import { hashText } from '../../simulator/kernel/text-hash.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import type { Run } from '../../simulator/simulation/simulation.ts'
+import type { NodeWatcher } from '../../simulator/simulation/simulation-options.ts'
 import { ChangeDetector, listKindsUnderTest } from './change-detector.ts'
 import type { RunCoverage } from './run-coverage.ts'
 

@@ -1,6 +1,6 @@
-import type { NodeView } from '../../checkers/property.ts'
-import { hashText } from '../../kernel/text-hash.ts'
-import type { NodeKind } from '../../node/context.ts'
+import type { NodeView } from '../../simulator/checkers/property.ts'
+import { hashText } from '../../simulator/kernel/text-hash.ts'
+import type { NodeKind } from '../../simulator/node/context.ts'
 
 /** Larger numbers are assumed to be times or sizes, and are not ranked as counters. */
 const counterLimit = 10_000

@@ -1,5 +1,5 @@
-import { UsageError } from '../../kernel/errors.ts'
-import { didYouMean } from '../../kernel/nearest.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { didYouMean } from '../../simulator/kernel/nearest.ts'
 
 /**
  * Search strategies: `random` runs only seeds, and `adversary` adds guided runs, which choose

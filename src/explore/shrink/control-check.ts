@@ -1,6 +1,6 @@
-import type { Micros } from '../../kernel/time.ts'
-import type { Plan } from '../../simulation/scenario/plan.ts'
-import type { PinnedNetwork } from '../../simulation/transport/pinned-network.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { PinnedNetwork } from '../../simulator/simulation/transport/pinned-network.ts'
 import type { TrialRunner } from './trial-runner.ts'
 
 /**

@@ -1,5 +1,5 @@
-import type { Plan } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 
 /** The size of a plan: the faults, operations and other inputs of one run. */
 export interface PlanSize {

@@ -4,19 +4,23 @@
 // Anything may be removed. A value may change only within its declared range or, if it is already
 // outside (as in a hand-written plan), towards that range.
 
-import { equal } from '../../data/equal.ts'
-import { filterByGeneratorBudgets } from '../../faults/admission.ts'
-import type { TimedFault } from '../../faults/fault.ts'
-import type { FaultGenerator, FaultOutlook, Span } from '../../faults/generator.ts'
-import { faultLabel } from '../../faults/label.ts'
-import { type Micros, ms } from '../../kernel/time.ts'
-import { getLatencyRange } from '../../network/latency.ts'
-import { defaultLink } from '../../network/link.ts'
-import { Network } from '../../network/network.ts'
-import { getNodeLocations } from '../../simulation/scenario/node-locations.ts'
-import { getFaultContext } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import type { Pin, PinnedNetwork, SentMessage } from '../../simulation/transport/pinned-network.ts'
+import { equal } from '../../simulator/data/equal.ts'
+import { filterByGeneratorBudgets } from '../../simulator/faults/admission.ts'
+import type { TimedFault } from '../../simulator/faults/fault.ts'
+import type { FaultGenerator, FaultOutlook, Span } from '../../simulator/faults/generator.ts'
+import { faultLabel } from '../../simulator/faults/label.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import { getLatencyRange } from '../../simulator/network/latency.ts'
+import { defaultLink } from '../../simulator/network/link.ts'
+import { Network } from '../../simulator/network/network.ts'
+import { getNodeLocations } from '../../simulator/simulation/scenario/node-locations.ts'
+import { getFaultContext } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import type {
+  Pin,
+  PinnedNetwork,
+  SentMessage,
+} from '../../simulator/simulation/transport/pinned-network.ts'
 import { findThinkTimeMin, getThinkTime } from './think-times.ts'
 
 /** Decides which simplifications of a plan its scenario could have produced. */

@@ -1,6 +1,6 @@
-import * as is from '../../options/checks.ts'
-import type { Plan } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import * as is from '../../simulator/options/checks.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type ShrinkOptions, ShrinkSession, type Shrunk } from './shrink-session.ts'
 
 export const shrinkOptionsSchema: is.Shape<ShrinkOptions> = {

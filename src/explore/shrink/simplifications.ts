@@ -1,9 +1,9 @@
-import type { Fault, TimedFault } from '../../faults/fault.ts'
-import { expandOutage } from '../../faults/outage.ts'
-import { type Micros, ms, seconds } from '../../kernel/time.ts'
-import type { Location } from '../../network/topology.ts'
-import type { TimerPin } from '../../simulation/scenario/timer-pins.ts'
-import type { Pin } from '../../simulation/transport/pinned-network.ts'
+import type { Fault, TimedFault } from '../../simulator/faults/fault.ts'
+import { expandOutage } from '../../simulator/faults/outage.ts'
+import { type Micros, ms, seconds } from '../../simulator/kernel/time.ts'
+import type { Location } from '../../simulator/network/topology.ts'
+import type { TimerPin } from '../../simulator/simulation/scenario/timer-pins.ts'
+import type { Pin } from '../../simulator/simulation/transport/pinned-network.ts'
 import { getThinkTime } from './think-times.ts'
 
 /**

@@ -1,6 +1,6 @@
-import { Random } from '../../kernel/random.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { Random } from '../../simulator/kernel/random.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 
 /**
  * Returns the pause before a pre-generated client operation (its `after` field) in µs, if it has

@@ -1,7 +1,7 @@
-import type { Span } from '../../faults/generator.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { Delay, NodeId } from '../../node/context.ts'
-import { PinnedTimers, type TimerPin } from '../../simulation/scenario/timer-pins.ts'
+import type { Span } from '../../simulator/faults/generator.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Delay, NodeId } from '../../simulator/node/context.ts'
+import { PinnedTimers, type TimerPin } from '../../simulator/simulation/scenario/timer-pins.ts'
 
 /**
  * Applies a plan's timer pins (fixed delays of individual timers), and records the range of delays

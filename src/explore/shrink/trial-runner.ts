@@ -1,13 +1,13 @@
-import { serialize } from '../../data/serialize.ts'
-import { UsageError } from '../../kernel/errors.ts'
-import type { Micros } from '../../kernel/time.ts'
-import { TraceHash } from '../../kernel/trace-hash.ts'
-import { identifyFailure } from '../../simulation/properties/failure-identity.ts'
-import type { Violation } from '../../simulation/properties/violation.ts'
-import type { Plan } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import { simulate } from '../../simulation/simulate.ts'
-import type { Run, SimulationOptions } from '../../simulation/simulation.ts'
+import { serialize } from '../../simulator/data/serialize.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import { TraceHash } from '../../simulator/kernel/trace-hash.ts'
+import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
+import type { Violation } from '../../simulator/simulation/properties/violation.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../../simulator/simulation/simulate.ts'
+import type { Run, SimulationOptions } from '../../simulator/simulation/simulation.ts'
 
 /** The fixed cost of a run, in events. */
 const runOverhead = 1_000

@@ -2,8 +2,11 @@
 // one start until its next crash. Its `localNow` is its wall clock and `steadyNow` its monotonic
 // clock, both in µs.
 
-import { type Micros, seconds } from '../../kernel/time.ts'
-import { enforceDeterminismGuard, selfGuardingGlobals } from '../../simulation/determinism-guard.ts'
+import { type Micros, seconds } from '../../simulator/kernel/time.ts'
+import {
+  enforceDeterminismGuard,
+  selfGuardingGlobals,
+} from '../../simulator/simulation/determinism-guard.ts'
 import { findCurrentNode, type Incarnation } from '../incarnation.ts'
 import { getCurrentOwner } from '../ownership.ts'
 import { type VirtualFunction, wrap, wrapFunctions } from './wrappers.ts'

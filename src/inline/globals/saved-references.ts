@@ -5,7 +5,7 @@
 
 import nodeCrypto from 'node:crypto'
 import inspector from 'node:inspector'
-import { assert } from '../../kernel/errors.ts'
+import { assert } from '../../simulator/kernel/errors.ts'
 import { type Incarnation, importOrderAdvice } from '../incarnation.ts'
 import { getCurrentOwner } from '../ownership.ts'
 import { mayHaveLoadedUserModules } from '../vitest-state.ts'

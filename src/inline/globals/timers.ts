@@ -3,8 +3,8 @@
 
 import timers from 'node:timers'
 import timerPromises from 'node:timers/promises'
-import { type Micros, ms } from '../../kernel/time.ts'
 import { createAbortError, createInvalidArgTypeError } from '../../runtime/system-error.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Incarnation } from '../incarnation.ts'
 import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
 

@@ -2,7 +2,10 @@
 // unchanged elsewhere. The wrappers stay installed for the life of the process, because libraries
 // keep references to functions such as `Date.now` when they are loaded.
 
-import { enforceDeterminismGuard, selfGuardingGlobals } from '../../simulation/determinism-guard.ts'
+import {
+  enforceDeterminismGuard,
+  selfGuardingGlobals,
+} from '../../simulator/simulation/determinism-guard.ts'
 import { findCurrentNode, type Incarnation } from '../incarnation.ts'
 
 export type AnyFunction = (...args: never[]) => unknown

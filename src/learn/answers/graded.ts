@@ -1,6 +1,6 @@
 // The entry point of the code that runs inside a sandbox, next to a student's answer.
 
-import { UsageError } from '../../kernel/errors.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Answer, Exercise, Grading, Verdict } from '../exercises/exercise.ts'
 import { createFailure } from '../exercises/failing-run.ts'
 

@@ -7,8 +7,8 @@
  * each event to a private copy of the definition. The copy comes from evaluating the answer again
  * and repeating the call. A node gets a new copy with each initial state, so at every restart.
  */
-import { UsageError } from '../../kernel/errors.ts'
-import type { NodeDefinition, NodeSpec } from '../../node/definition.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import type { NodeDefinition, NodeSpec } from '../../simulator/node/definition.ts'
 import type { Answer } from '../exercises/exercise.ts'
 import type { AnswerRules } from './answer-expression.ts'
 

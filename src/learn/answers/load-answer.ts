@@ -1,4 +1,4 @@
-import { UsageError } from '../../kernel/errors.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Answer } from '../exercises/exercise.ts'
 import type { AnswerRules } from './answer-expression.ts'
 import { isolateNodes } from './isolate-nodes.ts'

@@ -1,4 +1,4 @@
-import { clone } from '../../data/clone.ts'
+import { clone } from '../../simulator/data/clone.ts'
 
 /**
  * The standard globals that answers commonly use and a bare JavaScript realm lacks. They are

@@ -1,5 +1,5 @@
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import { simulate } from '../../simulation/simulate.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { ShownRun } from './exercise.ts'
 import { formatTrace, isSignificant, listEvents } from './trace-text.ts'
 

@@ -1,12 +1,12 @@
 import type { AnnotatedEvent } from '../../explore/explain/causal-trace.ts'
 import { explain } from '../../explore/explain/explain.ts'
 import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
-import type { Violation } from '../../simulation/properties/violation.ts'
-import type { Plan } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import { selectVariant } from '../../simulation/scenario/swarm.ts'
-import { simulate } from '../../simulation/simulate.ts'
-import { formatMessageSuffix } from '../../trace/violation-text.ts'
+import type { Violation } from '../../simulator/simulation/properties/violation.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
+import { simulate } from '../../simulator/simulation/simulate.ts'
+import { formatMessageSuffix } from '../../simulator/trace/violation-text.ts'
 import type { Grading, ShownRun, Verdict } from './exercise.ts'
 import {
   formatTrace,

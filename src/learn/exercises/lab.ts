@@ -1,4 +1,4 @@
-import * as is from '../../options/checks.ts'
+import * as is from '../../simulator/options/checks.ts'
 import type { Answer, Exercise, Grading, PartVerdict, Verdict } from './exercise.ts'
 import { buildScenarios, checkTest, checkTestNames, findTestFailure, type Test } from './tests.ts'
 

@@ -1,5 +1,5 @@
-import * as is from '../../options/checks.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import * as is from '../../simulator/options/checks.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { Answer, Grading, Verdict } from './exercise.ts'
 import { createFailure, explainFailure } from './failing-run.ts'
 import { runTrials, type TrialResults } from './trials.ts'

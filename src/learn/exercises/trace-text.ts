@@ -6,10 +6,10 @@ import {
   payloadLengthMax,
   truncateLine,
 } from '../../explore/explain/event-text.ts'
-import type { Fault } from '../../faults/fault.ts'
-import { scriptPart } from '../../simulation/reactions/script.ts'
-import type { Plan } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import type { Fault } from '../../simulator/faults/fault.ts'
+import { scriptPart } from '../../simulator/simulation/reactions/script.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 
 /** A trace as prose (`story`) and as a text diagram, one line per event. */
 export interface TraceText {

@@ -1,9 +1,9 @@
-import type { Property } from '../../checkers/property.ts'
 import { GuidedRunScheduler } from '../../explore/adversary/guided-run-budget.ts'
-import { UsageError } from '../../kernel/errors.ts'
-import type { Plan, Seed } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import { simulate } from '../../simulation/simulate.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import type { Plan, Seed } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Grading } from './exercise.ts'
 
 /** Aggregate results of running a scenario with many seeds. */

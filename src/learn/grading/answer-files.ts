@@ -1,7 +1,7 @@
 import { lstatSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { readTextFile } from '../../corpus/text-file.ts'
-import { UsageError } from '../../kernel/errors.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 
 /** The source files of an answer, by relative path. An exercise's answer has only the entry. */
 export type AnswerFiles = Readonly<Record<string, string>>

@@ -10,9 +10,9 @@ import {
 } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { version } from '../../corpus/version.ts'
-import { UsageError } from '../../kernel/errors.ts'
-import { escapeMarkup } from '../../kernel/markup.ts'
 import { findViewerAsset, readProtocolViews } from '../../runner/reports/page-assets.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { escapeMarkup } from '../../simulator/kernel/markup.ts'
 import {
   getExerciseChunkName,
   type SiteContents,

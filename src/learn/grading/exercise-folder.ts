@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { isFolder } from '../../corpus/project.ts'
 import { readTextFile } from '../../corpus/text-file.ts'
-import { UsageError } from '../../kernel/errors.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { AnswerRules } from '../answers/answer-expression.ts'
 import {
   type AnswerFiles,

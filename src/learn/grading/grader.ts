@@ -1,4 +1,4 @@
-import { UsageError } from '../../kernel/errors.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Exercise, Grading, Verdict } from '../exercises/exercise.ts'
 import { createFailure } from '../exercises/failing-run.ts'
 import { combineParts } from '../exercises/lab.ts'

@@ -1,4 +1,4 @@
-import { UsageError } from '../../kernel/errors.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import { Sandbox } from './sandbox.ts'
 
 export interface PoolOptions {

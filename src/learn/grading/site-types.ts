@@ -76,7 +76,7 @@ export function extractCompletions(): SiteNames {
           return { name, about: stripCommentMarkers(declared?.[1]) }
         }),
     ),
-    context: extractContextMembers(files['/lightcone/node/context.d.ts']!),
+    context: extractContextMembers(files['/lightcone/simulator/node/context.d.ts']!),
   }
 }
 

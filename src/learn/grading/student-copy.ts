@@ -8,7 +8,7 @@ import {
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { isFolder } from '../../corpus/project.ts'
-import { UsageError } from '../../kernel/errors.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import { ENTRY_FILE } from './answer-files.ts'
 import type { CourseFolder } from './course-folder.ts'
 import type { ExerciseFolder } from './exercise-folder.ts'

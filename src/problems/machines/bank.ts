@@ -1,4 +1,4 @@
-import { getField } from '../../data/kind.ts'
+import { getField } from '../../simulator/data/kind.ts'
 import type { StateMachine } from '../state-machine.ts'
 
 /** Moves money, or reads all balances. `f` names the operation, as in Jepsen. */

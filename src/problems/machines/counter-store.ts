@@ -1,5 +1,5 @@
-import type { CounterInput } from '../../checkers/models/counter.ts'
-import { getField, setField } from '../../data/kind.ts'
+import type { CounterInput } from '../../simulator/checkers/models/counter.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
 import type { StateMachine } from '../state-machine.ts'
 
 /**

@@ -1,5 +1,5 @@
-import type { KeyValueInput } from '../../checkers/models/key-value.ts'
-import { getField, setField } from '../../data/kind.ts'
+import type { KeyValueInput } from '../../simulator/checkers/models/key-value.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
 import type { StateMachine } from '../state-machine.ts'
 
 /** The lists of a store by key. */

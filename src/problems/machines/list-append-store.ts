@@ -1,5 +1,9 @@
-import type { Json, ListAppend, Transaction } from '../../checkers/isolation/transaction.ts'
-import { getField, setField } from '../../data/kind.ts'
+import type {
+  Json,
+  ListAppend,
+  Transaction,
+} from '../../simulator/checkers/isolation/transaction.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
 import type { StateMachine } from '../state-machine.ts'
 
 type Lists = Record<string, readonly Json[]>

@@ -1,5 +1,5 @@
-import type { MutexInput } from '../../checkers/models/mutex.ts'
-import { getField, setField } from '../../data/kind.ts'
+import type { MutexInput } from '../../simulator/checkers/models/mutex.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
 import type { StateMachine } from '../state-machine.ts'
 
 /**

@@ -1,5 +1,5 @@
-import type { QueueInput } from '../../checkers/models/queue-operations.ts'
-import { getField, setField } from '../../data/kind.ts'
+import type { QueueInput } from '../../simulator/checkers/models/queue-operations.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
 import type { StateMachine } from '../state-machine.ts'
 
 /**

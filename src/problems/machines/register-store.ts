@@ -1,6 +1,6 @@
-import type { CasRegisterInput } from '../../checkers/models/cas-register.ts'
-import { equal } from '../../data/equal.ts'
-import { getField, setField } from '../../data/kind.ts'
+import type { CasRegisterInput } from '../../simulator/checkers/models/cas-register.ts'
+import { equal } from '../../simulator/data/equal.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
 import type { StateMachine } from '../state-machine.ts'
 
 /**

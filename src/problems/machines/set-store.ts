@@ -1,6 +1,6 @@
-import type { SetInput } from '../../checkers/models/set.ts'
-import { fingerprint } from '../../data/fingerprint.ts'
-import { getField, setField } from '../../data/kind.ts'
+import type { SetInput } from '../../simulator/checkers/models/set.ts'
+import { fingerprint } from '../../simulator/data/fingerprint.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
 import type { StateMachine } from '../state-machine.ts'
 
 /** The elements of each set by their canonical JSON. */

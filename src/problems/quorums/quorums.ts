@@ -1,5 +1,5 @@
-import type { NodeId } from '../../node/context.ts'
-import * as is from '../../options/checks.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { selectRules } from './bugs.ts'
 import type { Weights } from './rules.ts'
 

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 
 /** The voting weight of each server. */
 export type Weights = Readonly<Record<NodeId, number>>

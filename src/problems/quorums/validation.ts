@@ -1,5 +1,5 @@
-import type { NodeId } from '../../node/context.ts'
-import { invalid } from '../../options/messages.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import { invalid } from '../../simulator/options/messages.ts'
 import { selectRules } from './bugs.ts'
 import { hasWeight, listQuorumServers, type Quorums } from './quorums.ts'
 

@@ -9,9 +9,9 @@
 // acknowledged, and `clean` is the state without them. `isComplete` means that the server lacks no
 // update that would not be resent. Sections cite van Renesse & Schneider (2004).
 
-import { clone } from '../../data/clone.ts'
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
 import { newReplica } from '../../problems/sessions.ts'
+import { clone } from '../../simulator/data/clone.ts'
 import { selectRules } from './bugs.ts'
 import type { Configuration, Messages } from './messages.ts'
 import {

@@ -1,7 +1,7 @@
-import type { Disconnected } from '../../node/connection.ts'
-import type { Caller, MessagesByType, NodeId } from '../../node/context.ts'
 import type { LogRequest, LogResponse } from '../../problems/replicated-log.ts'
 import type { LoggedCommand, Replica } from '../../problems/sessions.ts'
+import type { Disconnected } from '../../simulator/node/connection.ts'
+import type { Caller, MessagesByType, NodeId } from '../../simulator/node/context.ts'
 
 /** The chain's membership, as decided by the master. */
 export interface Configuration {

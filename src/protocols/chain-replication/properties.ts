@@ -2,25 +2,25 @@
 // incarnation number, `applied` its number of applied updates, and `latest.after` that number
 // before its latest update. An observer returns `null` when it has nothing to check.
 
-import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
+import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
 import {
   capture,
   equalsCapture,
   isIncremental,
   restoreCapture,
-} from '../../checkers/changes/captured-state.ts'
-import { isTracked, withChangeTracking } from '../../checkers/changes/change-tracking.ts'
-import { eventually } from '../../checkers/eventually.ts'
+} from '../../simulator/checkers/changes/captured-state.ts'
+import { isTracked, withChangeTracking } from '../../simulator/checkers/changes/change-tracking.ts'
+import { eventually } from '../../simulator/checkers/eventually.ts'
 import {
   type Answer,
   createMemoryProperty,
   filterByKind,
   type Property,
-} from '../../checkers/property.ts'
-import { fingerprint } from '../../data/fingerprint.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
-import { hmac } from '../../node/hmac.ts'
+} from '../../simulator/checkers/property.ts'
+import { fingerprint } from '../../simulator/data/fingerprint.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import { hmac } from '../../simulator/node/hmac.ts'
 import { chainMaster } from './master.ts'
 import { chainServer } from './server.ts'
 import { type ChainServer, isTail, isUpToDate } from './state.ts'

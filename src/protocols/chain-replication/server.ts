@@ -1,12 +1,12 @@
 // The node definition of a chain server. It joins the handlers of links.ts and updates.ts.
 
-import { defineNode } from '../../node/define-node.ts'
-import { getMonotonicOrigin } from '../../node/instance/clock.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import * as is from '../../options/checks.ts'
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
 import { newReplica } from '../../problems/sessions.ts'
 import { checkStateMachine } from '../../problems/state-machine.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import { getMonotonicOrigin } from '../../simulator/node/instance/clock.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { chainReplicationBugs, selectRules } from './bugs.ts'
 import { linkHandlers, reportReady } from './links.ts'
 import type { ChainMessage } from './messages.ts'

@@ -1,7 +1,7 @@
-import { type Micros, ms } from '../../kernel/time.ts'
-import type { Connection, Context, NodeId } from '../../node/context.ts'
 import type { Applied, LoggedCommand, Replica } from '../../problems/sessions.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import type { Connection, Context, NodeId } from '../../simulator/node/context.ts'
 import type { ChainReplicationBug } from './bugs.ts'
 import type { ChainMessage, Configuration, Update } from './messages.ts'
 

@@ -2,11 +2,11 @@
 // reads, which any server may answer. `state.sent` lists the updates that the tail has not
 // acknowledged; an object with such an update is *dirty*.
 
-import type { KeyValueInput } from '../../checkers/models/key-value.ts'
-import type { Caller } from '../../node/context.ts'
 import { getKey, keyValueStore } from '../../problems/machines/key-value-store.ts'
 import { type LogRequest, toLoggedCommand } from '../../problems/replicated-log.ts'
 import { applyOnce } from '../../problems/sessions.ts'
+import type { KeyValueInput } from '../../simulator/checkers/models/key-value.ts'
+import type { Caller } from '../../simulator/node/context.ts'
 import { selectRules } from './bugs.ts'
 import type { DirtyRead, Messages, Update } from './messages.ts'
 import {

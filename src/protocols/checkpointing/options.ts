@@ -1,6 +1,6 @@
 // Option validators shared by the checkpointing protocols.
 
-import * as is from '../../options/checks.ts'
+import * as is from '../../simulator/options/checks.ts'
 import type { Process } from './process.ts'
 
 export const checkProcess = is.satisfying<Process>(

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 
 /** A process's environment: its identity, its peers and a way to send them messages. */
 export interface Surroundings<Message = unknown> {

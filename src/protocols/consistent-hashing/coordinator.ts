@@ -1,12 +1,12 @@
 // The coordinator's side of quorum reads and writes. A view is a numbered membership of the store.
 
-import { ms } from '../../kernel/time.ts'
 import {
   type Cell,
   compareVersions,
   type KeyValueRequest,
   neverWritten,
 } from '../../problems/key-value.ts'
+import { ms } from '../../simulator/kernel/time.ts'
 import { selectRules } from './bugs.ts'
 import {
   cloneCell,

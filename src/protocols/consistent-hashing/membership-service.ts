@@ -2,10 +2,10 @@
 // view is complete once its members have finished their *transfer*: fetching their new keys from
 // `base`, the previous view's members.
 
-import type { Context, NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import * as is from '../../options/checks.ts'
+import type { Context, NodeId } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { checkBug, selectRules } from './bugs.ts'
 import { checkMember, createMembership } from './placement/membership.ts'
 import type { Member } from './placement/placement.ts'

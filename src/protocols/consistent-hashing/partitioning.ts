@@ -1,4 +1,4 @@
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { ConsistentHashingBug } from './bugs.ts'
 import { type PlacementMutant, placementBugs } from './placement/bugs.ts'
 import { hashRing } from './placement/hash-ring.ts'

@@ -1,6 +1,6 @@
 // Which nodes hold a key in a view (a numbered membership), and which must fetch it.
 
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { getPartitioning, type PlacementSettings, type Repartitioning } from './partitioning.ts'
 import type { Member, Placement } from './placement/placement.ts'
 import type { View } from './view.ts'

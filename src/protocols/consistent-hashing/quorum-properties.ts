@@ -1,18 +1,18 @@
+import { compareVersions, type Version } from '../../problems/key-value.ts'
 import {
   ChangeCursor,
   isTracked,
   withChangeTracking,
-} from '../../checkers/changes/change-tracking.ts'
+} from '../../simulator/checkers/changes/change-tracking.ts'
 import {
   createMemoryProperty,
   filterByKind,
   type NodeView,
   type Property,
-} from '../../checkers/property.ts'
-import { fingerprint } from '../../data/fingerprint.ts'
-import { getField, setField } from '../../data/kind.ts'
-import type { NodeId } from '../../node/context.ts'
-import { compareVersions, type Version } from '../../problems/key-value.ts'
+} from '../../simulator/checkers/property.ts'
+import { fingerprint } from '../../simulator/data/fingerprint.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { StoreChangeDetector } from './store-change-detector.ts'
 import { storeNode } from './store-node.ts'
 import { getCell, type StoreNode, servesKey } from './store-state.ts'

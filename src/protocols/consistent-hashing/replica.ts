@@ -1,6 +1,6 @@
 // The replica's side of quorum reads and writes. `view` is the number of a membership.
 
-import type { MessagesByType } from '../../node/context.ts'
+import type { MessagesByType } from '../../simulator/node/context.ts'
 import type { StoreMessage } from './store-messages.ts'
 import { getCell, mergeCell, type StoreContext, type StoreNode, servesKey } from './store-state.ts'
 

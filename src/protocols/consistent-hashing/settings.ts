@@ -1,6 +1,6 @@
-import { type Micros, ms } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
-import * as is from '../../options/checks.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { type ConsistentHashingBug, checkBug, consistentHashingBugs } from './bugs.ts'
 import { type PlacementName, placements } from './partitioning.ts'
 

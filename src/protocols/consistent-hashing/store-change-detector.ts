@@ -1,4 +1,4 @@
-import type { News } from '../../node/instance/dirty-tracker.ts'
+import type { News } from '../../simulator/node/instance/dirty-tracker.ts'
 import type { MembershipService } from './membership-service.ts'
 import type { StoreNode } from './store-state.ts'
 

@@ -1,5 +1,9 @@
-import { alwaysStep } from '../../checkers/always-step.ts'
-import { ChangeCursor, withChangeTracking } from '../../checkers/changes/change-tracking.ts'
+import { compareVersions, neverWritten } from '../../problems/key-value.ts'
+import { alwaysStep } from '../../simulator/checkers/always-step.ts'
+import {
+  ChangeCursor,
+  withChangeTracking,
+} from '../../simulator/checkers/changes/change-tracking.ts'
 import {
   type Answer,
   filterByKind,
@@ -8,9 +12,8 @@ import {
   type Property,
   toViolationMessage,
   type WatchedNodes,
-} from '../../checkers/property.ts'
-import { getField, setField } from '../../data/kind.ts'
-import { compareVersions, neverWritten } from '../../problems/key-value.ts'
+} from '../../simulator/checkers/property.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
 import { preferenceList } from './preference-list.ts'
 import { storeNode } from './store-node.ts'
 import type { StoreNode } from './store-state.ts'

@@ -1,14 +1,14 @@
 // The properties of the consistent-hashing store. A view is a numbered membership. It is complete
 // once the reassigned keys have been transferred from `base`, the previous view's members.
 
-import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
-import { eventually } from '../../checkers/eventually.ts'
-import { linearizable } from '../../checkers/linearizable.ts'
-import { register } from '../../checkers/models/register.ts'
-import type { Answer, Property } from '../../checkers/property.ts'
-import { getField } from '../../data/kind.ts'
-import type { Micros } from '../../kernel/time.ts'
 import { compareVersions, neverWritten, noAcknowledgedWriteLost } from '../../problems/key-value.ts'
+import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
+import { eventually } from '../../simulator/checkers/eventually.ts'
+import { linearizable } from '../../simulator/checkers/linearizable.ts'
+import { register } from '../../simulator/checkers/models/register.ts'
+import type { Answer, Property } from '../../simulator/checkers/property.ts'
+import { getField } from '../../simulator/data/kind.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import { type MembershipService, membershipService } from './membership-service.ts'
 import { getPartitioning, type Partitioning, type Repartitioning } from './partitioning.ts'
 import type { Member } from './placement/placement.ts'

@@ -4,8 +4,8 @@
 // it, and an update's `by` is the member that raised or confirmed the suspicion. Sections cite Das
 // et al. (2002); Lifeguard is an extension (Dadgar et al. 2018).
 
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { initialStatus, type News, type Opinion } from './member-status.ts'
 import type { Ctx, Swim } from './state.ts'
 import { computeSuspicionTimeout, confirmationsMax } from './suspicion.ts'

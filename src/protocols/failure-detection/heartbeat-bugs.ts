@@ -1,5 +1,5 @@
-import type { Micros } from '../../kernel/time.ts'
 import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 
 /** The rules of heartbeats that planted bugs break. */
 export const heartbeatRules = {

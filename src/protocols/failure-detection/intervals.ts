@@ -1,4 +1,4 @@
-import type { Micros } from '../../kernel/time.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 
 /**
  * A sliding window of heartbeat intervals, stored as differences from the period so that their

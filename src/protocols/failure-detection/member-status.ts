@@ -1,4 +1,4 @@
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 
 /** A member's status, as seen by another member. */
 export type Standing = 'alive' | 'suspect' | 'faulty'

@@ -1,6 +1,6 @@
-import { type Micros, ms, seconds } from '../../kernel/time.ts'
-import type { Delay, NodeId } from '../../node/context.ts'
-import * as is from '../../options/checks.ts'
+import { type Micros, ms, seconds } from '../../simulator/kernel/time.ts'
+import type { Delay, NodeId } from '../../simulator/node/context.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { type SwimBug, selectRules, swimBugs } from './bugs.ts'
 import type { Rules } from './rules.ts'
 

@@ -1,5 +1,5 @@
-import { exp } from '../../kernel/exponential.ts'
-import { ln } from '../../kernel/logarithm.ts'
+import { exp } from '../../simulator/kernel/exponential.ts'
+import { ln } from '../../simulator/kernel/logarithm.ts'
 
 const LN_10 = 2.302585092994046
 

@@ -1,14 +1,14 @@
 // The properties of failure detectors. A detector's `opinions` hold the status (`standing`) that it
 // assigns to each other member: alive, suspect or faulty.
 
-import { always } from '../../checkers/always.ts'
-import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
-import { each } from '../../checkers/each.ts'
-import { eventually } from '../../checkers/eventually.ts'
-import type { Property } from '../../checkers/property.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId, NodeKind } from '../../node/context.ts'
-import * as is from '../../options/checks.ts'
+import { always } from '../../simulator/checkers/always.ts'
+import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
+import { each } from '../../simulator/checkers/each.ts'
+import { eventually } from '../../simulator/checkers/eventually.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId, NodeKind } from '../../simulator/node/context.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { type Opinions, standingOf } from './state.ts'
 import { swim } from './swim.ts'
 

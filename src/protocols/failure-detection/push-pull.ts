@@ -1,7 +1,7 @@
 // SWIM's push-pull anti-entropy, in which two members exchange their full member lists. `newcomers`
 // are the members that joined after this one started; `News` is a membership update.
 
-import type { Micros } from '../../kernel/time.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import { addNewcomer, applyUpdates, bitLength } from './dissemination.ts'
 import type { News } from './member-status.ts'
 import type { Ctx, MemberList, Swim } from './state.ts'

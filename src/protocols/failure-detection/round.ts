@@ -1,4 +1,4 @@
-import type { BaseContext } from '../../node/context.ts'
+import type { BaseContext } from '../../simulator/node/context.ts'
 
 export type Random = BaseContext['random']
 

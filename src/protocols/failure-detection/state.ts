@@ -1,4 +1,4 @@
-import type { Context, NodeId } from '../../node/context.ts'
+import type { Context, NodeId } from '../../simulator/node/context.ts'
 import { initialStatus, type News, type Opinion, type Standing } from './member-status.ts'
 import type { SwimSettings } from './options.ts'
 import type { Round } from './round.ts'

@@ -1,6 +1,6 @@
-import { ln } from '../../kernel/logarithm.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
+import { ln } from '../../simulator/kernel/logarithm.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 
 /** A suspicion that has not yet been refuted or timed out. */
 export interface Suspicion {

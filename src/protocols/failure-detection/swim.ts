@@ -3,9 +3,9 @@
 // helpers are the members that perform one. `opinions` holds each member's status (`standing`),
 // `untold` the dissemination queue, and `doubt` Lifeguard's local health multiplier.
 
-import type { NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import {
   addNewcomer,
   adjustLocalHealth,

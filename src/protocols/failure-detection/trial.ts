@@ -1,8 +1,8 @@
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import * as is from '../../options/checks.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
 import type { Verdict } from './state.ts'
 
 /** Options for `detectorTrial`, a benchmark node that measures failure detection time. */

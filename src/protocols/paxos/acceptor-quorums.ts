@@ -1,6 +1,3 @@
-import type { WatchedNodes } from '../../checkers/property.ts'
-import type { NodeId } from '../../node/context.ts'
-import * as is from '../../options/checks.ts'
 import {
   isQuorum,
   listQuorumServers,
@@ -8,6 +5,9 @@ import {
   type Quorums,
 } from '../../problems/quorums/quorums.ts'
 import { validateQuorums } from '../../problems/quorums/validation.ts'
+import type { WatchedNodes } from '../../simulator/checkers/property.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import * as is from '../../simulator/options/checks.ts'
 
 /**
  * The acceptors' quorums: either the number of acceptors, of which any majority is a quorum, or an

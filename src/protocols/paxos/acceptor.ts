@@ -1,4 +1,4 @@
-import { defineNode } from '../../node/define-node.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
 import { type Ballot, compareBallots } from './ballot.ts'
 import { selectRules } from './bugs.ts'
 import type { Messages, PaxosMessage, Proposal } from './messages.ts'

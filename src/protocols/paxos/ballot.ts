@@ -1,4 +1,4 @@
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 
 /**
  * A proposal number. It includes the proposer's id, so different proposers draw from disjoint sets

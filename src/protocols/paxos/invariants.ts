@@ -1,4 +1,4 @@
-import type { Property } from '../../checkers/property.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
 import { checkDeciders, type Deciders } from './acceptor-quorums.ts'
 import { oneValueChosenByPaxos, paxosAgreement, paxosPromisesKept } from './properties.ts'
 import { paxosRules } from './proposal-properties.ts'

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
 import { compareBallots } from './ballot.ts'
 import type { Messages, PaxosMessage, Proposal, Value } from './messages.ts'
 import {

@@ -1,4 +1,4 @@
-import type { MessagesByType } from '../../node/context.ts'
+import type { MessagesByType } from '../../simulator/node/context.ts'
 import type { Ballot } from './ballot.ts'
 
 /** A proposed value: any plain data except `null`. */

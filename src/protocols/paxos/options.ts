@@ -1,8 +1,3 @@
-import { type Micros, ms } from '../../kernel/time.ts'
-import type { Context, NodeId } from '../../node/context.ts'
-import type { NodeFactory } from '../../node/definition.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import * as is from '../../options/checks.ts'
 import {
   isQuorum,
   listQuorumServers,
@@ -10,6 +5,11 @@ import {
   type Quorums,
 } from '../../problems/quorums/quorums.ts'
 import { validateQuorums } from '../../problems/quorums/validation.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import type { Context, NodeId } from '../../simulator/node/context.ts'
+import type { NodeFactory } from '../../simulator/node/definition.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { selectRules } from './bugs.ts'
 import type { PaxosMessage, Value } from './messages.ts'
 

@@ -1,4 +1,4 @@
-import { defineNode } from '../../node/define-node.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
 import { type Acceptor, acceptorHandlers, createAcceptor } from './acceptor.ts'
 import { selectRules } from './bugs.ts'
 import { createLearner, inquire, type Learner, learnerHandlers } from './learner.ts'

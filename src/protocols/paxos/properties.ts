@@ -1,13 +1,13 @@
 // The properties of single-decree Paxos, for `paxos()` nodes, which play all three roles, and for
 // standalone roles. `within` is a deadline after faults stop, in µs.
 
-import { alwaysStep } from '../../checkers/always-step.ts'
-import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
-import type { Property } from '../../checkers/property.ts'
-import { fingerprint } from '../../data/fingerprint.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeKind } from '../../node/context.ts'
 import { agreement, everyoneDecides, validity } from '../../problems/consensus.ts'
+import { alwaysStep } from '../../simulator/checkers/always-step.ts'
+import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
+import { fingerprint } from '../../simulator/data/fingerprint.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeKind } from '../../simulator/node/context.ts'
 import { type Acceptor, acceptor } from './acceptor.ts'
 import { checkDeciders, type Deciders, formsQuorum } from './acceptor-quorums.ts'
 import { compareBallots, formatBallot } from './ballot.ts'

@@ -1,9 +1,9 @@
 // The history of accepted proposals that the Paxos properties keep, and the check of P2c on it. A
 // check returns an `Answer`: `true`, or a violation message.
 
-import type { Answer, WatchedNodes } from '../../checkers/property.ts'
-import { fingerprint } from '../../data/fingerprint.ts'
-import { formatValue } from '../../data/format.ts'
+import type { Answer, WatchedNodes } from '../../simulator/checkers/property.ts'
+import { fingerprint } from '../../simulator/data/fingerprint.ts'
+import { formatValue } from '../../simulator/data/format.ts'
 import { type Deciders, hasQuorumWithout } from './acceptor-quorums.ts'
 import { type Ballot, compareBallots, formatBallot } from './ballot.ts'
 

@@ -2,10 +2,14 @@
 // property keeps between checks. An observer returns `true`, a violation message, or `null` when it
 // has nothing to check.
 
-import { alwaysStep } from '../../checkers/always-step.ts'
-import { createMemoryProperty, type NodeView, type Property } from '../../checkers/property.ts'
-import { fingerprint } from '../../data/fingerprint.ts'
-import type { NodeKind } from '../../node/context.ts'
+import { alwaysStep } from '../../simulator/checkers/always-step.ts'
+import {
+  createMemoryProperty,
+  type NodeView,
+  type Property,
+} from '../../simulator/checkers/property.ts'
+import { fingerprint } from '../../simulator/data/fingerprint.ts'
+import type { NodeKind } from '../../simulator/node/context.ts'
 import { type Acceptor, acceptor } from './acceptor.ts'
 import {
   checkDeciders,

@@ -2,11 +2,11 @@
 // their roles. In `Roles`, `reign` is the primary's term, `starts` each member's incarnation
 // number, and `joining` a server that is catching up to become a backup.
 
-import { type Micros, ms } from '../../kernel/time.ts'
-import type { Context, NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import * as is from '../../options/checks.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import type { Context, NodeId } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
 import type { PrimaryBackupMessage, Roles } from './messages.ts'
 
 /** The options of the master of a primary and its backups. */

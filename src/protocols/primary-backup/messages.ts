@@ -1,7 +1,7 @@
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
 import type { LogRequest, LogResponse } from '../../problems/replicated-log.ts'
 import type { LoggedCommand, Replica } from '../../problems/sessions.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 
 /** The assignment of roles to servers, as decided by the master. */
 export interface Roles {

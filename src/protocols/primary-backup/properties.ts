@@ -2,11 +2,15 @@
 // and backups, `reign` a primary's term, `starts` a server's incarnation number, and `applied` its
 // number of applied updates.
 
-import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
-import { eventually } from '../../checkers/eventually.ts'
-import { createMemoryProperty, filterByKind, type Property } from '../../checkers/property.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
+import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
+import { eventually } from '../../simulator/checkers/eventually.ts'
+import {
+  createMemoryProperty,
+  filterByKind,
+  type Property,
+} from '../../simulator/checkers/property.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { primaryBackupMaster } from './master.ts'
 import { type PrimaryBackupServer, primaryBackup } from './server.ts'
 

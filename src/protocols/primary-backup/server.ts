@@ -2,12 +2,6 @@
 // messages, `reign` is a primary's term, and `starts` a server's incarnation number. A primary's
 // followers are its backups and the server that is `joining` to become one.
 
-import { clone } from '../../data/clone.ts'
-import { type Micros, ms } from '../../kernel/time.ts'
-import type { Caller, Context, NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import * as is from '../../options/checks.ts'
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
 import { type LogRequest, toLoggedCommand } from '../../problems/replicated-log.ts'
 import {
@@ -18,6 +12,12 @@ import {
   type Replica,
 } from '../../problems/sessions.ts'
 import { checkStateMachine, type StateMachine } from '../../problems/state-machine.ts'
+import { clone } from '../../simulator/data/clone.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import type { Caller, Context, NodeId } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { type PrimaryBackupBug, primaryBackupBugs, selectRules } from './bugs.ts'
 import type { PrimaryBackupMessage, Roles } from './messages.ts'
 

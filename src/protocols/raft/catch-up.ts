@@ -7,7 +7,7 @@
  * from the log. etcd likewise pauses compaction while a snapshot is in flight. A follower that is
  * silent for an election timeout loses this protection, so a dead one cannot make the log grow.
  */
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { Ctx } from './context.ts'
 import { lastIndex } from './log.ts'
 import { findProgress, type Progress, type Server } from './state.ts'

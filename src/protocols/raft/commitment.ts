@@ -1,8 +1,8 @@
 // Committing and applying Raft log entries. Figures cite Ongaro & Ousterhout (2014).
 
-import type { NodeId } from '../../node/context.ts'
 import type { Applied } from '../../problems/sessions.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { isCompactionPaused } from './catch-up.ts'
 import type { Ctx } from './context.ts'
 import { entryAt, getConfigurationAsOf, getCurrentConfiguration, lastIndex } from './log.ts'

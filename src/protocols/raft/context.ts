@@ -1,4 +1,4 @@
-import type { Context } from '../../node/context.ts'
+import type { Context } from '../../simulator/node/context.ts'
 import type { Message } from './messages.ts'
 import type { Settings } from './options.ts'
 

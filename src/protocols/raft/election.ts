@@ -2,8 +2,8 @@
 // Ousterhout (2014), and "dissertation" Ongaro (2014). With lease reads, each message from a leader
 // makes its recipient grant it a lease: a period in which it votes for nobody else.
 
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { advanceCommitIndex } from './commitment.ts'
 import type { Ctx } from './context.ts'
 import {

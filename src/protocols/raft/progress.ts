@@ -2,7 +2,7 @@
 // send time of the latest broadcast that it acknowledged. `isActive` means that it has responded
 // since the last quorum check.
 
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { Ctx } from './context.ts'
 import type { Round } from './messages.ts'
 import { findProgress, type Leader, type Progress } from './state.ts'

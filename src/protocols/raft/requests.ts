@@ -1,10 +1,10 @@
 // A Raft leader's handling of client and administrator requests. Sections cite Ongaro & Ousterhout
 // (2014), and "dissertation" Ongaro (2014).
 
-import { equal } from '../../data/equal.ts'
-import type { Caller, NodeId } from '../../node/context.ts'
-import type { SameKindCheck } from '../../node/parts/part-context.ts'
 import type { LogRequest } from '../../problems/replicated-log.ts'
+import { equal } from '../../simulator/data/equal.ts'
+import type { Caller, NodeId } from '../../simulator/node/context.ts'
+import type { SameKindCheck } from '../../simulator/node/parts/part-context.ts'
 import { advanceCommitIndex } from './commitment.ts'
 import type { Ctx } from './context.ts'
 import { getCurrentConfiguration, lastIndex } from './log.ts'

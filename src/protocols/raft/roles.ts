@@ -1,7 +1,7 @@
 // A Raft server's changes of term and role. Sections cite Ongaro & Ousterhout (2014), and
 // "dissertation" Ongaro (2014).
 
-import type { Micros } from '../../kernel/time.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Ctx } from './context.ts'
 import type { Leader, Server } from './state.ts'
 

@@ -1,7 +1,7 @@
 // A Raft leader's sending of entries, heartbeats and snapshots (Ongaro & Ousterhout 2014). Each
 // broadcast has a number, `round`, which responses echo to confirm the leadership.
 
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { Ctx } from './context.ts'
 import { append, entriesFrom, getCurrentConfiguration, lastIndex, termAt } from './log.ts'
 import { listServers } from './membership/configuration.ts'

@@ -1,9 +1,9 @@
 // Raft snapshots (Ongaro & Ousterhout 2014). A `Replica` is the state machine's state together with
 // the client sessions.
 
-import { deserialize, serialize } from '../../data/serialize.ts'
-import type { NodeId } from '../../node/context.ts'
 import { newReplica, type Replica } from '../../problems/sessions.ts'
+import { deserialize, serialize } from '../../simulator/data/serialize.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { Ctx } from './context.ts'
 import { compact, configurationAt, findLatestConfigurationIndex, termAt } from './log.ts'
 import { createConfiguration } from './membership/configuration.ts'

@@ -1,8 +1,8 @@
 // The scheduler node shared by MapReduce, Spark and `resourceManager`. An attempt is one execution
 // of a task, and a task set is a group of parallel tasks.
 
-import { ms } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
+import { ms } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { type AttemptId, pingsPerTimeout } from './messages.ts'
 import { makeOffers } from './offers.ts'
 import { preempt } from './preemption.ts'

@@ -1,4 +1,4 @@
-import type { Disconnected } from '../../node/connection.ts'
+import type { Disconnected } from '../../simulator/node/connection.ts'
 import type { Resources } from './resources.ts'
 
 /** The id of one execution of a task, such as `a17`. */

@@ -1,8 +1,8 @@
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import type { NodeFactory } from '../../node/definition.ts'
-import * as is from '../../options/checks.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import type { NodeFactory } from '../../simulator/node/definition.ts'
+import * as is from '../../simulator/options/checks.ts'
 import type { AttemptId, SchedulingMessage } from './messages.ts'
 import { checkName } from './options.ts'
 import {

@@ -1,4 +1,4 @@
-import { ms } from '../../kernel/time.ts'
+import { ms } from '../../simulator/kernel/time.ts'
 import type { TaskChoice } from './locality.ts'
 import type { RegisteredWorker, Scheduler, SchedulerContext, TaskSet } from './state.ts'
 

@@ -1,7 +1,7 @@
 // The state of the task scheduler that MapReduce, Spark and `resourceManager` share.
 
-import type { Micros } from '../../kernel/time.ts'
-import type { Connection, Context, NodeId } from '../../node/context.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Connection, Context, NodeId } from '../../simulator/node/context.ts'
 import type { AttemptId, SchedulingMessage } from './messages.ts'
 import type { SchedulerSettings } from './options.ts'
 import { noResources, type Resources } from './resources.ts'

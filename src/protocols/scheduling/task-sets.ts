@@ -1,7 +1,7 @@
 // The life cycle of task sets (groups of parallel tasks) and attempts (executions of one task).
 // Each user's `used` and `waiting` track the resources of its running and its idle tasks.
 
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { enqueue } from './locality.ts'
 import { getSubmitTime, type Submission } from './options.ts'
 import { findInsertionIndex, insertIntoRanking, removeFromRanking } from './ranking.ts'

@@ -1,5 +1,5 @@
-import { seconds } from '../../kernel/time.ts'
-import type { Connection, Context, NodeId } from '../../node/context.ts'
+import { seconds } from '../../simulator/kernel/time.ts'
+import type { Connection, Context, NodeId } from '../../simulator/node/context.ts'
 import type { AttemptId, SchedulingMessage } from './messages.ts'
 import type { Resources } from './resources.ts'
 

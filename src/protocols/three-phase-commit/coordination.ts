@@ -1,9 +1,9 @@
 // The coordinator's side of three-phase commit. A transaction's `round` is what its coordinator
 // `awaits`, and `missing` lists the sites that have not responded. `work` is a site's operations.
 
-import { type Micros, ms } from '../../kernel/time.ts'
-import type { Caller, NodeId } from '../../node/context.ts'
 import type { TransactionId } from '../../problems/atomic-commit.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import type { Caller, NodeId } from '../../simulator/node/context.ts'
 import { selectRules } from './bugs.ts'
 import {
   becomeCommittable,

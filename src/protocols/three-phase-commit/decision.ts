@@ -1,10 +1,10 @@
 // A site's votes, decisions and broadcasts in three-phase commit. `work` is the site's share of a
 // transaction's operations, which run against its resource (its local data).
 
-import { setField } from '../../data/kind.ts'
-import type { NodeId } from '../../node/context.ts'
 import type { CommitStep, Decision, TransactionId } from '../../problems/atomic-commit.ts'
 import { fixedVote, type TransactionalResource } from '../../problems/transactional-resource.ts'
+import { setField } from '../../simulator/data/kind.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { ThreePhaseCommitMessage } from './messages.ts'
 import {
   type Ctx,

@@ -1,17 +1,17 @@
-import { ChangeCursor } from '../../checkers/changes/change-tracking.ts'
-import {
-  createMemoryProperty,
-  filterByKind,
-  type NodeView,
-  type Property,
-} from '../../checkers/property.ts'
-import type { NodeId } from '../../node/context.ts'
 import type { TransactionId } from '../../problems/atomic-commit.ts'
 import { atomicCommitProperties } from '../../problems/atomic-commit-properties.ts'
 import { onlyUndecidedHoldLocks } from '../../problems/commit-locks.ts'
 import { requestsBeginOnce } from '../../problems/commit-requests.ts'
 import { votesAreBinding, withTransactionChangeTracking } from '../../problems/commit-votes.ts'
 import type { Balances } from '../../problems/machines/bank.ts'
+import { ChangeCursor } from '../../simulator/checkers/changes/change-tracking.ts'
+import {
+  createMemoryProperty,
+  filterByKind,
+  type NodeView,
+  type Property,
+} from '../../simulator/checkers/property.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { getActiveTransaction, isOpen, type Site } from './site.ts'
 import { siteProcess, threePhaseCommit } from './three-phase-commit.ts'
 

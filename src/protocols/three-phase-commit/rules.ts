@@ -1,5 +1,5 @@
-import type { NodeId } from '../../node/context.ts'
 import type { Decision } from '../../problems/atomic-commit.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { SiteReport, UndecidedStatus } from './messages.ts'
 
 /** The rules of three-phase commit that planted bugs override. */

@@ -4,9 +4,9 @@
 // transaction's `round` is what the site `awaits` as its coordinator, or `null` if it is not one.
 // The `answers` timer limits that wait.
 
-import { type Micros, ms } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
 import type { TransactionId } from '../../problems/atomic-commit.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { selectRules } from './bugs.ts'
 import { getResponseTimeout, startPreCommit } from './coordination.ts'
 import { decide, sendToSites } from './decision.ts'

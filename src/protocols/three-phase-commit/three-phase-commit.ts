@@ -2,12 +2,12 @@
 // believes have not failed. `work` is a site's share of a transaction's operations, and `round` is
 // what the site `awaits` as a coordinator.
 
-import type { NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import * as is from '../../options/checks.ts'
 import { commitProcess, type TransactionId } from '../../problems/atomic-commit.ts'
 import { checkResource } from '../../problems/transactional-resource.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { selectRules, threePhaseCommitBugs } from './bugs.ts'
 import { beginTransaction, countAck, countVote } from './coordination.ts'
 import {

@@ -1,9 +1,3 @@
-import { setField } from '../../data/kind.ts'
-import { type Micros, ms } from '../../kernel/time.ts'
-import type { Context, NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import * as is from '../../options/checks.ts'
 import {
   type CommitStep,
   commitProcess,
@@ -15,6 +9,12 @@ import {
   fixedVote,
   type TransactionalResource,
 } from '../../problems/transactional-resource.ts'
+import { setField } from '../../simulator/data/kind.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import type { Context, NodeId } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { checkBug, selectRules, type TwoPhaseCommitBug } from './bugs.ts'
 import { type DtLog, force, write } from './log.ts'
 import type { TwoPhaseCommitMessage } from './messages.ts'

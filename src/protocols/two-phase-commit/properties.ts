@@ -1,17 +1,17 @@
-import { eventually } from '../../checkers/eventually.ts'
-import {
-  createMemoryProperty,
-  filterByKind,
-  type NodeView,
-  type Property,
-} from '../../checkers/property.ts'
-import type { NodeId } from '../../node/context.ts'
 import type { TransactionId } from '../../problems/atomic-commit.ts'
 import { atomicCommitProperties } from '../../problems/atomic-commit-properties.ts'
 import { onlyUndecidedHoldLocks } from '../../problems/commit-locks.ts'
 import { requestsBeginOnce } from '../../problems/commit-requests.ts'
 import { votesAreBinding } from '../../problems/commit-votes.ts'
 import type { Balances } from '../../problems/machines/bank.ts'
+import { eventually } from '../../simulator/checkers/eventually.ts'
+import {
+  createMemoryProperty,
+  filterByKind,
+  type NodeView,
+  type Property,
+} from '../../simulator/checkers/property.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { type Coordinator, coordinator, coordinatorProcess } from './coordinator.ts'
 import { type Participant, participant, participantProcess } from './participant.ts'
 

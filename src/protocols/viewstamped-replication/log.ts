@@ -2,9 +2,9 @@
 // `LogSuffix` holds those after op-number `after`. `replica` is the state machine with its client
 // sessions.
 
-import { clone } from '../../data/clone.ts'
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
 import { applyOnce } from '../../problems/sessions.ts'
+import { clone } from '../../simulator/data/clone.ts'
 import type { LogSuffix } from './messages.ts'
 import { serveReads } from './reads.ts'
 import { type Ctx, getOpNumber, type ViewstampedReplica } from './state.ts'

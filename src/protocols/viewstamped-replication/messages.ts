@@ -1,8 +1,8 @@
 // The messages of viewstamped replication. Sections cite Liskov & Cowling (2012).
 
-import type { MessagesByType } from '../../node/context.ts'
 import type { LogRequest, LogResponse } from '../../problems/replicated-log.ts'
 import type { LoggedCommand, Replica } from '../../problems/sessions.ts'
+import type { MessagesByType } from '../../simulator/node/context.ts'
 
 /** The replica state after executing the log up to `opNumber` (§5.1). */
 export interface Checkpoint {

@@ -1,13 +1,13 @@
 // The properties of viewstamped replication. Sections cite Liskov & Cowling (2012).
 
-import { alwaysStep } from '../../checkers/always-step.ts'
-import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
-import { eventually } from '../../checkers/eventually.ts'
-import type { Property } from '../../checkers/property.ts'
-import { formatValue } from '../../data/format.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
 import { isSameEntry, sameLogSameState, stateMachineSafety } from '../../problems/replicated-log.ts'
+import { alwaysStep } from '../../simulator/checkers/always-step.ts'
+import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
+import { eventually } from '../../simulator/checkers/eventually.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
+import { formatValue } from '../../simulator/data/format.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { getOpNumber, type ViewstampedReplica } from './state.ts'
 import { viewstampedReplication } from './viewstamped-replication.ts'
 

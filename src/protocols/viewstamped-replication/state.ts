@@ -1,7 +1,7 @@
-import { type Micros, ms } from '../../kernel/time.ts'
-import type { Caller, Context, NodeId } from '../../node/context.ts'
 import type { LoggedCommand, Replica } from '../../problems/sessions.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import type { Caller, Context, NodeId } from '../../simulator/node/context.ts'
 import type { ViewstampedReplicationBug } from './bugs.ts'
 import type { Checkpoint, Messages, ViewstampedReplicationMessage } from './messages.ts'
 

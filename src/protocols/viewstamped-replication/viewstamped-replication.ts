@@ -1,12 +1,12 @@
 // The node definition of a viewstamped replica. `unlessStale` drops messages of earlier views, and
 // all messages during recovery.
 
-import { defineNode } from '../../node/define-node.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import * as is from '../../options/checks.ts'
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
 import { newReplica } from '../../problems/sessions.ts'
 import { checkStateMachine } from '../../problems/state-machine.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { selectRules, viewstampedReplicationBugs } from './bugs.ts'
 import type { ViewstampedReplicationMessage } from './messages.ts'
 import {

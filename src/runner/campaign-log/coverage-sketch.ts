@@ -1,4 +1,4 @@
-import { mix } from '../../kernel/mix.ts'
+import { mix } from '../../simulator/kernel/mix.ts'
 
 /** The count is exact up to this size, and has a relative standard error of 1/√size beyond it. */
 const SKETCH_SIZE = 4_096

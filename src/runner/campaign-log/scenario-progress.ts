@@ -1,6 +1,6 @@
 import { type Batch, evaluateBatch, firstFailures } from '../../explore/batch.ts'
-import { DigestSum } from '../../kernel/trace-hash.ts'
-import { identifyFailure } from '../../simulation/properties/failure-identity.ts'
+import { DigestSum } from '../../simulator/kernel/trace-hash.ts'
+import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import type { ScenarioOutcome } from '../campaign/campaign.ts'
 import type { RangeFindings } from '../campaign/dispatcher.ts'
 import {

@@ -1,9 +1,9 @@
-import { formatValue } from '../../data/format.ts'
-import { formatTime } from '../../kernel/time.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import { Simulation, type SimulationOptions } from '../../simulation/simulation.ts'
-import type { Journal, TraceEvent } from '../../trace/journal.ts'
-import { describeStateChanges } from '../../trace/state-changes.ts'
+import { formatValue } from '../../simulator/data/format.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { Simulation, type SimulationOptions } from '../../simulator/simulation/simulation.ts'
+import type { Journal, TraceEvent } from '../../simulator/trace/journal.ts'
+import { describeStateChanges } from '../../simulator/trace/state-changes.ts'
 
 /**
  * Runs two identical simulations in lockstep and describes the first event or state change that

@@ -1,5 +1,5 @@
 import { type Batch, emptyBatch, mergeBatches } from '../../explore/batch.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { Findings, WorkItem, WorkResult } from '../workers/run-worker.ts'
 import { countSeeds, mergeRanges, type SeedRange } from './seed-range.ts'
 

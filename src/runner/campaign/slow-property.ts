@@ -1,8 +1,8 @@
 // Finds a property whose predicate dominates a long run. The run itself is not instrumented: the
 // predicates are timed afterwards, on its final states.
 
-import type { Property, WatchedNodes } from '../../checkers/property.ts'
-import type { Run, Simulation } from '../../simulation/simulation.ts'
+import type { Property, WatchedNodes } from '../../simulator/checkers/property.ts'
+import type { Run, Simulation } from '../../simulator/simulation/simulation.ts'
 
 /** Runs that are shorter in either respect are not examined. */
 const eventsMin = 1_000

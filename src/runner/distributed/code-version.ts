@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { version } from '../../corpus/version.ts'
-import { UsageError } from '../../kernel/errors.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { sourceDigest } from '../loader/source-digest.ts'
 import { publicModules, resolveLibraryModule } from '../package-paths.ts'

@@ -2,8 +2,8 @@ import { createReadStream } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
 import { isFile } from '../../corpus/project.ts'
-import { fromJsonValue, toJsonValue } from '../../data/serialize.ts'
-import { UsageError } from '../../kernel/errors.ts'
+import { fromJsonValue, toJsonValue } from '../../simulator/data/serialize.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import { decodeText } from '../text-stream.ts'
 
 /** Serializes a value. The stored formats encode infinities and NaN as `{ $number }`. */

@@ -2,10 +2,10 @@
 // line followed by one line per slice of seeds.
 
 import { createHash } from 'node:crypto'
-import { fingerprint } from '../../data/fingerprint.ts'
 import type { StrategyName } from '../../explore/search/strategy-names.ts'
-import { UsageError } from '../../kernel/errors.ts'
-import { formatTime, type Micros } from '../../kernel/time.ts'
+import { fingerprint } from '../../simulator/data/fingerprint.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
 import type { GenerationResult } from '../campaign/campaign.ts'
 import type { SeedRange } from '../campaign/seed-range.ts'
 import type { CodeVersion } from './code-version.ts'

@@ -1,14 +1,14 @@
 // Checks externally recorded histories against the guarantees of specific systems.
 
-import type { ParsedInput } from '../../checkers/formats/drains.ts'
-import type { History } from '../../checkers/history.ts'
-import type { HistoryVerdict } from '../../checkers/history-verdict.ts'
-import { LOG_ANOMALIES, type LogAnomalyName } from '../../checkers/logs/anomalies.ts'
-import { checkLogs, formatAnomalies } from '../../checkers/logs/check.ts'
-import { checkOrderedSequential } from '../../checkers/ordered-sequential/check.ts'
-import { checkConvergence } from '../../checkers/replicas/check-convergence.ts'
-import { UsageError } from '../../kernel/errors.ts'
-import { didYouMean } from '../../kernel/nearest.ts'
+import type { ParsedInput } from '../../simulator/checkers/formats/drains.ts'
+import type { History } from '../../simulator/checkers/history.ts'
+import type { HistoryVerdict } from '../../simulator/checkers/history-verdict.ts'
+import { LOG_ANOMALIES, type LogAnomalyName } from '../../simulator/checkers/logs/anomalies.ts'
+import { checkLogs, formatAnomalies } from '../../simulator/checkers/logs/check.ts'
+import { checkOrderedSequential } from '../../simulator/checkers/ordered-sequential/check.ts'
+import { checkConvergence } from '../../simulator/checkers/replicas/check-convergence.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { didYouMean } from '../../simulator/kernel/nearest.ts'
 import { normalizeHistory } from './history-vocabulary.ts'
 
 /** Command-line options that parameterize a contract. */

@@ -1,8 +1,8 @@
-import type { ParsedInput } from '../../checkers/formats/drains.ts'
-import { quoteValue } from '../../checkers/formats/form.ts'
-import type { History } from '../../checkers/history.ts'
-import { UsageError } from '../../kernel/errors.ts'
-import { didYouMean } from '../../kernel/nearest.ts'
+import type { ParsedInput } from '../../simulator/checkers/formats/drains.ts'
+import { quoteValue } from '../../simulator/checkers/formats/form.ts'
+import type { History } from '../../simulator/checkers/history.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { didYouMean } from '../../simulator/kernel/nearest.ts'
 
 /** The operation names that a model accepts. */
 export interface Vocabulary {

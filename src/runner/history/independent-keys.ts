@@ -1,5 +1,5 @@
-import { quoteValue } from '../../checkers/formats/form.ts'
-import type { HistoryVerdict } from '../../checkers/history-verdict.ts'
+import { quoteValue } from '../../simulator/checkers/formats/form.ts'
+import type { HistoryVerdict } from '../../simulator/checkers/history-verdict.ts'
 import type { CheckerHooks, HistoryChecker } from './history-checker.ts'
 
 type ParsedHistory = Parameters<HistoryChecker>[0]

@@ -1,6 +1,6 @@
 import { libraryRequire } from '../../compiler/files.ts'
 import type { Exports } from '../../compiler/namespace.ts'
-import { withoutDeterminismGuard } from '../../simulation/determinism-guard.ts'
+import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import { publicModules, resolveLibraryModule } from '../package-paths.ts'
 
 /**

@@ -13,7 +13,7 @@ import { isInstalled, isTypeScript, libraryRequire } from '../../compiler/files.
 import { createNamespace, type Exports, wrapCommonJs } from '../../compiler/namespace.ts'
 import { type ImportKind, resolveInProject, resolveModule } from '../../compiler/resolve.ts'
 import { findPosition, PositionMap } from '../../compiler/source-map.ts'
-import { withoutDeterminismGuard } from '../../simulation/determinism-guard.ts'
+import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import { importLightcone } from './library-imports.ts'
 import { findSourcePosition, registerSourceMap } from './stack-traces.ts'
 

@@ -9,9 +9,9 @@ import {
   scenarioFolder,
 } from '../../corpus/project.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
-import { UsageError } from '../../kernel/errors.ts'
-import { didYouMean } from '../../kernel/nearest.ts'
-import type { Parameters } from '../../simulation/scenario/scenario.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { didYouMean } from '../../simulator/kernel/nearest.ts'
+import type { Parameters } from '../../simulator/simulation/scenario/scenario.ts'
 import { resolvePackagePath } from '../package-paths.ts'
 
 /** A scenario file and its name in reports. */

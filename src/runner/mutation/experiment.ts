@@ -1,5 +1,5 @@
 import { dirname } from 'node:path'
-import { UsageError } from '../../kernel/errors.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import {
   type FoundFile,
   listProjectFiles,

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { rolldown } from 'rolldown'
-import { UsageError } from '../../kernel/errors.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import { createCompilerPlugin } from '../loader/bundler-plugin.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import {

@@ -1,5 +1,5 @@
-import type { NodeDefinition, NodeSpec } from '../../node/definition.ts'
-import type { Scenario, Variable } from '../../simulation/scenario/scenario.ts'
+import type { NodeDefinition, NodeSpec } from '../../simulator/node/definition.ts'
+import type { Scenario, Variable } from '../../simulator/simulation/scenario/scenario.ts'
 import { MUTANT_SWITCH_NAME } from './instrumentation.ts'
 
 type AnyFunction = (...args: never[]) => unknown

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { UsageError } from '../../kernel/errors.ts'
 import type { ProtocolScript } from '../../learn/exercises/site-parts.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import { libraryRoot, resolvePackagePath } from '../package-paths.ts'
 
 /**

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
-import { serialize } from '../../data/serialize.ts'
 import type { Recording } from '../../explore/recording/recording.ts'
 import type { ReportOrigin } from '../../explore/recording/report-origin.ts'
-import { escapeMarkup } from '../../kernel/markup.ts'
+import { serialize } from '../../simulator/data/serialize.ts'
+import { escapeMarkup } from '../../simulator/kernel/markup.ts'
 import { findViewerAsset, readProtocolViews } from './page-assets.ts'
 
 interface ReportExtras {

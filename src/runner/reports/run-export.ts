@@ -1,6 +1,6 @@
 import { formatRunName } from '../../explore/adversary/run-name.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
 import { runInWorker } from '../threads/thread-task.ts'
 import type { ReplayResult, ReplayTask } from '../workers/replay-worker.ts'

@@ -1,7 +1,7 @@
-import { equal } from '../../data/equal.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import type { Recording } from '../../explore/recording/recording.ts'
 import type { ExplainedFailure } from '../../explore/recording/report-origin.ts'
+import { equal } from '../../simulator/data/equal.ts'
 import { readSourceExcerpts } from './source-excerpts.ts'
 
 /** A location in a step's text, such as that of a program's call: `(server.ts:31)`. */

@@ -2,7 +2,7 @@
 // help. Saved failures and the first seeds therefore run with a higher threshold for optimizing a
 // function.
 import { createRequire } from 'node:module'
-import { withDeterminismGuard } from '../../simulation/determinism-guard.ts'
+import { withDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 
 /** Seeds run with the higher threshold until they have simulated this many events. */
 export const SHORT_RUN_EVENTS = 20_000

@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises'
 import { type Context, createContext, runInContext } from 'node:vm'
 import { MessageChannel } from 'node:worker_threads'
-import { restoreGlobals } from '../../simulation/determinism-guard.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { restoreGlobals } from '../../simulator/simulation/determinism-guard.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { loadScenario } from '../loader/scenario-loader.ts'
 import { withLateOptimization } from './late-optimization.ts'
 import {

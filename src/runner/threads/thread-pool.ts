@@ -1,7 +1,7 @@
 import { isMainThread } from 'node:worker_threads'
 import type { Tinypool } from 'tinypool'
-import { UsageError } from '../../kernel/errors.ts'
-import { throwOnExit } from '../../simulation/determinism-guard.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { throwOnExit } from '../../simulator/simulation/determinism-guard.ts'
 import { resolveLibraryModule } from '../package-paths.ts'
 import { connectWatchdog, isDebugging } from './watchdog.ts'
 

@@ -1,7 +1,7 @@
 // Detects hung handlers. A worker thread writes progress counters to shared memory, and the main
 // thread samples them. The worker is stalled if it stays in user code without making progress.
 import inspector from 'node:inspector'
-import { activities, activityLayout, publishActivity } from '../../kernel/activity.ts'
+import { activities, activityLayout, publishActivity } from '../../simulator/kernel/activity.ts'
 
 /**
  * Indices into the watchdog buffer: the number of events, the index of the current node, the number

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
-import { activities, runAsActivity } from '../../kernel/activity.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { activities, runAsActivity } from '../../simulator/kernel/activity.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { VerifyProgress } from '../../verify/progress.ts'
 import type { SavedLevels } from '../../verify/shards/level-coordinator.ts'
 import type { Coordination } from '../../verify/shards/protocol.ts'

@@ -1,12 +1,15 @@
 import { once } from 'node:events'
 import { createReadStream } from 'node:fs'
 import type { MessagePort } from 'node:worker_threads'
-import type { ParsedInput } from '../../checkers/formats/drains.ts'
-import { type HistoryFormat, HistoryReader } from '../../checkers/formats/history-reader.ts'
-import { AmbiguousOrderError } from '../../checkers/formats/operation-pairing.ts'
-import type { History } from '../../checkers/history.ts'
-import type { HistoryVerdict } from '../../checkers/history-verdict.ts'
-import { UsageError } from '../../kernel/errors.ts'
+import type { ParsedInput } from '../../simulator/checkers/formats/drains.ts'
+import {
+  type HistoryFormat,
+  HistoryReader,
+} from '../../simulator/checkers/formats/history-reader.ts'
+import { AmbiguousOrderError } from '../../simulator/checkers/formats/operation-pairing.ts'
+import type { History } from '../../simulator/checkers/history.ts'
+import type { HistoryVerdict } from '../../simulator/checkers/history-verdict.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import {
   createHistoryChecker,
   type HistoryCheckOptions,

@@ -1,4 +1,4 @@
-import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import { describeNondeterminism } from '../campaign/determinism-check.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { loadScenario } from '../loader/scenario-loader.ts'

@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs'
-import { UsageError } from '../../kernel/errors.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import { loadScenario } from '../loader/scenario-loader.ts'
 import { type RenderTask, runAndRenderReport } from '../reports/run-page.ts'
 import { defineWorker, type ThreadTask } from '../threads/thread-task.ts'

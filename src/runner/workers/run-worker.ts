@@ -11,13 +11,17 @@ import {
 } from '../../explore/batch.ts'
 import { CoverageCollector } from '../../explore/search/coverage-collector.ts'
 import type { RunCoverage } from '../../explore/search/run-coverage.ts'
-import { UsageError } from '../../kernel/errors.ts'
-import type { Micros } from '../../kernel/time.ts'
-import { withDeterminismGuard } from '../../simulation/determinism-guard.ts'
-import { type Plan, planOf } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import { simulate } from '../../simulation/simulate.ts'
-import { type Run, Simulation, type SimulationOptions } from '../../simulation/simulation.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import { withDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
+import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../../simulator/simulation/simulate.ts'
+import {
+  type Run,
+  Simulation,
+  type SimulationOptions,
+} from '../../simulator/simulation/simulation.ts'
 import type { SeedRange } from '../campaign/seed-range.ts'
 import { findSlowProperty } from '../campaign/slow-property.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'

@@ -1,7 +1,7 @@
 // Builds the `globalThis` of an emulated process, in which every source of nondeterminism is
 // replaced.
 
-import { withoutDeterminismGuard } from '../../simulation/determinism-guard.ts'
+import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import { webcrypto } from '../crypto/crypto.ts'
 import { CryptoKey } from '../crypto/crypto-key.ts'
 import { currentProcess, unsupported } from '../emulated-process.ts'

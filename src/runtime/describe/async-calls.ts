@@ -2,7 +2,7 @@
 // call is kept in the async context, like a value of `AsyncLocalStorage`, so that I/O which a
 // package starts many callbacks later is still attributed to the user's line that asked for it.
 
-import { formatTime, type Micros } from '../../kernel/time.ts'
+import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
 import type { ProjectImage } from '../loader/project-image.ts'
 import type { Coroutine } from '../loop/coroutines.ts'
 import { type AsyncTracker, jobs } from '../loop/jobs.ts'

@@ -1,4 +1,4 @@
-import { formatTime, type Micros } from '../../kernel/time.ts'
+import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
 import type { ContentChange, Inode, NameChange } from '../files/inode.ts'
 import type { IoSteps } from '../files/io-steps.ts'
 import { type Action, type EventNotes, type EventRef, formatAction } from './event-notes.ts'

@@ -1,7 +1,7 @@
 // Formats `fs` calls, and the changes that a crash lost.
 
-import { formatTime, type Micros } from '../../kernel/time.ts'
-import { quoteBytes } from '../../trace/packet-text.ts'
+import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
+import { quoteBytes } from '../../simulator/trace/packet-text.ts'
 import { epoch } from '../epoch.ts'
 import type { ContentChange, Inode } from '../files/inode.ts'
 import { toLatin1 } from '../sockets/packets.ts'

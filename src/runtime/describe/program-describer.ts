@@ -2,10 +2,10 @@
 // `explain` annotates. The runtime reports to it, and it never calls back into the program or draws
 // a random number, so it cannot change the run.
 
-import { formatTime, type Micros } from '../../kernel/time.ts'
-import type { EventDescriber, EventDescription } from '../../node/event-describer.ts'
-import type { NodeInstance } from '../../node/instance/node-instance.ts'
-import { formatTcpData } from '../../trace/packet-text.ts'
+import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
+import type { EventDescriber, EventDescription } from '../../simulator/node/event-describer.ts'
+import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
+import { formatTcpData } from '../../simulator/trace/packet-text.ts'
 import type { ProjectImage } from '../loader/project-image.ts'
 import type { Packet } from '../sockets/packets.ts'
 import {

@@ -1,5 +1,9 @@
-import type { Connection, NodeId } from '../../node/context.ts'
-import { findRequestLine, findStatusLine, formatTcpData } from '../../trace/packet-text.ts'
+import type { Connection, NodeId } from '../../simulator/node/context.ts'
+import {
+  findRequestLine,
+  findStatusLine,
+  formatTcpData,
+} from '../../simulator/trace/packet-text.ts'
 import type { Packet } from '../sockets/packets.ts'
 import type { Origin } from './async-calls.ts'
 import type { EventNotes, EventRef } from './event-notes.ts'

@@ -2,9 +2,9 @@
 // changes reach the disk in order, and so do the changes to all directories. Disk faults weaken
 // this, to what POSIX still guarantees.
 
-import type { Random } from '../../kernel/random.ts'
-import type { DiskImage } from '../../storage/disk.ts'
-import { drawSurvivingPages, type FileWrite } from '../../storage/page-write-back.ts'
+import type { Random } from '../../simulator/kernel/random.ts'
+import type { DiskImage } from '../../simulator/storage/disk.ts'
+import { drawSurvivingPages, type FileWrite } from '../../simulator/storage/page-write-back.ts'
 import type { ContentChange, Inode, NameChange } from './inode.ts'
 import type { PendingChange } from './unsynced-changes.ts'
 

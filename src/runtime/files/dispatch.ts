@@ -1,6 +1,6 @@
 // Runs `fs` operations in their synchronous, callback or promise form, with simulated disk latency.
 
-import type { Micros } from '../../kernel/time.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import { type AnyFunction, type Callback, toCallbackArgs } from '../builtins/callbacks.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { TypedEmulatedPromise } from '../loop/promise.ts'

@@ -1,6 +1,6 @@
 // The inodes of the simulated file system, and the changes to their contents and entries.
 
-import type { FileWrite } from '../../storage/page-write-back.ts'
+import type { FileWrite } from '../../simulator/storage/page-write-back.ts'
 import { UnsyncedChanges } from './unsynced-changes.ts'
 
 const EMPTY_BUFFER = Buffer.alloc(0)

@@ -1,4 +1,4 @@
-import { type Micros, seconds } from '../../kernel/time.ts'
+import { type Micros, seconds } from '../../simulator/kernel/time.ts'
 
 /** The operating system writes back unsynced changes after this long. */
 const writeBackDelay = seconds(30)

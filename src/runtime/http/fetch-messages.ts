@@ -1,7 +1,7 @@
 // `Request` and `Response` of the Fetch API.
 
 import type { ReadableStream } from 'node:stream/web'
-import { withoutDeterminismGuard } from '../../simulation/determinism-guard.ts'
+import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import { consumers, toWeb } from '../builtins/streams.ts'
 import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { share } from '../realm/patches.ts'

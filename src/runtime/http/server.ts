@@ -1,5 +1,5 @@
 import { STATUS_CODES } from 'node:http'
-import type { Micros } from '../../kernel/time.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { jobs } from '../loop/jobs.ts'
 import type { Task } from '../loop/task-queue.ts'

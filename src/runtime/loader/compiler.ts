@@ -17,8 +17,8 @@ import {
   libraryRequire,
 } from '../../compiler/files.ts'
 import { findPosition, type Position, PositionMap } from '../../compiler/source-map.ts'
-import { UsageError } from '../../kernel/errors.ts'
-import { withoutDeterminismGuard } from '../../simulation/determinism-guard.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import { undoShift } from './column-shifts.ts'
 import { type Lowered, lower, moduleParameters } from './lowering.ts'
 import type { SyntaxNode } from './syntax.ts'

@@ -5,7 +5,7 @@ import Module from 'node:module'
 import { dirname, join, posix, relative } from 'node:path'
 import { areUnchanged, findFolderWith, isInstalled } from '../../compiler/files.ts'
 import { type ImportKind, resolveModule } from '../../compiler/resolve.ts'
-import { withoutDeterminismGuard } from '../../simulation/determinism-guard.ts'
+import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import { type Compiled, compileProgramFile, compileScript } from './compiler.ts'
 import { watchFile } from './watch-mode.ts'
 

@@ -1,4 +1,4 @@
-import type { Micros } from '../../kernel/time.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import type { AsyncContext } from './jobs.ts'
 
 /** The node timer names under which tasks appear in the trace. */

@@ -1,5 +1,5 @@
-import { mix } from '../../kernel/mix.ts'
-import type { Micros } from '../../kernel/time.ts'
+import { mix } from '../../simulator/kernel/mix.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 
 /**
  * Decides the time from which a process's timers count. Normally that is the exact time. Under the

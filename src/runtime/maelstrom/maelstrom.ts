@@ -1,11 +1,11 @@
 import {
   type ConsistencyModel,
   parseConsistencyModel,
-} from '../../checkers/isolation/consistency-model.ts'
-import type { Property } from '../../checkers/property.ts'
-import { type Micros, ms, seconds } from '../../kernel/time.ts'
-import type { NodeSpec } from '../../node/definition.ts'
-import * as is from '../../options/checks.ts'
+} from '../../simulator/checkers/isolation/consistency-model.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
+import { type Micros, ms, seconds } from '../../simulator/kernel/time.ts'
+import type { NodeSpec } from '../../simulator/node/definition.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { createLaunchConfig, type ProgramOptions } from '../launch.ts'
 import { client, FINAL_ATTEMPTS } from './client.ts'
 import { createServerNode } from './server.ts'

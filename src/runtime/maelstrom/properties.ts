@@ -1,11 +1,11 @@
 // The properties that Maelstrom's workloads check on the history of client operations.
 
-import type { History } from '../../checkers/history.ts'
-import { createHistoryProperty } from '../../checkers/history-property.ts'
-import { checkLogs, formatAnomalies } from '../../checkers/logs/check.ts'
-import type { Property } from '../../checkers/property.ts'
-import { fingerprint } from '../../data/fingerprint.ts'
-import { shortJson } from '../../trace/short-json.ts'
+import type { History } from '../../simulator/checkers/history.ts'
+import { createHistoryProperty } from '../../simulator/checkers/history-property.ts'
+import { checkLogs, formatAnomalies } from '../../simulator/checkers/logs/check.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
+import { fingerprint } from '../../simulator/data/fingerprint.ts'
+import { shortJson } from '../../simulator/trace/short-json.ts'
 
 /** A client operation. */
 export interface Input {

@@ -1,7 +1,7 @@
 // Connects a program's standard input and output to the simulated network, as Maelstrom does.
 
-import { UsageError } from '../../kernel/errors.ts'
-import type { NodeSpec } from '../../node/definition.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import type { NodeSpec } from '../../simulator/node/definition.ts'
 import { getStdin } from '../builtins/standard-streams.ts'
 import { currentProcess, perProcess } from '../emulated-process.ts'
 import type { LaunchConfig } from '../launch.ts'

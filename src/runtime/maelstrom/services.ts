@@ -1,9 +1,9 @@
 // Maelstrom's built-in key-value stores and timestamp oracle, as simulated nodes.
 
-import { fingerprint } from '../../data/fingerprint.ts'
-import type { Context } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import type { NodeSpec } from '../../node/definition.ts'
+import { fingerprint } from '../../simulator/data/fingerprint.ts'
+import type { Context } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import type { NodeSpec } from '../../simulator/node/definition.ts'
 import { type Body, codes } from './protocol.ts'
 
 /** A value as JSON, and the sequence number of the change that wrote it. */

@@ -7,9 +7,9 @@
  * at which operations fail because of faults, and a kind that never succeeds is a violation if that
  * many failures in a row are very improbable at that rate.
  */
-import type { History } from '../../checkers/history.ts'
-import { createHistoryProperty } from '../../checkers/history-property.ts'
-import { equal } from '../../data/equal.ts'
+import type { History } from '../../simulator/checkers/history.ts'
+import { createHistoryProperty } from '../../simulator/checkers/history-property.ts'
+import { equal } from '../../simulator/data/equal.ts'
 import type { Input } from './properties.ts'
 
 /** An outcome less probable than this is not attributed to chance. */

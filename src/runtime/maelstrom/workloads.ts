@@ -1,12 +1,12 @@
 // Maelstrom's workloads: the operations that clients send, and the property that each checks.
 
-import type { ConsistencyModel } from '../../checkers/isolation/consistency-model.ts'
-import { linearizable } from '../../checkers/linearizable.ts'
-import { casRegister } from '../../checkers/models/cas-register.ts'
-import type { Property } from '../../checkers/property.ts'
-import { serializable } from '../../checkers/serializable.ts'
-import type { Random } from '../../kernel/random.ts'
-import type { Wait } from '../../node/context.ts'
+import type { ConsistencyModel } from '../../simulator/checkers/isolation/consistency-model.ts'
+import { linearizable } from '../../simulator/checkers/linearizable.ts'
+import { casRegister } from '../../simulator/checkers/models/cas-register.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
+import { serializable } from '../../simulator/checkers/serializable.ts'
+import type { Random } from '../../simulator/kernel/random.ts'
+import type { Wait } from '../../simulator/node/context.ts'
 import {
   countersAddUp,
   echoesMatch,

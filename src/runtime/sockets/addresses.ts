@@ -1,7 +1,7 @@
 // Maps between the IDs of simulated nodes, host names and IP addresses.
 
 import { isIP } from 'node:net'
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { createCodedError } from '../system-error.ts'
 

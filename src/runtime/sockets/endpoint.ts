@@ -1,4 +1,4 @@
-import { type Micros, seconds } from '../../kernel/time.ts'
+import { type Micros, seconds } from '../../simulator/kernel/time.ts'
 import { currentProcess, HandleRef, perProcess } from '../emulated-process.ts'
 import type { Task } from '../loop/task-queue.ts'
 import { createSocketError, type ErrorCode } from '../system-error.ts'

@@ -1,5 +1,5 @@
-import type { Disconnected } from '../../node/connection.ts'
-import type { Sizes } from '../../node/sizes.ts'
+import type { Disconnected } from '../../simulator/node/connection.ts'
+import type { Sizes } from '../../simulator/node/sizes.ts'
 
 /**
  * The messages that emulated sockets exchange. Bytes are encoded as Latin-1 strings. `from` is the

@@ -1,4 +1,4 @@
-import type { Connection, NodeId } from '../../node/context.ts'
+import type { Connection, NodeId } from '../../simulator/node/context.ts'
 import { currentProcess, type EmulatedProcess, perProcess } from '../emulated-process.ts'
 import { createSocketError } from '../system-error.ts'
 import {

@@ -1,8 +1,8 @@
-import { filterByKind, type Property } from '../../checkers/property.ts'
-import { cluster } from '../../node/define-node.ts'
-import * as is from '../../options/checks.ts'
 import { createRecoveryProperty } from '../../problems/recovery-property.ts'
 import type { ServerNaming, SystemCluster } from '../../problems/system-cluster.ts'
+import { filterByKind, type Property } from '../../simulator/checkers/property.ts'
+import { cluster } from '../../simulator/node/define-node.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { type CorrespondentOptions, correspondent } from './correspondent.ts'
 import type { EndpointOptions } from './endpoint.ts'
 import {

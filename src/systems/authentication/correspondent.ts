@@ -1,10 +1,10 @@
-import { type Arrivals, checkArrivals, evenly } from '../../node/arrivals.ts'
-import type { NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import type { NodeFactory } from '../../node/definition.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import * as is from '../../options/checks.ts'
 import { withBug } from '../../problems/planted-bug.ts'
+import { type Arrivals, checkArrivals, evenly } from '../../simulator/node/arrivals.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import type { NodeFactory } from '../../simulator/node/definition.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { type AuthenticationBug, authenticationBugs } from './bugs.ts'
 import {
   changeKey,

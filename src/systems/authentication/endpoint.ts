@@ -1,12 +1,12 @@
 // Authenticates messages with a MAC (`seal`), and verifies them with replay protection (`unseal`).
 // The `…WithRules` variants take rules that a planted bug may have replaced.
 
-import { getField, setField } from '../../data/kind.ts'
-import { UsageError } from '../../kernel/errors.ts'
-import type { AnyMessage, NodeId } from '../../node/context.ts'
-import { hmac } from '../../node/hmac.ts'
-import * as is from '../../options/checks.ts'
 import { isFresh, newWindow, type ReplayWindow } from '../../problems/authenticated-messages.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import type { AnyMessage, NodeId } from '../../simulator/node/context.ts'
+import { hmac } from '../../simulator/node/hmac.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { type Rules, rules } from './rules.ts'
 
 /**

@@ -1,7 +1,11 @@
 // Safety properties of nodes that exchange MAC-authenticated messages (`correspondent`).
 
-import { type Answer, createMemoryProperty, type Property } from '../../checkers/property.ts'
-import { fingerprint } from '../../data/fingerprint.ts'
+import {
+  type Answer,
+  createMemoryProperty,
+  type Property,
+} from '../../simulator/checkers/property.ts'
+import { fingerprint } from '../../simulator/data/fingerprint.ts'
 import { type Correspondent, correspondent } from './correspondent.ts'
 import type { Endpoint, Sealed, SealVerdict } from './endpoint.ts'
 

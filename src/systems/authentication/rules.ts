@@ -1,4 +1,4 @@
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 
 /** The rules of authenticated messages that planted bugs break. */
 export const rules = {

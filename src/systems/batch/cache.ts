@@ -1,4 +1,4 @@
-import type { Bytes } from '../../kernel/bytes.ts'
+import type { Bytes } from '../../simulator/kernel/bytes.ts'
 import type { Chunk } from './records.ts'
 
 /** A worker's cached partitions, grouped by dataset, least recently used first. */

@@ -2,17 +2,17 @@
 // whether or not a result turns out wrong. They read a whole node per event, so their cost grows
 // with the number of tasks.
 
-import { alwaysStep } from '../../checkers/always-step.ts'
+import type { AttemptId } from '../../protocols/scheduling/messages.ts'
+import { alwaysStep } from '../../simulator/checkers/always-step.ts'
 import {
   type Answer,
   filterByKind,
   type NodeView,
   type Property,
   type WatchedNodes,
-} from '../../checkers/property.ts'
-import { createSendProperty } from '../../checkers/send-property.ts'
-import type { NodeId, NodeKind } from '../../node/context.ts'
-import type { AttemptId } from '../../protocols/scheduling/messages.ts'
+} from '../../simulator/checkers/property.ts'
+import { createSendProperty } from '../../simulator/checkers/send-property.ts'
+import type { NodeId, NodeKind } from '../../simulator/node/context.ts'
 import type { HdfsMessage } from '../hdfs/messages.ts'
 import { findEntry } from '../hdfs/name-node/directories.ts'
 import { nameNode } from '../hdfs/name-node/name-node.ts'

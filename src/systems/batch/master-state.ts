@@ -1,5 +1,3 @@
-import type { Micros } from '../../kernel/time.ts'
-import type { Context } from '../../node/context.ts'
 import type { AttemptId } from '../../protocols/scheduling/messages.ts'
 import { getSubmitTime } from '../../protocols/scheduling/options.ts'
 import {
@@ -7,6 +5,8 @@ import {
   type Scheduler,
   type SchedulerTimeout,
 } from '../../protocols/scheduling/state.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Context } from '../../simulator/node/context.ts'
 import type { BatchSettings } from './cluster.ts'
 import type { BatchMessage, Split } from './messages.ts'
 

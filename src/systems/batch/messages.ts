@@ -1,5 +1,5 @@
-import type { MessagesByType, NodeId } from '../../node/context.ts'
 import type { AttemptId, SchedulingMessage } from '../../protocols/scheduling/messages.ts'
+import type { MessagesByType, NodeId } from '../../simulator/node/context.ts'
 import type { Chunk } from './records.ts'
 
 /** A task input that a worker stores: a region of a map output, or a cached partition. */

@@ -1,9 +1,9 @@
 // Building blocks for the properties of MapReduce and Spark.
 
-import { each } from '../../checkers/each.ts'
-import { eventually } from '../../checkers/eventually.ts'
-import type { Property, WatchedNodes } from '../../checkers/property.ts'
-import type { NodeKind } from '../../node/context.ts'
+import { each } from '../../simulator/checkers/each.ts'
+import { eventually } from '../../simulator/checkers/eventually.ts'
+import type { Property, WatchedNodes } from '../../simulator/checkers/property.ts'
+import type { NodeKind } from '../../simulator/node/context.ts'
 import { contentsOf, filesAt } from '../hdfs/contents.ts'
 import { dataNode } from '../hdfs/data-node/data-node.ts'
 import type { DataNode } from '../hdfs/data-node/state.ts'

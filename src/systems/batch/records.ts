@@ -1,10 +1,10 @@
 // Measures, groups and partitions the records of MapReduce and Spark jobs.
 
-import { fingerprint } from '../../data/fingerprint.ts'
-import { formatValue } from '../../data/format.ts'
-import type { Bytes } from '../../kernel/bytes.ts'
-import { UsageError } from '../../kernel/errors.ts'
 import { findInsertionIndex } from '../../protocols/scheduling/ranking.ts'
+import { fingerprint } from '../../simulator/data/fingerprint.ts'
+import { formatValue } from '../../simulator/data/format.ts'
+import type { Bytes } from '../../simulator/kernel/bytes.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 
 export type Records = readonly unknown[]
 

@@ -1,6 +1,6 @@
-import { equal } from '../../data/equal.ts'
-import { formatValue } from '../../data/format.ts'
-import { classify } from '../../data/kind.ts'
+import { equal } from '../../simulator/data/equal.ts'
+import { formatValue } from '../../simulator/data/format.ts'
+import { classify } from '../../simulator/data/kind.ts'
 
 /** Floating-point sums depend slightly on the order of addition. */
 const tolerance = 1e-9

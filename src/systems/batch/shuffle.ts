@@ -1,7 +1,7 @@
 // The worker's side of the shuffle: it fetches task inputs from other workers' disks and caches.
 
-import type { NodeId } from '../../node/context.ts'
 import { type AttemptId, pingsPerTimeout } from '../../protocols/scheduling/messages.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { readCached } from './cache.ts'
 import type { Messages, StoredInput } from './messages.ts'
 import { type Chunk, groupByKey } from './records.ts'

@@ -1,10 +1,5 @@
 // The worker node that MapReduce and Spark share.
 
-import { seconds } from '../../kernel/time.ts'
-import { defineNode } from '../../node/define-node.ts'
-import type { NodeFactory } from '../../node/definition.ts'
-import { type Part, part } from '../../node/parts/part.ts'
-import type { Sizes } from '../../node/sizes.ts'
 import type { AttemptId } from '../../protocols/scheduling/messages.ts'
 import {
   abandonAttempt,
@@ -12,6 +7,11 @@ import {
   handleLostMaster,
   register,
 } from '../../protocols/scheduling/worker.ts'
+import { seconds } from '../../simulator/kernel/time.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import type { NodeFactory } from '../../simulator/node/definition.ts'
+import { type Part, part } from '../../simulator/node/parts/part.ts'
+import type { Sizes } from '../../simulator/node/sizes.ts'
 import { hdfsClient } from '../hdfs/client.ts'
 import type { HdfsAnswer, HdfsRequest } from '../hdfs/requests.ts'
 import type { BatchSettings } from './cluster.ts'

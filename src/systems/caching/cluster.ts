@@ -1,6 +1,6 @@
-import { cluster } from '../../node/define-node.ts'
-import * as is from '../../options/checks.ts'
 import type { SystemCluster } from '../../problems/system-cluster.ts'
+import { cluster } from '../../simulator/node/define-node.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { type DatabaseOptions, database } from './database.ts'
 import { databasesKeepTheirLog, fillsAreFresh, webServersKeepTheOrder } from './invariants.ts'
 import { type MemcachedOptions, memcached } from './memcached.ts'

@@ -6,9 +6,9 @@ import {
   filterByKind,
   type Property,
   type WatchedNodes,
-} from '../../checkers/property.ts'
-import { createSendProperty } from '../../checkers/send-property.ts'
-import type { NodeId, NodeKind } from '../../node/context.ts'
+} from '../../simulator/checkers/property.ts'
+import { createSendProperty } from '../../simulator/checkers/send-property.ts'
+import type { NodeId, NodeKind } from '../../simulator/node/context.ts'
 import { type Database, type DatabaseOptions, database } from './database.ts'
 import type { CachingMessage } from './messages.ts'
 import type { WebServerSettings } from './web-options.ts'

@@ -1,5 +1,5 @@
-import { getField, setField } from '../../data/kind.ts'
-import type { Micros } from '../../kernel/time.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 
 /** A cache entry. */
 export interface Item {

@@ -1,15 +1,15 @@
 // The properties of the look-aside cache (memcache).
 
+import { createRecoveryProperty } from '../../problems/recovery-property.ts'
 import {
   type ConfiguredNodeView,
   createMemoryProperty,
   filterByKind,
   type Property,
-} from '../../checkers/property.ts'
-import { getField, setField } from '../../data/kind.ts'
-import { formatTime, type Micros } from '../../kernel/time.ts'
-import * as is from '../../options/checks.ts'
-import { createRecoveryProperty } from '../../problems/recovery-property.ts'
+} from '../../simulator/checkers/property.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
+import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { type Database, type DatabaseOptions, database } from './database.ts'
 import { type Memcached, memcached } from './memcached.ts'
 import { type WebServer, webServer } from './web-server.ts'

@@ -1,10 +1,10 @@
-import { type Micros, ms, seconds } from '../../kernel/time.ts'
-import type { Arrivals } from '../../node/arrivals.ts'
-import { checkArrivals } from '../../node/arrivals.ts'
-import type { NodeId } from '../../node/context.ts'
-import * as is from '../../options/checks.ts'
+import { createKeyChooser, type KeyOptions } from '../../problems/workloads/keys.ts'
 import { hashRing } from '../../protocols/consistent-hashing/placement/hash-ring.ts'
-import { createKeyChooser, type KeyOptions } from '../../workloads/keys.ts'
+import { type Micros, ms, seconds } from '../../simulator/kernel/time.ts'
+import type { Arrivals } from '../../simulator/node/arrivals.ts'
+import { checkArrivals } from '../../simulator/node/arrivals.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { type CachingBug, withRules } from './bugs.ts'
 
 /** Options of `webServer`. Times are in µs. */

@@ -1,11 +1,11 @@
-import { getField, setField } from '../../data/kind.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { Caller, Context, NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import type { NodeFactory } from '../../node/definition.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import * as is from '../../options/checks.ts'
 import { startRequestIdRange } from '../../problems/request-ids.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Caller, Context, NodeId } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import type { NodeFactory } from '../../simulator/node/definition.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
 import type { CachingMessage } from './messages.ts'
 import {
   resolveWebServerOptions,

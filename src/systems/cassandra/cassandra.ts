@@ -1,9 +1,9 @@
 // The Cassandra node: routes each message and timer to its handler. The ring is the versioned
 // membership; its `moving` field is the join or leave in progress.
 
-import { defineNode } from '../../node/define-node.ts'
-import type { NodeFactory } from '../../node/definition.ts'
-import { ignore } from '../../node/ignore.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import type { NodeFactory } from '../../simulator/node/definition.ts'
+import { ignore } from '../../simulator/node/ignore.ts'
 import {
   createGossipState,
   handleDigestAck,

@@ -1,20 +1,24 @@
-import type { ReadWrite, Transaction } from '../../checkers/isolation/transaction.ts'
-import type { CasRegisterInput } from '../../checkers/models/cas-register.ts'
-import type { Property } from '../../checkers/property.ts'
-import { type Micros, seconds } from '../../kernel/time.ts'
-import type { Disconnected } from '../../node/connection.ts'
-import type { Caller, Connection, Context, NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import * as is from '../../options/checks.ts'
 import {
   type ClientProgress,
   createOperationsReturnProperty,
-} from '../../workloads/client-progress.ts'
-import { registerWorkload } from '../../workloads/mixes.ts'
-import { createThinkTimeSampler, type PaceOptions, paceShape } from '../../workloads/pace.ts'
-import type { Workload } from '../../workloads/workload.ts'
-import { checkWorkload } from '../../workloads/workload.ts'
+} from '../../problems/workloads/client-progress.ts'
+import { registerWorkload } from '../../problems/workloads/mixes.ts'
+import {
+  createThinkTimeSampler,
+  type PaceOptions,
+  paceShape,
+} from '../../problems/workloads/pace.ts'
+import type { Workload } from '../../problems/workloads/workload.ts'
+import { checkWorkload } from '../../problems/workloads/workload.ts'
+import type { ReadWrite, Transaction } from '../../simulator/checkers/isolation/transaction.ts'
+import type { CasRegisterInput } from '../../simulator/checkers/models/cas-register.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
+import { type Micros, seconds } from '../../simulator/kernel/time.ts'
+import type { Disconnected } from '../../simulator/node/connection.ts'
+import type { Caller, Connection, Context, NodeId } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { type CassandraBug, selectRules } from './bugs.ts'
 import { type Consistency, checkConsistency } from './consistency.ts'
 import type { Statement, StatementResponse } from './messages.ts'

@@ -1,12 +1,12 @@
 // Gossip and failure detection. A heartbeat is a node's restart count and a counter. Messages also
 // carry the ring's epoch, so that a node with an older ring asks for the newer one.
 
-import type { NodeId } from '../../node/context.ts'
 import {
   addInterval,
   computeDistribution,
   createInitialIntervals,
 } from '../../protocols/failure-detection/intervals.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { deliverHints } from './hints.ts'
 import type { Heartbeat, Messages } from './messages.ts'
 import type { Ring } from './ring.ts'

@@ -1,8 +1,8 @@
 // Hinted handoff: a coordinator stores the writes that a replica has missed, and delivers them
 // later.
 
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { Messages } from './messages.ts'
 import { type CassandraNode, type Ctx, type Hint, isUp, type WriteRequest } from './state.ts'
 

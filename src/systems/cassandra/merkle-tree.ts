@@ -1,4 +1,4 @@
-import { formatValue } from '../../data/format.ts'
+import { formatValue } from '../../simulator/data/format.ts'
 import { digestText } from './rows.ts'
 
 /** A tree has 32,768 leaves, Cassandra's maximum. Each covers a token range. */

@@ -1,8 +1,8 @@
-import { type Micros, seconds } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import * as is from '../../options/checks.ts'
+import { type Micros, seconds } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
 import type { Done, Messages } from './messages.ts'
 
 type Command = Messages['repair'] | Messages['decommission']

@@ -1,5 +1,5 @@
-import { type Micros, minutes, ms, seconds } from '../../kernel/time.ts'
-import * as is from '../../options/checks.ts'
+import { type Micros, minutes, ms, seconds } from '../../simulator/kernel/time.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { type CassandraBug, selectRules } from './bugs.ts'
 import type { Replication } from './ring.ts'
 import type { Rules } from './rules.ts'

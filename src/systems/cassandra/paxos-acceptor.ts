@@ -1,8 +1,8 @@
 // A replica's side of lightweight transactions: one Paxos acceptor per key. A proposal whose `row`
 // is `null` is a no-op.
 
-import { getField, setField } from '../../data/kind.ts'
 import { type Ballot, compareBallots } from '../../protocols/paxos/ballot.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
 import type { Messages, PaxosRegisters, ProposalRequest } from './messages.ts'
 import { applyWrite, checkRingEpoch } from './replica.ts'
 import { emptyRow } from './rows.ts'

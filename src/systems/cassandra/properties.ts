@@ -1,9 +1,12 @@
-import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
-import type { History, Operation } from '../../checkers/history.ts'
-import { createHistoryProperty, type HistoryCheckResult } from '../../checkers/history-property.ts'
-import type { Property } from '../../checkers/property.ts'
-import { fingerprint } from '../../data/fingerprint.ts'
-import type { Micros } from '../../kernel/time.ts'
+import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
+import type { History, Operation } from '../../simulator/checkers/history.ts'
+import {
+  createHistoryProperty,
+  type HistoryCheckResult,
+} from '../../simulator/checkers/history-property.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
+import { fingerprint } from '../../simulator/data/fingerprint.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import { cassandra } from './cassandra.ts'
 import type { CassandraInput } from './client.ts'
 import type { CassandraNode } from './state.ts'

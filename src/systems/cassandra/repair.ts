@@ -1,5 +1,5 @@
-import { getField, setField } from '../../data/kind.ts'
-import type { NodeId } from '../../node/context.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { buildMerkleTree, findDifferingLeaves, leafForKey } from './merkle-tree.ts'
 import type { Messages } from './messages.ts'
 import { applyWrite, checkRingEpoch, isReplica, purgeTombstones } from './replica.ts'

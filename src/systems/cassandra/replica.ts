@@ -1,7 +1,7 @@
 // A replica's local storage: applies writes, serves reads and purges tombstones.
 
-import { getField, setField } from '../../data/kind.ts'
-import type { Micros } from '../../kernel/time.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Messages, Mutation } from './messages.ts'
 import {
   digestRow,

@@ -1,8 +1,8 @@
 // Joins and leaves of nodes; see `advanceRingChange`.
 
-import { ms } from '../../kernel/time.ts'
-import type { NodeSpec } from '../../node/definition.ts'
-import type { SameKindCheck } from '../../node/parts/part-context.ts'
+import { ms } from '../../simulator/kernel/time.ts'
+import type { NodeSpec } from '../../simulator/node/definition.ts'
+import type { SameKindCheck } from '../../simulator/node/parts/part-context.ts'
 import type { Messages, StatementResponse } from './messages.ts'
 import type { CassandraOptions } from './options.ts'
 import { createInitialRing, membersAfterMove, type Ring, ringKey } from './ring.ts'

@@ -1,7 +1,7 @@
-import { formatValue } from '../../data/format.ts'
-import type { NodeId } from '../../node/context.ts'
 import { hashRing } from '../../protocols/consistent-hashing/placement/hash-ring.ts'
 import type { RingPlacement } from '../../protocols/consistent-hashing/placement/ring.ts'
+import { formatValue } from '../../simulator/data/format.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 
 /** An immutable version of the cluster membership, including any join or leave in progress. */
 export interface Ring {

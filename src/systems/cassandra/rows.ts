@@ -1,8 +1,8 @@
-import { formatValue } from '../../data/format.ts'
-import { getField, setField } from '../../data/kind.ts'
-import type { Micros } from '../../kernel/time.ts'
 import { keyHash } from '../../protocols/consistent-hashing/placement/hashes/key-hash.ts'
 import { Word64 } from '../../protocols/consistent-hashing/placement/hashes/word64.ts'
+import { formatValue } from '../../simulator/data/format.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 
 /** Values by column name; `null` means no value. */
 export type Columns = Readonly<Record<string, unknown>>

@@ -1,5 +1,5 @@
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { Consistency } from './consistency.ts'
 import type { Row } from './rows.ts'
 

@@ -1,7 +1,7 @@
-import type { Micros } from '../../kernel/time.ts'
-import type { Caller, Context, NodeId } from '../../node/context.ts'
 import type { Intervals } from '../../protocols/failure-detection/intervals.ts'
 import type { Ballot } from '../../protocols/paxos/ballot.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Caller, Context, NodeId } from '../../simulator/node/context.ts'
 import type { AckRequirement, Consistency } from './consistency.ts'
 import type {
   CassandraMessage,

@@ -1,8 +1,8 @@
 // Moves data to its new replicas when a node joins or leaves.
 
-import { getField, setField } from '../../data/kind.ts'
-import type { NodeId } from '../../node/context.ts'
 import { compareBallots } from '../../protocols/paxos/ballot.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { Messages, PaxosRegisters } from './messages.ts'
 import { applyWrite } from './replica.ts'
 import { isSystemKey } from './ring.ts'

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { isMet, requiredAcks } from './consistency.ts'
 import { storeHint } from './hints.ts'
 import type { Messages, StatementResponse } from './messages.ts'

@@ -1,8 +1,8 @@
-import { restrictToHost } from '../../checkers/parts/part-properties.ts'
-import { cluster } from '../../node/define-node.ts'
-import * as is from '../../options/checks.ts'
 import type { ServerNaming, SystemCluster } from '../../problems/system-cluster.ts'
 import { raftInvariants } from '../../protocols/raft/properties/invariants.ts'
+import { restrictToHost } from '../../simulator/checkers/parts/part-properties.ts'
+import { cluster } from '../../simulator/node/define-node.ts'
+import * as is from '../../simulator/options/checks.ts'
 import {
   checkpointsFollowLeases,
   everyFollowerTakesACheckpoint,

@@ -1,6 +1,6 @@
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 
 /** Permission for one replica to take a checkpoint between two wall-clock times. */
 export interface Lease {

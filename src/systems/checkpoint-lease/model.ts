@@ -1,14 +1,14 @@
 // A model in which a leader lets one follower at a time take a checkpoint, by putting leases in the
 // replicated log.
 
-import { always } from '../../checkers/always.ts'
-import { each } from '../../checkers/each.ts'
-import type { Property } from '../../checkers/property.ts'
-import type { NodeFactory } from '../../node/definition.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import * as is from '../../options/checks.ts'
 import { withBug } from '../../problems/planted-bug.ts'
 import { defineStepModel, type Steps } from '../../problems/step-model.ts'
+import { always } from '../../simulator/checkers/always.ts'
+import { each } from '../../simulator/checkers/each.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
+import type { NodeFactory } from '../../simulator/node/definition.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { type CheckpointLeaseBug, checkpointLeaseBugs } from './bugs.ts'
 import { rules } from './rules.ts'
 

@@ -1,8 +1,12 @@
-import { always } from '../../checkers/always.ts'
-import { each } from '../../checkers/each.ts'
-import { type ConfiguredNodeView, filterByKind, type Property } from '../../checkers/property.ts'
-import type { Micros } from '../../kernel/time.ts'
 import { createRecoveryProperty } from '../../problems/recovery-property.ts'
+import { always } from '../../simulator/checkers/always.ts'
+import { each } from '../../simulator/checkers/each.ts'
+import {
+  type ConfiguredNodeView,
+  filterByKind,
+  type Property,
+} from '../../simulator/checkers/property.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Lease } from './leases.ts'
 import {
   type CheckpointingReplica,

@@ -1,14 +1,14 @@
 // A Chubby replica: a master on top of an embedded Multi-Paxos log. Section numbers (§) refer to
 // the Chubby paper (Burrows, 2006).
 
-import { ms, seconds } from '../../kernel/time.ts'
-import { defineNode } from '../../node/define-node.ts'
-import type { NodeFactory } from '../../node/definition.ts'
-import { part } from '../../node/parts/part.ts'
 import type { LogResponse } from '../../problems/replicated-log.ts'
 import { masterUntil } from '../../protocols/paxos/multi/master-lease.ts'
 import { multiPaxos } from '../../protocols/paxos/multi/multi-paxos.ts'
 import type { MultiPaxosNode } from '../../protocols/paxos/multi/state.ts'
+import { ms, seconds } from '../../simulator/kernel/time.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import type { NodeFactory } from '../../simulator/node/definition.ts'
+import { part } from '../../simulator/node/parts/part.ts'
 import { type Change, chubbyDatabase, type Database } from './database.ts'
 import { handleCall, handleCommitted } from './files.ts'
 import { endLockDelay, grantWaitingLocks } from './lock-queue.ts'

@@ -1,7 +1,7 @@
 // The state of the Chubby client library. Section numbers (§) refer to the Chubby paper.
 
-import type { Micros } from '../../kernel/time.ts'
-import type { Caller, NodeId } from '../../node/context.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Caller, NodeId } from '../../simulator/node/context.ts'
 import type { FileRequest, Outcome, Path, RequestOf, Sequencer, SessionId } from './messages.ts'
 
 /**

@@ -1,10 +1,10 @@
 // The Chubby client library. Section numbers (§) refer to the Chubby paper (Burrows, 2006). A
 // call's `mayKeep` says that its result may be cached: no invalidation has arrived since it began.
 
-import type { Context } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import type { NodeFactory } from '../../node/definition.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
+import type { Context } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import type { NodeFactory } from '../../simulator/node/definition.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import type { ChubbyAnswer, ChubbyClient, PendingCall } from './client-state.ts'
 import type {
   ChubbyMessage,

@@ -1,8 +1,8 @@
 // The replicated database of a Chubby cell. Section numbers (§) refer to the Chubby paper.
 
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type {
   AclNames,
   FileRequest,

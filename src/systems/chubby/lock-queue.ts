@@ -1,7 +1,7 @@
 // The master's queue of blocked `acquire` calls (`master.waiting`), and lock-delays: the time for
 // which a lock stays unavailable after its holder's session has expired.
 
-import { equal } from '../../data/equal.ts'
+import { equal } from '../../simulator/data/equal.ts'
 import { type Change, findLock } from './database.ts'
 import type { Path, RequestOf } from './messages.ts'
 import type { Call, MasterContext } from './state.ts'

@@ -1,7 +1,7 @@
 // A master's takeover, and the renewal and expiry of its sessions. Section numbers (§) refer to the
 // Chubby paper.
 
-import type { Micros } from '../../kernel/time.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import { removeCacheEntry } from './caches.ts'
 import { closeFile, discardIfUnopened } from './handles.ts'
 import { beginLockDelays } from './lock-queue.ts'

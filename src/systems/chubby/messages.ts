@@ -1,7 +1,7 @@
 // Chubby's client API and messages. Section numbers (§) refer to the Chubby paper (Burrows, 2006).
 
-import type { Micros } from '../../kernel/time.ts'
-import type { MessagesByType, NodeId } from '../../node/context.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { MessagesByType, NodeId } from '../../simulator/node/context.ts'
 
 /** The name of a file or directory, such as `/ls/local/leader`. */
 export type Path = string

@@ -1,11 +1,11 @@
 // The options of Chubby's replicas and clients. Section numbers (§) refer to the Chubby paper.
 
-import { type Micros, ms, seconds } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
-import * as is from '../../options/checks.ts'
-import { invalid } from '../../options/messages.ts'
-import { resolveServerList } from '../../options/server-list.ts'
 import { validateDriftBound } from '../../problems/leases.ts'
+import { type Micros, ms, seconds } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import * as is from '../../simulator/options/checks.ts'
+import { invalid } from '../../simulator/options/messages.ts'
+import { resolveServerList } from '../../simulator/options/server-list.ts'
 import { type ChubbyBug, selectRules } from './bugs.ts'
 import type { Rules } from './rules.ts'
 

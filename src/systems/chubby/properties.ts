@@ -2,13 +2,13 @@
 // `true`, a violation message, or `null` if there was nothing to check. A master's `unaware`
 // sessions have not yet acknowledged the failover.
 
-import { always } from '../../checkers/always.ts'
-import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
-import { each } from '../../checkers/each.ts'
-import { eventually } from '../../checkers/eventually.ts'
-import type { Property } from '../../checkers/property.ts'
-import { formatTime, type Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
+import { always } from '../../simulator/checkers/always.ts'
+import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
+import { each } from '../../simulator/checkers/each.ts'
+import { eventually } from '../../simulator/checkers/eventually.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
+import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { chubby } from './chubby.ts'
 import type { SessionId } from './messages.ts'
 import type { ChubbyReplica } from './state.ts'

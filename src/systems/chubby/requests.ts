@@ -1,6 +1,6 @@
 // Classifies and validates client requests. Section numbers (§) refer to the Chubby paper.
 
-import { seconds } from '../../kernel/time.ts'
+import { seconds } from '../../simulator/kernel/time.ts'
 import type { FileRequest, RequestOf } from './messages.ts'
 
 /** Maximum file size in characters (§4.5). */

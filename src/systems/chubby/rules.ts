@@ -1,5 +1,5 @@
-import type { Micros } from '../../kernel/time.ts'
 import { computeSafeLeaseDuration } from '../../problems/leases.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 
 /**
  * The timing of a KeepAlive exchange. `sent` and `arrived` are on the client's clock, `held` and

@@ -1,7 +1,7 @@
 // Session leases and KeepAlives on the master (§2.8 of the Chubby paper). A notice is an
 // invalidation or event that is delivered with a KeepAlive reply.
 
-import type { Micros } from '../../kernel/time.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Messages, Notice, SessionId } from './messages.ts'
 import type { Master, MasterContext, SessionLease } from './state.ts'
 

@@ -1,7 +1,7 @@
 // The state of a Chubby replica. Section numbers (§) refer to the Chubby paper.
 
-import type { Micros } from '../../kernel/time.ts'
-import type { Caller, Context } from '../../node/context.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Caller, Context } from '../../simulator/node/context.ts'
 import type { Change, Database } from './database.ts'
 import type { ChubbyMessage, Notice, Path, SessionId } from './messages.ts'
 import type { CellSettings } from './options.ts'

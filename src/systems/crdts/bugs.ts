@@ -1,5 +1,5 @@
-import { identical } from '../../data/equal.ts'
 import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
+import { identical } from '../../simulator/data/equal.ts'
 import { type Rules, rules } from './rules.ts'
 
 /**

@@ -1,12 +1,16 @@
-import { eventuallyAlways } from '../../checkers/eventually-always.ts'
-import type { Property } from '../../checkers/property.ts'
-import { type Micros, ms } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
-import { defineProgram } from '../../node/define-node.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import * as is from '../../options/checks.ts'
-import { createThinkTimeSampler, type PaceOptions, paceShape } from '../../workloads/pace.ts'
-import type { Workload } from '../../workloads/workload.ts'
+import {
+  createThinkTimeSampler,
+  type PaceOptions,
+  paceShape,
+} from '../../problems/workloads/pace.ts'
+import type { Workload } from '../../problems/workloads/workload.ts'
+import { eventuallyAlways } from '../../simulator/checkers/eventually-always.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import { defineProgram } from '../../simulator/node/define-node.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
 import type { Addition } from './counters.ts'
 import { pnCounter } from './counters.ts'
 import type { Write } from './registers.ts'

@@ -1,9 +1,13 @@
-import { createMemoryProperty, filterByKind, type Property } from '../../checkers/property.ts'
-import type { NodeId } from '../../node/context.ts'
-import { cluster } from '../../node/define-node.ts'
-import * as is from '../../options/checks.ts'
 import { createRecoveryProperty } from '../../problems/recovery-property.ts'
 import type { ServerNaming, SystemCluster } from '../../problems/system-cluster.ts'
+import {
+  createMemoryProperty,
+  filterByKind,
+  type Property,
+} from '../../simulator/checkers/property.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import { cluster } from '../../simulator/node/define-node.ts'
+import * as is from '../../simulator/options/checks.ts'
 import {
   type CrdtOptions,
   type CrdtReplica,

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../node/context.ts'
-import * as is from '../../options/checks.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { createSpecification, type ReplicatedType, type Tally } from './replicated-type.ts'
 import { rules as defaultRules, type Rules } from './rules.ts'
 

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 
 /** Identifies one update of one replica: `n1#3`. */
 export type Dot = string

@@ -1,6 +1,6 @@
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
-import * as is from '../../options/checks.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { createDotted, type Dotted, getLiveValues, mergeDotted, nextDot } from './dots.ts'
 import {
   createSpecification,

@@ -1,6 +1,6 @@
 // Replicated sets. `f` is the name of an operation, as in Jepsen.
 
-import * as is from '../../options/checks.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { createDotted, type Dotted, getLiveValues, mergeDotted, nextDot } from './dots.ts'
 import {
   createSpecification,

@@ -1,10 +1,10 @@
 // The data of HDFS files. A file holds records (any plain data) with simulated sizes, so lengths
 // and offsets count records, not bytes.
 
-import { formatValue } from '../../data/format.ts'
-import { measureJson } from '../../data/serialize.ts'
-import type { Bytes } from '../../kernel/bytes.ts'
-import { hashText } from '../../kernel/text-hash.ts'
+import { formatValue } from '../../simulator/data/format.ts'
+import { measureJson } from '../../simulator/data/serialize.ts'
+import type { Bytes } from '../../simulator/kernel/bytes.ts'
+import { hashText } from '../../simulator/kernel/text-hash.ts'
 
 /** The name of a block, such as `blk_7`. */
 export type BlockId = string

@@ -1,14 +1,14 @@
 // The HDFS client library: routes the application's requests to NameNode calls, input streams and
 // output streams, and times out slow DataNodes. `since` is when the current wait began.
 
-import { UsageError } from '../../kernel/errors.ts'
-import type { Micros } from '../../kernel/time.ts'
-import { isTransferring } from '../../node/connection.ts'
-import type { Connection } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import type { NodeFactory } from '../../node/definition.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import * as is from '../../options/checks.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import { isTransferring } from '../../simulator/node/connection.ts'
+import type { Connection } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import type { NodeFactory } from '../../simulator/node/definition.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { enqueue } from './blocks.ts'
 import { callNameNode, resumePostponedCall, retryCall, takeCompletedCall } from './client/calls.ts'
 import { handleBlockData, handleLocations, handleReadFailure, read } from './client/reading.ts'

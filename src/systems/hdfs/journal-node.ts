@@ -1,6 +1,6 @@
-import type { Micros } from '../../kernel/time.ts'
-import type { Context, NodeKind } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Context, NodeKind } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
 import type { HdfsMessage, JournalRequest, Segment } from './messages.ts'
 import type { Settings } from './options.ts'
 

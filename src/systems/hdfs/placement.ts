@@ -1,7 +1,7 @@
 // Replica placement. A copyset is a configured group of DataNodes that may hold a block together.
 
-import type { Random } from '../../kernel/random.ts'
-import type { NodeId } from '../../node/context.ts'
+import type { Random } from '../../simulator/kernel/random.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { Settings } from './options.ts'
 
 type Topology = Pick<Settings, 'dataNodes' | 'racks' | 'rackOf' | 'rackCount' | 'copysets'>

@@ -1,6 +1,6 @@
-import type { Bytes } from '../../kernel/bytes.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
+import type { Bytes } from '../../simulator/kernel/bytes.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { Block } from './blocks.ts'
 
 /** Options of `hdfsClient`; pass `hdfsCluster(…).client`. Times are in µs. */

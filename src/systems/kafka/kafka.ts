@@ -1,5 +1,5 @@
-import type { NodeKind } from '../../node/context.ts'
-import { cluster } from '../../node/define-node.ts'
+import type { NodeKind } from '../../simulator/node/context.ts'
+import { cluster } from '../../simulator/node/define-node.ts'
 import { broker } from './broker/broker.ts'
 import type { KafkaBroker } from './broker/state.ts'
 import { controller } from './controller/controller.ts'

@@ -1,5 +1,5 @@
-import type { Disconnected } from '../../node/connection.ts'
-import type { MessagesByType, NodeId } from '../../node/context.ts'
+import type { Disconnected } from '../../simulator/node/connection.ts'
+import type { MessagesByType, NodeId } from '../../simulator/node/context.ts'
 import type { Entry, Log, Position } from './log/log.ts'
 import type { LogStart } from './log/partition-log.ts'
 import type { PartitionState } from './metadata.ts'

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { Entry } from './log/log.ts'
 
 /** A partition's metadata, as decided by the controller. */

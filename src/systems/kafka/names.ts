@@ -1,4 +1,4 @@
-import * as is from '../../options/checks.ts'
+import * as is from '../../simulator/options/checks.ts'
 
 /** Validates a topic name, group id or transactional id. */
 export const checkName = is.satisfying<string>(

@@ -1,4 +1,4 @@
-import type { Caller } from '../../node/context.ts'
+import type { Caller } from '../../simulator/node/context.ts'
 import type { Message } from './messages.ts'
 
 /** A message that is held until the log is committed up to `offset`. */

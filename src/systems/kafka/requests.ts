@@ -1,4 +1,4 @@
-import type { Micros } from '../../kernel/time.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import type { KafkaRecord, Position, ProducerStamp } from './log/log.ts'
 import type { PartitionState } from './metadata.ts'
 import type { PartitionCounts } from './partitions.ts'

@@ -1,5 +1,5 @@
-import type { Micros } from '../../kernel/time.ts'
-import type { MessagesByType, NodeId } from '../../node/context.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { MessagesByType, NodeId } from '../../simulator/node/context.ts'
 
 /** Messages between lease lock clients and servers. */
 export type LeaseMessage =

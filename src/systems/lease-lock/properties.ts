@@ -1,7 +1,7 @@
-import { filterByKind, type Property } from '../../checkers/property.ts'
-import { createSendProperty } from '../../checkers/send-property.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
+import { filterByKind, type Property } from '../../simulator/checkers/property.ts'
+import { createSendProperty } from '../../simulator/checkers/send-property.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { LeaseMessage } from './messages.ts'
 import { leaseServer } from './server.ts'
 

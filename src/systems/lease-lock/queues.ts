@@ -1,5 +1,5 @@
-import { getField, setField } from '../../data/kind.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
 
 /** The holder and waiters of one lock. */
 export interface Queue {

@@ -1,6 +1,6 @@
 // Checks of a balancer's choice of server. They return a violation message, or `null`.
 
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { BalancerSettings } from './options.ts'
 import type { Balancer } from './state.ts'
 

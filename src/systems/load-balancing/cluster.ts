@@ -1,6 +1,6 @@
-import { cluster } from '../../node/define-node.ts'
-import * as is from '../../options/checks.ts'
 import type { ServerNaming, SystemCluster } from '../../problems/system-cluster.ts'
+import { cluster } from '../../simulator/node/define-node.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { type BackendOptions, backend } from './backend.ts'
 import { balancer } from './balancer.ts'
 import type { BalancerClientOptions } from './client.ts'

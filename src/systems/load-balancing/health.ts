@@ -1,6 +1,6 @@
 // A balancer's active health checks and outlier detection.
 
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { Messages } from './messages.ts'
 import type { Balancer, Ctx } from './state.ts'
 import type { Upstream } from './upstream.ts'

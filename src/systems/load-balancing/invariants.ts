@@ -1,15 +1,15 @@
 // The properties of `loadBalancingCluster` that compare a node with its options. They read a whole
 // node per event, so their cost grows with the number of servers and requests in flight.
 
+import { createRecoveryProperty } from '../../problems/recovery-property.ts'
 import {
   type ConfiguredNodeView,
   createMemoryProperty,
   filterByKind,
   type Property,
-} from '../../checkers/property.ts'
-import { createSendProperty } from '../../checkers/send-property.ts'
-import type { NodeId } from '../../node/context.ts'
-import { createRecoveryProperty } from '../../problems/recovery-property.ts'
+} from '../../simulator/checkers/property.ts'
+import { createSendProperty } from '../../simulator/checkers/send-property.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { type Backend, type BackendOptions, backend } from './backend.ts'
 import { balancer } from './balancer.ts'
 import type { ServingMessage } from './messages.ts'

@@ -1,5 +1,5 @@
-import type { Micros } from '../../kernel/time.ts'
-import type { MessagesByType, NodeId } from '../../node/context.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { MessagesByType, NodeId } from '../../simulator/node/context.ts'
 
 /** Why a request was not served. */
 export type Refusal =

@@ -1,6 +1,6 @@
 // A balancer's overload protection: retry budget, adaptive throttling and circuit breaker.
 
-import type { Micros } from '../../kernel/time.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Balancer, Ctx, Forwarded } from './state.ts'
 
 /** Tokens are counted in millionths, to avoid floating-point error. */

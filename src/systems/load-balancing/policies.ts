@@ -1,4 +1,4 @@
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { getRotation } from './rotation.ts'
 import type { Balancer, Choice, Ctx, Forwarded } from './state.ts'
 

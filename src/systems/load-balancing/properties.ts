@@ -1,12 +1,16 @@
 // The properties of load balancers, their backends and their traffic.
 
-import { always } from '../../checkers/always.ts'
-import { each } from '../../checkers/each.ts'
-import { eventually } from '../../checkers/eventually.ts'
-import { type Answer, createMemoryProperty, type Property } from '../../checkers/property.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
-import * as is from '../../options/checks.ts'
+import { always } from '../../simulator/checkers/always.ts'
+import { each } from '../../simulator/checkers/each.ts'
+import { eventually } from '../../simulator/checkers/eventually.ts'
+import {
+  type Answer,
+  createMemoryProperty,
+  type Property,
+} from '../../simulator/checkers/property.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { type Backend, backend } from './backend.ts'
 import { balancer } from './balancer.ts'
 import type { Balancer, Choice } from './state.ts'

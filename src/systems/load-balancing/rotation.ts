@@ -1,5 +1,5 @@
-import { UsageError } from '../../kernel/errors.ts'
-import type { NodeId } from '../../node/context.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { Balancer, Ctx, Rotation } from './state.ts'
 
 /**

@@ -1,5 +1,5 @@
-import type { Micros } from '../../kernel/time.ts'
-import type { Caller, Context, NodeId } from '../../node/context.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Caller, Context, NodeId } from '../../simulator/node/context.ts'
 import type { ServingMessage } from './messages.ts'
 import type { BalancerSettings, Policy } from './options.ts'
 import { createUpstream, type Upstream } from './upstream.ts'

@@ -2,8 +2,8 @@
 // choice per event, so comparing its state before and after an event shows what happened. Each
 // check then derives from the options what a protection must have done. None reads a clock.
 
-import type { ConfiguredNodeView, NodeView, Property } from '../../checkers/property.ts'
-import type { NodeId } from '../../node/context.ts'
+import type { ConfiguredNodeView, NodeView, Property } from '../../simulator/checkers/property.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { balancer } from './balancer.ts'
 import { checkChoice, checkRotation } from './choice-checks.ts'
 import { minComparedServers } from './health.ts'

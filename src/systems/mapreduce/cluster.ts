@@ -1,6 +1,6 @@
-import { UsageError } from '../../kernel/errors.ts'
-import { didYouMean } from '../../kernel/nearest.ts'
-import * as is from '../../options/checks.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { didYouMean } from '../../simulator/kernel/nearest.ts'
+import * as is from '../../simulator/options/checks.ts'
 import {
   type BatchClusterOptions,
   type BatchSystem,

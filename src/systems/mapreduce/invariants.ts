@@ -1,8 +1,8 @@
 // White-box invariants of the MapReduce master. Sections are those of Dean and Ghemawat 2004.
 
-import type { Answer, NodeView, Property } from '../../checkers/property.ts'
-import { createSendProperty } from '../../checkers/send-property.ts'
 import type { AttemptId } from '../../protocols/scheduling/messages.ts'
+import type { Answer, NodeView, Property } from '../../simulator/checkers/property.ts'
+import { createSendProperty } from '../../simulator/checkers/send-property.ts'
 import { checkOutputLocations, createBatchInvariants } from '../batch/invariants.ts'
 import type { BatchMessage, Report } from '../batch/messages.ts'
 import { getReducerCount, type MapReduceJob } from './job.ts'

@@ -1,6 +1,6 @@
-import type { Micros } from '../../kernel/time.ts'
-import * as is from '../../options/checks.ts'
 import { type Submission, submissionOptionChecks } from '../../protocols/scheduling/options.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { isPath, validatePath } from '../batch/cluster.ts'
 import type { SortKey } from '../batch/records.ts'
 

@@ -1,8 +1,6 @@
 // The master's side of the shuffle: it sends map output locations to reducers, and re-runs maps
 // whose output is lost.
 
-import { seconds } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
 import type { Attempt, Scheduler } from '../../protocols/scheduling/state.ts'
 import {
   excludeWorker,
@@ -10,6 +8,8 @@ import {
   setHeld,
   setStatus,
 } from '../../protocols/scheduling/task-sets.ts'
+import { seconds } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { Messages, StoredInput } from '../batch/messages.ts'
 import { selectRules } from './bugs.ts'
 import type { Ctx, MapReduceMaster, RunningJob } from './state.ts'

@@ -1,8 +1,6 @@
 // The MapReduce master: it splits jobs into tasks, schedules them and commits their output.
 // Sections are those of Dean and Ghemawat 2004.
 
-import type { NodeKind } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
 import { createMaster } from '../../protocols/scheduling/master.ts'
 import { type Attempt, schedulerTimeouts } from '../../protocols/scheduling/state.ts'
 import {
@@ -12,6 +10,8 @@ import {
   openSet,
   setHeld,
 } from '../../protocols/scheduling/task-sets.ts'
+import type { NodeKind } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
 import {
   arbitrateCommit,
   beginOutput,

@@ -1,7 +1,7 @@
 // Runs a job's map, combine, partition and reduce functions on lists of records.
 
-import { formatValue } from '../../data/format.ts'
-import { UsageError } from '../../kernel/errors.ts'
+import { formatValue } from '../../simulator/data/format.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import {
   compareKeys,
   flatten,

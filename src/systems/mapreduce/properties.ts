@@ -1,8 +1,12 @@
 // The properties of MapReduce. Sections are those of Dean and Ghemawat 2004.
 
-import { type Answer, type Property, toViolationMessage } from '../../checkers/property.ts'
-import * as is from '../../options/checks.ts'
 import { capacityNeverExceeded } from '../../protocols/scheduling/properties.ts'
+import {
+  type Answer,
+  type Property,
+  toViolationMessage,
+} from '../../simulator/checkers/property.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { readRecords } from '../batch/cluster.ts'
 import type { JobOutcome } from '../batch/master-state.ts'
 import {

@@ -1,6 +1,6 @@
-import type { Context, NodeId } from '../../node/context.ts'
-import type { NodeSpec } from '../../node/definition.ts'
 import type { AttemptId } from '../../protocols/scheduling/messages.ts'
+import type { Context, NodeId } from '../../simulator/node/context.ts'
+import type { NodeSpec } from '../../simulator/node/definition.ts'
 import type { BatchCluster, BatchSettings } from '../batch/cluster.ts'
 import type { BatchMaster, MasterTimeout } from '../batch/master-state.ts'
 import type { BatchMessage, BatchTask, Split } from '../batch/messages.ts'

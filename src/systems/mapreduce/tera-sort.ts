@@ -1,5 +1,5 @@
-import * as is from '../../options/checks.ts'
-import { crc32 } from '../../storage/records.ts'
+import * as is from '../../simulator/options/checks.ts'
+import { crc32 } from '../../simulator/storage/records.ts'
 import { rangePartition } from '../batch/records.ts'
 import type { ExampleOptions } from './examples.ts'
 import { type MapReduceJob, mapReduceJob } from './job.ts'

@@ -1,4 +1,4 @@
-import type { NodeKind } from '../../node/context.ts'
+import type { NodeKind } from '../../simulator/node/context.ts'
 import { concatRecords, type Records, toTaskError } from '../batch/records.ts'
 import { defineBatchWorker } from '../batch/worker.ts'
 import { type BatchWorker, type Computation, createBatchWorker } from '../batch/worker-state.ts'

@@ -1,18 +1,22 @@
 // A bank whose accounts are keys in a range-sharded store. `f` names an operation. The client is a
 // generator: `yield*` suspends it until a response or a timer arrives.
 
-import { impossible, type Model } from '../../checkers/linearizability/model.ts'
-import type { Property } from '../../checkers/property.ts'
-import { equal } from '../../data/equal.ts'
-import { type Micros, ms } from '../../kernel/time.ts'
-import type { Wait } from '../../node/context.ts'
-import { defineProgram } from '../../node/define-node.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import * as is from '../../options/checks.ts'
 import { type Balances, type BankInput, bank } from '../../problems/machines/bank.ts'
-import { createOperationsReturnProperty } from '../../workloads/client-progress.ts'
-import { bankWorkload } from '../../workloads/mixes.ts'
-import { createThinkTimeSampler, type PaceOptions, paceShape } from '../../workloads/pace.ts'
+import { createOperationsReturnProperty } from '../../problems/workloads/client-progress.ts'
+import { bankWorkload } from '../../problems/workloads/mixes.ts'
+import {
+  createThinkTimeSampler,
+  type PaceOptions,
+  paceShape,
+} from '../../problems/workloads/pace.ts'
+import { impossible, type Model } from '../../simulator/checkers/linearizability/model.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
+import { equal } from '../../simulator/data/equal.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import type { Wait } from '../../simulator/node/context.ts'
+import { defineProgram } from '../../simulator/node/define-node.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { selectRules } from './bugs.ts'
 import {
   createRouter,

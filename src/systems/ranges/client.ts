@@ -1,22 +1,26 @@
 // The client of a range-sharded store. It is a generator: `yield*` suspends it until a response or
 // a timer arrives.
 
-import type { KeyValueInput } from '../../checkers/models/key-value.ts'
-import type { Property } from '../../checkers/property.ts'
-import { type Micros, ms } from '../../kernel/time.ts'
-import type { NodeId, ProgramContext, Wait } from '../../node/context.ts'
-import { defineProgram } from '../../node/define-node.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import * as is from '../../options/checks.ts'
 import { getFirstRequestNumber } from '../../problems/request-ids.ts'
 import {
   type ClientProgress,
   createOperationsReturnProperty,
-} from '../../workloads/client-progress.ts'
-import { keyValueWorkload } from '../../workloads/mixes.ts'
-import { createThinkTimeSampler, type PaceOptions, paceShape } from '../../workloads/pace.ts'
-import type { Workload } from '../../workloads/workload.ts'
-import { checkWorkload } from '../../workloads/workload.ts'
+} from '../../problems/workloads/client-progress.ts'
+import { keyValueWorkload } from '../../problems/workloads/mixes.ts'
+import {
+  createThinkTimeSampler,
+  type PaceOptions,
+  paceShape,
+} from '../../problems/workloads/pace.ts'
+import type { Workload } from '../../problems/workloads/workload.ts'
+import { checkWorkload } from '../../problems/workloads/workload.ts'
+import type { KeyValueInput } from '../../simulator/checkers/models/key-value.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import type { NodeId, ProgramContext, Wait } from '../../simulator/node/context.ts'
+import { defineProgram } from '../../simulator/node/define-node.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { selectRules } from './bugs.ts'
 import type { DataInput } from './data.ts'
 import type { RangeResponse, RangesMessage } from './messages.ts'

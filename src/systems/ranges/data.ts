@@ -1,5 +1,5 @@
-import type { KeyValueInput } from '../../checkers/models/key-value.ts'
-import { getField, setField } from '../../data/kind.ts'
+import type { KeyValueInput } from '../../simulator/checkers/models/key-value.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
 import { contains } from './routes.ts'
 
 /** A key's value, which is a list, and its transaction lock. */

@@ -1,8 +1,8 @@
-import type { NodeFactory } from '../../node/definition.ts'
 import { entriesFrom, getCurrentConfiguration } from '../../protocols/raft/log.ts'
 import type { RaftOptions, Settings } from '../../protocols/raft/options.ts'
 import { raft } from '../../protocols/raft/raft.ts'
 import type { Leader, Server } from '../../protocols/raft/state.ts'
+import type { NodeFactory } from '../../simulator/node/definition.ts'
 import type { RangeCommand } from './range.ts'
 
 function hasUncommittedSplit(server: Server): boolean {

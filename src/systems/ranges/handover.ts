@@ -2,9 +2,9 @@
 // versions, so a range's predecessors are the ranges with overlapping keys and lower versions. Only
 // the first replica to apply an entry is checked; `raftStatesAgree` compares the others with it.
 
-import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
-import type { Answer, Property } from '../../checkers/property.ts'
-import { equal } from '../../data/equal.ts'
+import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
+import type { Answer, Property } from '../../simulator/checkers/property.ts'
+import { equal } from '../../simulator/data/equal.ts'
 import type { Range } from './range.ts'
 import { contains, spansOverlap } from './routes.ts'
 import { getRange, listGroups, rangeStore } from './store.ts'

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { ClientCommand, MergeResult, Range } from './range.ts'
 import type { KeySpan, Route } from './routes.ts'
 

@@ -1,6 +1,6 @@
-import type { NodeId } from '../../node/context.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
 import type { MembershipAwareMachine } from '../../protocols/raft/commitment.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import {
   applyToData,
   createEmptyData,

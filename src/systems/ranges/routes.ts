@@ -1,4 +1,4 @@
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 
 /** A range's epoch. Splits and merges raise `version`; membership changes raise `configuration`. */
 export interface Epoch {

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { contains, type Epoch, type KeySpan } from './routes.ts'
 
 /** The fields of a range that decide whether it serves a key. */

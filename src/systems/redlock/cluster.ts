@@ -1,8 +1,8 @@
-import { eventually } from '../../checkers/eventually.ts'
-import { cluster } from '../../node/define-node.ts'
-import * as is from '../../options/checks.ts'
 import type { SystemCluster } from '../../problems/system-cluster.ts'
-import { oneHolderAtATime } from '../../workloads/lock-properties.ts'
+import { oneHolderAtATime } from '../../problems/workloads/lock-properties.ts'
+import { eventually } from '../../simulator/checkers/eventually.ts'
+import { cluster } from '../../simulator/node/define-node.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { type InstanceOptions, instanceShape, redlockInstance } from './instance.ts'
 import { type RedlockOptions, redlock } from './lock.ts'
 

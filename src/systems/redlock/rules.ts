@@ -1,4 +1,4 @@
-import type { Micros } from '../../kernel/time.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 
 /** Redlock's correct behaviour at each point where a deliberate bug (`bugs.ts`) overrides it. */
 export const rules = {

@@ -1,5 +1,5 @@
-import type { NodeSpec } from '../../node/definition.ts'
 import type { SystemCluster } from '../../problems/system-cluster.ts'
+import type { NodeSpec } from '../../simulator/node/definition.ts'
 import type { SearchClientOptions } from './client.ts'
 import { leavesKeepWorking, queriesAreAccountedFor } from './invariants.ts'
 import { buildIndex, computeStatistics, type SearchDocument } from './inverted-index.ts'

@@ -6,9 +6,9 @@ import {
   createMemoryProperty,
   filterByKind,
   type Property,
-} from '../../checkers/property.ts'
-import { createSendProperty } from '../../checkers/send-property.ts'
-import type { NodeId } from '../../node/context.ts'
+} from '../../simulator/checkers/property.ts'
+import { createSendProperty } from '../../simulator/checkers/send-property.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { type SearchLeaf, searchLeaf } from './leaf.ts'
 import type { Query, SearchMessage } from './messages.ts'
 import type { Settings } from './options.ts'

@@ -1,4 +1,4 @@
-import { ln } from '../../kernel/logarithm.ts'
+import { ln } from '../../simulator/kernel/logarithm.ts'
 
 /** A searchable document. Matches are counted by `category`. */
 export interface SearchDocument {

@@ -1,8 +1,8 @@
 // How the root of a sharded search copes with slow leaves (shard replicas): it estimates when to
 // hedge, and puts slow leaves on probation (Dean and Barroso, "The tail at scale", 2013).
 
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { Query } from './messages.ts'
 import type { Ctx, SearchRoot } from './state.ts'
 

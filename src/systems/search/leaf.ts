@@ -1,7 +1,7 @@
-import { setField } from '../../data/kind.ts'
-import type { Context, NodeKind } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import type { Duration } from '../../node/duration.ts'
+import { setField } from '../../simulator/data/kind.ts'
+import type { Context, NodeKind } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import type { Duration } from '../../simulator/node/duration.ts'
 import { countCategories, type InvertedIndex, searchIndex } from './inverted-index.ts'
 import type { Query, SearchMessage } from './messages.ts'
 

@@ -1,18 +1,18 @@
 // The properties of the sharded search.
 
-import { always } from '../../checkers/always.ts'
-import type { History } from '../../checkers/history.ts'
-import { createHistoryProperty } from '../../checkers/history-property.ts'
+import { createRecoveryProperty } from '../../problems/recovery-property.ts'
+import { always } from '../../simulator/checkers/always.ts'
+import type { History } from '../../simulator/checkers/history.ts'
+import { createHistoryProperty } from '../../simulator/checkers/history-property.ts'
 import {
   type Answer,
   createMemoryProperty,
   type Property,
   undecided,
-} from '../../checkers/property.ts'
-import { getField, setField } from '../../data/kind.ts'
-import { formatTime, type Micros } from '../../kernel/time.ts'
-import * as is from '../../options/checks.ts'
-import { createRecoveryProperty } from '../../problems/recovery-property.ts'
+} from '../../simulator/checkers/property.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
+import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { countCategories, type Hit, type InvertedIndex, searchIndex } from './inverted-index.ts'
 import { type SearchLeaf, searchLeaf } from './leaf.ts'
 import type { SearchRequest, SearchResult } from './messages.ts'

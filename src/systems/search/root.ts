@@ -1,9 +1,9 @@
 // The root of a sharded search. It scatters each query to one leaf (replica) per shard, hedges slow
 // requests and merges the results.
 
-import type { NodeKind } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import * as is from '../../options/checks.ts'
+import type { NodeKind } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { mergeCounts, rankHits } from './inverted-index.ts'
 import {
   chooseLeaf,

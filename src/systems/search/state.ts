@@ -1,5 +1,5 @@
-import type { Micros } from '../../kernel/time.ts'
-import type { Caller, Context, NodeId } from '../../node/context.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Caller, Context, NodeId } from '../../simulator/node/context.ts'
 import type { Click, PartialResult, Query, SearchMessage, SearchRequest } from './messages.ts'
 import type { Settings } from './options.ts'
 

@@ -1,12 +1,12 @@
 // Sample documents and a workload for the distributed search.
 
-import { Random } from '../../kernel/random.ts'
-import type { Micros } from '../../kernel/time.ts'
-import { type Arrivals, checkArrivals, poisson } from '../../node/arrivals.ts'
-import { defineNode } from '../../node/define-node.ts'
-import type { NodeFactory } from '../../node/definition.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import * as is from '../../options/checks.ts'
+import { Random } from '../../simulator/kernel/random.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import { type Arrivals, checkArrivals, poisson } from '../../simulator/node/arrivals.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import type { NodeFactory } from '../../simulator/node/definition.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
 import type { SearchDocument } from './inverted-index.ts'
 import type { SearchMessage } from './messages.ts'
 

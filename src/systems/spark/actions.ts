@@ -1,8 +1,8 @@
 // How the Spark driver runs a program's actions. The program is a generator that is suspended at
 // each action, and resumed with its result.
 
-import { clone } from '../../data/clone.ts'
 import { closeSet } from '../../protocols/scheduling/task-sets.ts'
+import { clone } from '../../simulator/data/clone.ts'
 import { getDatasetId } from '../batch/cache.ts'
 import { commitOutput, endOutput, findSplits } from '../batch/job-files.ts'
 import { broadcastToWorkers, recordOutcome } from '../batch/master-state.ts'

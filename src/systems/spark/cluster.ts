@@ -1,6 +1,6 @@
-import type { Bytes } from '../../kernel/bytes.ts'
-import * as is from '../../options/checks.ts'
 import { submissionOptionChecks } from '../../protocols/scheduling/options.ts'
+import type { Bytes } from '../../simulator/kernel/bytes.ts'
+import * as is from '../../simulator/options/checks.ts'
 import {
   type BatchClusterOptions,
   type BatchSystem,

@@ -1,11 +1,11 @@
 // The Spark driver node: it turns each action into stages and tasks, and handles their reports.
 
-import { kilobytes } from '../../kernel/bytes.ts'
-import type { NodeKind } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
 import { createMaster } from '../../protocols/scheduling/master.ts'
 import { type Attempt, schedulerTimeouts } from '../../protocols/scheduling/state.ts'
 import { closeSet, completeAttempt, excludeWorker } from '../../protocols/scheduling/task-sets.ts'
+import { kilobytes } from '../../simulator/kernel/bytes.ts'
+import type { NodeKind } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
 import { arbitrateCommit, beginOutput, getPartPaths, masterDfs } from '../batch/job-files.ts'
 import { bootMaster, createBatchMaster } from '../batch/master-state.ts'
 import type { BatchMessage, Messages, Report } from '../batch/messages.ts'

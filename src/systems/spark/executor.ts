@@ -1,4 +1,4 @@
-import type { NodeKind } from '../../node/context.ts'
+import type { NodeKind } from '../../simulator/node/context.ts'
 import { cachePartition } from '../batch/cache.ts'
 import {
   type Chunk,

@@ -1,4 +1,4 @@
-import { UsageError } from '../../kernel/errors.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Derivation, JobRequest, Lineage, Sums } from './lineage.ts'
 
 /** A job that a program awaits with `yield*`. It throws if the job fails. */

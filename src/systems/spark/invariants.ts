@@ -1,10 +1,10 @@
 // White-box invariants of the Spark driver. They read every running application per event, so their
 // cost grows with the number of partitions.
 
-import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
-import type { Answer, NodeView, Property } from '../../checkers/property.ts'
-import { createSendProperty } from '../../checkers/send-property.ts'
 import type { AttemptId } from '../../protocols/scheduling/messages.ts'
+import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
+import type { Answer, NodeView, Property } from '../../simulator/checkers/property.ts'
+import { createSendProperty } from '../../simulator/checkers/send-property.ts'
 import { checkOutputLocations, createBatchInvariants } from '../batch/invariants.ts'
 import type { BatchMessage, Report } from '../batch/messages.ts'
 import { describeMismatch } from '../batch/result-comparison.ts'

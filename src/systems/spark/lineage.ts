@@ -1,4 +1,4 @@
-import type { Micros } from '../../kernel/time.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Records } from '../batch/records.ts'
 
 /** How an RDD's partitions are derived from its parents'. */

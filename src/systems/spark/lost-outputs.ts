@@ -1,8 +1,8 @@
 // How the Spark driver reacts to lost executors, evicted partitions and failed fetches.
 
-import type { NodeId } from '../../node/context.ts'
 import type { Attempt } from '../../protocols/scheduling/state.ts'
 import { killAttempt, setStatus } from '../../protocols/scheduling/task-sets.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { Messages } from '../batch/messages.ts'
 import { endAction } from './actions.ts'
 import { selectRules } from './bugs.ts'

@@ -1,4 +1,4 @@
-import type { NodeSpec } from '../../node/definition.ts'
+import type { NodeSpec } from '../../simulator/node/definition.ts'
 import type { BatchCluster } from '../batch/cluster.ts'
 import type { SparkExecutor } from './executor.ts'
 import type { SparkDriver } from './state.ts'

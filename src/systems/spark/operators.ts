@@ -1,4 +1,4 @@
-import { hashText } from '../../kernel/text-hash.ts'
+import { hashText } from '../../simulator/kernel/text-hash.ts'
 import { compareKeys, type Records, type SortKey, toMapKey } from '../batch/records.ts'
 
 export function flatMapRecords<Item, Result>(

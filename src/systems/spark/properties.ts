@@ -1,14 +1,14 @@
 // The properties of Spark.
 
-import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
+import { capacityNeverExceeded } from '../../protocols/scheduling/properties.ts'
+import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
 import {
   type Answer,
   type Property,
   toViolationMessage,
   type WatchedNodes,
-} from '../../checkers/property.ts'
-import { fingerprint } from '../../data/fingerprint.ts'
-import { capacityNeverExceeded } from '../../protocols/scheduling/properties.ts'
+} from '../../simulator/checkers/property.ts'
+import { fingerprint } from '../../simulator/data/fingerprint.ts'
 import {
   createAllSucceedProperty,
   definePerItemProperty,

@@ -1,5 +1,5 @@
-import type { Micros } from '../../kernel/time.ts'
-import * as is from '../../options/checks.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { validatePath } from '../batch/cluster.ts'
 import {
   compareKeys,

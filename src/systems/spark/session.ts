@@ -1,6 +1,6 @@
-import { clone } from '../../data/clone.ts'
-import { UsageError } from '../../kernel/errors.ts'
 import type { Submission } from '../../protocols/scheduling/options.ts'
+import { clone } from '../../simulator/data/clone.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import { toTaskError } from '../batch/records.ts'
 import { createSparkContext, type SparkContext } from './context.ts'
 import { type Action, Graph } from './graph.ts'

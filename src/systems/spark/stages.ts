@@ -1,8 +1,8 @@
 // The DAG scheduler: a job is split into stages at its shuffles, and a stage runs only if its
 // output is needed and missing.
 
-import { ms } from '../../kernel/time.ts'
 import { closeSet, openSet, setHeld } from '../../protocols/scheduling/task-sets.ts'
+import { ms } from '../../simulator/kernel/time.ts'
 import { endAction, uncache } from './actions.ts'
 import { selectRules } from './bugs.ts'
 import type { Lineage } from './lineage.ts'

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { Input } from '../batch/messages.ts'
 import type { Lineage } from './lineage.ts'
 import { type Application, formatPartitionName, type Step } from './state.ts'

@@ -1,11 +1,11 @@
-import { equal } from '../../data/equal.ts'
-import { type Micros, ms, seconds } from '../../kernel/time.ts'
-import type { Caller, Connection, Context, NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import type { NodeFactory } from '../../node/definition.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import * as is from '../../options/checks.ts'
-import { resolveServerList } from '../../options/server-list.ts'
+import { equal } from '../../simulator/data/equal.ts'
+import { type Micros, ms, seconds } from '../../simulator/kernel/time.ts'
+import type { Caller, Connection, Context, NodeId } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import type { NodeFactory } from '../../simulator/node/definition.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
+import { resolveServerList } from '../../simulator/options/server-list.ts'
 import {
   type Change,
   getWatchKind,

@@ -1,6 +1,6 @@
-import { cluster } from '../../node/define-node.ts'
-import * as is from '../../options/checks.ts'
 import type { ServerNaming, SystemCluster } from '../../problems/system-cluster.ts'
+import { cluster } from '../../simulator/node/define-node.ts'
+import * as is from '../../simulator/options/checks.ts'
 import type { ZookeeperClientOptions } from './client.ts'
 import { serverInvariants } from './invariants.ts'
 import type { ZookeeperOptions } from './options.ts'

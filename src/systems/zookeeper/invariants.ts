@@ -1,10 +1,14 @@
 // Invariants of a ZooKeeper server's tree and sessions, and of the lock recipe.
 
-import { always } from '../../checkers/always.ts'
-import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
-import { each } from '../../checkers/each.ts'
-import { createMemoryProperty, filterByKind, type Property } from '../../checkers/property.ts'
 import { toLockPath } from '../../problems/locks.ts'
+import { always } from '../../simulator/checkers/always.ts'
+import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
+import { each } from '../../simulator/checkers/each.ts'
+import {
+  createMemoryProperty,
+  filterByKind,
+  type Property,
+} from '../../simulator/checkers/property.ts'
 import { getSessionId, zookeeperLock } from './lock.ts'
 import type { SessionId, Submission } from './messages.ts'
 import type { ZookeeperServer } from './state.ts'

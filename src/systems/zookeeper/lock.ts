@@ -1,20 +1,20 @@
 // A client for ZooKeeper's lock recipe. `places` holds its entry in the queue of each lock.
 
-import { getField } from '../../data/kind.ts'
-import { UsageError } from '../../kernel/errors.ts'
-import type { Caller, Context } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import type { NodeFactory } from '../../node/definition.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import { part } from '../../node/parts/part.ts'
-import * as is from '../../options/checks.ts'
-import { resolveServerList } from '../../options/server-list.ts'
 import {
   createReentryError,
   type LockAnswer,
   type LockRequest,
   toLockPath,
 } from '../../problems/locks.ts'
+import { getField } from '../../simulator/data/kind.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import type { Caller, Context } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import type { NodeFactory } from '../../simulator/node/definition.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import { part } from '../../simulator/node/parts/part.ts'
+import * as is from '../../simulator/options/checks.ts'
+import { resolveServerList } from '../../simulator/options/server-list.ts'
 import { selectRules, type ZookeeperBug } from './bugs.ts'
 import {
   sessionShape,

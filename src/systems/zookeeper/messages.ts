@@ -1,6 +1,6 @@
-import type { Micros } from '../../kernel/time.ts'
-import type { Disconnected } from '../../node/connection.ts'
-import type { Connection, MessagesByType } from '../../node/context.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Disconnected } from '../../simulator/node/connection.ts'
+import type { Connection, MessagesByType } from '../../simulator/node/context.ts'
 import type { Zxid } from './zab/history.ts'
 
 /** A znode path, such as `/locks/store`. */

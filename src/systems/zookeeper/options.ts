@@ -1,4 +1,4 @@
-import * as is from '../../options/checks.ts'
+import * as is from '../../simulator/options/checks.ts'
 import { selectRules, type ZookeeperBug } from './bugs.ts'
 import type { Rules } from './rules.ts'
 import { resolveZabSettings, type ZabOptions, type ZabSettings, zabShape } from './zab/options.ts'

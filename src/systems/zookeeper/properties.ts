@@ -1,13 +1,13 @@
+import { toLockPath } from '../../problems/locks.ts'
+import { sameLogSameState } from '../../problems/replicated-log.ts'
 import {
   createMemoryProperty,
   filterByKind,
   type NodeView,
   type Property,
   type WatchedNodes,
-} from '../../checkers/property.ts'
-import type { NodeId } from '../../node/context.ts'
-import { toLockPath } from '../../problems/locks.ts'
-import { sameLogSameState } from '../../problems/replicated-log.ts'
+} from '../../simulator/checkers/property.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { type ZookeeperClient, zookeeperClient } from './client.ts'
 import { zookeeperLock } from './lock.ts'
 import type { Path, Stat, Submission, WatchKind } from './messages.ts'

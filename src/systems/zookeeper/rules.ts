@@ -1,4 +1,4 @@
-import type { NodeId } from '../../node/context.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { isAfter, type Zxid } from './zab/history.ts'
 
 /**

@@ -1,6 +1,6 @@
 // How a ZooKeeper server serves its connected clients: reads locally, writes through the leader.
 
-import type { Connection } from '../../node/context.ts'
+import type { Connection } from '../../simulator/node/context.ts'
 import {
   getWatchKind,
   isWrite,

@@ -1,8 +1,8 @@
 // The leader's tracking of session expiry. A session's `until` is its expiry time in µs on the
 // leader's monotonic clock, and `owner` the server that its client is connected to.
 
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { SessionId } from './messages.ts'
 import type { Ctx, Session, ZookeeperServer } from './state.ts'
 

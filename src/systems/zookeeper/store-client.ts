@@ -1,20 +1,20 @@
-import type { RegisterInput } from '../../checkers/models/register.ts'
-import type { Property } from '../../checkers/property.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { Context } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import { withParsedOptions } from '../../node/parsed-options.ts'
-import { part } from '../../node/parts/part.ts'
-import * as is from '../../options/checks.ts'
-import { resolveServerList } from '../../options/server-list.ts'
-import { createOperationsReturnProperty } from '../../workloads/client-progress.ts'
+import { createOperationsReturnProperty } from '../../problems/workloads/client-progress.ts'
 import {
   endOperation,
   type RegisterClient,
   type RegisterClientOptions,
   registerClient,
   registerClientShape,
-} from '../../workloads/register-client.ts'
+} from '../../problems/workloads/register-client.ts'
+import type { RegisterInput } from '../../simulator/checkers/models/register.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Context } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import { part } from '../../simulator/node/parts/part.ts'
+import * as is from '../../simulator/options/checks.ts'
+import { resolveServerList } from '../../simulator/options/server-list.ts'
 import {
   sessionShape,
   type ZookeeperAnswer,

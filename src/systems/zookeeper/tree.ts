@@ -1,4 +1,4 @@
-import type { Micros } from '../../kernel/time.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import type {
   Change,
   Operation,

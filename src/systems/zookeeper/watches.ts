@@ -1,4 +1,4 @@
-import type { Connection } from '../../node/context.ts'
+import type { Connection } from '../../simulator/node/context.ts'
 import type { Change, Path, WatchKind } from './messages.ts'
 import type { Client, Ctx, ZookeeperServer } from './state.ts'
 import type { Tree } from './tree.ts'

@@ -1,10 +1,10 @@
 // The ZooKeeper server: client sessions and a tree of znodes on top of an embedded Zab server.
 
-import { clone } from '../../data/clone.ts'
-import type { NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/define-node.ts'
-import type { NodeFactory } from '../../node/definition.ts'
-import { part } from '../../node/parts/part.ts'
+import { clone } from '../../simulator/data/clone.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import { defineNode } from '../../simulator/node/define-node.ts'
+import type { NodeFactory } from '../../simulator/node/definition.ts'
+import { part } from '../../simulator/node/parts/part.ts'
 import type { Messages, Submission, ZookeeperMessage } from './messages.ts'
 import {
   resolveZookeeperSettings,

@@ -1,5 +1,5 @@
 import type * as fc from 'fast-check'
-import * as is from '../../options/checks.ts'
+import * as is from '../../simulator/options/checks.ts'
 
 /** Validates an argument that must be an arbitrary, possibly from another copy of fast-check. */
 export const checkArbitrary = is.satisfying<fc.Arbitrary<unknown>>(

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check'
-import type { TimedFault } from '../../faults/fault.ts'
-import { isRecovery } from '../../faults/recovery.ts'
-import { planOf } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import type { TimedFault } from '../../simulator/faults/fault.ts'
+import { isRecovery } from '../../simulator/faults/recovery.ts'
+import { planOf } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { largeSubsequences } from './lists.ts'
 
 /**

@@ -1,12 +1,12 @@
 import * as fc from 'fast-check'
 import { listFaultVariants } from '../../explore/shrink/simplifications.ts'
-import { type Budget, filterByBudget, minority } from '../../faults/budget.ts'
-import type { Fault, TimedFault } from '../../faults/fault.ts'
-import { type Span, sortByTime } from '../../faults/generator.ts'
-import { validateFault } from '../../faults/validate.ts'
-import { UsageError } from '../../kernel/errors.ts'
-import { type Micros, ms, seconds } from '../../kernel/time.ts'
-import * as is from '../../options/checks.ts'
+import { type Budget, filterByBudget, minority } from '../../simulator/faults/budget.ts'
+import type { Fault, TimedFault } from '../../simulator/faults/fault.ts'
+import { type Span, sortByTime } from '../../simulator/faults/generator.ts'
+import { validateFault } from '../../simulator/faults/validate.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { type Micros, ms, seconds } from '../../simulator/kernel/time.ts'
+import * as is from '../../simulator/options/checks.ts'
 import {
   classifyFault,
   type FaultChoice,

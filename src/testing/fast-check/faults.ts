@@ -16,15 +16,15 @@ import {
   slow,
   upgrade,
   wipe,
-} from '../../faults/fault.ts'
-import type { Span } from '../../faults/generator.ts'
-import { type ChaosOptions, chaos } from '../../faults/generators/chaos.ts'
-import { type PerMillion, percent } from '../../kernel/probability.ts'
-import { type Micros, ms } from '../../kernel/time.ts'
-import { uniform } from '../../network/latency.ts'
-import type { LinkOptions } from '../../network/link-behaviour.ts'
-import * as is from '../../options/checks.ts'
-import { type DiskFaultKind, diskFaultKinds } from '../../storage/disk.ts'
+} from '../../simulator/faults/fault.ts'
+import type { Span } from '../../simulator/faults/generator.ts'
+import { type ChaosOptions, chaos } from '../../simulator/faults/generators/chaos.ts'
+import { type PerMillion, percent } from '../../simulator/kernel/probability.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import { uniform } from '../../simulator/network/latency.ts'
+import type { LinkOptions } from '../../simulator/network/link-behaviour.ts'
+import * as is from '../../simulator/options/checks.ts'
+import { type DiskFaultKind, diskFaultKinds } from '../../simulator/storage/disk.ts'
 import { scaledDurations, scaledIntegers } from './scaled-integers.ts'
 
 /** Selects the kinds of fault, with the same options as the fault generator `chaos`. */

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check'
-import { type Micros, ms } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
-import * as is from '../../options/checks.ts'
-import type { Pin, PinnedNetwork } from '../../simulation/transport/pinned-network.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import * as is from '../../simulator/options/checks.ts'
+import type { Pin, PinnedNetwork } from '../../simulator/simulation/transport/pinned-network.ts'
 import { scaledDurations, scaledIntegers } from './scaled-integers.ts'
 
 /**

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import type { Micros } from '../../kernel/time.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 
 /**
  * Integers from `min` (1 or more) to `max` with a roughly log-uniform distribution, so that every

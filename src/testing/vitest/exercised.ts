@@ -1,5 +1,4 @@
 import type { MatcherState } from 'vitest'
-import type { Property } from '../../checkers/property.ts'
 import {
   allowedFaults,
   type Batch,
@@ -7,12 +6,13 @@ import {
   emptyBatch,
   mergeBatches,
 } from '../../explore/batch.ts'
-import { UsageError } from '../../kernel/errors.ts'
-import { editDistance } from '../../kernel/nearest.ts'
-import * as is from '../../options/checks.ts'
-import { isScenario } from '../../simulation/scenario/scenario.ts'
-import { simulate } from '../../simulation/simulate.ts'
-import { findScenario, type Run } from '../../simulation/simulation.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { editDistance } from '../../simulator/kernel/nearest.ts'
+import * as is from '../../simulator/options/checks.ts'
+import { isScenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../../simulator/simulation/simulate.ts'
+import { findScenario, type Run } from '../../simulator/simulation/simulation.ts'
 import { type MatcherResult, toMatcherResult } from './expectation.ts'
 import { isRun } from './received.ts'
 

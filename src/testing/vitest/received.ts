@@ -1,8 +1,12 @@
 // Helpers for the value that a matcher receives from `expect(…)`. A run's `plan` is its inputs.
 
-import { UsageError } from '../../kernel/errors.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import { findScenario, type Run, type SimulationOptions } from '../../simulation/simulation.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import {
+  findScenario,
+  type Run,
+  type SimulationOptions,
+} from '../../simulator/simulation/simulation.ts'
 
 /** Whether a value is what `simulate` returns. */
 export function isRun(value: unknown): value is Run {

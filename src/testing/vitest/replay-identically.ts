@@ -1,11 +1,16 @@
 import type { MatcherState } from 'vitest'
 import { differenceOf } from '../../explore/diff.ts'
 import { parseToken } from '../../explore/replay/token.ts'
-import { UsageError } from '../../kernel/errors.ts'
-import { type Plan, planOf, type RandomSource, type Seed } from '../../simulation/scenario/plan.ts'
-import { isScenario, type Scenario } from '../../simulation/scenario/scenario.ts'
-import { simulate } from '../../simulation/simulate.ts'
-import { Simulation, type SimulationOptions } from '../../simulation/simulation.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import {
+  type Plan,
+  planOf,
+  type RandomSource,
+  type Seed,
+} from '../../simulator/simulation/scenario/plan.ts'
+import { isScenario, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../../simulator/simulation/simulate.ts'
+import { Simulation, type SimulationOptions } from '../../simulator/simulation/simulation.ts'
 import { resolveProperty, withOnlyProperty } from '../property-under-test.ts'
 import { type MatcherResult, toMatcherResult } from './expectation.ts'
 import { getReplayableScenario, getReplayOptions, isRun } from './received.ts'

@@ -20,9 +20,9 @@
  * If 2 or 3 fails, the search is repeated without that reduction. A false alarm, from a combination
  * that cannot occur, therefore costs time but never changes a verdict.
  */
-import { equal } from '../../data/equal.ts'
-import { UsageError } from '../../kernel/errors.ts'
-import { withDeterminismGuard } from '../../simulation/determinism-guard.ts'
+import { equal } from '../../simulator/data/equal.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { withDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import type { CheckedModel } from '../states/checked-model.ts'
 import type { Envelope, LocalState } from '../states/nodes/local-state.ts'
 import type { LocalStates } from '../states/nodes/local-states.ts'

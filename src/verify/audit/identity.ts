@@ -4,9 +4,9 @@
  * every handler copies. A sample of the steps and of the properties' evaluations is therefore
  * repeated with equal shared objects merged into one.
  */
-import { cloneGraph } from '../../data/clone.ts'
-import { equal, identical } from '../../data/equal.ts'
-import { UsageError } from '../../kernel/errors.ts'
+import { cloneGraph } from '../../simulator/data/clone.ts'
+import { equal, identical } from '../../simulator/data/equal.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { CheckedModel } from '../states/checked-model.ts'
 import type { LocalState } from '../states/nodes/local-state.ts'
 import type { LocalStates } from '../states/nodes/local-states.ts'

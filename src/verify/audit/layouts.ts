@@ -6,7 +6,7 @@
  *
  * A value's shape is its layout without the key order.
  */
-import { classify, type Fields, isObject, listChildren } from '../../data/kind.ts'
+import { classify, type Fields, isObject, listChildren } from '../../simulator/data/kind.ts'
 import type { Sharing } from '../states/nodes/sharing.ts'
 
 /**

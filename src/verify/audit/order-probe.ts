@@ -4,8 +4,14 @@
  * intercept. Code that enumerates none behaves the same for every order, so one run covers them
  * all.
  */
-import { clone } from '../../data/clone.ts'
-import { classify, type Fields, isObject, listChildren, setField } from '../../data/kind.ts'
+import { clone } from '../../simulator/data/clone.ts'
+import {
+  classify,
+  type Fields,
+  isObject,
+  listChildren,
+  setField,
+} from '../../simulator/data/kind.ts'
 
 /** Node's `util.inspect` bypasses the traps of a proxy, but looks this method up on its target. */
 const inspect = Symbol.for('nodejs.util.inspect.custom')

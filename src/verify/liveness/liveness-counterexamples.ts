@@ -1,5 +1,5 @@
-import type { Plan } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type Counterexample, planViolates } from '../counterexample.ts'
 import { type LassoPath, reconstructLasso } from '../path.ts'
 import { createPlanForPath } from '../path-plan.ts'

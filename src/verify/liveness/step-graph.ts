@@ -1,4 +1,4 @@
-import { fsyncTimer } from '../../simulation/scenario/timer-pins.ts'
+import { fsyncTimer } from '../../simulator/simulation/scenario/timer-pins.ts'
 import { BitSet } from '../order/bit-set.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import { type Action, actions } from '../states/action.ts'

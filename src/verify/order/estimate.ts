@@ -1,5 +1,5 @@
-import { exp } from '../../kernel/exponential.ts'
-import { ln } from '../../kernel/logarithm.ts'
+import { exp } from '../../simulator/kernel/exponential.ts'
+import { ln } from '../../simulator/kernel/logarithm.ts'
 
 /** The number of recent levels used for the fit; few, so that it follows the current trend. */
 const windowSize = 5

@@ -1,4 +1,4 @@
-import { Random } from '../../kernel/random.ts'
+import { Random } from '../../simulator/kernel/random.ts'
 import type { NextState } from '../states/next-state.ts'
 import { BitSet } from './bit-set.ts'
 import { CopiedState } from './copied-state.ts'

@@ -3,7 +3,7 @@
  * renamed node, given the renamed input, must reach the renamed state and send the renamed
  * messages.
  */
-import { UsageError } from '../../kernel/errors.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import {
   type Envelope,
   encodeDeliveryInput,

@@ -1,5 +1,5 @@
-import { mapStrings } from '../../data/map-strings.ts'
-import type { NodeId } from '../../node/context.ts'
+import { mapStrings } from '../../simulator/data/map-strings.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 
 /**
  * A permutation of node names. It applies to whole-word occurrences in both keys and string values.

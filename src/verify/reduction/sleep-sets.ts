@@ -1,4 +1,4 @@
-import { assert } from '../../kernel/errors.ts'
+import { assert } from '../../simulator/kernel/errors.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import type { IdImporter } from '../shards/portable-states.ts'
 import { type Action, actions, isMessageStep, type SleepSet } from '../states/action.ts'

@@ -1,4 +1,4 @@
-import { mix } from '../../kernel/mix.ts'
+import { mix } from '../../simulator/kernel/mix.ts'
 
 /** The two 32-bit halves of a 64-bit hash. */
 export interface Hash64 {

@@ -1,4 +1,4 @@
-import type { VerifyBounds } from '../../simulation/scenario/verify-bounds.ts'
+import type { VerifyBounds } from '../../simulator/simulation/scenario/verify-bounds.ts'
 import type { LayoutBatch, UnsoundReduction } from '../audit/audit.ts'
 import type { Gap } from '../audit/gaps.ts'
 import type { Fingerprint } from '../order/fingerprints.ts'

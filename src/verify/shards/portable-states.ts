@@ -2,8 +2,8 @@
 // thread interns values in its own order, so a vector's ids mean nothing elsewhere. The sender
 // attaches each id's value once, and the receiver interns it and maps the id.
 
-import { findUnsupported, isBuffer } from '../../data/validate.ts'
-import { UsageError } from '../../kernel/errors.ts'
+import { findUnsupported, isBuffer } from '../../simulator/data/validate.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import { type Frontier, frontierHeaderLength } from '../order/frontier.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import type { Configurations } from '../states/configurations.ts'

@@ -1,5 +1,5 @@
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import type { VerifyBounds } from '../../simulation/scenario/verify-bounds.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import type { VerifyBounds } from '../../simulator/simulation/scenario/verify-bounds.ts'
 import { Audit, type LayoutBatch } from '../audit/audit.ts'
 import type { Fingerprint } from '../order/fingerprints.ts'
 import { Frontier, type FrontierReader } from '../order/frontier.ts'

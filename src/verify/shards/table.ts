@@ -1,4 +1,4 @@
-import { activities, runAsActivity } from '../../kernel/activity.ts'
+import { activities, runAsActivity } from '../../simulator/kernel/activity.ts'
 
 /**
  * The visited set of a breadth-first search: a hash table of state ids over a list of fingerprint

@@ -1,4 +1,4 @@
-import type { VerifyBounds } from '../../simulation/scenario/verify-bounds.ts'
+import type { VerifyBounds } from '../../simulator/simulation/scenario/verify-bounds.ts'
 import { actions } from './action.ts'
 import type { LocalStates } from './nodes/local-states.ts'
 

@@ -1,4 +1,4 @@
-import { mix } from '../../kernel/mix.ts'
+import { mix } from '../../simulator/kernel/mix.ts'
 
 /** An open-addressing hash map from a pair of integers, the first non-negative, to an integer. */
 export class PairTable {

@@ -1,4 +1,4 @@
-import { mix } from '../../kernel/mix.ts'
+import { mix } from '../../simulator/kernel/mix.ts'
 import type { GrowingInts } from '../order/growing-ints.ts'
 import type { Hash64 } from '../reduction/text-hash.ts'
 

@@ -1,4 +1,4 @@
-import { UsageError } from '../../kernel/errors.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 
 /**
  * Calls a user's property or condition during model checking.

@@ -1,4 +1,4 @@
-import { formatQuantity } from '../../metrics/format-quantity.ts'
+import { formatQuantity } from '../../simulator/metrics/format-quantity.ts'
 import { useViewer } from '../viewer-context.ts'
 import { LineChart } from './line-chart.tsx'
 

@@ -1,5 +1,5 @@
-import type { Chart, Curve } from '../../metrics/chart.ts'
-import { formatQuantity } from '../../metrics/format-quantity.ts'
+import type { Chart, Curve } from '../../simulator/metrics/chart.ts'
+import { formatQuantity } from '../../simulator/metrics/format-quantity.ts'
 
 interface LineChartProps {
   readonly chart: Chart

@@ -1,5 +1,5 @@
-import { formatTime } from '../../kernel/time.ts'
-import { formatMessageLabel } from '../../trace/message-text.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
+import { formatMessageLabel } from '../../simulator/trace/message-text.ts'
 import { getMinority } from '../model/fault-bands.ts'
 import type { Flight } from '../model/flights.ts'
 import { getEpochHue } from '../model/hues.ts'

@@ -1,5 +1,5 @@
-import { formatTime } from '../../kernel/time.ts'
-import { describeEvent } from '../../trace/transcript.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
+import { describeEvent } from '../../simulator/trace/transcript.ts'
 import { formatCount } from '../format-count.ts'
 import { findNextStop, type StopKind } from '../navigation.ts'
 import { speeds } from '../playback.ts'

@@ -1,4 +1,4 @@
-import { formatTime } from '../../kernel/time.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
 import { copyLink } from '../clipboard.ts'
 import { formatCount } from '../format-count.ts'
 import { useViewer } from '../viewer-context.ts'

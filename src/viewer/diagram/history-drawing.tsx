@@ -1,4 +1,4 @@
-import type { DrawnCycle, DrawnLinearization } from '../../checkers/history-diagram.ts'
+import type { DrawnCycle, DrawnLinearization } from '../../simulator/checkers/history-diagram.ts'
 import { computeLinearizationPoints } from '../model/linearization-points.ts'
 import { type Scene, timeToX } from './scene.ts'
 

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
-import type { Fault } from '../../faults/fault.ts'
-import type { EventKind } from '../../trace/journal.ts'
+import type { Fault } from '../../simulator/faults/fault.ts'
+import type { EventKind } from '../../simulator/trace/journal.ts'
 import type { ShownRun } from '../model/shown-run.ts'
 
 /** An entry of the legend. */

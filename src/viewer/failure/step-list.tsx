@@ -1,6 +1,6 @@
 import { useEffect, useRef } from 'preact/hooks'
 import type { FailureStep } from '../../explore/recording/report-origin.ts'
-import { formatTime } from '../../kernel/time.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
 import { useViewer } from '../viewer-context.ts'
 
 /** How much of the next step stays visible below the selected one, in pixels. */

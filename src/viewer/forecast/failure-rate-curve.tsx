@@ -1,4 +1,4 @@
-import { formatTime } from '../../kernel/time.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
 import {
   findTurningPoint,
   findViolationEntry,

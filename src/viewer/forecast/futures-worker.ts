@@ -1,4 +1,4 @@
-import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 
 /** The worker's script. The page's embedded code sets `lightconeLive` to the runnable scenario. */
 const messageHandler = `

@@ -1,4 +1,4 @@
-import type { Micros } from '../../kernel/time.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import { firstAbove, type Timeline } from './timeline.ts'
 
 /** `time` draws time to scale; `order` spaces simulation steps evenly. */

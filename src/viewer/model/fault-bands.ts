@@ -1,7 +1,7 @@
-import { equal } from '../../data/equal.ts'
-import { describeFault } from '../../faults/describe.ts'
-import type { Fault } from '../../faults/fault.ts'
-import type { Micros } from '../../kernel/time.ts'
+import { equal } from '../../simulator/data/equal.ts'
+import { describeFault } from '../../simulator/faults/describe.ts'
+import type { Fault } from '../../simulator/faults/fault.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Timeline } from './timeline.ts'
 
 /** A time interval during which a fault affects some nodes. */

@@ -1,6 +1,6 @@
-import { clone } from '../../data/clone.ts'
-import { equal } from '../../data/equal.ts'
-import { listNamedChildren } from '../../trace/named-children.ts'
+import { clone } from '../../simulator/data/clone.ts'
+import { equal } from '../../simulator/data/equal.ts'
+import { listNamedChildren } from '../../simulator/trace/named-children.ts'
 import type { ShownRun } from './shown-run.ts'
 
 /** A field of a node's state. */

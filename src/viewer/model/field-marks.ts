@@ -1,4 +1,4 @@
-import { shortJson } from '../../trace/short-json.ts'
+import { shortJson } from '../../simulator/trace/short-json.ts'
 import { type Field, listFieldChanges } from './field-changes.ts'
 import { hueCount } from './hues.ts'
 import type { LaneMark } from './lane-marks.ts'

@@ -1,4 +1,4 @@
-import type { Micros } from '../../kernel/time.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Flight } from './flights.ts'
 
 /** The number of flights (copies of messages, from sending to delivery or loss) per block. */

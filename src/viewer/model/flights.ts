@@ -3,8 +3,8 @@
 // called entries; this module matches the two per link. Sends left unmatched at the end of the run
 // are still in flight.
 
-import type { Micros } from '../../kernel/time.ts'
-import { getDisconnectReason } from '../../node/connection.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import { getDisconnectReason } from '../../simulator/node/connection.ts'
 import type { Timeline } from './timeline.ts'
 
 /**

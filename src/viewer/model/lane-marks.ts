@@ -1,7 +1,7 @@
 import type { RecordedNode } from '../../explore/recording/recording.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { ParentState } from '../../node/parts/part-kind.ts'
-import { shortJson } from '../../trace/short-json.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { ParentState } from '../../simulator/node/parts/part-kind.ts'
+import { shortJson } from '../../simulator/trace/short-json.ts'
 import { getEpoch } from './epochs.ts'
 import type { ShownRun } from './shown-run.ts'
 

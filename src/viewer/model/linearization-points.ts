@@ -1,6 +1,6 @@
-import type { History } from '../../checkers/history.ts'
-import type { DrawnLinearization } from '../../checkers/history-diagram.ts'
-import type { Micros } from '../../kernel/time.ts'
+import type { History } from '../../simulator/checkers/history.ts'
+import type { DrawnLinearization } from '../../simulator/checkers/history-diagram.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 
 /** An operation and a time at which it may have taken effect. */
 export interface LinearizationPoint {

@@ -1,6 +1,6 @@
-import type { Operation } from '../../checkers/history.ts'
-import type { Micros } from '../../kernel/time.ts'
-import { shortJson } from '../../trace/short-json.ts'
+import type { Operation } from '../../simulator/checkers/history.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import { shortJson } from '../../simulator/trace/short-json.ts'
 import type { Timeline } from './timeline.ts'
 
 /** A client operation, from invocation to return. */

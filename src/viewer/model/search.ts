@@ -1,4 +1,4 @@
-import { describeEvent } from '../../trace/transcript.ts'
+import { describeEvent } from '../../simulator/trace/transcript.ts'
 import type { Timeline } from './timeline.ts'
 
 /** The lowercase description of each event, per searched run. */

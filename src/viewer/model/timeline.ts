@@ -1,6 +1,6 @@
 import type { Recording } from '../../explore/recording/recording.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { EventKind, TraceEvent } from '../../trace/journal.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { EventKind, TraceEvent } from '../../simulator/trace/journal.ts'
 
 /** A recording indexed for fast look-up. An "entry" is an index into its event log (`journal`). */
 export class Timeline {

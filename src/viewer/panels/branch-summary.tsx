@@ -1,5 +1,5 @@
-import { serialize } from '../../data/serialize.ts'
-import { formatTime } from '../../kernel/time.ts'
+import { serialize } from '../../simulator/data/serialize.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
 import { copy, copyLink } from '../clipboard.ts'
 import { formatCount } from '../format-count.ts'
 import { describeChange } from '../model/what-if/changes.ts'

@@ -1,4 +1,4 @@
-import type { DrawnCycle } from '../../checkers/history-diagram.ts'
+import type { DrawnCycle } from '../../simulator/checkers/history-diagram.ts'
 import { describeOperation } from '../model/operations.ts'
 import { useViewer } from '../viewer-context.ts'
 

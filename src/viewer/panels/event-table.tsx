@@ -1,8 +1,8 @@
 import { useComputed, useSignal, useSignalEffect } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
-import { formatTime } from '../../kernel/time.ts'
-import type { EventKind } from '../../trace/journal.ts'
-import { describeEvent } from '../../trace/transcript.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
+import type { EventKind } from '../../simulator/trace/journal.ts'
+import { describeEvent } from '../../simulator/trace/transcript.ts'
 import { useViewer } from '../viewer-context.ts'
 import { Search } from './search.tsx'
 

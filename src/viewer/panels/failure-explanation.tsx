@@ -1,5 +1,5 @@
 import type { ExplainedFailure } from '../../explore/recording/report-origin.ts'
-import { formatTime } from '../../kernel/time.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
 import { useViewer } from '../viewer-context.ts'
 
 /**

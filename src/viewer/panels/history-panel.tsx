@@ -2,7 +2,7 @@ import type {
   DrawnCycle,
   DrawnLinearization,
   HistoryPicture,
-} from '../../checkers/history-diagram.ts'
+} from '../../simulator/checkers/history-diagram.ts'
 import { describeOperation } from '../model/operations.ts'
 import { useViewer } from '../viewer-context.ts'
 import { CycleGraph } from './cycle-graph.tsx'

@@ -1,5 +1,5 @@
-import { formatTime } from '../../kernel/time.ts'
-import { shortJson } from '../../trace/short-json.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
+import { shortJson } from '../../simulator/trace/short-json.ts'
 import type { Flight } from '../model/flights.ts'
 import { useViewer } from '../viewer-context.ts'
 

@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals'
 import type { RecordedNode } from '../../explore/recording/recording.ts'
-import type { PartitionShape } from '../../network/partition.ts'
+import type { PartitionShape } from '../../simulator/network/partition.ts'
 
 /** Partitions the selected nodes from all others, by calling `cut` with the two groups. */
 export function PartitionForm({

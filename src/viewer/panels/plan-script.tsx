@@ -1,4 +1,4 @@
-import { describeTimedFault } from '../../faults/describe.ts'
+import { describeTimedFault } from '../../simulator/faults/describe.ts'
 import { useViewer } from '../viewer-context.ts'
 
 /**

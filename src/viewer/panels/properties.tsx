@@ -1,5 +1,5 @@
-import { formatTime } from '../../kernel/time.ts'
-import { formatQuantity } from '../../metrics/format-quantity.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
+import { formatQuantity } from '../../simulator/metrics/format-quantity.ts'
 import { useViewer } from '../viewer-context.ts'
 
 /**

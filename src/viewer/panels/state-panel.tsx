@@ -1,5 +1,5 @@
-import { formatTime } from '../../kernel/time.ts'
-import { describeEvent } from '../../trace/transcript.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
+import { describeEvent } from '../../simulator/trace/transcript.ts'
 import { useViewer } from '../viewer-context.ts'
 import { StateTree } from './state-tree.tsx'
 import { WatchedField } from './watched-field.tsx'

@@ -1,7 +1,7 @@
 import { useSignal } from '@preact/signals'
-import { equal } from '../../data/equal.ts'
-import { listNamedChildren } from '../../trace/named-children.ts'
-import { shortJson } from '../../trace/short-json.ts'
+import { equal } from '../../simulator/data/equal.ts'
+import { listNamedChildren } from '../../simulator/trace/named-children.ts'
+import { shortJson } from '../../simulator/trace/short-json.ts'
 
 /** Longer lists show only their last items until expanded. */
 const maxItems = 12

@@ -1,5 +1,5 @@
-import { formatTime } from '../../kernel/time.ts'
-import { shortJson } from '../../trace/short-json.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
+import { shortJson } from '../../simulator/trace/short-json.ts'
 import { formatCount } from '../format-count.ts'
 import { useViewer } from '../viewer-context.ts'
 

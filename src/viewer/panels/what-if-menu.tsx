@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import { formatTime } from '../../kernel/time.ts'
-import { describeEvent } from '../../trace/transcript.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
+import { describeEvent } from '../../simulator/trace/transcript.ts'
 import { describeFlight } from '../diagram/overlay.tsx'
 import type { ShownRun } from '../model/shown-run.ts'
 import {

@@ -1,6 +1,6 @@
+import { shortJson } from '../../simulator/trace/short-json.ts'
 import { emptyRow, liveColumns, mergeRows, type Row } from '../../systems/cassandra/rows.ts'
 import type { CassandraNode } from '../../systems/cassandra/state.ts'
-import { shortJson } from '../../trace/short-json.ts'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { type GridCell, type GridRow, StateGrid } from './shared/state-grid.tsx'
 

@@ -1,7 +1,7 @@
 import type { ChainMaster } from '../../protocols/chain-replication/master.ts'
 import type { Configuration } from '../../protocols/chain-replication/messages.ts'
 import type { ChainServer } from '../../protocols/chain-replication/state.ts'
-import { shortJson } from '../../trace/short-json.ts'
+import { shortJson } from '../../simulator/trace/short-json.ts'
 import { type LogBox, LogBoxes } from './shared/log-boxes.tsx'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 

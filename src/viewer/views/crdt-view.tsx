@@ -1,5 +1,5 @@
+import { shortJson } from '../../simulator/trace/short-json.ts'
 import type { CrdtReplica } from '../../systems/crdts/replica.ts'
-import { shortJson } from '../../trace/short-json.ts'
 import type { NodeStatus } from '../model/lane-marks.ts'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 

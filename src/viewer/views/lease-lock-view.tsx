@@ -1,4 +1,4 @@
-import { ms } from '../../kernel/time.ts'
+import { ms } from '../../simulator/kernel/time.ts'
 import type { Queues } from '../../systems/lease-lock/queues.ts'
 import type { LeaseServer } from '../../systems/lease-lock/server.ts'
 import { getNestedRaftServers, getNestedRaftStatus } from './shared/nested-raft.ts'

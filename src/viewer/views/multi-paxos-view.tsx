@@ -1,5 +1,5 @@
 import type { MultiPaxosNode } from '../../protocols/paxos/multi/state.ts'
-import { shortJson } from '../../trace/short-json.ts'
+import { shortJson } from '../../simulator/trace/short-json.ts'
 import { inferStatus } from '../model/lane-marks.ts'
 import { formatBallot } from './shared/format-ballot.ts'
 import { LogBoxes } from './shared/log-boxes.tsx'

@@ -1,7 +1,7 @@
 import type { Acceptor } from '../../protocols/paxos/acceptor.ts'
 import type { Learner } from '../../protocols/paxos/learner.ts'
 import type { Proposer } from '../../protocols/paxos/proposer.ts'
-import { shortJson } from '../../trace/short-json.ts'
+import { shortJson } from '../../simulator/trace/short-json.ts'
 import type { NodeStatus } from '../model/lane-marks.ts'
 import { formatBallot } from './shared/format-ballot.ts'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'

@@ -1,4 +1,4 @@
-import { formatTime, type Micros, ms } from '../../kernel/time.ts'
+import { formatTime, type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Instance } from '../../systems/redlock/instance.ts'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 

@@ -1,4 +1,4 @@
-import { formatTime } from '../../kernel/time.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
 import type { SearchLeaf } from '../../systems/search/leaf.ts'
 import type { SearchRoot } from '../../systems/search/state.ts'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'

@@ -1,5 +1,5 @@
 import type { SnapshotProcess } from '../../protocols/checkpointing/snapshots/state.ts'
-import { shortJson } from '../../trace/short-json.ts'
+import { shortJson } from '../../simulator/trace/short-json.ts'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { type GridRow, StateGrid } from './shared/state-grid.tsx'
 

@@ -1,5 +1,5 @@
 import type { ViewstampedReplica } from '../../protocols/viewstamped-replication/state.ts'
-import { shortJson } from '../../trace/short-json.ts'
+import { shortJson } from '../../simulator/trace/short-json.ts'
 import { LogBoxes } from './shared/log-boxes.tsx'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 

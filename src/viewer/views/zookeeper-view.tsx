@@ -1,7 +1,7 @@
+import { shortJson } from '../../simulator/trace/short-json.ts'
 import type { ZookeeperServer } from '../../systems/zookeeper/state.ts'
 import { isAfter } from '../../systems/zookeeper/zab/history.ts'
 import type { ZabServer } from '../../systems/zookeeper/zab/state.ts'
-import { shortJson } from '../../trace/short-json.ts'
 import { LogBoxes } from './shared/log-boxes.tsx'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 

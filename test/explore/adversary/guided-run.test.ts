@@ -14,7 +14,7 @@ import { expect, it } from 'vitest'
 import { AllowedFaults } from '../../../src/explore/adversary/allowed-faults.ts'
 import { GuidedRun } from '../../../src/explore/adversary/guided-run.ts'
 import { listTurns } from '../../../src/explore/adversary/strategy/strategy.ts'
-import { filterByBudget } from '../../../src/faults/budget.ts'
+import { filterByBudget } from '../../../src/simulator/faults/budget.ts'
 import { plainRaft } from './scenarios.ts'
 
 const healAt = seconds(1.5)

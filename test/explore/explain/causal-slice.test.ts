@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { always } from '../../../src/checkers/always.ts'
 import {
   computeCausalSlice,
   listSuppressibleEvents,
@@ -7,14 +6,15 @@ import {
 } from '../../../src/explore/explain/causal-slice.ts'
 import { shrink } from '../../../src/explore/shrink/shrink.ts'
 import { restrictToProperty } from '../../../src/explore/shrink/trial-runner.ts'
-import { at, crash } from '../../../src/faults/fault.ts'
-import { ms, seconds } from '../../../src/kernel/time.ts'
-import { constant } from '../../../src/network/latency.ts'
-import { cluster, defineNode } from '../../../src/node/define-node.ts'
-import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
-import { planOf } from '../../../src/simulation/scenario/plan.ts'
-import type { Scenario } from '../../../src/simulation/scenario/scenario.ts'
-import { simulate } from '../../../src/simulation/simulate.ts'
+import { always } from '../../../src/simulator/checkers/always.ts'
+import { at, crash } from '../../../src/simulator/faults/fault.ts'
+import { ms, seconds } from '../../../src/simulator/kernel/time.ts'
+import { constant } from '../../../src/simulator/network/latency.ts'
+import { cluster, defineNode } from '../../../src/simulator/node/define-node.ts'
+import { scenario } from '../../../src/simulator/simulation/scenario/define-scenario.ts'
+import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../../src/simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../../../src/simulator/simulation/simulate.ts'
 import lock, { mutualExclusion } from '../../testing/lock-server.ts'
 import { forgetfulVoters } from '../shrink/forgetful-voters.ts'
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { findHandler } from '../../../src/explore/explain/event-handler.ts'
-import { ms, seconds } from '../../../src/kernel/time.ts'
-import { constant } from '../../../src/network/latency.ts'
-import { defineNode, defineProgram } from '../../../src/node/define-node.ts'
-import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
-import { Simulation } from '../../../src/simulation/simulation.ts'
+import { ms, seconds } from '../../../src/simulator/kernel/time.ts'
+import { constant } from '../../../src/simulator/network/latency.ts'
+import { defineNode, defineProgram } from '../../../src/simulator/node/define-node.ts'
+import { scenario } from '../../../src/simulator/simulation/scenario/define-scenario.ts'
+import { Simulation } from '../../../src/simulator/simulation/simulation.ts'
 
 type Message = { type: 'ask' } | { type: 'unheard' }
 

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import { always } from '../../../src/checkers/always.ts'
 import { findNecessaryEntries } from '../../../src/explore/explain/necessity.ts'
 import { TrialRunner } from '../../../src/explore/shrink/trial-runner.ts'
-import { at, crash } from '../../../src/faults/fault.ts'
-import { ms, seconds } from '../../../src/kernel/time.ts'
-import { cluster, defineNode } from '../../../src/node/define-node.ts'
-import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
-import { planOf } from '../../../src/simulation/scenario/plan.ts'
-import { simulate } from '../../../src/simulation/simulate.ts'
+import { always } from '../../../src/simulator/checkers/always.ts'
+import { at, crash } from '../../../src/simulator/faults/fault.ts'
+import { ms, seconds } from '../../../src/simulator/kernel/time.ts'
+import { cluster, defineNode } from '../../../src/simulator/node/define-node.ts'
+import { scenario } from '../../../src/simulator/simulation/scenario/define-scenario.ts'
+import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
+import { simulate } from '../../../src/simulator/simulation/simulate.ts'
 
 interface Worker {
   boots: number

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { describePin, formatScript } from '../../../src/explore/explain/script.ts'
-import { crash, isolate } from '../../../src/faults/fault.ts'
-import { ms, seconds } from '../../../src/kernel/time.ts'
-import { cluster, defineNode } from '../../../src/node/define-node.ts'
-import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
-import { planOf } from '../../../src/simulation/scenario/plan.ts'
+import { crash, isolate } from '../../../src/simulator/faults/fault.ts'
+import { ms, seconds } from '../../../src/simulator/kernel/time.ts'
+import { cluster, defineNode } from '../../../src/simulator/node/define-node.ts'
+import { scenario } from '../../../src/simulator/simulation/scenario/define-scenario.ts'
+import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
 
 const node = defineNode<{ ready: boolean }, { type: 'x' }>('node', {
   initial: () => ({ ready: false }),

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { recordRun } from '../../../src/explore/recording/recording.ts'
-import { planOf } from '../../../src/simulation/scenario/plan.ts'
-import { simulate } from '../../../src/simulation/simulate.ts'
+import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
+import { simulate } from '../../../src/simulator/simulation/simulate.ts'
 import { rumourWorld } from '../../browser/rumour-world.ts'
 
 const plan = planOf(rumourWorld, 1)

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { recordRun } from '../../../src/explore/recording/recording.ts'
 import { Rewinder } from '../../../src/explore/recording/rewinder.ts'
-import { planOf } from '../../../src/simulation/scenario/plan.ts'
-import { Simulation } from '../../../src/simulation/simulation.ts'
+import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
+import { Simulation } from '../../../src/simulator/simulation/simulation.ts'
 import { rumourWorld } from '../../browser/rumour-world.ts'
 
 const plan = planOf(rumourWorld, 2)

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { type Breakpoint, parseBreakpoint, runTo } from '../../../src/explore/replay/breakpoint.ts'
-import { UsageError } from '../../../src/kernel/errors.ts'
-import { ms } from '../../../src/kernel/time.ts'
-import { Simulation } from '../../../src/simulation/simulation.ts'
-import { describeEvent } from '../../../src/trace/transcript.ts'
+import { UsageError } from '../../../src/simulator/kernel/errors.ts'
+import { ms } from '../../../src/simulator/kernel/time.ts'
+import { Simulation } from '../../../src/simulator/simulation/simulation.ts'
+import { describeEvent } from '../../../src/simulator/trace/transcript.ts'
 import { forgetfulVoters } from '../shrink/forgetful-voters.ts'
 
 it.each<[string, Breakpoint]>([

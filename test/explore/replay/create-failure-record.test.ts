@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { createFailureRecord } from '../../../src/explore/replay/create-failure-record.ts'
 import { failureFormat, parseFailure } from '../../../src/explore/replay/failure-record.ts'
 import { replay } from '../../../src/explore/replay/replay.ts'
-import { planOf } from '../../../src/simulation/scenario/plan.ts'
+import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
 import { forgetfulVoters } from '../shrink/forgetful-voters.ts'
 
 const names = { engine: '0.1.0', scenario: 'voters/forget' }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { failureFormat, parseFailure } from '../../../src/explore/replay/failure-record.ts'
-import { UsageError } from '../../../src/kernel/errors.ts'
+import { UsageError } from '../../../src/simulator/kernel/errors.ts'
 
 const record = {
   format: failureFormat,

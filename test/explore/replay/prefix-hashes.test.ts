@@ -6,7 +6,7 @@ import {
   findDivergence,
   isTrail,
 } from '../../../src/explore/replay/prefix-hashes.ts'
-import { Journal } from '../../../src/trace/journal.ts'
+import { Journal } from '../../../src/simulator/trace/journal.ts'
 
 /** Creates a journal with one note per label. */
 function createJournal(labels: readonly number[]): Journal {

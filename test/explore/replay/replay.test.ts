@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { failureFormat } from '../../../src/explore/replay/failure-record.ts'
 import { replay } from '../../../src/explore/replay/replay.ts'
 import { shrink } from '../../../src/explore/shrink/shrink.ts'
-import { cluster } from '../../../src/node/define-node.ts'
-import { planOf } from '../../../src/simulation/scenario/plan.ts'
+import { cluster } from '../../../src/simulator/node/define-node.ts'
+import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
 import { forgetfulVoters, voter } from '../shrink/forgetful-voters.ts'
 
 const { plan, run, property } = shrink(

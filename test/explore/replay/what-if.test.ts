@@ -11,11 +11,11 @@ import {
   partitionBridge,
   partitionOneWay,
   partitionRing,
-} from '../../../src/faults/fault.ts'
-import { UsageError } from '../../../src/kernel/errors.ts'
-import { ms } from '../../../src/kernel/time.ts'
-import { type Plan, planOf } from '../../../src/simulation/scenario/plan.ts'
-import { simulate } from '../../../src/simulation/simulate.ts'
+} from '../../../src/simulator/faults/fault.ts'
+import { UsageError } from '../../../src/simulator/kernel/errors.ts'
+import { ms } from '../../../src/simulator/kernel/time.ts'
+import { type Plan, planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
+import { simulate } from '../../../src/simulator/simulation/simulate.ts'
 import { forgetfulVoters } from '../shrink/forgetful-voters.ts'
 
 const plan: Plan = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { CoverageCollector } from '../../../src/explore/search/coverage-collector.ts'
-import { hashText } from '../../../src/kernel/text-hash.ts'
-import { simulate } from '../../../src/simulation/simulate.ts'
+import { hashText } from '../../../src/simulator/kernel/text-hash.ts'
+import { simulate } from '../../../src/simulator/simulation/simulate.ts'
 import { fullScenario } from './scenarios.ts'
 
 function runWithCoverage(seed: number) {

@@ -1,9 +1,9 @@
-import { always } from '../../../src/checkers/always.ts'
-import { at, crash } from '../../../src/faults/fault.ts'
-import { ms } from '../../../src/kernel/time.ts'
-import { defineNode } from '../../../src/node/define-node.ts'
-import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
-import { type Plan, planOf } from '../../../src/simulation/scenario/plan.ts'
+import { always } from '../../../src/simulator/checkers/always.ts'
+import { at, crash } from '../../../src/simulator/faults/fault.ts'
+import { ms } from '../../../src/simulator/kernel/time.ts'
+import { defineNode } from '../../../src/simulator/node/define-node.ts'
+import { scenario } from '../../../src/simulator/simulation/scenario/define-scenario.ts'
+import { type Plan, planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
 
 const counter = defineNode<{ boots: number; most: number }, { type: 'none' }>('counter', {
   initial: () => ({ boots: 0, most: 1 }),

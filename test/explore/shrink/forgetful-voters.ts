@@ -1,11 +1,11 @@
-import { alwaysWithMemory } from '../../../src/checkers/always-with-memory.ts'
-import { crashes } from '../../../src/faults/generators/crashes.ts'
-import { partitions } from '../../../src/faults/generators/partitions.ts'
-import { percent } from '../../../src/kernel/probability.ts'
-import { ms, seconds } from '../../../src/kernel/time.ts'
-import { uniform } from '../../../src/network/latency.ts'
-import { cluster, defineNode } from '../../../src/node/define-node.ts'
-import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
+import { alwaysWithMemory } from '../../../src/simulator/checkers/always-with-memory.ts'
+import { crashes } from '../../../src/simulator/faults/generators/crashes.ts'
+import { partitions } from '../../../src/simulator/faults/generators/partitions.ts'
+import { percent } from '../../../src/simulator/kernel/probability.ts'
+import { ms, seconds } from '../../../src/simulator/kernel/time.ts'
+import { uniform } from '../../../src/simulator/network/latency.ts'
+import { cluster, defineNode } from '../../../src/simulator/node/define-node.ts'
+import { scenario } from '../../../src/simulator/simulation/scenario/define-scenario.ts'
 
 type Message = { type: 'ask'; term: number } | { type: 'grant'; term: number } | { type: 'ping' }
 

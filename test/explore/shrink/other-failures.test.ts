@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { findOtherFailures } from '../../../src/explore/shrink/other-failures.ts'
-import { planOf } from '../../../src/simulation/scenario/plan.ts'
-import { simulate } from '../../../src/simulation/simulate.ts'
+import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
+import { simulate } from '../../../src/simulator/simulation/simulate.ts'
 import { countedBoots, failingAfter, fewBoots } from './counted-boots.ts'
 import { forgetfulVoters } from './forgetful-voters.ts'
 

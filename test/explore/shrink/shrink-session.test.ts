@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { ShrinkSession } from '../../../src/explore/shrink/shrink-session.ts'
-import { planOf } from '../../../src/simulation/scenario/plan.ts'
+import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
 import { forgetfulVoters } from './forgetful-voters.ts'
 
 function createSession(stop = () => false) {

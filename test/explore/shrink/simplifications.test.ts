@@ -6,8 +6,8 @@ import {
   listSimplerPins,
   listSimplerTimes,
 } from '../../../src/explore/shrink/simplifications.ts'
-import { crash, partition, replayMessage, upgrade } from '../../../src/faults/fault.ts'
-import { ms, seconds } from '../../../src/kernel/time.ts'
+import { crash, partition, replayMessage, upgrade } from '../../../src/simulator/faults/fault.ts'
+import { ms, seconds } from '../../../src/simulator/kernel/time.ts'
 
 describe('simplerTimes', () => {
   it('offers round times near the given one, none twice', () => {

@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest'
 import { batchFromRun, firstFailures, mergeBatches } from '../../../src/explore/batch.ts'
 import { shrink } from '../../../src/explore/shrink/shrink.ts'
 import { TrialRunner } from '../../../src/explore/shrink/trial-runner.ts'
-import { ms } from '../../../src/kernel/time.ts'
-import { defineNode } from '../../../src/node/define-node.ts'
-import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
-import { planOf } from '../../../src/simulation/scenario/plan.ts'
-import { simulate } from '../../../src/simulation/simulate.ts'
+import { ms } from '../../../src/simulator/kernel/time.ts'
+import { defineNode } from '../../../src/simulator/node/define-node.ts'
+import { scenario } from '../../../src/simulator/simulation/scenario/define-scenario.ts'
+import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
+import { simulate } from '../../../src/simulator/simulation/simulate.ts'
 
 type Empty = Record<never, never>
 

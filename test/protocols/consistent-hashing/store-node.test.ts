@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import type { FaultGenerator } from '../../../src/faults/generator.ts'
 import {
   allReachTheLastView,
   at,
@@ -25,6 +24,7 @@ import {
   storeNode,
   storeSafety,
 } from '../../../src/lightcone.ts'
+import type { FaultGenerator } from '../../../src/simulator/faults/generator.ts'
 import { cases } from '../../cases.ts'
 import { disksLostOneByOne } from './store-simulation.ts'
 

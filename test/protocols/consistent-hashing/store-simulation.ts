@@ -1,5 +1,3 @@
-import { wipe } from '../../../src/faults/fault.ts'
-import type { Micros } from '../../../src/kernel/time.ts'
 import {
   type Fault,
   type FaultGenerator,
@@ -18,10 +16,12 @@ import {
   type TimedMembershipChange,
   type View,
 } from '../../../src/lightcone.ts'
-import { defineProgram } from '../../../src/node/define-node.ts'
 import type { Cell } from '../../../src/problems/key-value.ts'
 import type { MembershipService } from '../../../src/protocols/consistent-hashing/membership-service.ts'
 import type { StoreMessage } from '../../../src/protocols/consistent-hashing/store-messages.ts'
+import { wipe } from '../../../src/simulator/faults/fault.ts'
+import type { Micros } from '../../../src/simulator/kernel/time.ts'
+import { defineProgram } from '../../../src/simulator/node/define-node.ts'
 
 /** A scripted request, sent `after` µs after the previous one finished. */
 export interface Probe {

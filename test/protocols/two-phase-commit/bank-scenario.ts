@@ -1,15 +1,15 @@
-import { chaos } from '../../../src/faults/generators/chaos.ts'
-import { percent } from '../../../src/kernel/probability.ts'
-import { ms, seconds } from '../../../src/kernel/time.ts'
-import { cluster } from '../../../src/node/define-node.ts'
 import { ledger } from '../../../src/problems/ledger.ts'
+import { transactionClient } from '../../../src/problems/workloads/transaction-client.ts'
+import { transfers } from '../../../src/problems/workloads/transactions.ts'
 import type { TwoPhaseCommitBug } from '../../../src/protocols/two-phase-commit/bugs.ts'
 import { coordinator } from '../../../src/protocols/two-phase-commit/coordinator.ts'
 import { participant } from '../../../src/protocols/two-phase-commit/participant.ts'
 import { twoPhaseCommitProperties as properties } from '../../../src/protocols/two-phase-commit/properties.ts'
-import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
-import { transactionClient } from '../../../src/workloads/transaction-client.ts'
-import { transfers } from '../../../src/workloads/transactions.ts'
+import { chaos } from '../../../src/simulator/faults/generators/chaos.ts'
+import { percent } from '../../../src/simulator/kernel/probability.ts'
+import { ms, seconds } from '../../../src/simulator/kernel/time.ts'
+import { cluster } from '../../../src/simulator/node/define-node.ts'
+import { scenario } from '../../../src/simulator/simulation/scenario/define-scenario.ts'
 
 /** Transfers between three banks through two coordinators, under chaos until healing at 4 s. */
 export function createBankScenario(bug?: TwoPhaseCommitBug) {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { readHistory } from '../../../src/checkers/formats/history-reader.ts'
 import {
   createHistoryChecker,
   type HistoryCheckOptions,
 } from '../../../src/runner/history/history-models.ts'
+import { readHistory } from '../../../src/simulator/checkers/formats/history-reader.ts'
 
 /** Runs `check-history` on an EDN history with one event per line. */
 function checkHistory(

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { ednLinesOf } from '../../../src/checkers/formats/edn-lines.ts'
-import { readHistory } from '../../../src/checkers/formats/history-reader.ts'
-import { UsageError } from '../../../src/kernel/errors.ts'
 import { createHistoryChecker } from '../../../src/runner/history/history-models.ts'
+import { ednLinesOf } from '../../../src/simulator/checkers/formats/edn-lines.ts'
+import { readHistory } from '../../../src/simulator/checkers/formats/history-reader.ts'
+import { UsageError } from '../../../src/simulator/kernel/errors.ts'
 
 /** A history in which one process completes these transactions, each as `[key, value]`. */
 const parse = (...transactions: string[]) =>

@@ -2,10 +2,10 @@ import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import mermaid from 'mermaid'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { readHistory } from '../../../src/checkers/formats/history-reader.ts'
+import { readHistory } from '../../../src/simulator/checkers/formats/history-reader.ts'
 import { BuiltCommand } from '../../cli/built-command.ts'
 import { ballGame } from '../../cli/games.ts'
-import { formatComplaints } from '../../trace/exporters/trace-event-format.ts'
+import { formatComplaints } from '../../simulator/trace/exporters/trace-event-format.ts'
 
 let command: BuiltCommand
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { UsageError } from '../../../src/kernel/errors.ts'
 import { runWithTimeout } from '../../../src/runner/threads/main-thread.ts'
-import { withDeterminismGuard } from '../../../src/simulation/determinism-guard.ts'
+import { UsageError } from '../../../src/simulator/kernel/errors.ts'
+import { withDeterminismGuard } from '../../../src/simulator/simulation/determinism-guard.ts'
 
 it('work on the main thread returns its result and propagates its errors', () => {
   expect(runWithTimeout(() => [7])).toEqual({ answer: [7] })

@@ -31,7 +31,7 @@ import {
   simulate,
   wipe,
 } from '../../../src/index.ts'
-import type { ScenarioParts } from '../../../src/simulation/scenario/scenario.ts'
+import type { ScenarioParts } from '../../../src/simulator/simulation/scenario/scenario.ts'
 import { cases } from '../../cases.ts'
 
 const racks = { r1: ['d1', 'd2'], r2: ['d3', 'd4'] }

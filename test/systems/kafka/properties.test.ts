@@ -23,7 +23,7 @@ import {
   seconds,
   simulate,
 } from '../../../src/index.ts'
-import type { Context } from '../../../src/node/context.ts'
+import type { Context } from '../../../src/simulator/node/context.ts'
 import type { Message, Messages } from '../../../src/systems/kafka/messages.ts'
 
 type Patch = (spec: NodeSpec) => NodeSpec

@@ -1,14 +1,15 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import leaderCrashes from '../../../scenarios/raft/leader-crashes.ts'
-import { linearizable } from '../../../src/checkers/linearizable.ts'
-import { keyValue } from '../../../src/checkers/models/key-value.ts'
-import { ms, seconds } from '../../../src/kernel/time.ts'
-import { cluster } from '../../../src/node/define-node.ts'
+import { logClient } from '../../../src/problems/workloads/replicated-log-client.ts'
 import { raft } from '../../../src/protocols/raft/raft.ts'
-import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
-import { planOf } from '../../../src/simulation/scenario/plan.ts'
-import { simulate } from '../../../src/simulation/simulate.ts'
+import { linearizable } from '../../../src/simulator/checkers/linearizable.ts'
+import { keyValue } from '../../../src/simulator/checkers/models/key-value.ts'
+import { ms, seconds } from '../../../src/simulator/kernel/time.ts'
+import { cluster } from '../../../src/simulator/node/define-node.ts'
+import { scenario } from '../../../src/simulator/simulation/scenario/define-scenario.ts'
+import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
+import { simulate } from '../../../src/simulator/simulation/simulate.ts'
 import {
   drawnOperations,
   keyValueOperations,
@@ -18,7 +19,6 @@ import {
   transactionOperations,
   transferInputs,
 } from '../../../src/testing/fast-check.ts'
-import { logClient } from '../../../src/workloads/replicated-log-client.ts'
 
 const clients = Object.keys(planOf(leaderCrashes, 1).operations)
 

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { ms } from '../../../src/kernel/time.ts'
-import { simulate } from '../../../src/simulation/simulate.ts'
+import { ms } from '../../../src/simulator/kernel/time.ts'
+import { simulate } from '../../../src/simulator/simulation/simulate.ts'
 import { pinnedNetworks, plans } from '../../../src/testing/fast-check.ts'
 import { persistentLock } from '../lock-server.ts'
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import '../../../src/testing/vitest.ts'
 import { batchFromRun, emptyBatch, mergeBatches } from '../../../src/explore/batch.ts'
-import { ms } from '../../../src/kernel/time.ts'
-import { simulate } from '../../../src/simulation/simulate.ts'
+import { ms } from '../../../src/simulator/kernel/time.ts'
+import { simulate } from '../../../src/simulator/simulation/simulate.ts'
 import lock, { lockIsHeld, mutualExclusion, persistentLock } from '../lock-server.ts'
 import { messageOf } from './message-of.ts'
 

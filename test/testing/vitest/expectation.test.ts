@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import '../../../src/testing/vitest.ts'
-import { ms } from '../../../src/kernel/time.ts'
-import { simulate } from '../../../src/simulation/simulate.ts'
+import { ms } from '../../../src/simulator/kernel/time.ts'
+import { simulate } from '../../../src/simulator/simulation/simulate.ts'
 import lock, { mutualExclusion, persistentLock } from '../lock-server.ts'
 import { messageOf } from './message-of.ts'
 

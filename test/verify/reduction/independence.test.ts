@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { linearizable, type Property, registerModel, type Scenario } from 'lightcone'
 import { describe, expect, it } from 'vitest'
-import { createMemoryProperty } from '../../../src/checkers/property.ts'
+import { createMemoryProperty } from '../../../src/simulator/checkers/property.ts'
 import { Independence } from '../../../src/verify/reduction/independence.ts'
 import type { Action } from '../../../src/verify/states/action.ts'
 import type { NextState, SuccessorVisitor } from '../../../src/verify/states/next-state.ts'

@@ -8,7 +8,7 @@ import {
   sometimes,
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
-import { createMemoryProperty } from '../../../src/checkers/property.ts'
+import { createMemoryProperty } from '../../../src/simulator/checkers/property.ts'
 import { Stepper } from '../../../src/verify/stepper.ts'
 import { cases } from '../../cases.ts'
 import {

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { recordRun } from '../../../src/explore/recording/recording.ts'
-import { planOf } from '../../../src/simulation/scenario/plan.ts'
+import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
 import { ConeRelation, computeCone } from '../../../src/viewer/model/cone.ts'
 import { isNodeEvent, Timeline } from '../../../src/viewer/model/timeline.ts'
 import { rumourWorld } from '../../browser/rumour-world.ts'

@@ -20,7 +20,7 @@ import {
 } from 'lightcone'
 import { expect, it } from 'vitest'
 import { recordRun } from '../../../src/explore/recording/recording.ts'
-import { planOf } from '../../../src/simulation/scenario/plan.ts'
+import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
 import { layOutLanes } from '../../../src/viewer/diagram/lanes.ts'
 import { computeBands } from '../../../src/viewer/model/fault-bands.ts'
 import { Timeline } from '../../../src/viewer/model/timeline.ts'

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import raftWorld from '../../../scenarios/raft/leader-crashes.ts'
 import { liveScenario } from '../../../src/explore/recording/live-scenario.ts'
-import { planOf } from '../../../src/simulation/scenario/plan.ts'
+import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
 import { listFieldChanges } from '../../../src/viewer/model/field-changes.ts'
 import { computeFieldMarks } from '../../../src/viewer/model/field-marks.ts'
 import { createShownRun } from '../../../src/viewer/model/shown-run.ts'

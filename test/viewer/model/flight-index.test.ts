@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { recordRun } from '../../../src/explore/recording/recording.ts'
-import { planOf } from '../../../src/simulation/scenario/plan.ts'
+import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
 import { FlightIndex } from '../../../src/viewer/model/flight-index.ts'
 import { reconstructFlights } from '../../../src/viewer/model/flights.ts'
 import { Timeline } from '../../../src/viewer/model/timeline.ts'

@@ -13,9 +13,9 @@ import {
 } from 'lightcone'
 import { expect, it } from 'vitest'
 import { recordRun } from '../../../src/explore/recording/recording.ts'
-import type { TimedFault } from '../../../src/faults/fault.ts'
-import type { NetworkOptions } from '../../../src/network/network.ts'
-import { planOf } from '../../../src/simulation/scenario/plan.ts'
+import type { TimedFault } from '../../../src/simulator/faults/fault.ts'
+import type { NetworkOptions } from '../../../src/simulator/network/network.ts'
+import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
 import { reconstructFlights } from '../../../src/viewer/model/flights.ts'
 import { Timeline } from '../../../src/viewer/model/timeline.ts'
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import cutWorld from '../../../scenarios/raft/old-leader-answers-reads.ts'
 import { recordRun } from '../../../src/explore/recording/recording.ts'
-import { planOf } from '../../../src/simulation/scenario/plan.ts'
+import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
 import { Axis } from '../../../src/viewer/model/axis.ts'
 import { reconstructFlights } from '../../../src/viewer/model/flights.ts'
 import { type Folding, foldFlights } from '../../../src/viewer/model/folds.ts'

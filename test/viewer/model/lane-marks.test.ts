@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
 import raftWorld from '../../../scenarios/raft/leader-crashes.ts'
 import { liveScenario } from '../../../src/explore/recording/live-scenario.ts'
-import { ms } from '../../../src/kernel/time.ts'
-import { defineNode } from '../../../src/node/define-node.ts'
-import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
-import { planOf } from '../../../src/simulation/scenario/plan.ts'
-import { Simulation } from '../../../src/simulation/simulation.ts'
+import { ms } from '../../../src/simulator/kernel/time.ts'
+import { defineNode } from '../../../src/simulator/node/define-node.ts'
+import { scenario } from '../../../src/simulator/simulation/scenario/define-scenario.ts'
+import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
+import { Simulation } from '../../../src/simulator/simulation/simulation.ts'
 import { listFieldChanges } from '../../../src/viewer/model/field-changes.ts'
 import {
   computeLaneMarks,

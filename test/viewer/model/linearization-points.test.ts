@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import type { History } from '../../../src/checkers/history.ts'
-import { linearizable } from '../../../src/checkers/linearizable.ts'
-import { register } from '../../../src/checkers/models/register.ts'
+import type { History } from '../../../src/simulator/checkers/history.ts'
+import { linearizable } from '../../../src/simulator/checkers/linearizable.ts'
+import { register } from '../../../src/simulator/checkers/models/register.ts'
 import { computeLinearizationPoints } from '../../../src/viewer/model/linearization-points.ts'
 
 /** Operations as `[process, input, output, from, to]`; without an end they never returned. */

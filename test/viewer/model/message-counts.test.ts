@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import cutWorld from '../../../scenarios/raft/old-leader-answers-reads.ts'
 import { liveScenario } from '../../../src/explore/recording/live-scenario.ts'
-import { planOf } from '../../../src/simulation/scenario/plan.ts'
+import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
 import { countMessages } from '../../../src/viewer/model/message-counts.ts'
 import { createShownRun } from '../../../src/viewer/model/shown-run.ts'
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import raftWorld from '../../../scenarios/raft/leader-crashes.ts'
-import type { Operation } from '../../../src/checkers/history.ts'
 import { recordRun } from '../../../src/explore/recording/recording.ts'
-import { planOf } from '../../../src/simulation/scenario/plan.ts'
+import type { Operation } from '../../../src/simulator/checkers/history.ts'
+import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
 import { describeOperation, listOperations } from '../../../src/viewer/model/operations.ts'
 import { Timeline } from '../../../src/viewer/model/timeline.ts'
 

@@ -1,5 +1,5 @@
-import { UsageError } from '../../../kernel/errors.ts'
-import { parseTime } from '../../../kernel/time.ts'
+import { UsageError } from '../../../simulator/kernel/errors.ts'
+import { parseTime } from '../../../simulator/kernel/time.ts'
 import type { ReportingOptions } from './run-session.ts'
 
 export interface RunCommandOptions extends ReportingOptions {

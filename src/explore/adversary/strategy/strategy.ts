@@ -4,8 +4,8 @@
  * run enables only some, with its own parameters. The strategies that suit the scenario take turns,
  * so that even a short search tries them all.
  */
-import type { Random } from '../../../kernel/random.ts'
-import type { Micros } from '../../../kernel/time.ts'
+import type { Random } from '../../../simulator/kernel/random.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { AllowedFaults } from '../allowed-faults.ts'
 import type { LossyPartitionStrategy } from '../lossy-partition.ts'
 import { drawDuration } from '../run-context.ts'

@@ -5,9 +5,9 @@
  * A field `xOneIn` of n means that x has probability 1/n; 0 means never. A value that is repeated
  * in a list of choices is picked more often.
  */
-import { drawLogUniform } from '../../../faults/generator.ts'
-import type { Random } from '../../../kernel/random.ts'
-import type { Micros } from '../../../kernel/time.ts'
+import { drawLogUniform } from '../../../simulator/faults/generator.ts'
+import type { Random } from '../../../simulator/kernel/random.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { AimedFaultKind, AllowedFaults } from '../allowed-faults.ts'
 import type { LossyPartitionStrategy } from '../lossy-partition.ts'
 import type { MessageAction, MessageRuleStrategy, RuleScope } from '../message-rules.ts'

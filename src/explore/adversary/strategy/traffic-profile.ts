@@ -1,7 +1,7 @@
-import type { Micros } from '../../../kernel/time.ts'
-import type { Scenario } from '../../../simulation/scenario/scenario.ts'
-import { Simulation } from '../../../simulation/simulation.ts'
-import type { SimulationOptions } from '../../../simulation/simulation-options.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
+import { Simulation } from '../../../simulator/simulation/simulation.ts'
+import type { SimulationOptions } from '../../../simulator/simulation/simulation-options.ts'
 import type { AllowedFaults } from '../allowed-faults.ts'
 
 /** How a scenario's nodes communicate without generated crashes and network faults. */

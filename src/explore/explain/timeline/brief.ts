@@ -3,7 +3,7 @@
 // the most relevant other steps (see `relevance.ts`). Steps share a line only if they have the same
 // message and the same effects: repetitions at one node, or one broadcast at several nodes.
 
-import { formatTime, type Micros } from '../../../kernel/time.ts'
+import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
 import type { FinalNode } from '../causal-trace.ts'
 import { renderDiagram } from '../diagram.ts'
 import { append } from '../effect-recorder.ts'

@@ -1,4 +1,4 @@
-import { formatTime, type Micros } from '../../../kernel/time.ts'
+import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
 import type { FinalNode } from '../causal-trace.ts'
 
 /**

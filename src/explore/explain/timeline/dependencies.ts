@@ -2,7 +2,7 @@
 // and its `origin` is the sending of its message. Only a Node.js program's steps have a
 // `description`: its runtime's own account of the event.
 
-import { getChangePath } from '../../../trace/state-changes.ts'
+import { getChangePath } from '../../../simulator/trace/state-changes.ts'
 import { handlerKinds } from '../causal-trace.ts'
 import { append } from '../effect-recorder.ts'
 import { listEnclosingPaths } from '../read-tracker.ts'

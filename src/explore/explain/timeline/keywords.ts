@@ -1,4 +1,4 @@
-import { abbreviate } from '../../../trace/abbreviate.ts'
+import { abbreviate } from '../../../simulator/trace/abbreviate.ts'
 import type { Findings, StepReason } from './required-steps.ts'
 import type { Step } from './steps.ts'
 import { findOutliers } from './watched-fields.ts'

@@ -6,7 +6,7 @@
 // explanations of planted bugs. They decide only what is shown besides the required steps (see
 // `required-steps.ts`). The causal slice is a minimal set of events that reproduces the violation.
 
-import { getChangePath } from '../../../trace/state-changes.ts'
+import { getChangePath } from '../../../simulator/trace/state-changes.ts'
 import { append } from '../effect-recorder.ts'
 import type { Dependency } from './dependencies.ts'
 import { Keywords } from './keywords.ts'

@@ -3,7 +3,7 @@
 // its message, and its `scriptEntries` are the injected faults and delays behind it. Only a Node.js
 // program's steps have a `description`: its runtime's own account of the event.
 
-import type { History } from '../../../checkers/history.ts'
+import type { History } from '../../../simulator/checkers/history.ts'
 import { append } from '../effect-recorder.ts'
 import type { PropertyReads } from '../field-reads.ts'
 import { findPendingOperations } from '../history-evidence.ts'

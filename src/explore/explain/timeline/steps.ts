@@ -2,11 +2,11 @@
 // injected faults and delays behind it, and its `origin` is the sending of its message. Only a
 // Node.js program's steps have a `description`: its runtime's own account of the event.
 
-import type { AnyMessage } from '../../../node/context.ts'
-import { abbreviate } from '../../../trace/abbreviate.ts'
-import type { TraceEvent } from '../../../trace/journal.ts'
-import { formatMessage } from '../../../trace/message-text.ts'
-import { getChangePath } from '../../../trace/state-changes.ts'
+import type { AnyMessage } from '../../../simulator/node/context.ts'
+import { abbreviate } from '../../../simulator/trace/abbreviate.ts'
+import type { TraceEvent } from '../../../simulator/trace/journal.ts'
+import { formatMessage } from '../../../simulator/trace/message-text.ts'
+import { getChangePath } from '../../../simulator/trace/state-changes.ts'
 import { handlerKinds, type RecordedEvent } from '../causal-trace.ts'
 import { append, getMessage, type Send } from '../effect-recorder.ts'
 import type { Reads } from '../read-tracker.ts'

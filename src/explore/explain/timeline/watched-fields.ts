@@ -1,4 +1,4 @@
-import { getChangePath } from '../../../trace/state-changes.ts'
+import { getChangePath } from '../../../simulator/trace/state-changes.ts'
 import { append } from '../effect-recorder.ts'
 import type { PropertyReads } from '../field-reads.ts'
 import { listEnclosingPaths } from '../read-tracker.ts'

@@ -1,4 +1,4 @@
-import * as is from '../../../options/checks.ts'
+import * as is from '../../../simulator/options/checks.ts'
 import type { GlobalState, Process } from '../process.ts'
 
 /** An example computation in which processes make random payments to each other. */

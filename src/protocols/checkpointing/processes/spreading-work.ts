@@ -1,4 +1,4 @@
-import * as is from '../../../options/checks.ts'
+import * as is from '../../../simulator/options/checks.ts'
 import type { Process } from '../process.ts'
 
 /**

@@ -1,5 +1,5 @@
-import type { Micros } from '../../../kernel/time.ts'
-import * as is from '../../../options/checks.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import * as is from '../../../simulator/options/checks.ts'
 
 /**
  * Returns the optimal checkpoint interval by Young's formula, √(2CM), which balances lost work

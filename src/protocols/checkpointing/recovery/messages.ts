@@ -1,4 +1,4 @@
-import type { MessagesByType, NodeId } from '../../../node/context.ts'
+import type { MessagesByType, NodeId } from '../../../simulator/node/context.ts'
 import type { Determinants } from './determinants.ts'
 import type { Reach } from './recovery-line.ts'
 

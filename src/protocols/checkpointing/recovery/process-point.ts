@@ -1,5 +1,5 @@
-import { clone } from '../../../data/clone.ts'
-import type { NodeId } from '../../../node/context.ts'
+import { clone } from '../../../simulator/data/clone.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import type { Process } from '../process.ts'
 
 /** The messages sent to one peer. The first `forgotten` of them have been garbage-collected. */

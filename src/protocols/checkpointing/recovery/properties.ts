@@ -1,18 +1,18 @@
 // The properties of rollback recovery. `state.now` is a process's current point of execution, with
 // its application state and message counts. `epoch` counts recoveries.
 
-import { always } from '../../../checkers/always.ts'
-import { eventually } from '../../../checkers/eventually.ts'
+import { always } from '../../../simulator/checkers/always.ts'
+import { eventually } from '../../../simulator/checkers/eventually.ts'
 import {
   createMemoryProperty,
   filterByKind,
   type NodeView,
   type Property,
-} from '../../../checkers/property.ts'
-import { formatValue } from '../../../data/format.ts'
-import type { Micros } from '../../../kernel/time.ts'
-import type { NodeId } from '../../../node/context.ts'
-import * as is from '../../../options/checks.ts'
+} from '../../../simulator/checkers/property.ts'
+import { formatValue } from '../../../simulator/data/format.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
+import * as is from '../../../simulator/options/checks.ts'
 import type { GlobalState } from '../process.ts'
 import { countSent, getSentLog } from './process-point.ts'
 import { recoverable } from './recoverable.ts'

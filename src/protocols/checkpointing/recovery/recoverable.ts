@@ -7,10 +7,10 @@
 // In messages, `place` is the sequence number on the channel, and `kept` the number of messages
 // that will never have to be resent. A sender discards those, and counts them in `forgotten`.
 
-import { ms } from '../../../kernel/time.ts'
-import { defineNode } from '../../../node/define-node.ts'
-import { withParsedOptions } from '../../../node/parsed-options.ts'
-import * as is from '../../../options/checks.ts'
+import { ms } from '../../../simulator/kernel/time.ts'
+import { defineNode } from '../../../simulator/node/define-node.ts'
+import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'
+import * as is from '../../../simulator/options/checks.ts'
 import { checkInterval, checkProcess } from '../options.ts'
 import { recoveryBugs, selectRules } from './bugs.ts'
 import {

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../node/context.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 
 /**
  * A rollback point: how far a process had got, as its event count and the number of messages sent

@@ -1,5 +1,5 @@
-import { type Micros, ms } from '../../../kernel/time.ts'
-import type { Context, Delay, NodeId } from '../../../node/context.ts'
+import { type Micros, ms } from '../../../simulator/kernel/time.ts'
+import type { Context, Delay, NodeId } from '../../../simulator/node/context.ts'
 import type { Process } from '../process.ts'
 import type { RecoveryBug } from './bugs.ts'
 import type { Determinants } from './determinants.ts'

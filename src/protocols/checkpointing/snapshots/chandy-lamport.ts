@@ -1,11 +1,11 @@
 // A node that wraps an application process and takes Chandy–Lamport snapshots of the computation.
 
-import { clone } from '../../../data/clone.ts'
-import { ms } from '../../../kernel/time.ts'
-import type { NodeId } from '../../../node/context.ts'
-import { defineNode } from '../../../node/define-node.ts'
-import { withParsedOptions } from '../../../node/parsed-options.ts'
-import * as is from '../../../options/checks.ts'
+import { clone } from '../../../simulator/data/clone.ts'
+import { ms } from '../../../simulator/kernel/time.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
+import { defineNode } from '../../../simulator/node/define-node.ts'
+import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'
+import * as is from '../../../simulator/options/checks.ts'
 import { checkInterval, checkProcess } from '../options.ts'
 import type { Surroundings } from '../process.ts'
 import { selectRules, snapshotBugs } from './bugs.ts'

@@ -1,8 +1,12 @@
-import { always } from '../../../checkers/always.ts'
-import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
-import { createMemoryProperty, filterByKind, type Property } from '../../../checkers/property.ts'
-import { fingerprint } from '../../../data/fingerprint.ts'
-import { formatValue } from '../../../data/format.ts'
+import { always } from '../../../simulator/checkers/always.ts'
+import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
+import {
+  createMemoryProperty,
+  filterByKind,
+  type Property,
+} from '../../../simulator/checkers/property.ts'
+import { fingerprint } from '../../../simulator/data/fingerprint.ts'
+import { formatValue } from '../../../simulator/data/format.ts'
 import { chandyLamport } from './chandy-lamport.ts'
 import { checkStableProperty, type StableProperty } from './stable-properties.ts'
 import type { SnapshotProcess } from './state.ts'

@@ -1,4 +1,4 @@
-import type { Context, Delay, NodeId } from '../../../node/context.ts'
+import type { Context, Delay, NodeId } from '../../../simulator/node/context.ts'
 import type { GlobalState, Process } from '../process.ts'
 import type { SnapshotBug } from './bugs.ts'
 import type { StableProperty } from './stable-properties.ts'

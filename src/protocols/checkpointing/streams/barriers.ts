@@ -2,8 +2,8 @@
 // queue, `arrived` the inputs whose barrier has arrived, and `recording` the unaligned checkpoint
 // in progress. `attempt` counts the job's deployments.
 
-import { clone } from '../../../data/clone.ts'
-import type { NodeId } from '../../../node/context.ts'
+import { clone } from '../../../simulator/data/clone.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import { selectRules } from './bugs.ts'
 import type { Ctx, QueuedItem, StreamTask, TaskCheckpoint } from './state.ts'
 

@@ -1,12 +1,16 @@
 // The properties of checkpointed stream processing. A task's `work` is its operator state, a
 // `Tally` counts the records from one sender, and `attempt` counts the job's deployments.
 
-import { always } from '../../../checkers/always.ts'
-import { eventually } from '../../../checkers/eventually.ts'
-import { createMemoryProperty, filterByKind, type Property } from '../../../checkers/property.ts'
-import type { Micros } from '../../../kernel/time.ts'
-import type { NodeId } from '../../../node/context.ts'
-import * as is from '../../../options/checks.ts'
+import { always } from '../../../simulator/checkers/always.ts'
+import { eventually } from '../../../simulator/checkers/eventually.ts'
+import {
+  createMemoryProperty,
+  filterByKind,
+  type Property,
+} from '../../../simulator/checkers/property.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
+import * as is from '../../../simulator/options/checks.ts'
 import { streamManager } from './manager.ts'
 import type { StreamTask, Tally } from './state.ts'
 import { streamTask } from './task.ts'

@@ -1,6 +1,11 @@
-import type { Micros } from '../../../kernel/time.ts'
-import type { Disconnected } from '../../../node/connection.ts'
-import type { Connection, Context, MessagesByType, NodeId } from '../../../node/context.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { Disconnected } from '../../../simulator/node/connection.ts'
+import type {
+  Connection,
+  Context,
+  MessagesByType,
+  NodeId,
+} from '../../../simulator/node/context.ts'
 import type { StreamBug } from './bugs.ts'
 
 /** Options for `streamTask`. A task without inputs is a source; one without outputs is a sink. */

@@ -3,11 +3,11 @@
 // `attempt` counts the job's deployments, and a record's `place` is its sequence number on its
 // channel.
 
-import { clone } from '../../../data/clone.ts'
-import { ms } from '../../../kernel/time.ts'
-import { defineNode } from '../../../node/define-node.ts'
-import { withParsedOptions } from '../../../node/parsed-options.ts'
-import * as is from '../../../options/checks.ts'
+import { clone } from '../../../simulator/data/clone.ts'
+import { ms } from '../../../simulator/kernel/time.ts'
+import { defineNode } from '../../../simulator/node/define-node.ts'
+import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'
+import * as is from '../../../simulator/options/checks.ts'
 import {
   forwardBarrier,
   handleAlignedBarrier,

@@ -1,4 +1,4 @@
-import * as is from '../../../options/checks.ts'
+import * as is from '../../../simulator/options/checks.ts'
 import { type HashRingOptions, hashRing } from './hash-ring.ts'
 import { keyHash } from './hashes/key-hash.ts'
 import { Word64 } from './hashes/word64.ts'

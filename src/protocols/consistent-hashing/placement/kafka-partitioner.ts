@@ -1,4 +1,4 @@
-import * as is from '../../../options/checks.ts'
+import * as is from '../../../simulator/options/checks.ts'
 import { murmur2 } from './hashes/murmur2.ts'
 import { encodeUtf8, utf8Bytes } from './hashes/utf8.ts'
 

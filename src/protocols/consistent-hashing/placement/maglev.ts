@@ -1,5 +1,5 @@
-import { UsageError } from '../../../kernel/errors.ts'
-import * as is from '../../../options/checks.ts'
+import { UsageError } from '../../../simulator/kernel/errors.ts'
+import * as is from '../../../simulator/options/checks.ts'
 import { keyHash } from './hashes/key-hash.ts'
 import { Word64 } from './hashes/word64.ts'
 import {

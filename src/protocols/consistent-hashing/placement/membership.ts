@@ -1,6 +1,6 @@
-import { UsageError } from '../../../kernel/errors.ts'
-import * as is from '../../../options/checks.ts'
-import { locate } from '../../../options/messages.ts'
+import { UsageError } from '../../../simulator/kernel/errors.ts'
+import * as is from '../../../simulator/options/checks.ts'
+import { locate } from '../../../simulator/options/messages.ts'
 import type { Member } from './placement.ts'
 
 /** The members of a placement, validated, ordered by id (in UTF-16 code units). */

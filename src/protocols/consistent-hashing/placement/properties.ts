@@ -1,6 +1,6 @@
 // Checks of a placement (a mapping from keys to nodes) on a sample of keys.
 
-import * as is from '../../../options/checks.ts'
+import * as is from '../../../simulator/options/checks.ts'
 import type { BoundedLoads } from './bounded-loads.ts'
 import type { Member, Placement, PlacementFactory } from './placement.ts'
 import { areSameNodes } from './ring.ts'

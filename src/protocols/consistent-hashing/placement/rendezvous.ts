@@ -1,4 +1,4 @@
-import { ln } from '../../../kernel/logarithm.ts'
+import { ln } from '../../../simulator/kernel/logarithm.ts'
 import { keyHash } from './hashes/key-hash.ts'
 import { mix64 } from './hashes/murmur3.ts'
 import { Word64 } from './hashes/word64.ts'

@@ -1,6 +1,6 @@
 // Which ranges of a hash ring each node holds, and which must move when the membership changes.
 
-import { UsageError } from '../../../kernel/errors.ts'
+import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { areSameNodes, type OwnedRange, type Range, type RingPlacement } from './ring.ts'
 
 /** A range whose nodes differ between two placements. */

@@ -8,7 +8,7 @@
  * - `catchUp`, a request for chosen slots, and its response `known` have no ballot, because a
  *   chosen value stays chosen.
  */
-import type { NodeId } from '../../../node/context.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import { type Ballot, compareBallots } from '../ballot.ts'
 import { handleAcceptSlot, handleHeartbeat, handlePrepareAll } from './accepting.ts'
 import { selectRules } from './bugs.ts'

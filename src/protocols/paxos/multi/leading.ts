@@ -1,7 +1,7 @@
 // The proposer's side of Multi-Paxos: winning a ballot (phase 1) and proposing in slots (phase 2).
 
-import type { Micros } from '../../../kernel/time.ts'
 import { type LogRequest, toLoggedCommand } from '../../../problems/replicated-log.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
 import { type Ballot, compareBallots } from '../ballot.ts'
 import { applyChosen, isKnownChosen, learn, learnAll } from './learning.ts'
 import { findLeaseEnd, isBoundByLease } from './master-lease.ts'

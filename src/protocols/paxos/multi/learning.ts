@@ -1,7 +1,7 @@
 // The learner's side of Multi-Paxos: learning chosen slots, applying them, and catching up.
 
-import { clone } from '../../../data/clone.ts'
 import { applyOnce } from '../../../problems/sessions.ts'
+import { clone } from '../../../simulator/data/clone.ts'
 import type { ChosenSlots, Messages, SlotValue } from './messages.ts'
 import { serveReads } from './reads.ts'
 import { type Ctx, getMachine, type MultiPaxosNode } from './state.ts'

@@ -1,6 +1,6 @@
-import type { MessagesByType } from '../../../node/context.ts'
 import type { LogRequest, LogResponse } from '../../../problems/replicated-log.ts'
 import type { LoggedCommand, Replica } from '../../../problems/sessions.ts'
+import type { MessagesByType } from '../../../simulator/node/context.ts'
 import type { Ballot } from '../ballot.ts'
 
 /** A slot's value: a client command, or a no-op that fills a gap (Lamport 2001, §3). */

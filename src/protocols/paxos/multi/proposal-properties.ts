@@ -7,9 +7,9 @@ import {
   createMemoryProperty,
   filterByKind,
   type Property,
-} from '../../../checkers/property.ts'
-import { fingerprint } from '../../../data/fingerprint.ts'
-import { formatValue } from '../../../data/format.ts'
+} from '../../../simulator/checkers/property.ts'
+import { fingerprint } from '../../../simulator/data/fingerprint.ts'
+import { formatValue } from '../../../simulator/data/format.ts'
 import {
   checkDeciders,
   type Deciders,

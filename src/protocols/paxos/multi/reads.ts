@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../node/context.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import { extendLease, requestLease } from './master-lease.ts'
 import type { Messages } from './messages.ts'
 import {

@@ -1,9 +1,9 @@
-import { type Micros, ms } from '../../../kernel/time.ts'
-import type { Caller, Context, NodeId } from '../../../node/context.ts'
 import { keyValueStore } from '../../../problems/machines/key-value-store.ts'
 import { isQuorum, type QuorumPhase, type Quorums } from '../../../problems/quorums/quorums.ts'
 import type { Replica } from '../../../problems/sessions.ts'
 import type { StateMachine } from '../../../problems/state-machine.ts'
+import { type Micros, ms } from '../../../simulator/kernel/time.ts'
+import type { Caller, Context, NodeId } from '../../../simulator/node/context.ts'
 import type { Ballot } from '../ballot.ts'
 import type { Accepted, MultiPaxosMessage, SlotValue, Snapshot } from './messages.ts'
 

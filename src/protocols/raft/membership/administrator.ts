@@ -1,13 +1,13 @@
 // A simulated client that requests Raft membership changes and leadership transfers.
 
-import { eventually } from '../../../checkers/eventually.ts'
-import type { Property } from '../../../checkers/property.ts'
-import { type Micros, ms, seconds } from '../../../kernel/time.ts'
-import type { NodeId, ProgramContext } from '../../../node/context.ts'
-import { defineProgram } from '../../../node/define-node.ts'
-import type { NodeFactory } from '../../../node/definition.ts'
-import { withParsedOptions } from '../../../node/parsed-options.ts'
-import * as is from '../../../options/checks.ts'
+import { eventually } from '../../../simulator/checkers/eventually.ts'
+import type { Property } from '../../../simulator/checkers/property.ts'
+import { type Micros, ms, seconds } from '../../../simulator/kernel/time.ts'
+import type { NodeId, ProgramContext } from '../../../simulator/node/context.ts'
+import { defineProgram } from '../../../simulator/node/define-node.ts'
+import type { NodeFactory } from '../../../simulator/node/definition.ts'
+import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'
+import * as is from '../../../simulator/options/checks.ts'
 import type { AdministratorRequest, Message } from '../messages.ts'
 
 /** A request to the leader, and its earliest start time in µs on the administrator's clock. */

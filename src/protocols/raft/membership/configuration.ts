@@ -1,7 +1,6 @@
 // Raft cluster configurations: their majorities, and the steps of a membership change. Sections
 // cite Ongaro & Ousterhout (2014), and "dissertation" Ongaro (2014).
 
-import type { NodeId } from '../../../node/context.ts'
 import {
   isQuorum,
   listQuorumServers,
@@ -9,6 +8,7 @@ import {
   type QuorumPhase,
   type Quorums,
 } from '../../../problems/quorums/quorums.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 
 /** The servers of a cluster: C_new, or C_old,new while `outgoing` is set (§6). */
 export interface Configuration {

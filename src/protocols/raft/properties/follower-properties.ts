@@ -4,7 +4,11 @@
 // the state that a property keeps between checks, and an observer returns `null` when it has
 // nothing to check.
 
-import { createMemoryProperty, filterByKind, type Property } from '../../../checkers/property.ts'
+import {
+  createMemoryProperty,
+  filterByKind,
+  type Property,
+} from '../../../simulator/checkers/property.ts'
 import { findLatestConfigurationIndex, getLogEnd, lastIndex, termAt } from '../log.ts'
 import type { LogEnd } from '../messages.ts'
 import { raft } from '../raft.ts'

@@ -1,9 +1,9 @@
 // Raft's invariants for reads and leases ("dissertation" is Ongaro 2014), and the list of all its
 // invariants. A round is one numbered heartbeat broadcast of a leader.
 
-import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
-import type { Property } from '../../../checkers/property.ts'
-import { formatTime } from '../../../kernel/time.ts'
+import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
+import type { Property } from '../../../simulator/checkers/property.ts'
+import { formatTime } from '../../../simulator/kernel/time.ts'
 import { raft } from '../raft.ts'
 import { latestConfigurationIsUsed, votesAreForCurrentLogs } from './follower-properties.ts'
 import {

@@ -4,14 +4,14 @@
 // property. `memory` is the state that a property keeps between checks, and an observer returns
 // `null` when it has nothing to check.
 
-import { alwaysStep } from '../../../checkers/always-step.ts'
+import { alwaysStep } from '../../../simulator/checkers/always-step.ts'
 import {
   createMemoryProperty,
   filterByKind,
   type NodeView,
   type Property,
-} from '../../../checkers/property.ts'
-import type { NodeId } from '../../../node/context.ts'
+} from '../../../simulator/checkers/property.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import { configurationAt, getCurrentConfiguration, termAt } from '../log.ts'
 import { isMajority, isVoter } from '../membership/configuration.ts'
 import { raft } from '../raft.ts'

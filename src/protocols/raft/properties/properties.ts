@@ -5,24 +5,24 @@
 // observer returns an `Answer` (`true` or a violation message), or `null` when it has nothing to
 // check. `within` is a deadline after faults stop, in µs.
 
-import { alwaysStep } from '../../../checkers/always-step.ts'
-import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
-import { eventually } from '../../../checkers/eventually.ts'
+import {
+  isSameEntry,
+  sameLogSameState,
+  stateMachineSafety,
+} from '../../../problems/replicated-log.ts'
+import { alwaysStep } from '../../../simulator/checkers/always-step.ts'
+import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
+import { eventually } from '../../../simulator/checkers/eventually.ts'
 import {
   type Answer,
   createMemoryProperty,
   filterByKind,
   type NodeView,
   type Property,
-} from '../../../checkers/property.ts'
-import { formatValue } from '../../../data/format.ts'
-import type { Micros } from '../../../kernel/time.ts'
-import type { NodeId, NodeKind } from '../../../node/context.ts'
-import {
-  isSameEntry,
-  sameLogSameState,
-  stateMachineSafety,
-} from '../../../problems/replicated-log.ts'
+} from '../../../simulator/checkers/property.ts'
+import { formatValue } from '../../../simulator/data/format.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { NodeId, NodeKind } from '../../../simulator/node/context.ts'
 import { entryAt, getCurrentConfiguration, lastIndex, lastTerm, termAt } from '../log.ts'
 import { isMajority, listServers } from '../membership/configuration.ts'
 import { raft } from '../raft.ts'

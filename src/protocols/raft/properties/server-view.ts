@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../node/context.ts'
-import type { News } from '../../../node/instance/dirty-tracker.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
+import type { News } from '../../../simulator/node/instance/dirty-tracker.ts'
 import { type LogView, lastIndex, lastTerm } from '../log.ts'
 
 /**

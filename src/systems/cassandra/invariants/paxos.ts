@@ -1,12 +1,12 @@
 // Invariants of the messages of lightweight transactions, checked against a record of each ballot.
 
-import type { Answer, Property } from '../../../checkers/property.ts'
-import { createSendProperty } from '../../../checkers/send-property.ts'
-import { equal } from '../../../data/equal.ts'
-import { formatValue } from '../../../data/format.ts'
-import { getField } from '../../../data/kind.ts'
-import type { NodeId } from '../../../node/context.ts'
 import { type Ballot, compareBallots } from '../../../protocols/paxos/ballot.ts'
+import type { Answer, Property } from '../../../simulator/checkers/property.ts'
+import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
+import { equal } from '../../../simulator/data/equal.ts'
+import { formatValue } from '../../../simulator/data/format.ts'
+import { getField } from '../../../simulator/data/kind.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import { cassandra } from '../cassandra.ts'
 import type { CassandraMessage, Messages, Proposal } from '../messages.ts'
 import type { PaxosRequest } from '../state.ts'

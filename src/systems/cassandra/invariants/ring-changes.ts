@@ -1,12 +1,12 @@
 // Invariants of joins and leaves. `ring.moving` is the change in progress, and a node's own `moving`
 // is its progress.
 
-import type { Answer, Property } from '../../../checkers/property.ts'
-import { createSendProperty } from '../../../checkers/send-property.ts'
-import { equal } from '../../../data/equal.ts'
-import { getField } from '../../../data/kind.ts'
-import type { NodeId } from '../../../node/context.ts'
 import { compareBallots } from '../../../protocols/paxos/ballot.ts'
+import type { Answer, Property } from '../../../simulator/checkers/property.ts'
+import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
+import { equal } from '../../../simulator/data/equal.ts'
+import { getField } from '../../../simulator/data/kind.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import { cassandra } from '../cassandra.ts'
 import type { CassandraMessage, Messages, PaxosRegisters } from '../messages.ts'
 import { isSystemKey, type Ring } from '../ring.ts'

@@ -5,9 +5,9 @@ import {
   type ConfiguredNodeView,
   filterByKind,
   type WatchedNodes,
-} from '../../../checkers/property.ts'
-import { getField } from '../../../data/kind.ts'
-import type { NodeId } from '../../../node/context.ts'
+} from '../../../simulator/checkers/property.ts'
+import { getField } from '../../../simulator/data/kind.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import { cassandra } from '../cassandra.ts'
 import type { Consistency } from '../consistency.ts'
 import type { CassandraSettings } from '../options.ts'

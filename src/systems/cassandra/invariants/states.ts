@@ -1,11 +1,11 @@
 // Properties of the servers alone. They hold whatever consistency levels the clients use.
 
-import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
-import { createEndOfRunProperty } from '../../../checkers/end-of-run.ts'
-import { type Answer, filterByKind, type Property } from '../../../checkers/property.ts'
-import { equal } from '../../../data/equal.ts'
-import { formatValue } from '../../../data/format.ts'
 import { compareBallots } from '../../../protocols/paxos/ballot.ts'
+import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
+import { createEndOfRunProperty } from '../../../simulator/checkers/end-of-run.ts'
+import { type Answer, filterByKind, type Property } from '../../../simulator/checkers/property.ts'
+import { equal } from '../../../simulator/data/equal.ts'
+import { formatValue } from '../../../simulator/data/format.ts'
 import { cassandra } from '../cassandra.ts'
 import type { PaxosRegisters } from '../messages.ts'
 import type { Ring } from '../ring.ts'

@@ -1,14 +1,14 @@
 // Invariants that compare a client with the master's record of its session. They hold in a scenario
 // without clients. Section numbers (§) refer to the Chubby paper.
 
-import { alwaysStep } from '../../../checkers/always-step.ts'
-import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
+import { alwaysStep } from '../../../simulator/checkers/always-step.ts'
+import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
 import {
   createMemoryProperty,
   filterByKind,
   type NodeView,
   type Property,
-} from '../../../checkers/property.ts'
+} from '../../../simulator/checkers/property.ts'
 import { chubby, getDatabase } from '../chubby.ts'
 import { chubbyClient } from '../client.ts'
 import type { ChubbyClient } from '../client-state.ts'

@@ -1,5 +1,5 @@
-import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
-import type { Property } from '../../../checkers/property.ts'
+import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
+import type { Property } from '../../../simulator/checkers/property.ts'
 import { chubby, getDatabase } from '../chubby.ts'
 import type { Database } from '../database.ts'
 import type { Path } from '../messages.ts'

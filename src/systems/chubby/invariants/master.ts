@@ -1,7 +1,11 @@
 // Invariants of a master's volatile records. Section numbers (§) refer to the Chubby paper.
 
-import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
-import { createMemoryProperty, filterByKind, type Property } from '../../../checkers/property.ts'
+import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
+import {
+  createMemoryProperty,
+  filterByKind,
+  type Property,
+} from '../../../simulator/checkers/property.ts'
 import { chubby, getDatabase } from '../chubby.ts'
 import { type Database, findLock } from '../database.ts'
 import type { Path } from '../messages.ts'

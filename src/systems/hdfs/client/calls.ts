@@ -1,6 +1,6 @@
 // The client's calls to the NameNode, with retries and failover.
 
-import type { Micros } from '../../../kernel/time.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { Call, Messages } from '../messages.ts'
 import type { Ctx, HdfsClient, PendingCall } from './state.ts'
 

@@ -1,7 +1,7 @@
 // The client's read path: get the block locations, then fetch each block from its nearest replica.
 
-import { getPeer } from '../../../node/connection.ts'
-import type { Connection, NodeId } from '../../../node/context.ts'
+import { getPeer } from '../../../simulator/node/connection.ts'
+import type { Connection, NodeId } from '../../../simulator/node/context.ts'
 import { areIntact, toBlockVersion, totalBytes } from '../blocks.ts'
 import type { Messages } from '../messages.ts'
 import type { CallResult } from '../name-node/namespace.ts'

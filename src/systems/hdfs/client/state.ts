@@ -1,8 +1,8 @@
 // The state of the HDFS client library. Times are in µs on the monotonic clock.
 
-import type { Bytes } from '../../../kernel/bytes.ts'
-import type { Micros } from '../../../kernel/time.ts'
-import type { Caller, Connection, Context, NodeId } from '../../../node/context.ts'
+import type { Bytes } from '../../../simulator/kernel/bytes.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { Caller, Connection, Context, NodeId } from '../../../simulator/node/context.ts'
 import type { Backlog, Block, Packet } from '../blocks.ts'
 import type { Call, HdfsMessage } from '../messages.ts'
 import type { FileId } from '../name-node/directories.ts'

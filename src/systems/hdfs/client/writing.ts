@@ -2,7 +2,7 @@
 // rebuild the pipeline when a node fails. A pipeline's `since` is when the client began to wait for
 // its next acknowledgement.
 
-import type { NodeId } from '../../../node/context.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import { type Block, createBacklog, cutPacket, toBlockVersion, withPacket } from '../blocks.ts'
 import type { Call, Messages } from '../messages.ts'
 import type { CallResult } from '../name-node/namespace.ts'

@@ -2,7 +2,7 @@
 // block to one length. A replica is FINALIZED, being written (RBW), or waiting to be recovered
 // after a restart (RWR).
 
-import type { NodeId } from '../../../node/context.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import { type Block, type BlockId, packetsUpTo, toBlockVersion } from '../blocks.ts'
 import type { DataNodeCommand, Messages, ReplicaReport } from '../messages.ts'
 import type { Rules } from '../rules.ts'

@@ -1,8 +1,8 @@
 // The DataNode: stores replicas, serves reads, reports to the NameNodes and runs their commands.
 // `ctx.work` simulates disk time, then delivers the given message to this node.
 
-import type { NodeId, NodeKind } from '../../../node/context.ts'
-import { defineNode } from '../../../node/define-node.ts'
+import type { NodeId, NodeKind } from '../../../simulator/node/context.ts'
+import { defineNode } from '../../../simulator/node/define-node.ts'
 import { type Block, packetsUpTo, totalBytes } from '../blocks.ts'
 import { type DataNodeCommand, type HdfsMessage, type Messages, sizes } from '../messages.ts'
 import {

@@ -1,7 +1,7 @@
 // A DataNode's part in a write pipeline. A receiver's `behind` lists the nodes downstream of it,
 // and `since` is when it began to wait for the next node's acknowledgement.
 
-import type { NodeId } from '../../../node/context.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import { type BlockId, countRecords, endOffset, totalBytes } from '../blocks.ts'
 import type { Messages } from '../messages.ts'
 import { ackTimeout } from '../options.ts'

@@ -1,5 +1,5 @@
-import type { Micros } from '../../../kernel/time.ts'
-import type { Connection, Context, NodeId } from '../../../node/context.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { Connection, Context, NodeId } from '../../../simulator/node/context.ts'
 import type { Block, BlockId, Packet } from '../blocks.ts'
 import type { HdfsMessage, ReplicaReport, ReplicaState } from '../messages.ts'
 import type { Settings } from '../options.ts'

@@ -6,9 +6,9 @@ import {
   filterByKind,
   type NodeView,
   type Property,
-} from '../../../checkers/property.ts'
-import { createSendProperty } from '../../../checkers/send-property.ts'
-import type { NodeId } from '../../../node/context.ts'
+} from '../../../simulator/checkers/property.ts'
+import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import { type JournalNode, journalNode } from '../journal-node.ts'
 import type { HdfsMessage, JournalRequest, Messages, Segment } from '../messages.ts'
 import { nameNode } from '../name-node/name-node.ts'

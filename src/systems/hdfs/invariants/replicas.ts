@@ -6,10 +6,10 @@ import {
   filterByKind,
   type NodeView,
   type Property,
-} from '../../../checkers/property.ts'
-import { createSendProperty } from '../../../checkers/send-property.ts'
-import { getPeer } from '../../../node/connection.ts'
-import type { Connection, NodeId } from '../../../node/context.ts'
+} from '../../../simulator/checkers/property.ts'
+import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
+import { getPeer } from '../../../simulator/node/connection.ts'
+import type { Connection, NodeId } from '../../../simulator/node/context.ts'
 import { areIntact, type BlockId, countRecords, endOffset } from '../blocks.ts'
 import { dataNode } from '../data-node/data-node.ts'
 import type { DataNode, Replica } from '../data-node/state.ts'

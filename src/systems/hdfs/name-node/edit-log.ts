@@ -1,6 +1,6 @@
 // The NameNode's edit log: written locally, or in segments to a majority of JournalNodes.
 
-import { clone } from '../../../data/clone.ts'
+import { clone } from '../../../simulator/data/clone.ts'
 import type { JournalCall, NameNodeReply } from '../messages.ts'
 import { applyEdit, type NamespaceChange } from './namespace.ts'
 import {

@@ -2,7 +2,7 @@
 // over, it fences the old writer with a new epoch and recovers the last segment. A segment is
 // identified by its `first` transaction id.
 
-import { clone } from '../../../data/clone.ts'
+import { clone } from '../../../simulator/data/clone.ts'
 import type { JournalReply, Segment } from '../messages.ts'
 import { callQuorum, rollSegment, sendHeldReplies, startSegment, syncEdits } from './edit-log.ts'
 import { applyEdit } from './namespace.ts'

@@ -1,7 +1,7 @@
 // Write leases, and how the NameNode closes a file whose writer has lost its lease.
 // `namespace.holders` maps each open file to its lease holder.
 
-import type { Micros } from '../../../kernel/time.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
 import { type Block, toBlockVersion } from '../blocks.ts'
 import type { Messages } from '../messages.ts'
 import type { FileId } from './directories.ts'

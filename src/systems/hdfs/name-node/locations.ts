@@ -1,6 +1,6 @@
 // Where the NameNode believes blocks to be, according to the DataNodes' reports.
 
-import type { NodeId } from '../../../node/context.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import { type Block, toBlockVersion } from '../blocks.ts'
 import type { ReplicaReport } from '../messages.ts'
 import { chooseTargets, type PlacementRequest } from '../placement.ts'

@@ -1,7 +1,7 @@
 // The NameNode: routes each message and timer to its handler, and runs the periodic checks.
 
-import type { NodeKind } from '../../../node/context.ts'
-import { defineNode } from '../../../node/define-node.ts'
+import type { NodeKind } from '../../../simulator/node/context.ts'
+import { defineNode } from '../../../simulator/node/define-node.ts'
 import type { HdfsMessage } from '../messages.ts'
 import { handleClientCall } from './calls.ts'
 import { checkpoint, sendCall, syncEdits } from './edit-log.ts'

@@ -1,7 +1,7 @@
 // The NameNode's file system metadata, and the edits that change it.
 
-import type { Bytes } from '../../../kernel/bytes.ts'
-import type { NodeId } from '../../../node/context.ts'
+import type { Bytes } from '../../../simulator/kernel/bytes.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import type { Block, BlockId } from '../blocks.ts'
 import type { HdfsAnswer, LocatedBlock } from '../requests.ts'
 import { type Directory, type FileId, link, listFilesBelow, unlink } from './directories.ts'

@@ -2,7 +2,7 @@
 // `'doomed'` replica has a pending command to delete it. `audit` is a log that only properties
 // read.
 
-import type { NodeId } from '../../../node/context.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import { type BlockId, toBlockVersion } from '../blocks.ts'
 import { countRacks } from '../placement.ts'
 import {

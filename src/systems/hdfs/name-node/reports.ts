@@ -1,7 +1,7 @@
 // How the NameNode handles DataNodes' registrations, heartbeats and block reports. A replica is
 // `'kept'` unless its deletion has been ordered.
 
-import type { Connection, NodeId } from '../../../node/context.ts'
+import type { Connection, NodeId } from '../../../simulator/node/context.ts'
 import type { BlockId } from '../blocks.ts'
 import type { Messages, ReplicaReport } from '../messages.ts'
 import { deadNodeTimeout } from '../options.ts'

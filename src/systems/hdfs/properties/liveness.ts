@@ -1,5 +1,5 @@
-import { createEndOfRunProperty } from '../../../checkers/end-of-run.ts'
-import { type Answer, filterByKind, type Property } from '../../../checkers/property.ts'
+import { createEndOfRunProperty } from '../../../simulator/checkers/end-of-run.ts'
+import { type Answer, filterByKind, type Property } from '../../../simulator/checkers/property.ts'
 import { areIntact, type BlockId, countRecords } from '../blocks.ts'
 import { dataNode } from '../data-node/data-node.ts'
 import { listFilesBelow } from '../name-node/directories.ts'

@@ -1,10 +1,10 @@
 // What HDFS guarantees to readers, checked on the history of client operations. Records are
 // compared by `fingerprint`, a canonical string form.
 
-import type { History, Operation } from '../../../checkers/history.ts'
-import { createHistoryProperty } from '../../../checkers/history-property.ts'
-import type { Property } from '../../../checkers/property.ts'
-import { fingerprint } from '../../../data/fingerprint.ts'
+import type { History, Operation } from '../../../simulator/checkers/history.ts'
+import { createHistoryProperty } from '../../../simulator/checkers/history-property.ts'
+import type { Property } from '../../../simulator/checkers/property.ts'
+import { fingerprint } from '../../../simulator/data/fingerprint.ts'
 import type { HdfsAnswer, HdfsRequest } from '../requests.ts'
 
 type HdfsOperation = Operation<HdfsRequest, HdfsAnswer>

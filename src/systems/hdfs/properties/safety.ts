@@ -1,13 +1,13 @@
 // Safety properties of HDFS. Nodes append what they do to an `audit` log, which these check.
 
-import { alwaysStep } from '../../../checkers/always-step.ts'
+import { alwaysStep } from '../../../simulator/checkers/always-step.ts'
 import {
   type Answer,
   createMemoryProperty,
   filterByKind,
   type NodeView,
   type Property,
-} from '../../../checkers/property.ts'
+} from '../../../simulator/checkers/property.ts'
 import { areIntact, type Block, type BlockId, countRecords } from '../blocks.ts'
 import { dataNode } from '../data-node/data-node.ts'
 import type { DataNode, Replica } from '../data-node/state.ts'

@@ -1,8 +1,8 @@
 // The broker node: routes each message and timer to its handler. `ctx.note` records an event for
 // traces and coverage.
 
-import { defineNode } from '../../../node/define-node.ts'
-import { ignore } from '../../../node/ignore.ts'
+import { defineNode } from '../../../simulator/node/define-node.ts'
+import { ignore } from '../../../simulator/node/ignore.ts'
 import {
   endInitialDelay,
   handleGroupHeartbeat,

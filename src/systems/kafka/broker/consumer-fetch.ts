@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../node/context.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import { findDivergence, read } from '../log/log.ts'
 import { isAborted } from '../log/producers.ts'
 import type { Messages } from '../messages.ts'

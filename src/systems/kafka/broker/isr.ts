@@ -1,7 +1,7 @@
 // How a partition's leader maintains the high watermark and the set of in-sync replicas (ISR).
 
-import type { Micros } from '../../../kernel/time.ts'
-import type { NodeId } from '../../../node/context.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import { setHighWatermark } from '../log/partition-log.ts'
 import type { Messages } from '../messages.ts'
 import { isEligible, type PartitionState } from '../metadata.ts'

@@ -1,7 +1,7 @@
 // A partition leader's handling of produce requests and follower fetches. A `stamp` is a batch's
 // producer id, epoch and sequence number.
 
-import type { Caller, NodeId } from '../../../node/context.ts'
+import type { Caller, NodeId } from '../../../simulator/node/context.ts'
 import {
   createEntries,
   type Entry,

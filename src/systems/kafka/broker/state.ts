@@ -1,5 +1,5 @@
-import type { Micros } from '../../../kernel/time.ts'
-import type { Caller, Context, NodeId } from '../../../node/context.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { Caller, Context, NodeId } from '../../../simulator/node/context.ts'
 import type { Coordinator } from '../coordinators/state.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { FetchId, Message, Messages } from '../messages.ts'

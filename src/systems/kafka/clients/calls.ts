@@ -1,8 +1,8 @@
 // The request layer of all Kafka clients: finds partition leaders, matches responses and retries.
 
-import { UsageError } from '../../../kernel/errors.ts'
-import { type Micros, ms, seconds } from '../../../kernel/time.ts'
-import type { Connection, Context, NodeId } from '../../../node/context.ts'
+import { UsageError } from '../../../simulator/kernel/errors.ts'
+import { type Micros, ms, seconds } from '../../../simulator/kernel/time.ts'
+import type { Connection, Context, NodeId } from '../../../simulator/node/context.ts'
 import type { Message, Messages } from '../messages.ts'
 import type { PartitionState } from '../metadata.ts'
 import type { KafkaError, Request, Response } from '../requests.ts'

@@ -1,7 +1,7 @@
 // A consumer's side of the group protocols: joining, heartbeats, offset commits and revocation.
 
-import { UsageError } from '../../../kernel/errors.ts'
-import * as is from '../../../options/checks.ts'
+import { UsageError } from '../../../simulator/kernel/errors.ts'
+import * as is from '../../../simulator/options/checks.ts'
 import { computeCooperativeAssignment, computeRangeAssignment } from '../assignors.ts'
 import { getGroupPartition } from '../partitions.ts'
 import type {

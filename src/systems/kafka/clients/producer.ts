@@ -1,10 +1,14 @@
-import { type Micros, ms } from '../../../kernel/time.ts'
-import type { Caller } from '../../../node/context.ts'
-import type { NodeFactory } from '../../../node/definition.ts'
-import * as is from '../../../options/checks.ts'
-import { withoutUndefined } from '../../../options/defaults.ts'
-import { invalid } from '../../../options/messages.ts'
-import { createThinkTimeSampler, type PaceOptions, paceShape } from '../../../workloads/pace.ts'
+import {
+  createThinkTimeSampler,
+  type PaceOptions,
+  paceShape,
+} from '../../../problems/workloads/pace.ts'
+import { type Micros, ms } from '../../../simulator/kernel/time.ts'
+import type { Caller } from '../../../simulator/node/context.ts'
+import type { NodeFactory } from '../../../simulator/node/definition.ts'
+import * as is from '../../../simulator/options/checks.ts'
+import { withoutUndefined } from '../../../simulator/options/defaults.ts'
+import { invalid } from '../../../simulator/options/messages.ts'
 import { maxCachedBatches } from '../log/producers.ts'
 import { checkName } from '../names.ts'
 import type { Acks, Response } from '../requests.ts'

@@ -1,8 +1,8 @@
 // How a consumer fetches records and tracks its position in each partition. Its requests are sent
 // under the call name `'read'`, so a new one replaces the pending one for that partition.
 
-import type { SendOrPoll } from '../../../checkers/logs/operations.ts'
-import type { NodeId } from '../../../node/context.ts'
+import type { SendOrPoll } from '../../../simulator/checkers/logs/operations.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import type { Position } from '../log/log.ts'
 import { getGroupPartition } from '../partitions.ts'
 import type { CommittedOffset, ConsumedRecord, Response } from '../requests.ts'

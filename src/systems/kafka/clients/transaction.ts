@@ -1,8 +1,8 @@
 // A producer's side of a transaction: register its partitions, write, then commit or abort.
 // `ctx.invoke`, `complete` and `fail` record it in the operation history that the checkers read.
 
-import type { SendOrPoll } from '../../../checkers/logs/operations.ts'
-import type { Micros } from '../../../kernel/time.ts'
+import type { SendOrPoll } from '../../../simulator/checkers/logs/operations.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { KafkaRecord } from '../log/log.ts'
 import { getGroupPartition, getTransactionPartition } from '../partitions.ts'
 import type { Membership, Offsets, Request, Response } from '../requests.ts'

@@ -1,8 +1,12 @@
-import type { Micros } from '../../../kernel/time.ts'
-import type { NodeFactory } from '../../../node/definition.ts'
-import * as is from '../../../options/checks.ts'
-import { withoutUndefined } from '../../../options/defaults.ts'
-import { createThinkTimeSampler, type PaceOptions, paceShape } from '../../../workloads/pace.ts'
+import {
+  createThinkTimeSampler,
+  type PaceOptions,
+  paceShape,
+} from '../../../problems/workloads/pace.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { NodeFactory } from '../../../simulator/node/definition.ts'
+import * as is from '../../../simulator/options/checks.ts'
+import { withoutUndefined } from '../../../simulator/options/defaults.ts'
 import { checkName } from '../names.ts'
 import type { KafkaClientOptions } from './calls.ts'
 import { commonClientShape, defineClient } from './client.ts'

@@ -4,10 +4,10 @@
 // new registration removed it from an ELR but no heartbeat has yet confirmed that it really
 // restarted.
 
-import { equal } from '../../../data/equal.ts'
-import { UsageError } from '../../../kernel/errors.ts'
-import type { NodeId } from '../../../node/context.ts'
-import * as is from '../../../options/checks.ts'
+import { equal } from '../../../simulator/data/equal.ts'
+import { UsageError } from '../../../simulator/kernel/errors.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
+import * as is from '../../../simulator/options/checks.ts'
 import type { Messages } from '../messages.ts'
 import {
   isEligible,

@@ -1,7 +1,7 @@
 // The KRaft controller node: routes each message and timer to its handler. The controllers
 // replicate the metadata log as voters, and brokers read it as observers.
 
-import { defineNode } from '../../../node/define-node.ts'
+import { defineNode } from '../../../simulator/node/define-node.ts'
 import { createEmptyLog } from '../log/log.ts'
 import type { Message } from '../messages.ts'
 import type { Settings } from '../options.ts'

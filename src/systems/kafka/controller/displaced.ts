@@ -11,7 +11,7 @@
  *
  * All of this follows from the metadata log, so it survives a change of controller.
  */
-import type { NodeId } from '../../../node/context.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import type { Log } from '../log/log.ts'
 import type { MetadataImage, PartitionState } from '../metadata.ts'
 

@@ -1,12 +1,12 @@
 // Leader election among the KRaft controllers. An `unattached` voter knows no leader in its epoch.
 
-import type { Micros } from '../../../kernel/time.ts'
-import type { NodeId } from '../../../node/context.ts'
 import {
   createConfiguration,
   isMajority,
 } from '../../../protocols/raft/membership/configuration.ts'
 import { rules as raft } from '../../../protocols/raft/rules.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import { getEndPosition, type Position } from '../log/log.ts'
 import type { Messages } from '../messages.ts'
 import { applyEntry, createEmptyImage, isUnfenced } from '../metadata.ts'

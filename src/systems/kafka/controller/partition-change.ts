@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../node/context.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import type { PartitionState } from '../metadata.ts'
 
 /** The cluster facts and settings that a partition change depends on. */

@@ -1,11 +1,11 @@
 // Pull-based replication of the metadata log (KRaft). Voters are the other controllers; observers
 // are brokers, which see only committed entries. `serial` is a fetch's request number.
 
-import type { NodeId } from '../../../node/context.ts'
 import {
   createConfiguration,
   findMajorityValue,
 } from '../../../protocols/raft/membership/configuration.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import {
   append,
   createEntries,

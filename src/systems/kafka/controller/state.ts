@@ -1,5 +1,5 @@
-import type { Micros } from '../../../kernel/time.ts'
-import type { Context, NodeId } from '../../../node/context.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { Context, NodeId } from '../../../simulator/node/context.ts'
 import type { Log } from '../log/log.ts'
 import type { Message } from '../messages.ts'
 import type { MetadataImage } from '../metadata.ts'

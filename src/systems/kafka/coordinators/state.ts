@@ -1,7 +1,7 @@
 // The state of a group or transaction coordinator, and how it is rebuilt from its partition's log.
 
-import type { Micros } from '../../../kernel/time.ts'
-import type { Caller } from '../../../node/context.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { Caller } from '../../../simulator/node/context.ts'
 import type { Entry } from '../log/log.ts'
 import type {
   Assignment,

@@ -2,8 +2,8 @@
 // replicas. `rules` selects the protocol version; its `fences…` flags require matching leader
 // epochs.
 
-import { equal } from '../../../data/equal.ts'
 import type { Steps as StepsOf } from '../../../problems/step-model.ts'
+import { equal } from '../../../simulator/data/equal.ts'
 import type { Rules } from '../rules.ts'
 
 /** A controller decision. Its index in `decisions` is its leader epoch. */

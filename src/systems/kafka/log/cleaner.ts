@@ -1,7 +1,7 @@
 // Log retention and compaction. An entry is stable once it is committed and no open transaction
 // precedes it.
 
-import type { Micros } from '../../../kernel/time.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
 import { type Entry, indexForOffset } from './log.ts'
 import { flush, type PartitionLog } from './partition-log.ts'
 import {

@@ -1,4 +1,4 @@
-import type { Micros } from '../../../kernel/time.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
 
 /**
  * A record that producers send. In a compacted topic, a `null` value is a tombstone that deletes

@@ -1,4 +1,4 @@
-import type { Micros } from '../../../kernel/time.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
 import { append, type Entry, type Log, truncate } from './log.ts'
 import {
   createProducerState,

@@ -6,10 +6,10 @@ import {
   type Property,
   toViolationMessage,
   type WatchedNodes,
-} from '../../../checkers/property.ts'
-import type { TraceMonitor } from '../../../checkers/trace-property.ts'
-import { formatValue } from '../../../data/format.ts'
-import type { NodeKind } from '../../../node/context.ts'
+} from '../../../simulator/checkers/property.ts'
+import type { TraceMonitor } from '../../../simulator/checkers/trace-property.ts'
+import { formatValue } from '../../../simulator/data/format.ts'
+import type { NodeKind } from '../../../simulator/node/context.ts'
 import type { KafkaBroker } from '../broker/state.ts'
 import type { KafkaController } from '../controller/state.ts'
 import type { GroupRecord } from '../coordinators/state.ts'

@@ -3,10 +3,10 @@ import {
   type NodeView,
   type Property,
   type WatchedNodes,
-} from '../../../checkers/property.ts'
-import { equal } from '../../../data/equal.ts'
-import { formatValue } from '../../../data/format.ts'
-import type { ParentState } from '../../../node/parts/part-kind.ts'
+} from '../../../simulator/checkers/property.ts'
+import { equal } from '../../../simulator/data/equal.ts'
+import { formatValue } from '../../../simulator/data/format.ts'
+import type { ParentState } from '../../../simulator/node/parts/part-kind.ts'
 import { type KafkaConsumer, kafkaConsumer } from '../clients/consumer.ts'
 import type { Member } from '../clients/member.ts'
 import { kafkaProcessor } from '../clients/processor.ts'

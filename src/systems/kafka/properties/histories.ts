@@ -4,15 +4,15 @@
 import {
   createHistoryProperty,
   type HistoryCheckResult,
-} from '../../../checkers/history-property.ts'
-import { toIdentity as toComparable } from '../../../checkers/isolation/transaction.ts'
+} from '../../../simulator/checkers/history-property.ts'
+import { toIdentity as toComparable } from '../../../simulator/checkers/isolation/transaction.ts'
 import {
   type ObservedRecord,
   parseLogOperations,
   type SendOrPoll,
-} from '../../../checkers/logs/operations.ts'
-import type { Property } from '../../../checkers/property.ts'
-import * as is from '../../../options/checks.ts'
+} from '../../../simulator/checkers/logs/operations.ts'
+import type { Property } from '../../../simulator/checkers/property.ts'
+import * as is from '../../../simulator/options/checks.ts'
 import type { KafkaPipeline } from '../clients/processor.ts'
 import { getTopicName } from '../partitions.ts'
 

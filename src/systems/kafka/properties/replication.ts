@@ -2,8 +2,8 @@
 // its eligible leader replicas (KIP-966). A check returns `true`, a violation message, or `null` if
 // there was nothing to check.
 
-import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
-import type { Answer, Property } from '../../../checkers/property.ts'
+import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
+import type { Answer, Property } from '../../../simulator/checkers/property.ts'
 import type { KafkaController } from '../controller/state.ts'
 import { kafkaController } from '../kafka.ts'
 import { type Entry, findEpochEnd, type Log, read } from '../log/log.ts'

@@ -1,9 +1,13 @@
-import { always } from '../../../checkers/always.ts'
-import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
-import { each } from '../../../checkers/each.ts'
-import { createMemoryProperty, filterByKind, type Property } from '../../../checkers/property.ts'
-import type { NodeId } from '../../../node/context.ts'
-import * as is from '../../../options/checks.ts'
+import { always } from '../../../simulator/checkers/always.ts'
+import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
+import { each } from '../../../simulator/checkers/each.ts'
+import {
+  createMemoryProperty,
+  filterByKind,
+  type Property,
+} from '../../../simulator/checkers/property.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
+import * as is from '../../../simulator/options/checks.ts'
 import { balancer } from '../balancer.ts'
 import { type Autoscaler, autoscaler } from './autoscaler.ts'
 

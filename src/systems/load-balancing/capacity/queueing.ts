@@ -1,9 +1,9 @@
 // Closed-form results of queueing theory, to compare with simulated latencies.
 
-import { UsageError } from '../../../kernel/errors.ts'
-import { exp } from '../../../kernel/exponential.ts'
-import type { Micros } from '../../../kernel/time.ts'
-import * as is from '../../../options/checks.ts'
+import { UsageError } from '../../../simulator/kernel/errors.ts'
+import { exp } from '../../../simulator/kernel/exponential.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import * as is from '../../../simulator/options/checks.ts'
 
 /** A Poisson arrival rate and a mean service time. */
 export interface Demand {

@@ -1,4 +1,4 @@
-import type { Context } from '../../../node/context.ts'
+import type { Context } from '../../../simulator/node/context.ts'
 import type { ZabMessage } from './messages.ts'
 import type { ZabSettings } from './options.ts'
 

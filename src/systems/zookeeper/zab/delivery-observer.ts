@@ -1,6 +1,6 @@
-import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
-import type { Answer, NodeView, Property } from '../../../checkers/property.ts'
 import { isSameEntry } from '../../../problems/replicated-log.ts'
+import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
+import type { Answer, NodeView, Property } from '../../../simulator/checkers/property.ts'
 import { type Transaction, transactionAt, type Zxid } from './history.ts'
 import type { Phase, ZabServer } from './state.ts'
 import { zab } from './zab.ts'

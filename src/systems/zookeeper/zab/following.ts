@@ -2,8 +2,8 @@
 // transactions are received but not yet in the history. Delayed disk writes (`waitsForDisk`,
 // `unwritten`) happen only if a deliberate bug is enabled.
 
-import { ms } from '../../../kernel/time.ts'
-import type { Connection } from '../../../node/context.ts'
+import { ms } from '../../../simulator/kernel/time.ts'
+import type { Connection } from '../../../simulator/node/context.ts'
 import type { Ctx } from './context.ts'
 import { deliver } from './delivery.ts'
 import { lengthUpTo, logLength, type Transaction } from './history.ts'

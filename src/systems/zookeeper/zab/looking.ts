@@ -1,5 +1,5 @@
-import { ms } from '../../../kernel/time.ts'
-import type { NodeId } from '../../../node/context.ts'
+import { ms } from '../../../simulator/kernel/time.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import { type Ctx, isQuorum } from './context.ts'
 import type { Notification, Vote } from './messages.ts'
 import type { Looking, ZabServer } from './state.ts'

@@ -1,6 +1,6 @@
-import type { Disconnected } from '../../../node/connection.ts'
-import type { MessagesByType, NodeId } from '../../../node/context.ts'
 import type { LogRequest, LogResponse } from '../../../problems/replicated-log.ts'
+import type { Disconnected } from '../../../simulator/node/connection.ts'
+import type { MessagesByType, NodeId } from '../../../simulator/node/context.ts'
 import type { Snapshot, Transaction, Zxid } from './history.ts'
 
 /** How recent the history of a server is. */

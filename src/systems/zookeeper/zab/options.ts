@@ -1,8 +1,8 @@
-import { type Micros, ms, seconds } from '../../../kernel/time.ts'
-import * as is from '../../../options/checks.ts'
 import { keyValueStore } from '../../../problems/machines/key-value-store.ts'
 import type { StateMachine } from '../../../problems/state-machine.ts'
 import { checkStateMachine } from '../../../problems/state-machine.ts'
+import { type Micros, ms, seconds } from '../../../simulator/kernel/time.ts'
+import * as is from '../../../simulator/options/checks.ts'
 import { selectRules, type ZabBug } from './bugs.ts'
 import type { Rules } from './rules.ts'
 

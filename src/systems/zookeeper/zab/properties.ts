@@ -1,12 +1,12 @@
 // The safety and liveness properties of Zab. A check returns `true` or a violation message. `by` is
 // the server on which something was first observed.
 
-import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
-import { eventually } from '../../../checkers/eventually.ts'
-import type { Property } from '../../../checkers/property.ts'
-import type { Micros } from '../../../kernel/time.ts'
-import type { NodeId } from '../../../node/context.ts'
 import { isSameEntry } from '../../../problems/replicated-log.ts'
+import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
+import { eventually } from '../../../simulator/checkers/eventually.ts'
+import type { Property } from '../../../simulator/checkers/property.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import { createDeliveryProperty, formatZxid, isEstablished } from './delivery-observer.ts'
 import { isSameZxid, logLength, type Transaction, type Zxid, zxidAt } from './history.ts'
 import {

@@ -1,7 +1,11 @@
 // Invariants that fail as soon as a leader acts without a majority, before histories diverge.
 
-import { alwaysStep } from '../../../checkers/always-step.ts'
-import { createMemoryProperty, filterByKind, type Property } from '../../../checkers/property.ts'
+import { alwaysStep } from '../../../simulator/checkers/always-step.ts'
+import {
+  createMemoryProperty,
+  filterByKind,
+  type Property,
+} from '../../../simulator/checkers/property.ts'
 import { formatZxid, isEstablished } from './delivery-observer.ts'
 import { isSameZxid, logLength, zxidAt } from './history.ts'
 import type { ZabServer } from './state.ts'

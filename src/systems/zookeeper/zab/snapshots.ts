@@ -1,4 +1,4 @@
-import { clone } from '../../../data/clone.ts'
+import { clone } from '../../../simulator/data/clone.ts'
 import { type Snapshot, zxidAt } from './history.ts'
 import type { ZabServer } from './state.ts'
 

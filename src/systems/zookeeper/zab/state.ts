@@ -1,5 +1,5 @@
-import type { Caller, Connection, NodeId } from '../../../node/context.ts'
 import type { Replica } from '../../../problems/sessions.ts'
+import type { Caller, Connection, NodeId } from '../../../simulator/node/context.ts'
 import type { Prefix, Snapshot, Transaction } from './history.ts'
 import type { Vote } from './messages.ts'
 

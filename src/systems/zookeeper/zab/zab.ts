@@ -1,8 +1,8 @@
 // The Zab server: routes each message and timer to its handler. `state.ts` documents the fields.
 
-import { defineNode } from '../../../node/define-node.ts'
-import type { NodeFactory } from '../../../node/definition.ts'
 import { newReplica } from '../../../problems/sessions.ts'
+import { defineNode } from '../../../simulator/node/define-node.ts'
+import type { NodeFactory } from '../../../simulator/node/definition.ts'
 import type { Ctx, Timeout } from './context.ts'
 import { finalizeElection, handleNotification } from './election.ts'
 import {

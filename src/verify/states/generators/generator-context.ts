@@ -1,8 +1,11 @@
-import type { Micros } from '../../../kernel/time.ts'
-import type { Arrivals } from '../../../node/arrivals.ts'
-import type { AnyMessage, Connection, Disk, NodeId, Wait } from '../../../node/context.ts'
-import { operationIndexes, type UnstartedWaits } from '../../../node/generator/unstarted-waits.ts'
-import * as waits from '../../../node/generator/waits.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { Arrivals } from '../../../simulator/node/arrivals.ts'
+import type { AnyMessage, Connection, Disk, NodeId, Wait } from '../../../simulator/node/context.ts'
+import {
+  operationIndexes,
+  type UnstartedWaits,
+} from '../../../simulator/node/generator/unstarted-waits.ts'
+import * as waits from '../../../simulator/node/generator/waits.ts'
 import { RecordingContext } from '../nodes/recording-context.ts'
 
 /** What `ctx.connect` or `ctx.disk.read` returned. */

@@ -9,14 +9,14 @@
  * which a message entered the mailbox. It grows until the node crashes or the generator returns, so
  * a search of an endless loop ends only if the bounds limit its inputs.
  */
-import { clone, cloneGraph } from '../../../data/clone.ts'
-import { equal, identical } from '../../../data/equal.ts'
-import { isObject, listChildren } from '../../../data/kind.ts'
-import { assert, UsageError } from '../../../kernel/errors.ts'
-import type { Context, ProgramContext } from '../../../node/context.ts'
-import type { NodeSpec } from '../../../node/definition.ts'
-import { GeneratorRun } from '../../../node/generator/generator-run.ts'
-import type { NodeInput } from '../../../node/step.ts'
+import { clone, cloneGraph } from '../../../simulator/data/clone.ts'
+import { equal, identical } from '../../../simulator/data/equal.ts'
+import { isObject, listChildren } from '../../../simulator/data/kind.ts'
+import { assert, UsageError } from '../../../simulator/kernel/errors.ts'
+import type { Context, ProgramContext } from '../../../simulator/node/context.ts'
+import type { NodeSpec } from '../../../simulator/node/definition.ts'
+import { GeneratorRun } from '../../../simulator/node/generator/generator-run.ts'
+import type { NodeInput } from '../../../simulator/node/step.ts'
 import type { Envelope, LocalState } from '../nodes/local-state.ts'
 import { createEffects } from '../nodes/recording-context.ts'
 import type { Sharing } from '../nodes/sharing.ts'

@@ -1,5 +1,5 @@
-import type { Micros } from '../../../kernel/time.ts'
-import type { AnyMessage, Connection, NodeId } from '../../../node/context.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { AnyMessage, Connection, NodeId } from '../../../simulator/node/context.ts'
 import type { Sharing } from '../nodes/sharing.ts'
 
 /** A message for a generator node, which is written as a coroutine instead of handlers. */

@@ -1,9 +1,9 @@
 // Discrete time for the model checker: all clocks advance together by `tick` µs, up to `until`. A
 // `LocalState` is one node's state, including its pending timers.
 
-import { UsageError } from '../../../kernel/errors.ts'
-import { formatTime } from '../../../kernel/time.ts'
-import type { VerifyClock } from '../../../simulation/scenario/verify-bounds.ts'
+import { UsageError } from '../../../simulator/kernel/errors.ts'
+import { formatTime } from '../../../simulator/kernel/time.ts'
+import type { VerifyClock } from '../../../simulator/simulation/scenario/verify-bounds.ts'
 import type { LocalState } from './local-state.ts'
 import { type DurationRange, decodeTimer, encodeTimer } from './timer-encoding.ts'
 

@@ -1,5 +1,5 @@
-import { stateFingerprint } from '../../../data/fingerprint.ts'
-import type { NodeId } from '../../../node/context.ts'
+import { stateFingerprint } from '../../../simulator/data/fingerprint.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import { describeLayout, Layouts } from '../../audit/layouts.ts'
 import { GrowingInts } from '../../order/growing-ints.ts'
 import { Interned } from '../interned.ts'

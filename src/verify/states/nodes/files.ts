@@ -1,6 +1,6 @@
-import { assert } from '../../../kernel/errors.ts'
-import type { Disk } from '../../../node/context.ts'
-import { fsyncTimer } from '../../../simulation/scenario/timer-pins.ts'
+import { assert } from '../../../simulator/kernel/errors.ts'
+import type { Disk } from '../../../simulator/node/context.ts'
+import { fsyncTimer } from '../../../simulator/simulation/scenario/timer-pins.ts'
 
 /** A file in the model checker's state, as plain data. Each character is one byte. */
 export interface ModelFile {

@@ -1,12 +1,12 @@
-import { clone } from '../../../data/clone.ts'
+import { clone } from '../../../simulator/data/clone.ts'
 import {
   connectionName,
   type Disconnected,
   getPeer,
   parseConnection,
   withDisconnectReason,
-} from '../../../node/connection.ts'
-import type { AnyMessage, Connection, NodeId } from '../../../node/context.ts'
+} from '../../../simulator/node/connection.ts'
+import type { AnyMessage, Connection, NodeId } from '../../../simulator/node/context.ts'
 import type { Endpoints, Packet, SegmentType } from './segments.ts'
 
 /** The name of the pseudo-timer, keyed by connection, that fires when an endpoint times out. */

@@ -3,11 +3,11 @@
  * other nodes, the options or a constant can reach it too. A run would show a mutation of such an
  * object to all of them, which the copies cannot model, so it is refused.
  */
-import { clone, cloneGraph } from '../../../data/clone.ts'
-import { identical } from '../../../data/equal.ts'
-import { findUnsupported } from '../../../data/validate.ts'
-import { UsageError } from '../../../kernel/errors.ts'
-import type { NodeId } from '../../../node/context.ts'
+import { clone, cloneGraph } from '../../../simulator/data/clone.ts'
+import { identical } from '../../../simulator/data/equal.ts'
+import { findUnsupported } from '../../../simulator/data/validate.ts'
+import { UsageError } from '../../../simulator/kernel/errors.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import type { Envelope, LocalState } from './local-state.ts'
 import type { Sharing } from './sharing.ts'
 

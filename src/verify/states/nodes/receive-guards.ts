@@ -1,4 +1,4 @@
-import type { AnyMessage, NodeId } from '../../../node/context.ts'
+import type { AnyMessage, NodeId } from '../../../simulator/node/context.ts'
 import type { Call, CallLog } from '../../audit/calls.ts'
 import { PairTable } from '../pair-table.ts'
 import { callPredicate } from '../user-callback.ts'

@@ -1,8 +1,8 @@
-import { clone } from '../../../data/clone.ts'
-import { UsageError } from '../../../kernel/errors.ts'
-import type { Random } from '../../../kernel/random.ts'
-import type { Micros } from '../../../kernel/time.ts'
-import type { Location } from '../../../network/topology.ts'
+import { clone } from '../../../simulator/data/clone.ts'
+import { UsageError } from '../../../simulator/kernel/errors.ts'
+import type { Random } from '../../../simulator/kernel/random.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { Location } from '../../../simulator/network/topology.ts'
 import {
   checkConnect,
   checkDelay,
@@ -11,9 +11,9 @@ import {
   checkMessage,
   checkOutput,
   throwUnknownNode,
-} from '../../../node/argument-checks.ts'
-import type { Arrivals } from '../../../node/arrivals.ts'
-import { disconnected, isConnection } from '../../../node/connection.ts'
+} from '../../../simulator/node/argument-checks.ts'
+import type { Arrivals } from '../../../simulator/node/arrivals.ts'
+import { disconnected, isConnection } from '../../../simulator/node/connection.ts'
 import type {
   AnyMessage,
   Caller,
@@ -22,10 +22,10 @@ import type {
   Delay,
   Disk,
   NodeId,
-} from '../../../node/context.ts'
-import type { NodeSpec } from '../../../node/definition.ts'
-import type { SameKindCheck } from '../../../node/parts/part-context.ts'
-import type { Load } from '../../../node/work.ts'
+} from '../../../simulator/node/context.ts'
+import type { NodeSpec } from '../../../simulator/node/definition.ts'
+import type { SameKindCheck } from '../../../simulator/node/parts/part-context.ts'
+import type { Load } from '../../../simulator/node/work.ts'
 import type { ModelConnections, Outgoing } from './model-connections.ts'
 import type { DurationRange } from './timer-encoding.ts'
 

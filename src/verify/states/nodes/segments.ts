@@ -1,5 +1,5 @@
-import { type Disconnected, parseConnection } from '../../../node/connection.ts'
-import type { AnyMessage, Connection, NodeId } from '../../../node/context.ts'
+import { type Disconnected, parseConnection } from '../../../simulator/node/connection.ts'
+import type { AnyMessage, Connection, NodeId } from '../../../simulator/node/context.ts'
 
 /**
  * The types of segment on a connection. The first three arrive in order. `crash` may overtake any

@@ -6,7 +6,7 @@
  * constants stored in its state. The model checker keeps nodes separate and cannot model such a
  * change. Each state and message therefore lists its shared objects, and mutating one is an error.
  */
-import { isObject, listChildren } from '../../../data/kind.ts'
+import { isObject, listChildren } from '../../../simulator/data/kind.ts'
 
 /** The sharing information of a state or a message. */
 export interface Sharing {

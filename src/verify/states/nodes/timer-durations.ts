@@ -1,4 +1,4 @@
-import { UsageError } from '../../../kernel/errors.ts'
+import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { roundToTicks } from './clock.ts'
 import type { LocalRules } from './local-state.ts'
 import { type DurationRange, encodeTimer } from './timer-encoding.ts'

@@ -4,10 +4,10 @@ import {
   type Property,
   type Rule,
   toViolationMessage,
-} from '../../../checkers/property.ts'
-import { clone } from '../../../data/clone.ts'
-import { equal, identical } from '../../../data/equal.ts'
-import { stateFingerprint } from '../../../data/fingerprint.ts'
+} from '../../../simulator/checkers/property.ts'
+import { clone } from '../../../simulator/data/clone.ts'
+import { equal, identical } from '../../../simulator/data/equal.ts'
+import { stateFingerprint } from '../../../simulator/data/fingerprint.ts'
 import type { Call, CallLog } from '../../audit/calls.ts'
 import { describeLayout, Layouts } from '../../audit/layouts.ts'
 import { FingerprintSet } from '../../order/fingerprints.ts'

@@ -4,13 +4,13 @@
  * client history, and each output of a step updates them. A run may end anywhere, so a final check
  * runs in every state in which the memories or the history are new.
  */
-import type { Operation } from '../../../checkers/history.ts'
-import type { Ending, Property, Rule } from '../../../checkers/property.ts'
-import { clone } from '../../../data/clone.ts'
-import { stateFingerprint } from '../../../data/fingerprint.ts'
-import { UsageError } from '../../../kernel/errors.ts'
-import type { NodeId } from '../../../node/context.ts'
-import type { AnyRecord, Output } from '../../../node/effects.ts'
+import type { Operation } from '../../../simulator/checkers/history.ts'
+import type { Ending, Property, Rule } from '../../../simulator/checkers/property.ts'
+import { clone } from '../../../simulator/data/clone.ts'
+import { stateFingerprint } from '../../../simulator/data/fingerprint.ts'
+import { UsageError } from '../../../simulator/kernel/errors.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
+import type { AnyRecord, Output } from '../../../simulator/node/effects.ts'
 import { describeLayout } from '../../audit/layouts.ts'
 import type { StepViolation } from '../nodes/local-state.ts'
 import type { HistoryStep } from '../nodes/recording-context.ts'

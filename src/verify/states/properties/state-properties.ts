@@ -1,4 +1,8 @@
-import { type Answer, type Property, toViolationMessage } from '../../../checkers/property.ts'
+import {
+  type Answer,
+  type Property,
+  toViolationMessage,
+} from '../../../simulator/checkers/property.ts'
 import type { Call, CallLog } from '../../audit/calls.ts'
 import { FingerprintSet } from '../../order/fingerprints.ts'
 import { GrowingInts } from '../../order/growing-ints.ts'

@@ -1,4 +1,4 @@
-import type { WatchedNodes } from '../../../checkers/property.ts'
+import type { WatchedNodes } from '../../../simulator/checkers/property.ts'
 import type { Configurations } from '../configurations.ts'
 import type { LocalState } from '../nodes/local-state.ts'
 

@@ -1,5 +1,5 @@
-import { type Property, toViolationMessage } from '../../../checkers/property.ts'
-import type { NodeId } from '../../../node/context.ts'
+import { type Property, toViolationMessage } from '../../../simulator/checkers/property.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import type { LocalState, StepViolation } from '../nodes/local-state.ts'
 
 /** Checks one step of a node against the properties that compare its states before and after. */

@@ -1,4 +1,4 @@
-import type { EventKind } from '../../../trace/journal.ts'
+import type { EventKind } from '../../../simulator/trace/journal.ts'
 import type { Scene } from '../scene.ts'
 
 /** Of a marker, in pixels. */

@@ -1,4 +1,4 @@
-import type { EventKind } from '../../../trace/journal.ts'
+import type { EventKind } from '../../../simulator/trace/journal.ts'
 import { entriesInView, entryToX, getOpacity, type Scene } from '../scene.ts'
 import { landmarkKinds, paintMark } from './event-marks.ts'
 import type { Labels } from './labels.ts'

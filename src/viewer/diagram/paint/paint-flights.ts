@@ -1,4 +1,4 @@
-import { formatMessageLabel } from '../../../trace/message-text.ts'
+import { formatMessageLabel } from '../../../simulator/trace/message-text.ts'
 import type { DeliveryStatus, Flight } from '../../model/flights.ts'
 import { computeFlightPath, type FlightPath } from '../flight-paths.ts'
 import { getOpacity, type Scene, timeToX } from '../scene.ts'

@@ -1,5 +1,5 @@
-import { describeFault } from '../../../faults/describe.ts'
-import type { Fault } from '../../../faults/fault.ts'
+import { describeFault } from '../../../simulator/faults/describe.ts'
+import type { Fault } from '../../../simulator/faults/fault.ts'
 import type { Colours } from '../colours.ts'
 import { entriesInView, entryToX, getOpacity, type Scene } from '../scene.ts'
 import { landmarkKinds, paintMark, traceCross } from './event-marks.ts'

@@ -1,4 +1,4 @@
-import { formatTime } from '../../../kernel/time.ts'
+import { formatTime } from '../../../simulator/kernel/time.ts'
 import type { Axis } from '../../model/axis.ts'
 import type { VisibleRange } from '../../viewport.ts'
 import { positionToX, type Scene } from '../scene.ts'

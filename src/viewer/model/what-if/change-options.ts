@@ -1,12 +1,12 @@
 // Lists the changes with which the user can re-run a run ("what if"). A flight is one copy of a
 // message, from sending to delivery or loss. An entry is an index into the run's event log.
 
-import { equal } from '../../../data/equal.ts'
 import type { Recording } from '../../../explore/recording/recording.ts'
-import { describeFault } from '../../../faults/describe.ts'
-import type { Fault, TimedFault } from '../../../faults/fault.ts'
-import { type Micros, ms } from '../../../kernel/time.ts'
-import type { Plan } from '../../../simulation/scenario/plan.ts'
+import { equal } from '../../../simulator/data/equal.ts'
+import { describeFault } from '../../../simulator/faults/describe.ts'
+import type { Fault, TimedFault } from '../../../simulator/faults/fault.ts'
+import { type Micros, ms } from '../../../simulator/kernel/time.ts'
+import type { Plan } from '../../../simulator/simulation/scenario/plan.ts'
 import type { Flight } from '../flights.ts'
 import type { ShownRun } from '../shown-run.ts'
 import { type Change, delayPin, dropPin } from './changes.ts'

@@ -1,11 +1,11 @@
 import { describePin } from '../../../explore/explain/script.ts'
 import type { LiveScenario } from '../../../explore/recording/live-scenario.ts'
 import type { Recording } from '../../../explore/recording/recording.ts'
-import { describeTimedFault } from '../../../faults/describe.ts'
-import type { TimedFault } from '../../../faults/fault.ts'
-import { formatTime, type Micros } from '../../../kernel/time.ts'
-import type { Plan } from '../../../simulation/scenario/plan.ts'
-import type { Pin } from '../../../simulation/transport/pinned-network.ts'
+import { describeTimedFault } from '../../../simulator/faults/describe.ts'
+import type { TimedFault } from '../../../simulator/faults/fault.ts'
+import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
+import type { Plan } from '../../../simulator/simulation/scenario/plan.ts'
+import type { Pin } from '../../../simulator/simulation/transport/pinned-network.ts'
 import { createFuturePlan } from './future.ts'
 
 /** A what-if change to a run. Plain JSON, so that it can be stored in the URL. */

@@ -1,5 +1,5 @@
-import { formatTime, type Micros } from '../../../kernel/time.ts'
-import type { Violation } from '../../../simulation/properties/violation.ts'
+import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
+import type { Violation } from '../../../simulator/simulation/properties/violation.ts'
 import type { LaneMark } from '../lane-marks.ts'
 import type { ShownRun } from '../shown-run.ts'
 

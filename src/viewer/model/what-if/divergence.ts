@@ -1,4 +1,4 @@
-import { equal } from '../../../data/equal.ts'
+import { equal } from '../../../simulator/data/equal.ts'
 import type { Timeline } from '../timeline.ts'
 
 /** The index of the first event at which two runs differ; `null` if they are identical. */

@@ -4,9 +4,9 @@
 
 import { formatAnnotatedEvent, truncateLine } from '../../../explore/explain/event-text.ts'
 import type { LiveScenario } from '../../../explore/recording/live-scenario.ts'
-import { formatTime, type Micros } from '../../../kernel/time.ts'
-import type { Plan } from '../../../simulation/scenario/plan.ts'
-import { describeStateChanges } from '../../../trace/state-changes.ts'
+import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
+import type { Plan } from '../../../simulator/simulation/scenario/plan.ts'
+import { describeStateChanges } from '../../../simulator/trace/state-changes.ts'
 import { ConeRelation, computeCone } from '../cone.ts'
 import type { ShownRun } from '../shown-run.ts'
 import { createFuturePlan } from './future.ts'

@@ -1,6 +1,6 @@
 import type { Recording } from '../../../explore/recording/recording.ts'
-import type { Micros } from '../../../kernel/time.ts'
-import type { Plan } from '../../../simulation/scenario/plan.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { Plan } from '../../../simulator/simulation/scenario/plan.ts'
 import { pinMessagesUntil } from './pins.ts'
 
 /**

@@ -2,8 +2,8 @@
 // in µs, and `damage` any corruption in transit.
 
 import type { Recording } from '../../../explore/recording/recording.ts'
-import type { Micros } from '../../../kernel/time.ts'
-import type { Pin } from '../../../simulation/transport/pinned-network.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { Pin } from '../../../simulator/simulation/transport/pinned-network.ts'
 
 /** Pins that reproduce the delivery of every message sent up to `until` (µs). */
 export function pinMessagesUntil({ sent, nodes }: Recording, until: Micros): Pin[] {

@@ -1,4 +1,4 @@
-import { formatTime, ms } from '../../../kernel/time.ts'
+import { formatTime, ms } from '../../../simulator/kernel/time.ts'
 import type { BatchMaster } from '../../../systems/batch/master-state.ts'
 import type { BatchWorker } from '../../../systems/batch/worker-state.ts'
 import type { ViewedNode } from './protocol-view.ts'

@@ -1,6 +1,6 @@
 import type { ComponentType } from 'preact'
 import type { NodeSnapshot } from '../../../explore/recording/rewinder.ts'
-import type { NodeId } from '../../../node/context.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import type { NodeStatus } from '../../model/lane-marks.ts'
 
 /** A node's current state, as passed to a view. */

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { always } from '../../../../src/checkers/always.ts'
 import { explain } from '../../../../src/explore/explain/explain.ts'
 import { explanationText } from '../../../../src/explore/explain/explanation-text.ts'
-import { ms, seconds } from '../../../../src/kernel/time.ts'
-import { uniform } from '../../../../src/network/latency.ts'
-import { cluster, defineNode } from '../../../../src/node/define-node.ts'
-import { scenario } from '../../../../src/simulation/scenario/define-scenario.ts'
-import { planOf } from '../../../../src/simulation/scenario/plan.ts'
+import { always } from '../../../../src/simulator/checkers/always.ts'
+import { ms, seconds } from '../../../../src/simulator/kernel/time.ts'
+import { uniform } from '../../../../src/simulator/network/latency.ts'
+import { cluster, defineNode } from '../../../../src/simulator/node/define-node.ts'
+import { scenario } from '../../../../src/simulator/simulation/scenario/define-scenario.ts'
+import { planOf } from '../../../../src/simulator/simulation/scenario/plan.ts'
 
 type Message = { type: 'rumour'; known: string[] }
 

@@ -1,11 +1,11 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { UsageError } from '../../../../src/kernel/errors.ts'
 import {
   loadSpread,
   replicationFactor,
   sameMembersSamePlacement,
 } from '../../../../src/protocols/consistent-hashing/placement/properties.ts'
+import { UsageError } from '../../../../src/simulator/kernel/errors.ts'
 import { cases } from '../../../cases.ts'
 import { algorithms, keySets, keys, memberships, nodes } from './memberships.ts'
 

@@ -18,7 +18,7 @@ import {
   type VerifyBounds,
   verify,
 } from '../../../../src/index.ts'
-import { Random } from '../../../../src/kernel/random.ts'
+import { Random } from '../../../../src/simulator/kernel/random.ts'
 import { cases } from '../../../cases.ts'
 
 type Message = Disconnected | { type: 'word'; word: string }

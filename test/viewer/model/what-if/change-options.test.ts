@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { liveScenario } from '../../../../src/explore/recording/live-scenario.ts'
-import { ms } from '../../../../src/kernel/time.ts'
-import { planOf } from '../../../../src/simulation/scenario/plan.ts'
+import { ms } from '../../../../src/simulator/kernel/time.ts'
+import { planOf } from '../../../../src/simulator/simulation/scenario/plan.ts'
 import { createShownRun } from '../../../../src/viewer/model/shown-run.ts'
 import {
   type ChangeOption,

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
 import { liveScenario } from '../../../../src/explore/recording/live-scenario.ts'
 import { recordRun } from '../../../../src/explore/recording/recording.ts'
-import { planOf } from '../../../../src/simulation/scenario/plan.ts'
-import { simulate } from '../../../../src/simulation/simulate.ts'
-import { toPin } from '../../../../src/simulation/transport/pinned-network.ts'
+import { planOf } from '../../../../src/simulator/simulation/scenario/plan.ts'
+import { simulate } from '../../../../src/simulator/simulation/simulate.ts'
+import { toPin } from '../../../../src/simulator/simulation/transport/pinned-network.ts'
 import { Timeline } from '../../../../src/viewer/model/timeline.ts'
 import {
   applyChanges,

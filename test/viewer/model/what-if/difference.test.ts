@@ -2,9 +2,9 @@ import { expect, it } from 'vitest'
 import raftWorld from '../../../../scenarios/raft/bugs/forgets-its-vote.ts'
 import commitWorld from '../../../../scenarios/two-phase-commit/all-vote-yes.ts'
 import { liveScenario } from '../../../../src/explore/recording/live-scenario.ts'
-import { ms } from '../../../../src/kernel/time.ts'
-import { planOf } from '../../../../src/simulation/scenario/plan.ts'
-import type { Scenario } from '../../../../src/simulation/scenario/scenario.ts'
+import { ms } from '../../../../src/simulator/kernel/time.ts'
+import { planOf } from '../../../../src/simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../../../src/simulator/simulation/scenario/scenario.ts'
 import {
   computeLaneMarks,
   inferStatus,

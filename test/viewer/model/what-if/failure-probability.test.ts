@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import raftWorld from '../../../../scenarios/raft/bugs/forgets-its-vote.ts'
 import { liveScenario } from '../../../../src/explore/recording/live-scenario.ts'
-import { planOf } from '../../../../src/simulation/scenario/plan.ts'
+import { planOf } from '../../../../src/simulator/simulation/scenario/plan.ts'
 import { createShownRun } from '../../../../src/viewer/model/shown-run.ts'
 import {
   describeTurningPoint,

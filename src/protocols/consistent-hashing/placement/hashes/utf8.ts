@@ -1,4 +1,4 @@
-import { invalidValue } from '../../../../options/messages.ts'
+import { invalidValue } from '../../../../simulator/options/messages.ts'
 
 /**
  * The bytes of the text encoded last; only the first `length` that `encodeUtf8` returned are

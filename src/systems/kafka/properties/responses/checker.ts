@@ -1,4 +1,4 @@
-import type { Answer } from '../../../../checkers/property.ts'
+import type { Answer } from '../../../../simulator/checkers/property.ts'
 import type { KafkaBroker } from '../../broker/state.ts'
 import type { Entry } from '../../log/log.ts'
 import type { Header, Request, Response } from '../../requests.ts'

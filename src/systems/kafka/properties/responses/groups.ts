@@ -1,5 +1,5 @@
-import type { Answer } from '../../../../checkers/property.ts'
-import { equal } from '../../../../data/equal.ts'
+import type { Answer } from '../../../../simulator/checkers/property.ts'
+import { equal } from '../../../../simulator/data/equal.ts'
 import type { GroupRecord, Member } from '../../coordinators/state.ts'
 import type { Entry } from '../../log/log.ts'
 import type { Messages } from '../../messages.ts'

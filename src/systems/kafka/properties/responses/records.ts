@@ -1,5 +1,5 @@
-import type { Answer } from '../../../../checkers/property.ts'
-import { equal } from '../../../../data/equal.ts'
+import type { Answer } from '../../../../simulator/checkers/property.ts'
+import { equal } from '../../../../simulator/data/equal.ts'
 import type { Entry, ProducerStamp } from '../../log/log.ts'
 import type { Messages } from '../../messages.ts'
 import { getTopicSettings, type Settings } from '../../options.ts'

@@ -1,4 +1,4 @@
-import type { Answer } from '../../../../checkers/property.ts'
+import type { Answer } from '../../../../simulator/checkers/property.ts'
 import type { Transaction } from '../../coordinators/state.ts'
 import type { Entry } from '../../log/log.ts'
 import type { Messages } from '../../messages.ts'

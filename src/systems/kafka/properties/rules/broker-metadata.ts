@@ -1,5 +1,5 @@
-import type { Answer, NodeView } from '../../../../checkers/property.ts'
-import { equal } from '../../../../data/equal.ts'
+import type { Answer, NodeView } from '../../../../simulator/checkers/property.ts'
+import { equal } from '../../../../simulator/data/equal.ts'
 import type { KafkaBroker } from '../../broker/state.ts'
 import { kafkaBroker } from '../../kafka.ts'
 import { applyEntry, createEmptyImage, type MetadataImage } from '../../metadata.ts'

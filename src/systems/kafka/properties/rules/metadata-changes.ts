@@ -2,7 +2,7 @@
 // KIP-966. ISR is a partition's set of in-sync replicas, and ELR its eligible leader replicas. The
 // checker shares no decision with the controller, so that it does not share its bugs.
 
-import type { Answer } from '../../../../checkers/property.ts'
+import type { Answer } from '../../../../simulator/checkers/property.ts'
 import { kafkaController } from '../../kafka.ts'
 import type { Entry } from '../../log/log.ts'
 import type { Message, Messages } from '../../messages.ts'

@@ -1,4 +1,8 @@
-import { type Answer, filterByKind, type NodeView } from '../../../../checkers/property.ts'
+import {
+  type Answer,
+  filterByKind,
+  type NodeView,
+} from '../../../../simulator/checkers/property.ts'
 import type { ActiveController, KafkaController } from '../../controller/state.ts'
 import { kafkaController } from '../../kafka.ts'
 import { getEndPosition, type Position } from '../../log/log.ts'

@@ -1,0 +1,170 @@
+// A simulated client of a key-value store, which records its reads and writes in the history.
+
+import type { RegisterInput } from '../../simulator/checkers/models/register.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import type { NodeId, ProgramContext, Wait } from '../../simulator/node/context.ts'
+import { defineProgram } from '../../simulator/node/define-node.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
+import type { KeyValueRequest, KeyValueResponse } from '../key-value.ts'
+import { type ClientProgress, createOperationsReturnProperty } from './client-progress.ts'
+import { registerWorkload } from './mixes.ts'
+import { createThinkTimeSampler, type PaceOptions, paceShape } from './pace.ts'
+import type { Workload } from './workload.ts'
+import { checkWorkload } from './workload.ts'
+
+export interface KeyValueClientOptions extends PaceOptions {
+  /** The servers to send requests to. */
+  readonly servers: readonly NodeId[]
+  /**
+   * The operation generator.
+   * @defaultValue `registerWorkload()`
+   */
+  readonly workload?: Workload<RegisterInput>
+  /**
+   * The number of operations.
+   * @defaultValue 10
+   */
+  readonly operations?: number
+  /**
+   * How long to wait for a response before trying the next server, in µs.
+   * @defaultValue 300 ms
+   */
+  readonly timeout?: Micros
+  /**
+   * How long to retry an operation before leaving it indeterminate and moving on, in µs. By default
+   * it retries forever.
+   */
+  readonly giveUpAfter?: Micros
+}
+
+/** A planned operation, with the think time before it (`after`) in µs. */
+export interface KeyValueClientOperation {
+  readonly after: Micros
+  readonly input: RegisterInput
+}
+
+/** The state of a key-value client. */
+export interface KeyValueClient extends ClientProgress {
+  /**
+   * The counter of the client's latest write. Persistent, so that no two of its writes share a
+   * version.
+   */
+  counter: number
+}
+
+type Message = KeyValueRequest | KeyValueResponse
+type Ctx = ProgramContext<Message, KeyValueClientOptions>
+
+const defaultWorkload: Workload<RegisterInput> = registerWorkload()
+
+const definition = defineProgram<KeyValueClient, Message, KeyValueClientOptions>(
+  'key-value-client',
+  {
+    client: true,
+    persistent: ['counter'],
+    // `favourite` is the server currently used; `over` counts finished operations.
+    initial: ({ servers }) => ({ favourite: servers[0]!, counter: 0, over: 0, planned: 0 }),
+    operations(options, random, { self }) {
+      const { workload = defaultWorkload } = options
+      const drawThinkTime = createThinkTimeSampler(options)
+      return Array.from(
+        { length: options.operations ?? 10 },
+        (_, index): KeyValueClientOperation => ({
+          after: drawThinkTime(random),
+          input: workload.next(random, self, index + 1),
+        }),
+      )
+    },
+    *run(state, ctx) {
+      const operations = ctx.operations as readonly KeyValueClientOperation[]
+      const { giveUpAfter = Number.POSITIVE_INFINITY, servers } = ctx.options
+      state.planned = operations.length
+      // Clients begin at different servers, as behind a load balancer.
+      state.favourite = ctx.random.pick(servers)
+      for (const { after: thinkTime, input } of operations) {
+        yield* ctx.sleep(thinkTime)
+        // Records the invocation in the history. Without `complete`, it stays indeterminate.
+        const operation = ctx.invoke(input)
+        const output = yield* executeOperation(state, ctx, input, ctx.now + giveUpAfter)
+        state.over++
+        if (output !== null) ctx.complete(operation, output.value)
+      }
+    },
+  },
+)
+
+const checkOptions = is.options<KeyValueClientOptions>(
+  {
+    servers: is.list(is.name(), { min: 1 }),
+    ...paceShape,
+    workload: checkWorkload,
+    operations: is.integer({ min: 0 }),
+    timeout: is.time(),
+    // `is.limit` also accepts `Infinity`.
+    giveUpAfter: is.limit(is.number({ min: 0 })),
+  },
+  ['servers'],
+)
+
+/**
+ * A key-value store client that tries each server in turn until one responds. For a write, it first
+ * reads the latest version and picks a higher one, so that retries are idempotent.
+ */
+export const keyValueClient = withParsedOptions(definition, (options: KeyValueClientOptions) =>
+  checkOptions(options, 'keyValueClient()'),
+)
+
+/** Returns the operation's output, or `null` if the deadline passed. */
+function* executeOperation(
+  state: KeyValueClient,
+  ctx: Ctx,
+  input: RegisterInput,
+  deadline: Micros,
+): Wait<{ value: unknown } | null> {
+  const key = `${input.key ?? ''}`
+  if (input.f === 'read') {
+    const response = yield* callWithRetries(state, ctx, { type: 'get', key }, deadline)
+    return response?.type === 'got' ? { value: response.value } : null
+  }
+  const latest = yield* callWithRetries(state, ctx, { type: 'version', key }, deadline)
+  if (latest?.type !== 'versionRead') return null
+  state.counter = Math.max(state.counter, latest.counter) + 1
+  const put = {
+    type: 'put',
+    key,
+    counter: state.counter,
+    writer: ctx.self,
+    value: input.value,
+  } as const
+  const written = yield* callWithRetries(state, ctx, put, deadline)
+  return written === null ? null : { value: null }
+}
+
+/**
+ * Tries each server in turn until one responds. Returns `null` once the client's clock reaches
+ * `deadline`.
+ */
+function* callWithRetries(
+  state: KeyValueClient,
+  ctx: Ctx,
+  request: KeyValueRequest,
+  deadline: Micros,
+): Wait<KeyValueResponse | null> {
+  const { servers, timeout = ms(300) } = ctx.options
+  while (ctx.now < deadline) {
+    const response = (yield* ctx.call(state.favourite, request, timeout)) as KeyValueResponse | null
+    if (response !== null && response.type !== 'unavailable') return response
+    state.favourite = servers[(servers.indexOf(state.favourite) + 1) % servers.length]!
+    if (response !== null) yield* ctx.sleep(ms(10))
+  }
+  return null
+}
+
+/** Once faults stop, every operation of a key-value client returns, within `within` µs if given. */
+export function everyKeyValueOperationReturns(
+  options: { readonly within?: Micros } = {},
+): Property {
+  return createOperationsReturnProperty(keyValueClient, options)
+}

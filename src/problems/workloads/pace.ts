@@ -1,0 +1,40 @@
+import { sampleExponential } from '../../simulator/kernel/logarithm.ts'
+import type { Random } from '../../simulator/kernel/random.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import * as is from '../../simulator/options/checks.ts'
+import { invalid } from '../../simulator/options/messages.ts'
+
+/** A client's request rate, given as either a think time range or a rate. */
+export interface PaceOptions {
+  /**
+   * The range of the delay before each operation, in µs.
+   * @defaultValue 0–200 ms
+   */
+  readonly thinkTime?: readonly [min: Micros, max: Micros]
+  /**
+   * Operations per second, not counting response time. Delays are exponential (a Poisson process).
+   */
+  readonly rate?: number
+}
+
+/** The validators of `PaceOptions`. */
+export const paceShape: is.Shape<PaceOptions> = {
+  thinkTime: is.range({ example: '[ms(1), ms(50)]', min: 0 }),
+  rate: is.satisfying<number>(
+    'operations a second, more than 0',
+    (rate) => Number.isFinite(rate) && rate > 0,
+  ),
+}
+
+/**
+ * Creates a function that samples think times, in µs.
+ * @throws UsageError if both `thinkTime` and `rate` are given.
+ */
+export function createThinkTimeSampler(options: PaceOptions): (random: Random) => Micros {
+  if (options.thinkTime !== undefined && options.rate !== undefined)
+    throw invalid('Expected either thinkTime or rate of a client, got both.')
+  const { thinkTime: [min, max] = [0, ms(200)], rate } = options
+  if (rate === undefined) return (random) => random.int(min, max)
+  const mean = 1_000_000 / rate
+  return (random) => Math.round(mean * sampleExponential(random.bits()))
+}

@@ -1,0 +1,101 @@
+import type { RegisterInput } from '../../simulator/checkers/models/register.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Context, NodeId } from '../../simulator/node/context.ts'
+import type { NodeParts } from '../../simulator/node/definition-fields.ts'
+import * as is from '../../simulator/options/checks.ts'
+import type { ClientProgress } from './client-progress.ts'
+import { registerWorkload } from './mixes.ts'
+import { createThinkTimeSampler, type PaceOptions, paceShape } from './pace.ts'
+import type { Workload } from './workload.ts'
+import { checkWorkload } from './workload.ts'
+
+/** Options for a client of read/write registers. */
+export interface RegisterClientOptions extends PaceOptions {
+  /**
+   * The operation generator.
+   * @defaultValue `registerWorkload()`
+   */
+  readonly workload?: Workload<RegisterInput>
+  /**
+   * The number of operations.
+   * @defaultValue 10
+   */
+  readonly operations?: number
+}
+
+/** The validators of `RegisterClientOptions`. */
+export const registerClientShape: is.Shape<RegisterClientOptions> = {
+  ...paceShape,
+  workload: checkWorkload,
+  operations: is.integer({ min: 0 }),
+}
+
+/** The state of a register client. */
+export interface RegisterClient extends ClientProgress {
+  /** The operation in progress, with its id in the history. */
+  current: { readonly operation: number; readonly input: RegisterInput } | null
+}
+
+interface PlannedOperation {
+  /** The think time before the operation, in µs. */
+  readonly after: Micros
+  readonly input: RegisterInput
+}
+
+type Ctx<Options> = Context<never, Options, 'next'>
+
+/**
+ * Returns the node definition shared by clients that run register operations one at a time through
+ * a system's client library, which is embedded in the node. `startOperation` issues the current
+ * operation, and its response handler must call `endOperation`.
+ */
+export function registerClient<Options extends RegisterClientOptions>(
+  getServers: (options: Options) => readonly NodeId[],
+  startOperation: (state: RegisterClient, input: RegisterInput, ctx: Ctx<Options>) => void,
+) {
+  return {
+    client: true,
+    initial: (options) => ({
+      // The server currently used.
+      favourite: getServers(options)[0] ?? '',
+      // The number of finished operations.
+      over: 0,
+      planned: options.operations ?? 10,
+      current: null,
+    }),
+    // Generates the workload up front; handlers read it as `ctx.operations`.
+    operations(options, random, { self }) {
+      const { workload = registerWorkload(), operations = 10 } = options
+      const drawThinkTime = createThinkTimeSampler(options)
+      return Array.from({ length: operations }, (_, index): PlannedOperation => {
+        const after = drawThinkTime(random)
+        return { after, input: workload.next(random, self, index + 1) }
+      })
+    },
+    boot(state, ctx) {
+      state.planned = ctx.operations.length
+      scheduleNextOperation(state, ctx)
+    },
+    timeout: {
+      next(state, ctx) {
+        const { input } = ctx.operations[state.over] as PlannedOperation
+        state.current = { operation: ctx.invoke(input), input }
+        startOperation(state, input, ctx)
+      },
+    },
+    // This timer follows the monotonic clock.
+    steady: ['next'],
+  } satisfies Partial<NodeParts<RegisterClient, never, Options, 'next', never>>
+}
+
+/** Finishes the current operation, whatever its outcome, and schedules the next. */
+export function endOperation<Options>(state: RegisterClient, ctx: Ctx<Options>): void {
+  state.current = null
+  state.over++
+  scheduleNextOperation(state, ctx)
+}
+
+function scheduleNextOperation<Options>(state: RegisterClient, ctx: Ctx<Options>): void {
+  const planned = ctx.operations[state.over] as PlannedOperation | undefined
+  if (planned !== undefined) ctx.after(planned.after, 'next')
+}

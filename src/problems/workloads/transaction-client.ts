@@ -1,0 +1,123 @@
+import type { Random } from '../../simulator/kernel/random.ts'
+import { type Micros, ms, seconds } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import { defineProgram } from '../../simulator/node/define-node.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import * as is from '../../simulator/options/checks.ts'
+import type { CommitRequest, CommitResponse } from '../atomic-commit.ts'
+import { createThinkTimeSampler, type PaceOptions, paceShape } from './pace.ts'
+import { checkWorkload } from './workload.ts'
+
+/** A generator of distributed transactions. */
+export interface TransactionWorkload<Input = unknown> {
+  readonly name: string
+  /** Generates a client's next transaction. `number` counts that client's transactions from 1. */
+  next(random: Random, client: NodeId, number: number): Input
+  /** Splits a transaction into each participant's operations (its work). */
+  work(input: Input): Readonly<Record<NodeId, unknown>>
+  /** Combines the participants' reads into the transaction's output. */
+  output(input: Input, results: Readonly<Record<NodeId, unknown>>): unknown
+}
+
+export interface TransactionClientOptions extends PaceOptions {
+  /** The coordinators. Each transaction goes to a random one. */
+  readonly coordinators: readonly NodeId[]
+  readonly workload: TransactionWorkload
+  /**
+   * The number of transactions.
+   * @defaultValue 10
+   */
+  readonly operations?: number
+  /**
+   * How long to wait for the outcome before leaving it indeterminate, in µs.
+   * @defaultValue 1 s
+   */
+  readonly timeout?: Micros
+}
+
+/** A planned transaction, with the think time before it (`after`) in µs. */
+export interface TransactionClientOperation<Input = unknown> {
+  readonly after: Micros
+  readonly coordinator: NodeId
+  readonly input: Input
+}
+
+/** The state of a transaction client. */
+export interface TransactionClient {
+  /** The number of its latest request. */
+  request: number
+  committed: number
+  aborted: number
+  /** The number of transactions with an unknown outcome. */
+  open: number
+}
+
+const definition = defineProgram<
+  TransactionClient,
+  CommitRequest | CommitResponse,
+  TransactionClientOptions
+>('transaction-client', {
+  client: true,
+  persistent: ['request'],
+  initial: () => ({ request: 0, committed: 0, aborted: 0, open: 0 }),
+  operations(options, random, { self }) {
+    const { workload, coordinators, operations = 10 } = options
+    const drawThinkTime = createThinkTimeSampler(
+      options.rate === undefined ? { thinkTime: [0, ms(100)], ...options } : options,
+    )
+    return Array.from(
+      { length: operations },
+      (_, index): TransactionClientOperation => ({
+        after: drawThinkTime(random),
+        coordinator: random.pick(coordinators),
+        input: workload.next(random, self, index + 1),
+      }),
+    )
+  },
+  *run(state, ctx) {
+    const { workload, timeout = seconds(1) } = ctx.options
+    for (const {
+      after,
+      coordinator,
+      input,
+    } of ctx.operations as readonly TransactionClientOperation[]) {
+      yield* ctx.sleep(after)
+      // Records the invocation in the history; `complete` or `fail` records its outcome.
+      const operation = ctx.invoke(input)
+      const request = ++state.request
+      const response = yield* ctx.call(
+        coordinator,
+        { type: 'begin', request, work: workload.work(input) },
+        timeout,
+      )
+      if (response?.type !== 'outcome') state.open++
+      else if (response.decision === 'abort') {
+        state.aborted++
+        ctx.fail(operation, 'aborted')
+      } else {
+        state.committed++
+        ctx.complete(operation, workload.output(input, response.results))
+      }
+    }
+  },
+})
+
+const checkOptions = is.options<TransactionClientOptions>(
+  {
+    coordinators: is.list(is.name(), { min: 1 }),
+    ...paceShape,
+    workload: checkWorkload,
+    operations: is.integer({ min: 0 }),
+    timeout: is.time(),
+  },
+  ['coordinators', 'workload'],
+)
+
+/**
+ * A client that runs transactions one at a time, without retries. An abort is recorded as a failed
+ * operation.
+ */
+export const transactionClient = withParsedOptions(
+  definition,
+  (options: TransactionClientOptions) => checkOptions(options, 'transactionClient()'),
+)

@@ -1,0 +1,169 @@
+/**
+ * One step of a node: dispatching an input to its handler, and creating its initial and recovered
+ * states. The simulator, the model checker and nested protocols all use these functions, and differ
+ * only in the context that carries out the handler's effects. The contexts validate their arguments
+ * with `argument-checks.ts`.
+ *
+ * The event loop inlines the delivery of ordinary messages. test/simulator/node/step.test.ts checks that it
+ * matches `step`.
+ */
+import { formatValue } from '../data/format.ts'
+import { classify, isObject } from '../data/kind.ts'
+import { findUnsupported } from '../data/validate.ts'
+import { UsageError } from '../kernel/errors.ts'
+import type { AnyMessage, Context, NodeId, ProgramContext, Synced } from './context.ts'
+import type { NodeDefinition, NodeSpec } from './definition.ts'
+
+type State = Record<string, unknown>
+
+/** An event that a node handles. `corrupted` is a damaged message, `synced` a completed fsync. */
+export type NodeInput =
+  | { readonly type: 'boot' }
+  | { readonly type: 'message'; readonly name: string; readonly message: AnyMessage }
+  | { readonly type: 'corrupted' }
+  | { readonly type: 'timeout'; readonly name: string; readonly key: string }
+  | { readonly type: 'synced'; readonly completion: string; readonly synced: Synced }
+
+/**
+ * Runs the handler for an input, which mutates `state`. An input without a handler is ignored,
+ * unless it is a timer or fsync that the node requested. An exception crashes the node and violates
+ * the built-in property `no-crash`.
+ *
+ * @throws UsageError if a timer or an fsync has no handler; see also {@link checkResult}.
+ */
+export function step(
+  definition: NodeDefinition,
+  state: object,
+  input: NodeInput,
+  context: Context,
+): void {
+  // Only generator nodes use the `ProgramContext` methods, and they have no handlers.
+  const ctx = context as Context & ProgramContext
+  let result: unknown
+  switch (input.type) {
+    case 'message':
+      result = definition.on.get(input.name)?.(state, input.message, ctx)
+      break
+    case 'timeout':
+      result = (
+        definition.timeout.get(input.name) ?? throwMissingTimeoutHandler(definition, input.name)
+      )(state, ctx, input.key)
+      break
+    case 'boot':
+      result = definition.boot?.(state, ctx)
+      break
+    case 'corrupted':
+      result = definition.corrupted?.(state, ctx)
+      break
+    case 'synced': {
+      const handler =
+        definition.disk.get(input.completion) ??
+        throwMissingFsyncHandler(definition, input.completion)
+      result = handler(state, input.synced, ctx)
+      break
+    }
+    default:
+      input satisfies never
+  }
+  if (result !== undefined) checkResult(definition, state, result)
+}
+
+/**
+ * Checks what a handler returned. The value is ignored, which is harmless for an arrow function
+ * such as `(state) => state.queue.shift()`.
+ *
+ * @throws UsageError for a promise or a new state, where ignoring it would lose the handler's work.
+ */
+export function checkResult({ kind }: NodeDefinition, state: object, result: unknown): void {
+  if (!isObject(result) || result === state) return
+  if (isThenable(result))
+    throw new UsageError(
+      `Expected the handlers of the node '${kind}' to be synchronous, but one returned a promise; drop async and await, and use ctx.after, or defineProgram, whose run waits with yield*.`,
+    )
+  if (isNewState(state as State, result as State))
+    throw new UsageError(
+      `Expected the handlers of the node '${kind}' to mutate their state, but one returned a new state, which is ignored: ${formatValue(result)}; assign to its fields instead, as in state.count += 1.`,
+    )
+}
+
+export function isThenable(value: unknown): boolean {
+  return isObject(value) && typeof (value as { readonly then?: unknown }).then === 'function'
+}
+
+/** Whether a handler's result is an updated copy of the state, or of some of its fields. */
+function isNewState(state: State, result: State): boolean {
+  if (classify(result) !== 'record') return false
+  // Probably a message that the handler sent or received; these often share fields with the state.
+  if (typeof result.type === 'string' && !('type' in state)) return false
+  const fields = Object.keys(state)
+  const returned = Object.keys(result)
+  const isWhole = fields.length > 0 && fields.every((field) => field in result)
+  // An object with only some of the fields may have just been removed from the state, unless the
+  // state has no field that could have held it.
+  const isPartial =
+    returned.every((field) => field in state) &&
+    fields.every((field) => state[field] !== undefined && typeof state[field] !== 'object')
+  if (!isWhole && !isPartial) return false
+  if (returned.every((field) => Object.is(result[field], state[field]))) return false
+  return findUnsupported(state, (part) => (part === result ? 'the result' : null)) === null
+}
+
+/**
+ * Creates the state of a node that has never run.
+ * @throws UsageError if `initial` throws or does not return an object.
+ */
+export function createState({ definition, options, kind }: NodeSpec, self: NodeId): State {
+  let state: unknown
+  try {
+    state = definition.initial(options, self)
+  } catch (error) {
+    if (error instanceof UsageError) throw error
+    throw new UsageError(
+      `Expected initial of the node '${kind}' to return the state of ${self}, but it threw ${String(error)}; are its options right (${formatValue(options)})?`,
+      { cause: error },
+    )
+  }
+  if (!isObject(state))
+    throw new UsageError(
+      `Expected initial of the node '${kind}' to return its state, an object such as { … }, got ${String(state)}.`,
+    )
+  return state as State
+}
+
+/** The state after a crash: the initial state, with the persistent fields that survived. */
+export function recoverState(spec: NodeSpec, self: NodeId, persisted: State): State {
+  const { definition, options } = spec
+  const state = createState(spec, self)
+  for (const field of definition.persistent(options))
+    if (field in persisted) state[field] = persisted[field]
+  // `holding.revive` resets the volatile fields of nested protocols to their initial values.
+  definition.holding?.revive(state, options, self)
+  return state
+}
+
+/** Builds the `no-crash` violation for a handler that threw. */
+export function describeCrash(
+  self: NodeId,
+  kind: string,
+  error: unknown,
+): { message: string; stack?: string } {
+  const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
+  const stack = error instanceof Error ? error.stack : undefined
+  return {
+    message: `a handler of ${self} (${kind}) threw ${text}`,
+    ...(stack !== undefined && { stack }),
+  }
+}
+
+// Separate functions, to keep `step` small enough for V8 to inline.
+function throwMissingTimeoutHandler({ kind, timeout }: NodeDefinition, name: string): never {
+  throw new UsageError(
+    `Expected the node '${kind}' to have a handler timeout.${name}, as ctx.after('${name}') was called; it has ${[...timeout.keys()].join(', ') || 'none'}.`,
+  )
+}
+
+function throwMissingFsyncHandler({ kind }: NodeDefinition, completion: string): never {
+  throw new UsageError(
+    `Expected the node '${kind}' to have a handler disk.${completion}, as ctx.disk.fsync(…, '${completion}') was called.`,
+  )
+}

@@ -1,0 +1,172 @@
+import { describe, expect, it } from 'vitest'
+import { readHistory } from '../../../../src/simulator/checkers/formats/history-reader.ts'
+import { checkLogs, type LogOptions } from '../../../../src/simulator/checkers/logs/check.ts'
+
+/**
+ * Operations one after the other, such as `1 ok txn [[:send :x 1]] [[:send :x [0 1]]]`, in Jepsen's
+ * notation.
+ */
+function checkOperations(operations: readonly (readonly unknown[])[], options: LogOptions = {}) {
+  const lines = operations.flatMap(([process, type, f, given, returned = given]) => [
+    `{:process ${process}, :type :invoke, :f :${f}, :value ${given}}`,
+    `{:process ${process}, :type :${type}, :f :${f}, :value ${returned}}`,
+  ])
+  return checkLogs(readHistory(lines.join('\n')), options)
+}
+
+const send = (process: number, value: number, offset: number | 'nil' = value) =>
+  [process, 'ok', 'send', `[[:send :x ${value}]]`, `[[:send :x [${offset} ${value}]]]`] as const
+const poll = (process: number, ...records: string[]) =>
+  [process, 'ok', 'poll', '[[:poll]]', `[[:poll {:x [${records.join(' ')}]}]]`] as const
+/** Sent by one process, in order. */
+const sent = (count: number) => Array.from({ length: count }, (_, value) => send(0, value))
+
+describe('logs', () => {
+  it('are intact if each client polls everything that was sent, in order', () => {
+    const operations = [...sent(4), poll(1, '[0 0]', '[1 1]'), poll(1), poll(1, '[2 2]', '[3 3]')]
+    expect(checkOperations(operations, { drained: true })).toEqual({
+      verdict: 'valid',
+      anomalies: [],
+    })
+  })
+
+  it('may have gaps in their offsets', () => {
+    expect(checkOperations([send(0, 1, 3), send(0, 2, 9), poll(1, '[3 1]', '[9 2]')]).verdict).toBe(
+      'valid',
+    )
+  })
+
+  it.each([
+    [
+      'inconsistent-offsets',
+      [send(0, 1, 0), poll(1, '[0 1]'), send(0, 2, 0), poll(2, '[0 2]')],
+      'x holds 2 at 0',
+    ],
+    ['duplicate', [send(0, 1), poll(1, '[1 1]', '[2 1]')], '1 appears in x at 1, 2.'],
+    [
+      'lost-write',
+      [...sent(3), poll(1, '[0 0]', '[2 2]')],
+      'sent 1 at 1 to x, and it was never polled',
+    ],
+    [
+      'garbage-read',
+      [send(0, 1), poll(1, '[1 1]', '[2 7]')],
+      'got 7 at 2 of x, which was never sent',
+    ],
+    [
+      'G1a',
+      [[0, 'fail', 'send', '[[:send :x 1]]'], poll(1, '[0 1]')],
+      'though its send had failed',
+    ],
+    [
+      'precommitted-read',
+      [[0, 'ok', 'txn', '[[:send :x 1] [:poll]]', '[[:send :x [0 1]] [:poll {:x [[0 1]]}]]']],
+      'which it was still sending',
+    ],
+    [
+      'nonmonotonic-poll',
+      [...sent(2), poll(1, '[0 0]', '[1 1]'), poll(1, '[1 1]')],
+      'got 1 at 1 of x after 1 at 1',
+    ],
+    [
+      'poll-skip',
+      [...sent(3), poll(2, '[1 1]'), poll(1, '[0 0]'), poll(1, '[2 2]')],
+      'starting with 1 at 1',
+    ],
+    [
+      'int-nonmonotonic-poll',
+      [...sent(2), poll(1, '[1 1]', '[0 0]')],
+      'got 0 at 0 of x after 1 at 1',
+    ],
+    ['int-poll-skip', [...sent(3), poll(2, '[1 1]'), poll(1, '[0 0]', '[2 2]')], 'skipping 1'],
+    [
+      'nonmonotonic-send',
+      [send(0, 1, 5), send(0, 2, 4), poll(1, '[4 2]', '[5 1]')],
+      'sent 2 at 4 of x after 1 at 5',
+    ],
+    [
+      'int-nonmonotonic-send',
+      [
+        [0, 'ok', 'txn', '[[:send :x 1] [:send :x 2]]', '[[:send :x [5 1]] [:send :x [4 2]]]'],
+        poll(1, '[4 2]', '[5 1]'),
+      ],
+      'sent 2 at 4 of x after 1 at 5',
+    ],
+  ])('show %s', (name, operations, message) => {
+    const { verdict, anomalies } = checkOperations(operations)
+    expect(verdict).toBe('invalid')
+    const found = anomalies.find((anomaly) => anomaly.name === name)
+    expect(found?.examples[0]).toContain(message)
+    expect(
+      checkOperations(operations, { allow: anomalies.map((anomaly) => anomaly.name) }).verdict,
+    ).toBe('valid')
+  })
+
+  it('may interleave other records with the sends of a transaction', () => {
+    const both = [
+      0,
+      'ok',
+      'txn',
+      '[[:send :x 1] [:send :x 3]]',
+      '[[:send :x [1 1]] [:send :x [3 3]]]',
+    ]
+    const { verdict, anomalies } = checkOperations([
+      both,
+      send(2, 2),
+      poll(1, '[1 1]', '[2 2]', '[3 3]'),
+    ])
+    expect(verdict).toBe('valid')
+    expect(anomalies.map(({ name }) => name)).toEqual(['int-send-skip'])
+  })
+
+  it('may have unpolled records, unless they were drained', () => {
+    const operations = [...sent(2), poll(1, '[0 0]')]
+    expect(checkOperations(operations).verdict).toBe('valid')
+    expect(checkOperations(operations, { drained: true }).verdict).toBe('invalid')
+  })
+
+  it('are unknown if no record was polled', () => {
+    expect(checkOperations(sent(2)).verdict).toBe('unknown')
+  })
+})
+
+describe('a client', () => {
+  it('starts afresh in a log that was unassigned in between', () => {
+    const assign = (keys: string) => [1, 'ok', 'assign', keys] as const
+    const again = (keys: string) => [
+      ...sent(2),
+      assign('[:x]'),
+      poll(1, '[0 0]'),
+      assign(keys),
+      assign('[:x]'),
+      poll(1, '[0 0]'),
+    ]
+    expect(checkOperations(again('[:y]')).verdict).toBe('valid')
+    expect(checkOperations(again('[:x :y]')).verdict).toBe('invalid')
+  })
+
+  it('that subscribed may jump between polls, but not within one', () => {
+    const subscribed = [
+      ...sent(3),
+      [1, 'ok', 'subscribe', '[:x]'],
+      poll(1, '[0 0]', '[1 1]'),
+      poll(1, '[0 0]'),
+    ]
+    expect(checkOperations(subscribed).verdict).toBe('valid')
+    expect(checkOperations([...subscribed, poll(1, '[2 2]', '[1 1]')]).verdict).toBe('invalid')
+  })
+
+  it('may retry an unacknowledged send', () => {
+    const lost = [0, 'info', 'send', '[[:send :x 1]]'] as const
+    expect(checkOperations([lost, send(2, 1, 8), poll(1, '[7 1]', '[8 1]')]).verdict).toBe('valid')
+  })
+})
+
+it('an invalid log operation is rejected with an example of a valid one', () => {
+  expect(() => checkOperations([[0, 'ok', 'read', 'nil', '1']])).toThrow(
+    "{ f: 'poll', value: [['poll']] }, got",
+  )
+  expect(() => checkOperations([[0, 'ok', 'send', '[[:send :x 1]]', '[[:send :x 7]]']])).toThrow(
+    '[offset, value], got 7 of x',
+  )
+})

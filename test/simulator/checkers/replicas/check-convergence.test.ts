@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest'
+import { checkConvergence } from '../../../../src/simulator/checkers/replicas/check-convergence.ts'
+
+const checkReads = (...outputs: readonly unknown[]) =>
+  checkConvergence(
+    outputs.map((output, place) => ({
+      process: `c${place}`,
+      input: { f: 'read' },
+      outcome: 'ok',
+      output,
+      invoked: 2 * place,
+      returned: 2 * place + 1,
+    })),
+  )
+
+it('after the same updates, in whatever order, replicas show the same state', () => {
+  expect(
+    checkReads({ updates: ['a', 'b'], state: 2 }, { updates: ['b', 'a', 'b'], state: 2 }).verdict,
+  ).toBe('valid')
+  expect(
+    checkReads({ updates: { a: 1, b: 2 }, state: 2 }, { updates: { b: 2, a: 1 }, state: 2 })
+      .verdict,
+  ).toBe('valid')
+  const { verdict, explanation } = checkReads(
+    { updates: ['a', 'b'], state: 2 },
+    { updates: ['b', 'a'], state: 3 },
+  )
+  expect(verdict).toBe('invalid')
+  expect(explanation).toBe(
+    'After the same updates, "a","b", operation 0 (process c0) read 2, and operation 1 (process c1) read 3.',
+  )
+})
+
+it('states may differ after different updates, which gives unknown', () => {
+  expect(checkReads({ updates: ['a'], state: 1 }, { updates: ['a', 'b'], state: 2 }).verdict).toBe(
+    'unknown',
+  )
+})
+
+it('a read must return the applied updates', () => {
+  expect(() => checkReads(7)).toThrow("{ updates: ['a1', 'b1'], state: 2 }, got 7")
+})

@@ -1,0 +1,12 @@
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import { mapPacked } from '../../../src/simulator/kernel/map-packed.ts'
+
+it('equals Array.prototype.map, including indexes', () => {
+  const transform = (item: number, index: number) => `${index}: ${item}`
+  fc.assert(
+    fc.property(fc.array(fc.integer()), (items) => {
+      expect(mapPacked(items, transform)).toEqual(items.map(transform))
+    }),
+  )
+})

@@ -1,0 +1,39 @@
+import { expect, it } from 'vitest'
+import {
+  findSourceLocation,
+  findUserFrames,
+  parseFrames,
+} from '../../../src/simulator/kernel/stack-frames.ts'
+import { parseTime } from '../../../src/simulator/kernel/time.ts'
+
+it.each([
+  ['    at run (/app/a.ts:1:2)', 'run', '/app/a.ts'],
+  ['    at /my app (copy)/a.ts:1:2', '', '/my app (copy)/a.ts'],
+  ['    at async run (file:///my%20app/a.ts:1:2)', 'run', '/my app/a.ts'],
+  ['    at new Lock (C:\\app\\a.ts:1:2)', 'new Lock', 'C:/app/a.ts'],
+  ['    at file:///C:/app/a.ts:1:2', '', 'C:/app/a.ts'],
+  ['    at eval (eval at run (/app/a.ts:8:9), <anonymous>:1:2)', 'eval', '<anonymous>'],
+  ['run@https://example.org/a.js:1:2', 'run', 'https://example.org/a.js'],
+])('parses %s', (text, functionName, path) => {
+  expect(parseFrames(`Error: oops\n${text}`)).toMatchObject([
+    { text, functionName, path, line: 1, column: 2, isAsync: text.includes('async') },
+  ])
+})
+
+it('the source location skips built-in functions and omits folders', () => {
+  expect(findSourceLocation('Error\n    at Array.push (<anonymous>)\n    at /a/b.ts:3:4')).toBe(
+    'b.ts:3',
+  )
+  expect(findSourceLocation(undefined)).toBe(null)
+})
+
+it("the user's frames start after those of lightcone", () => {
+  expect.assertions(2)
+  try {
+    parseTime('soon')
+  } catch (error) {
+    const { stack } = error as Error
+    expect(findSourceLocation(stack)).not.toContain('stack-frames.test.ts')
+    expect(findUserFrames(stack)[0]!.location).toContain('stack-frames.test.ts')
+  }
+})

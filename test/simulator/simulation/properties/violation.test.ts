@@ -1,0 +1,14 @@
+import { expect, it } from 'vitest'
+import {
+  type Violation,
+  withLazyMessage,
+} from '../../../../src/simulator/simulation/properties/violation.ts'
+
+it("a violation's message is computed once, on first access", () => {
+  let times = 0
+  const known: Violation = { property: 'calm', node: null, at: 5, event: 2, message: 'not calm' }
+  const later = withLazyMessage(known, () => `not calm, asked ${++times} times`)
+  expect([later.property, times]).toEqual(['calm', 0])
+  expect({ ...later }).toEqual({ ...known, message: 'not calm, asked 1 times' })
+  expect(later.message).toBe('not calm, asked 1 times')
+})

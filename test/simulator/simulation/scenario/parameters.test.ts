@@ -1,0 +1,59 @@
+import { expect, it } from 'vitest'
+import {
+  always,
+  cluster,
+  defineNode,
+  type Parameters,
+  scenario,
+  withParameters,
+} from '../../../../src/index.ts'
+
+const node = defineNode('node', { initial: () => ({}) })
+const varied = scenario({ servers: 3, name: 'n' }, ({ servers }) => ({
+  title: 'Some servers',
+  nodes: cluster(servers, node()),
+  until: 1,
+}))
+const plain = scenario({ title: 'One server', nodes: { n1: node() }, until: 1 })
+
+it('builds the scenario with default and with overridden values', () => {
+  expect(Object.keys(varied.nodes)).toEqual(['n1', 'n2', 'n3'])
+  const larger = withParameters(varied, { servers: 4 })
+  expect(Object.keys(larger.nodes)).toHaveLength(4)
+  expect(larger.variable!.parameters).toEqual({ servers: 4, name: 'n' })
+})
+
+it('keeps the overrides of a copy, and rebuilds the properties that it kept', () => {
+  const property = (name) => always(name, node, () => true)
+  const base = scenario({ servers: 3 }, ({ servers }) => ({
+    title: 'Some servers',
+    nodes: cluster(servers, node()),
+    until: 1,
+    holds: [property('kept'), property('removed'), ...(servers > 3 ? [property('large')] : [])],
+  }))
+  const own = property('own')
+  const larger = withParameters({ ...base, until: 2, holds: [base.holds[0], own] }, { servers: 4 })
+  expect(larger.until).toBe(2)
+  expect(larger.holds.map(({ name }) => name)).toEqual(['kept', 'own', 'large'])
+  expect(larger.holds).not.toContain(base.holds[0])
+  expect(withParameters(larger, { servers: 5 }).holds).toContain(own)
+})
+
+it.each<[typeof plain, Parameters, string]>([
+  [varied, { server: 4 }, "got 'server'. Did you mean 'servers'?"],
+  [
+    varied,
+    { servers: 'four' },
+    'the parameter servers of the scenario \'Some servers\' to be a number, such as 3, got "four"',
+  ],
+  [plain, { servers: 4 }, "Expected the scenario 'One server' to declare parameters"],
+])('rejects invalid parameters', (testScenario, parameters, message) => {
+  expect(() => withParameters(testScenario, parameters)).toThrow(message)
+})
+
+it('refuses parameters without values', () => {
+  const build = () => ({ title: 'x', nodes: { n1: node() }, until: 1 })
+  expect(() => scenario({}, build)).toThrow(
+    "scenario(parameters, define) with default values, such as { servers: 4, policy: 'random' }, got {}.",
+  )
+})

@@ -1,0 +1,81 @@
+import mermaid from 'mermaid'
+import { expect, it } from 'vitest'
+import { formatTime, seconds } from '../../../../src/simulator/kernel/time.ts'
+import { simulate } from '../../../../src/simulator/simulation/simulate.ts'
+import { mermaidDiagram } from '../../../../src/simulator/trace/exporters/mermaid.ts'
+import { Journal } from '../../../../src/simulator/trace/journal.ts'
+import { forgetfulVoters } from '../../../explore/shrink/forgetful-voters.ts'
+import { events, nodes } from './recorded.ts'
+
+/** Parses a diagram with Mermaid itself, into participants, arrows and notes. */
+async function read(lines: Iterable<string>) {
+  const text = [...lines].join('\n')
+  await mermaid.parse(text)
+  const { db } = await mermaid.mermaidAPI.getDiagramFromText(text)
+  const { LINETYPE: kinds } = db as unknown as { LINETYPE: Record<string, number> }
+  const { getActors, getMessages } = db as unknown as {
+    getActors(): Map<string, { description: string }>
+    getMessages(): { from: string; to: string; message: string; type: number }[]
+  }
+  const nameOf = (type: number) => Object.keys(kinds).find((name) => kinds[name] === type)
+  return {
+    actors: [...getActors.call(db).values()].map(({ description }) => description),
+    messages: getMessages
+      .call(db)
+      .map(({ type, ...message }) => ({ ...message, type: nameOf(type) })),
+  }
+}
+
+it('Mermaid reads a diagram with all nodes and all events, in order', {
+  tags: 'long',
+}, async () => {
+  const { actors, messages } = await read(mermaidDiagram(events, nodes))
+  expect(actors).toEqual(nodes)
+  expect(messages.length).toBe(events.length)
+  const arrows = { deliver: 'SOLID', lost: 'SOLID_CROSS', corrupted: 'DOTTED' } as const
+  for (const [index, { type, from, to, message }] of messages.entries()) {
+    const { kind, node, peer } = events[index]!
+    expect(type).toBe(node && peer && kind in arrows ? arrows[kind as keyof typeof arrows] : 'NOTE')
+    if (type === 'SOLID')
+      expect([nodes[Number(from.slice(1))], nodes[Number(to.slice(1))]]).toEqual([peer, node])
+    expect(message).toContain(formatTime(events[index]!.at))
+  }
+})
+
+it("a run that is too long is reduced to the violation's causes, the faults and the last events", () => {
+  const { trace } = simulate({ ...forgetfulVoters, until: seconds(10) }, { seed: 1, record: true })
+  const events = [...trace!.events]
+  const lines = [...mermaidDiagram(events, nodes)]
+  const text = lines.join('\n')
+  expect(text.length).toBeLessThanOrEqual(50_000)
+  expect(text.length).toBeGreaterThan(45_000)
+  const [, shown, all] = /: (\d+) of (\d+) events: /.exec(lines[nodes.length + 1]!)!
+  expect([Number(shown), Number(all)]).toEqual([lines.length - nodes.length - 2, events.length])
+  const faults = events.filter(({ kind }) => kind === 'fault')
+  expect(lines.filter((line) => line.includes(' ✂ ') && !line.includes('over:'))).toHaveLength(
+    faults.length,
+  )
+  expect(lines.at(-1)).toContain(formatTime(events.at(-1)!.at))
+})
+
+it('Mermaid parses text that resembles its syntax as plain text', async () => {
+  const journal = new Journal(['a', 'b'])
+  journal.add('note', 0, 0, -1, -1, 'end')
+  journal.add('note', 0, 0, -1, -1, 'x: y ; z # %% <b> "c" \\ -->> \n loop for ever')
+  journal.add('deliver', 0, 1, 0, -1, { type: 'end', to: 'all: ; %%{init: {}}%%' })
+  const { messages } = await read(mermaidDiagram(journal, ['a', 'b']))
+  expect(messages.map(({ type }) => type)).toEqual(['NOTE', 'NOTE', 'SOLID'])
+})
+
+it('special characters are written as entity codes', () => {
+  const journal = new Journal(['a', 'b'])
+  journal.add('deliver', 1_500, 1, 0, -1, { type: 'set', to: 'x;#<y>%%' })
+  journal.add('note', 2_000, 0, -1, -1, 'two\nlines')
+  expect([...mermaidDiagram(journal, ['a', 'b'])]).toEqual([
+    'sequenceDiagram',
+    '  participant p0 as a',
+    '  participant p1 as b',
+    '  p0->>p1: 1.5 ms set {to: "x#59;#35;#60;y#62;#37;#37;"}',
+    '  Note over p0: 2 ms a note: two lines',
+  ])
+})

@@ -1,0 +1,39 @@
+import { expect, it } from 'vitest'
+import { describeStateChanges } from '../../../src/simulator/trace/state-changes.ts'
+
+it.each([
+  [{ term: 1 }, { term: 1 }, []],
+  [
+    { term: 1, votedFor: null },
+    { term: 2, votedFor: 'n1' },
+    ['term: 1 → 2', 'votedFor: null → "n1"'],
+  ],
+  [{ log: [1] }, { log: [1, { term: 2 }] }, ['log + {term: 2}']],
+  [{ deferred: ['n2'] }, { deferred: [] }, ['deferred: ["n2"] → []']],
+  [{ log: [1, 2, 3] }, { log: [1] }, ['log: the last 2 of 3 removed']],
+  [{ log: [1, 2] }, { log: [1, 3] }, ['log[1]: 2 → 3']],
+  [{ log: [1, 2] }, { log: [4, 5, 6] }, ['log: [1, 2] → [4, 5, 6]']],
+  [
+    { next: { n1: 3, n2: 4 } },
+    { next: { n1: 3, n2: 5, n3: 1 } },
+    ['next.n2: 4 → 5', 'next.n3: undefined → 1'],
+  ],
+  [{ role: { type: 'leader' } }, { role: null }, ['role: {type: "leader"} → null']],
+  [
+    { parts: { log: { '': { state: { term: 1 } } }, ranges: { a: { state: { term: 1 } } } } },
+    { parts: { log: { '': { state: { term: 2 } } }, ranges: { b: { state: { term: 1 } } } } },
+    ['log.term: 1 → 2', 'ranges a: {term: 1} → undefined', 'ranges b: undefined → {term: 1}'],
+  ],
+])('from %j to %j is %j', (before, after, changes) => {
+  expect(describeStateChanges(before, after)).toEqual(changes)
+})
+
+it.each([
+  [new Set([1]), new Set([1, 2]), ['x + 2']],
+  [new Set([1, 2]), new Set([2]), ['x: Set {1, 2} → Set {2}']],
+  [new Map([['a', { n: 1n }]]), new Map([['a', { n: 2n }]]), ['x[a].n: 1n → 2n']],
+  [Uint8Array.of(0, 0), Uint8Array.of(0, 7), ['x[1]: 0 → 7']],
+  [Infinity, -Infinity, ['x: Infinity → -Infinity']],
+])('a change that JSON cannot show is described: %#', (before, after, changes) => {
+  expect(describeStateChanges({ x: before }, { x: after })).toEqual(changes)
+})
