@@ -1,5 +1,5 @@
-import { GuidedRunScheduler } from '../../src/explore/adversary/guided-run-budget.ts'
-import type { StrategyName } from '../../src/explore/search/strategy-names.ts'
+import { GuidedRunScheduler } from '../../src/explore/guided/guided-run-budget.ts'
+import type { StrategyName } from '../../src/explore/guided/strategy-names.ts'
 import type { Violation } from '../../src/simulator/simulation/properties/violation.ts'
 import type { Plan } from '../../src/simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'

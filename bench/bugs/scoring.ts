@@ -1,6 +1,6 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { formatScript } from '../../src/explore/explain/script.ts'
-import type { StrategyName } from '../../src/explore/search/strategy-names.ts'
+import type { StrategyName } from '../../src/explore/guided/strategy-names.ts'
 import { findOtherFailures } from '../../src/explore/shrink/other-failures.ts'
 import { shrink } from '../../src/explore/shrink/shrink.ts'
 import type { ShrinkOptions, Shrunk } from '../../src/explore/shrink/shrink-session.ts'

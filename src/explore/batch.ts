@@ -16,8 +16,8 @@ import type { IgnoredMessages } from '../simulator/simulation/recording/statisti
 import { getFaultContext, type Plan } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import type { Run } from '../simulator/simulation/simulation.ts'
-import type { GuidedRunResult } from './adversary/adversary.ts'
 import { describeCoverageGaps, mergeFaultCoverage } from './coverage-gaps.ts'
+import type { GuidedRunResult } from './guided/guided-search.ts'
 import { type MetricTally, summarizeMetrics } from './metric-summary.ts'
 
 /** A property violation found by one seed. */

@@ -3,10 +3,10 @@
 // modules with all other runs, so the first run is repeated before and after the others, and a
 // failing run before it is reported. A plan is all inputs of a run: seed, faults and workload.
 
-import { hasAimableFaults } from '../explore/adversary/allowed-faults.ts'
-import { GuidedRunScheduler } from '../explore/adversary/guided-run-budget.ts'
-import { formatRunName } from '../explore/adversary/run-name.ts'
 import { batchFromRun, emptyBatch, evaluateBatch, mergeBatches } from '../explore/batch.ts'
+import { hasAimableFaults } from '../explore/guided/allowed-faults.ts'
+import { GuidedRunScheduler } from '../explore/guided/guided-run-budget.ts'
+import { formatRunName } from '../explore/guided/run-name.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { seconds } from '../simulator/kernel/time.ts'
 import { type Plan, planOf, validatePlan } from '../simulator/simulation/scenario/plan.ts'

@@ -32,7 +32,7 @@ export interface SimulatedOptions
    * @defaultValue 100
    */
   readonly seeds?: number | readonly [first: number, last: number]
-  /** Runs only this seed: no saved failures, and no runs with adversarially chosen faults. */
+  /** Runs only this seed: no saved failures, and no guided runs. */
   readonly seed?: Seed
   /** Runs only these inputs (seed and faults), such as the `plan` of a run or a saved failure. */
   readonly plan?: Plan

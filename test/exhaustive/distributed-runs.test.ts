@@ -12,7 +12,7 @@ import { BuiltCommand } from '../cli/built-command.ts'
 import { BackgroundCommand } from '../cli/started-command.ts'
 import { RedisServer } from '../runner/distributed/redis-server.ts'
 import {
-  failsInGame,
+  failsInGuidedRun,
   failsLate,
   looping,
   measuring,
@@ -37,7 +37,7 @@ beforeEach(async () => {
   command = new BuiltCommand()
   const worlds = {
     late: failsLate,
-    game: failsInGame,
+    game: failsInGuidedRun,
     measuring,
     looping,
     often: restarts(6),

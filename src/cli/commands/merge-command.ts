@@ -7,7 +7,7 @@ import {
   type ScenarioOutcome,
 } from '../../runner/campaign/campaign.ts'
 import { concatFindings, Dispatcher, type RangeFindings } from '../../runner/campaign/dispatcher.ts'
-import { LocalWorkers } from '../../runner/campaign/seed-pool.ts'
+import { LocalWorkers } from '../../runner/campaign/local-workers.ts'
 import { countSeeds } from '../../runner/campaign/seed-range.ts'
 import { findMatchingFiles } from '../../runner/distributed/code-version.ts'
 import { readShardResults, sliceKey } from '../../runner/distributed/shard-file.ts'
@@ -79,7 +79,7 @@ export async function mergeCommand(
 }
 
 /**
- * Combines the shards' slices of a generation: a range of seeds, followed by adversary-guided runs
+ * Combines the shards' slices of a generation: a range of seeds, followed by guided runs
  * (`games`). If the generation was split across shards, its guided runs are executed here.
  */
 async function assembleGeneration(

@@ -1,5 +1,5 @@
 import { formatCommand } from '../../corpus/shell-command.ts'
-import { parseStrategy } from '../../explore/search/strategy-names.ts'
+import { parseStrategy } from '../../explore/guided/strategy-names.ts'
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
 import { resolveMutationTarget } from '../../runner/mutation/experiment.ts'
 import { MutationCampaign } from '../../runner/mutation/mutation-campaign.ts'
@@ -45,11 +45,17 @@ export async function mutateCommand(
   const seeds = parseSeeds(options.seeds)
   const jobs = parseJobs(options.jobs)
   const stall = parseTime(options.stall) / 1000
-  const useAdversary = parseStrategy(options.strategy) === 'adversary' && seeds.first < seeds.last
+  const addsGuidedRuns = parseStrategy(options.strategy) === 'adversary' && seeds.first < seeds.last
   const { scenarios, ...instrumented } = await resolveMutationTarget(args)
   const signal = createInterruptSignal()
   const progressLine = new ProgressLine(process.stderr)
-  const campaign = new MutationCampaign(instrumented, { jobs, seeds, useAdversary, stall, signal })
+  const campaign = new MutationCampaign(instrumented, {
+    jobs,
+    seeds,
+    addsGuidedRuns,
+    stall,
+    signal,
+  })
   try {
     progressLine.show(
       () => `0/${instrumented.instrumenter.mutants.length} mutants: running the baseline`,

@@ -21,7 +21,7 @@ export function addRunCommands(program: Command): void {
     .option(...PARAM_OPTION)
     .option(
       '--strategy <name>',
-      'adversary: seeds, then adversarial runs; random: seeds only',
+      'adversary: seeds, then guided runs; random: seeds only',
       'adversary',
     )
     .option(
@@ -96,7 +96,7 @@ export function addRunCommands(program: Command): void {
     .option('--format <format>', 'as for run')
     .option(
       '--jobs <threads>',
-      'worker threads for the remaining adversarial runs (default: one per core)',
+      'worker threads for the remaining guided runs (default: one per core)',
     )
     .option(...STALL_OPTION)
     .option('--corpus <folder>', 'folder of saved failures', defaultCorpusFolder())
@@ -156,7 +156,7 @@ export function addRunCommands(program: Command): void {
     .option(...STALL_OPTION)
     .action(
       withExitCode(async (name: string, options: SweepCommandOptions) => {
-        const { LocalWorkers } = await import('../../runner/campaign/seed-pool.ts')
+        const { LocalWorkers } = await import('../../runner/campaign/local-workers.ts')
         const seeds = parseSeedOptions(options)
         const workers = new LocalWorkers(parseOptionalJobs(options.jobs), seeds)
         try {

@@ -143,7 +143,7 @@ export function addDebugCommands(program: Command): void {
     .option('--seeds <count or A..B>', 'number or range of seeds for each mutant', '100')
     .option(
       '--strategy <name>',
-      'adversary: seeds, then adversarial runs; random: seeds only',
+      'adversary: seeds, then guided runs; random: seeds only',
       'adversary',
     )
     .option('--jobs <threads>', 'worker threads (default: one per core)')

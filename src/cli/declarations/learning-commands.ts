@@ -13,7 +13,7 @@ export function addLearningCommands(program: Command): void {
     .option('--no-open', 'do not open the report in a browser')
     .action(
       withExitCode(async (options: DemoCommandOptions) => {
-        const { LocalWorkers } = await import('../../runner/campaign/seed-pool.ts')
+        const { LocalWorkers } = await import('../../runner/campaign/local-workers.ts')
         const seeds = { first: 1, last: 100 }
         const workers = new LocalWorkers(undefined, seeds)
         try {

@@ -186,7 +186,7 @@ function formatLoggedFailure(
     return [`  ${scenario}: '${property}' does not hold of all seeds together`]
   return [
     `  ${scenario}: '${property}' does not hold in ${count === 1 ? '' : `${formatCount(count)} runs, such as `}${formatRunName(seed)}${origin === undefined ? '' : ` (${origin})`}`,
-    // An adversary-guided run ("game N") has no seed. It is replayed from its saved failure file.
+    // A guided run ("game N") has no seed. It is replayed from its saved failure file.
     ...(seed.startsWith('game')
       ? []
       : [`    ${formatCommand('replay', scenario, '--seed', seed)}`]),

@@ -56,14 +56,14 @@ export function formatRunTotals(report: RunReport): string {
   const statuses = outcomes.map((outcome) => getReportedStatus(outcome, report))
   const sum = (count: (batch: ScenarioOutcome['batch']) => number) =>
     outcomes.reduce((total, { batch }) => total + count(batch), 0)
-  // `games` counts the adversary-guided runs.
+  // `games` counts the guided runs.
   const guidedRuns = sum(({ games }) => games)
   const runs = [
     pluralize(
       sum(({ seeds }) => seeds),
       'seed',
     ),
-    ...(guidedRuns > 0 ? [`${formatCount(guidedRuns)} adversarial`] : []),
+    ...(guidedRuns > 0 ? [`${formatCount(guidedRuns)} guided`] : []),
     ...(saved.length > 0 ? [pluralize(saved.length, 'saved failure')] : []),
   ]
   // `eventsOfGames` counts the events of guided runs.

@@ -3,8 +3,8 @@
 
 import { hasExpectedOutcome, isInconclusive, type SavedOutcome } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
-import { formatRunName } from '../../explore/adversary/run-name.ts'
 import { type Batch, evaluateBatch, type Failure, firstFailures } from '../../explore/batch.ts'
+import { formatRunName } from '../../explore/guided/run-name.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/campaign.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
@@ -264,7 +264,7 @@ export function formatFailureReport(
 /** Says how to get at the failure of a guided run, which cannot be replayed unless it is saved. */
 export function formatUnsavedHint({ batch }: ScenarioOutcome): string[] {
   return firstFailures(batch).some(({ plan }) => plan)
-    ? ['  To replay or explain an adversarial run, run again without --no-corpus, which saves it.']
+    ? ['  To replay or explain a guided run, run again without --no-corpus, which saves it.']
     : []
 }
 

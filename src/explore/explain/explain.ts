@@ -247,7 +247,7 @@ const alwaysTracedKinds: ReadonlySet<string> = new Set([
 ])
 
 /**
- * Names the run that a plan comes from. Guided (adversarial) runs have seed labels such as
+ * Names the run that a plan comes from. Guided runs have seed labels such as
  * `game 3`.
  */
 function describeOrigin({ seed }: Plan): string {

@@ -1,7 +1,7 @@
 import { formatTime } from '../../simulator/kernel/time.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
-import { formatRunName } from '../adversary/run-name.ts'
+import { formatRunName } from '../guided/run-name.ts'
 import type { PlanSize } from '../shrink/plan-size.ts'
 import { joinWithAnd, lineLengthMax, truncateLine } from './event-text.ts'
 import type { Explanation } from './explain.ts'

@@ -1,7 +1,7 @@
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
-import { Adversary } from '../adversary/adversary.ts'
+import { GuidedSearch } from '../guided/guided-search.ts'
 import type { ShrinkOptions } from './shrink-session.ts'
 import { restrictToProperty } from './trial-runner.ts'
 
@@ -14,7 +14,7 @@ const runOverhead = 1_000
 
 /**
  * Searches the following seeds for more plans (the inputs of a run) that violate the property. If
- * the plan came from a guided (adversarial) run, whose seed label is `game N`, searches the
+ * the plan came from a guided run, whose seed label is `game N`, searches the
  * following guided runs instead. `vitals` are progress counters shared with a watchdog thread.
  */
 export function findOtherFailures(
@@ -26,11 +26,11 @@ export function findOtherFailures(
   const restricted = restrictToProperty(scenario, property)
   const [, guidedPrefix, number] = /^(game )?(\d+)/.exec(seed) ?? []
   const options = { ...(vitals && { vitals }) }
-  const adversary = guidedPrefix === undefined ? null : new Adversary(restricted)
+  const search = guidedPrefix === undefined ? null : new GuidedSearch(restricted)
   const found: Plan[] = []
   let next = Number(number ?? 0) + 1
   for (let cost = 0; cost < costMax && found.length < failuresMax && !stop(); next++) {
-    const guided = adversary?.run(next, options)
+    const guided = search?.run(next, options)
     const run =
       guided === undefined
         ? // `trusted` skips copying messages and checking them for mutation.

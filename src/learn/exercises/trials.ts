@@ -1,4 +1,4 @@
-import { GuidedRunScheduler } from '../../explore/adversary/guided-run-budget.ts'
+import { GuidedRunScheduler } from '../../explore/guided/guided-run-budget.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Plan, Seed } from '../../simulator/simulation/scenario/plan.ts'
@@ -36,7 +36,7 @@ const defaultEventLimit = 100_000
 const maxFailures = 10
 
 /**
- * Runs a scenario with many seeds and, if none fails, with guided runs, in which an adversary
+ * Runs a scenario with many seeds and, if none fails, with guided runs, in which a search
  * watches the nodes and chooses the faults.
  */
 export function runTrials(

@@ -17,7 +17,7 @@ import { ALL_SEEDS, type LogEntry, type LoggedFailure } from './log-file.ts'
 type EntryHeader = Pick<LogEntry, 'run' | 'scenario' | 'code' | 'engine' | 'strategy' | 'until'>
 
 /**
- * The number of seeds in the first generation (a range of seeds, followed by adversary-guided
+ * The number of seeds in the first generation (a range of seeds, followed by guided
  * runs). Kept small so that even a short run reaches every scenario.
  */
 export const FIRST_GENERATION_SIZE = 100
@@ -62,7 +62,7 @@ export class ScenarioLog {
   /**
    * Adds a generation's results. `done` holds the seed ranges that ran, and `discoveries` the
    * coverage points (`situations`) of each sampled run.
-   * @param batch the counted results of these seeds and their adversary-guided runs (`games`)
+   * @param batch the counted results of these seeds and their guided runs (`games`)
    */
   add({ done, discoveries }: RangeFindings, batch: Batch, runError: RunError | null): void {
     const { pending, coverage } = this
@@ -83,7 +83,7 @@ export class ScenarioLog {
     if (runError !== null) {
       const property = RUN_ERROR_PROPERTIES[runError.type]
       // A guided run has no seed, and is named `game <index>`.
-      const seed = `${runError.type === 'stuck' && runError.areGames ? 'game ' : ''}${runError.seed}`
+      const seed = `${runError.type === 'stuck' && runError.isGuided ? 'game ' : ''}${runError.seed}`
       pending.failures.set(property, { property, seed, count: 1 })
       pending.failed++
     }

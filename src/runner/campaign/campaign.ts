@@ -1,5 +1,4 @@
 import { setMaxListeners } from 'node:events'
-import { countAffordableGuidedRuns } from '../../explore/adversary/guided-run-budget.ts'
 import {
   type Batch,
   emptyBatch,
@@ -7,8 +6,9 @@ import {
   firstFailures,
   mergeBatches,
 } from '../../explore/batch.ts'
-import { NoveltyEstimator } from '../../explore/search/novelty-estimator.ts'
-import type { StrategyName } from '../../explore/search/strategy-names.ts'
+import { NoveltyEstimator } from '../../explore/coverage/novelty-estimator.ts'
+import { countAffordableGuidedRuns } from '../../explore/guided/guided-run-budget.ts'
+import type { StrategyName } from '../../explore/guided/strategy-names.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
@@ -22,7 +22,7 @@ import type { SeedRange } from './seed-range.ts'
 
 export interface CampaignOptions {
   /**
-   * `random` runs only seeds. `adversary` follows them with guided runs ("games"), in which a
+   * `random` runs only seeds. `adversary` follows them with guided runs, in which a
    * search picks the faults as the run proceeds.
    */
   readonly strategy: StrategyName
@@ -70,12 +70,12 @@ export interface ScenarioOutcome extends LoadedScenario {
 }
 
 /**
- * The serializable result of one generation: a range of seeds, followed by adversary-guided runs.
+ * The serializable result of one generation: a range of seeds, followed by guided runs.
  */
 export interface GenerationResult {
   /** Results of the seeds. */
   readonly seeds: RangeFindings
-  /** Results of the adversary's guided runs; `null` if none were requested. */
+  /** Results of the guided runs; `null` if none were requested. */
   readonly games: RangeFindings | null
 }
 
@@ -126,12 +126,12 @@ export class Campaign {
     return { seeds, games: await this.runGuided(generation, seeds) }
   }
 
-  /** Runs a range of seeds or, if `areGames` is set, of adversary-guided run indices. */
-  runRange(seeds: SeedRange, areGames = false): Promise<RangeFindings> {
+  /** Runs a range of seeds or, if `isGuided` is set, of guided run indices. */
+  runRange(seeds: SeedRange, isGuided = false): Promise<RangeFindings> {
     const { file, scenario } = this.loaded
     const { until, checkDeterminism, stall, progress, watchEvery = 0 } = this.options
     const workItem = {
-      ...{ file, seeds, areGames, checkDeterminism, stall, nodes: Object.keys(scenario.nodes) },
+      ...{ file, seeds, isGuided, checkDeterminism, stall, nodes: Object.keys(scenario.nodes) },
       watchEvery: this.novelty === null ? watchEvery : 1,
       ...(until !== undefined && { until }),
     }
@@ -144,8 +144,11 @@ export class Campaign {
    * Executes a generation's guided runs, stopping at the first failure. Their budget depends on the
    * generation's seeds.
    */
-  async runGuided({ firstGame }: Generation, seeds: RangeFindings): Promise<RangeFindings | null> {
-    if (firstGame === null || this.options.strategy !== 'adversary') return null
+  async runGuided(
+    { firstGuidedRun }: Generation,
+    seeds: RangeFindings,
+  ): Promise<RangeFindings | null> {
+    if (firstGuidedRun === null || this.options.strategy !== 'adversary') return null
     const { scenario } = this.loaded
     const isPassing = ({ batch, trouble }: RangeFindings) => batch.failed === 0 && trouble === null
     let guidedResults = concatFindings(scenario, [])
@@ -159,7 +162,7 @@ export class Campaign {
       const { games, eventsOfGames } = guidedResults.batch
       const count = countAffordableGuidedRuns(scenario, { ...seeds.batch, games, eventsOfGames })
       if (count === 0) break
-      const first = firstGame + games
+      const first = firstGuidedRun + games
       guidedResults = concatFindings(scenario, [
         guidedResults,
         await this.runRange({ first, last: first + count - 1 }, true),
@@ -219,8 +222,8 @@ async function describeRunError(
 ): Promise<RunErrorReport> {
   // `stuck` is a hang. The other type is nondeterminism, which a worker diagnoses.
   if (runError.type === 'stuck') {
-    const { type, seed, areGames, sentence } = runError
-    return { type, seed: areGames ? `game ${seed}` : seed, sentence }
+    const { type, seed, isGuided, sentence } = runError
+    return { type, seed: isGuided ? `game ${seed}` : seed, sentence }
   }
   const { type, seed, plan } = runError
   const sentence = await runInWorker<DifferenceTask, never, string>(

@@ -26,7 +26,7 @@ export interface Workers {
 }
 
 /**
- * The results of a range of seeds or adversary-guided runs. `trouble` is the run error (a hang or
+ * The results of a range of seeds or guided runs. `trouble` is the run error (a hang or
  * nondeterminism), if any.
  */
 export interface RangeFindings extends Findings {
@@ -44,7 +44,7 @@ export class Dispatcher {
   private onWorkerFree: (() => void) | null = null
   /** Resolves when all ranges submitted so far have been dispatched. */
   private dispatchQueue: Promise<void> = Promise.resolve()
-  /** For each scenario, how many seeds or adversary-guided runs (`games`) fill one task. */
+  /** For each scenario, how many seeds or guided runs (`games`) fill one task. */
   private readonly taskSizes = new WeakMap<Scenario, { seeds: number; games: number }>()
 
   constructor(workers: Workers) {
@@ -64,7 +64,7 @@ export class Dispatcher {
     signal: AbortSignal,
     progress: (increment: Batch) => void,
   ): Promise<RangeFindings> {
-    const kind = workItem.areGames ? 'games' : 'seeds'
+    const kind = workItem.isGuided ? 'games' : 'seeds'
     const taskSizes = this.taskSizes.get(scenario) ?? {
       seeds: INITIAL_TASK_SIZE,
       games: INITIAL_TASK_SIZE,

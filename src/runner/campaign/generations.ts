@@ -1,13 +1,13 @@
 import { type SeedRange, splitRange } from './seed-range.ts'
 
 /**
- * A block of seeds followed by guided runs ("games"), in which a search picks the faults as the run
+ * A block of seeds followed by guided runs, in which a search picks the faults as the run
  * proceeds. The number of guided runs depends only on these seeds, so generations are independent.
  */
 export interface Generation {
   readonly seeds: SeedRange
   /** Index of the first guided run; `null` if there are none. */
-  readonly firstGame: number | null
+  readonly firstGuidedRun: number | null
 }
 
 export const SEEDS_PER_GENERATION = 1_000
@@ -20,7 +20,7 @@ export function* splitIntoGenerations(
   for (const seeds of splitRange(all, length))
     yield seeds.first > all.first
       ? createLaterGeneration(seeds)
-      : { seeds, firstGame: all.first < all.last ? all.first : null }
+      : { seeds, firstGuidedRun: all.first < all.last ? all.first : null }
 }
 
 /**
@@ -28,5 +28,5 @@ export function* splitIntoGenerations(
  * never overlap; the modulus keeps the indices safe integers.
  */
 export function createLaterGeneration(seeds: SeedRange): Generation {
-  return { seeds, firstGame: (seeds.first % 1e12) * 1_000 }
+  return { seeds, firstGuidedRun: (seeds.first % 1e12) * 1_000 }
 }

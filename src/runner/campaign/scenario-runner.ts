@@ -15,7 +15,7 @@ export interface RunOptions extends CampaignOptions {
 }
 
 /**
- * A generation (a range of seeds, followed by adversary-guided runs) and the campaign that
+ * A generation (a range of seeds, followed by guided runs) and the campaign that
  * accumulates its scenario's results.
  */
 export interface ScheduledGeneration {

@@ -1,5 +1,5 @@
-import { formatRunName } from '../../explore/adversary/run-name.ts'
 import type { Failure } from '../../explore/batch.ts'
+import { formatRunName } from '../../explore/guided/run-name.ts'
 
 export { formatRunName }
 

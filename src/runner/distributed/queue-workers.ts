@@ -214,10 +214,9 @@ export class QueueWorkers implements Workers {
       const openJob = this.openJobs.get(message.job)
       if (openJob === undefined || ++openJob.takeovers !== MAX_TAKEOVERS) return
       const { job } = openJob
-      // `areGames`: the range numbers adversarial runs instead of seeds.
       const description =
         'run' in job
-          ? `${job.run.areGames ? 'adversarial runs' : 'seeds'} ${job.run.seeds.first}..${job.run.seeds.last}`
+          ? `${job.run.isGuided ? 'guided runs' : 'seeds'} ${job.run.seeds.first}..${job.run.seeds.last}`
           : 'a failure'
       session.giveUp(
         `Giving up: ${MAX_TAKEOVERS} workers ended while they had ${description} of ${files[job.scenario]!.name}; do they run out of memory?`,

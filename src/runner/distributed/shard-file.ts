@@ -2,7 +2,7 @@
 // line followed by one line per slice of seeds.
 
 import { createHash } from 'node:crypto'
-import type { StrategyName } from '../../explore/search/strategy-names.ts'
+import type { StrategyName } from '../../explore/guided/strategy-names.ts'
 import { fingerprint } from '../../simulator/data/fingerprint.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'

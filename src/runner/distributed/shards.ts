@@ -14,7 +14,7 @@ export interface ShardingPlan {
 }
 
 /**
- * A generation (a range of seeds, followed by adversary-guided runs) and the assignment of its
+ * A generation (a range of seeds, followed by guided runs) and the assignment of its
  * seeds to shards.
  */
 export interface AssignedGeneration extends Generation {

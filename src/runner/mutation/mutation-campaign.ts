@@ -12,7 +12,7 @@ export interface MutationOptions {
   readonly jobs: number
   readonly seeds: SeedRange
   /** Whether the seeds are followed by guided runs, in which a search picks the faults. */
-  readonly useAdversary: boolean
+  readonly addsGuidedRuns: boolean
   /** Watchdog timeout for one handler, in wall-clock ms. */
   readonly stall: number
   readonly signal: AbortSignal
@@ -34,8 +34,8 @@ export class MutationCampaign {
 
   /** Runs a scenario without mutations. */
   async runBaseline(scenarioIndex: number): Promise<Baseline> {
-    const { seeds, useAdversary } = this.options
-    const task = { scenario: scenarioIndex, seeds, useAdversary }
+    const { seeds, addsGuidedRuns } = this.options
+    const task = { scenario: scenarioIndex, seeds, addsGuidedRuns }
     const baseline = await this.run<Omit<BaselineTask, keyof CommonTaskFields>, Baseline>(task)
     if (!('abortReason' in baseline)) return baseline
     const { abortReason, runsStarted } = baseline

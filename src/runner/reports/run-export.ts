@@ -1,4 +1,4 @@
-import { formatRunName } from '../../explore/adversary/run-name.ts'
+import { formatRunName } from '../../explore/guided/run-name.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { LoadedScenario } from '../loader/scenario-loader.ts'

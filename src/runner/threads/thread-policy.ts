@@ -8,7 +8,7 @@ const JIT_WARM_UP_MS = 2_000
  */
 const MIN_PARALLEL_WORK_MS = 3_000
 /**
- * Upper limit for the main thread, needed because the number of adversary-guided runs that follow
+ * Upper limit for the main thread, needed because the number of guided runs that follow
  * the seeds is not known in advance.
  */
 const MAX_MAIN_THREAD_MS = 4_000

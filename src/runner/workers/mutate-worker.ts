@@ -1,8 +1,8 @@
 // The worker thread of mutation testing. A trial is one run: a seed, or a guided run (`game`), in
-// which the `Adversary` search picks the faults as the run proceeds.
+// which `GuidedSearch` picks the faults as the run proceeds.
 
-import { Adversary } from '../../explore/adversary/adversary.ts'
-import { countAffordableGuidedRuns } from '../../explore/adversary/guided-run-budget.ts'
+import { countAffordableGuidedRuns } from '../../explore/guided/guided-run-budget.ts'
+import { GuidedSearch } from '../../explore/guided/guided-search.ts'
 import { planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
@@ -30,7 +30,7 @@ export interface BaselineTask extends CodeTask {
   readonly scenario: number
   readonly seeds: SeedRange
   /** Whether guided runs follow the seeds. */
-  readonly useAdversary: boolean
+  readonly addsGuidedRuns: boolean
 }
 
 /** Runs a mutant until a trial kills it. */
@@ -77,7 +77,7 @@ async function createRunner({ code, mutants, mutatesClients }: CodeTask): Promis
 /** Runs scenarios with one mutant, or none, enabled. */
 class MutantRunner {
   private readonly scenarios: Scenario[]
-  private readonly adversaries: Adversary[] = []
+  private readonly guidedSearches: GuidedSearch[] = []
   private readonly mutantSwitch: MutantSwitch
 
   constructor(scenarios: readonly Scenario[], mutantSwitch: MutantSwitch) {
@@ -87,11 +87,11 @@ class MutantRunner {
 
   /** Runs the seeds and guided runs without mutations, recording which mutants each one covers. */
   runBaseline(
-    { scenario, seeds, useAdversary }: BaselineTask,
+    { scenario, seeds, addsGuidedRuns }: BaselineTask,
     progressCounters: Int32Array,
   ): Baseline {
     const baselineRuns: BaselineRun[] = []
-    // `games` counts adversary-guided runs, and `eventsOfGames` their events.
+    // `games` counts guided runs, and `eventsOfGames` their events.
     const tally = { seeds: 0, events: 0, games: 0, eventsOfGames: 0 }
     const attempt = (trial: Trial): FailedTrial | null => {
       this.mutantSwitch.reached.fill(0)
@@ -121,7 +121,7 @@ class MutantRunner {
     }
     // `light` selects the smaller budget for guided runs.
     const remainingGuidedRuns = () =>
-      useAdversary ? countAffordableGuidedRuns(this.scenarios[scenario]!, tally, 'light') : 0
+      addsGuidedRuns ? countAffordableGuidedRuns(this.scenarios[scenario]!, tally, 'light') : 0
     for (let remaining = remainingGuidedRuns(); remaining > 0; remaining = remainingGuidedRuns())
       for (; remaining > 0; remaining--) {
         const failure = attempt({ scenario, type: 'game', number: seeds.first + tally.games })
@@ -168,9 +168,9 @@ class MutantRunner {
     const scenario = this.scenarios[index]!
     try {
       if (type === 'game') {
-        this.adversaries[index] ??= new Adversary(scenario)
+        this.guidedSearches[index] ??= new GuidedSearch(scenario)
         // The `vitals` option receives the watchdog's progress counters.
-        const { events, failingRun } = this.adversaries[index].run(number, {
+        const { events, failingRun } = this.guidedSearches[index].run(number, {
           vitals: progressCounters,
         })
         return failingRun === null

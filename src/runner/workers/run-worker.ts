@@ -1,7 +1,6 @@
-// The worker thread of `lightcone run`. It runs ranges of seeds or of guided runs ("games"), in
-// which the `Adversary` search picks the faults as the run proceeds.
+// The worker thread of `lightcone run`. It runs ranges of seeds or of guided runs, in
+// which `GuidedSearch` picks the faults as the run proceeds.
 
-import { Adversary } from '../../explore/adversary/adversary.ts'
 import {
   type Batch,
   batchFromGuidedRun,
@@ -9,8 +8,9 @@ import {
   emptyBatch,
   mergeBatches,
 } from '../../explore/batch.ts'
-import { CoverageCollector } from '../../explore/search/coverage-collector.ts'
-import type { RunCoverage } from '../../explore/search/run-coverage.ts'
+import { CoverageCollector } from '../../explore/coverage/coverage-collector.ts'
+import type { RunCoverage } from '../../explore/coverage/run-coverage.ts'
+import { GuidedSearch } from '../../explore/guided/guided-search.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { withDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
@@ -33,8 +33,8 @@ import { watchdogLayout } from '../threads/watchdog.ts'
 export interface WorkItem {
   readonly file: ScenarioFile
   readonly seeds: SeedRange
-  /** True if the range holds indices of adversary-guided runs rather than seeds. */
-  readonly areGames: boolean
+  /** True if the range holds indices of guided runs rather than seeds. */
+  readonly isGuided: boolean
   /** Record coverage for seeds divisible by this number; 0 disables it. */
   readonly watchEvery: number
   /** An early end time for each run, in µs. */
@@ -80,7 +80,7 @@ export type RunError =
   | {
       readonly type: 'stuck'
       readonly seed: number
-      readonly areGames: boolean
+      readonly isGuided: boolean
       readonly sentence: string
     }
 
@@ -90,7 +90,7 @@ export type RunError =
  */
 const mutationFreeProperties = new WeakMap<Scenario, Set<string>>()
 
-const adversaries = new WeakMap<Scenario, Adversary>()
+const guidedSearches = new WeakMap<Scenario, GuidedSearch>()
 
 /**
  * Merge per-seed batches this often. Keeping them all would promote them to V8's old generation,
@@ -110,7 +110,7 @@ export default async function run(task: RunTask): Promise<WorkResult> {
 
 /** Runs a task's seeds or guided runs. */
 export function runTask(scenario: Scenario, task: RunTask): WorkResult {
-  const { seeds, areGames } = task
+  const { seeds, isGuided } = task
   const startTime = performance.now()
   const runner = new TaskRunner(scenario, task)
   const batches = [emptyBatch(scenario)]
@@ -121,7 +121,7 @@ export function runTask(scenario: Scenario, task: RunTask): WorkResult {
     // Tells the watchdog which run of the range is in progress.
     runner.vitals[watchdogLayout.runsOffset] = seed - seeds.first + 1
     try {
-      if (areGames) batches.push(runner.runGuided(seed))
+      if (isGuided) batches.push(runner.runGuided(seed))
       else {
         const { batch, divergentPlan } = runner.runSeed(seed)
         batches.push(batch)
@@ -134,7 +134,7 @@ export function runTask(scenario: Scenario, task: RunTask): WorkResult {
         throw new UsageError(`In the scenario '${scenario.title}': ${error.message}`, {
           code: error.code,
         })
-      runError = { type: 'stuck', seed, areGames, sentence: error.message }
+      runError = { type: 'stuck', seed, isGuided, sentence: error.message }
     }
   }
   return {
@@ -213,12 +213,12 @@ class TaskRunner {
   runGuided(index: number): Batch {
     const { scenario, vitals } = this
     const { until } = this.task
-    let adversary = adversaries.get(scenario)
-    if (adversary === undefined) {
-      adversary = new Adversary(scenario, until)
-      adversaries.set(scenario, adversary)
+    let search = guidedSearches.get(scenario)
+    if (search === undefined) {
+      search = new GuidedSearch(scenario, until)
+      guidedSearches.set(scenario, search)
     }
-    return batchFromGuidedRun(scenario, adversary.run(index, { vitals, perils: true }))
+    return batchFromGuidedRun(scenario, search.run(index, { vitals, perils: true }))
   }
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { GuidedRunScheduler } from '../../explore/adversary/guided-run-budget.ts'
+import { GuidedRunScheduler } from '../../explore/guided/guided-run-budget.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { pinParameters } from '../../simulator/simulation/scenario/parameters.ts'
 import { isScenario, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'

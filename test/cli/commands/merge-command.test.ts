@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import {
-  failsInGame,
+  failsInGuidedRun,
   failsLate,
   measuring,
   readCorpusFiles,
@@ -14,7 +14,7 @@ const cli = (line: string) => command.run(line.split(' '))
 beforeAll(() => {
   command = new BuiltCommand()
   command.write('scenarios/late.ts', failsLate)
-  command.write('scenarios/game.ts', failsInGame)
+  command.write('scenarios/game.ts', failsInGuidedRun)
   command.write('scenarios/measuring.ts', measuring)
   command.write('scenarios/small.ts', restarts(99))
 })

@@ -193,7 +193,7 @@ describe('lightcone mutate', () => {
     expect(mutants.filter(({ place }) => !place.startsWith('placing/'))).toEqual([])
   })
 
-  it('also runs the adversary if the scenario has random faults', { tags: 'long' }, async () => {
+  it('also adds guided runs if the scenario has random faults', { tags: 'long' }, async () => {
     command.write('counting/under-chaos.ts', counting(100, 'chaos()'))
     const { code, out } = await command.run(['mutate', 'counting/under-chaos.ts', ...quick])
     expect(out).toMatch(/of 10 mutants killed/)

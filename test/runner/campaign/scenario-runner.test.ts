@@ -57,7 +57,7 @@ afterAll(() => command.remove())
 const run = (...args: string[]) => command.run(['run', ...args, '--no-corpus', '--json'])
 
 describe('lightcone run --strategy', () => {
-  it('runs the adversary after the seeds, with the same results on any number of threads', {
+  it('adds guided runs after the seeds, with the same results on any number of threads', {
     tags: 'long',
   }, async () => {
     const outs = await Promise.all(
@@ -79,20 +79,20 @@ describe('lightcone run --strategy', () => {
     expect(await run(...folders, '--seeds', '3', '--jobs', '2')).toEqual(alone)
   })
 
-  it('random runs the same seeds without the adversary', { tags: 'long' }, async () => {
-    const [random, adversarial] = await Promise.all([
+  it('random runs the same seeds without guided runs', { tags: 'long' }, async () => {
+    const [random, guided] = await Promise.all([
       run('lamps/blink', '--seeds', '20', '--strategy', 'random'),
       run('lamps/blink', '--seeds', '20'),
     ])
     expect(random.out).toContain('"games":0')
-    expect(adversarial.out.replace(/"games":\d+/, '"games":0')).toBe(random.out)
+    expect(guided.out.replace(/"games":\d+/, '"games":0')).toBe(random.out)
   })
 
-  it('saves a failure found by the adversary and replays it', { tags: 'long' }, async () => {
+  it('saves a failure found by a guided run and replays it', { tags: 'long' }, async () => {
     const found = await command.run(['run', 'raft/compares-length', '--seeds', '300'])
     expect(found.code).toBe(1)
     expect(found.out).toMatch(
-      /raft\/compares-length, adversarial run \d+: 'leader completeness' does not hold/,
+      /raft\/compares-length, guided run \d+: 'leader completeness' does not hold/,
     )
     const [, path] = /npx lightcone replay (corpus\/\S+)/.exec(found.out) ?? []
     const replayed = await command.run(['replay', path!])

@@ -39,7 +39,7 @@ export function readCorpusFiles(command: BuiltCommand, folder: string): Record<s
 export const failsLate = restarts(99, 'if (ctx.random.int(1, 7000) === 5) state.starts = 99')
 
 /** Seeds 1 to 2,100 pass, but guided run 314 fails. */
-export const failsInGame = restarts(99, 'if (ctx.random.int(1, 7000) === 6) state.starts = 99')
+export const failsInGuidedRun = restarts(99, 'if (ctx.random.int(1, 7000) === 6) state.starts = 99')
 
 export const measuring = restarts(99, `ctx.measure('start', ctx.now / 7, 'µs')`)
 

@@ -22,11 +22,7 @@ it.each([
     { elapsedMs: 2_000, remainingMs: 1_000, scenarios: 1 },
     false,
   ],
-  [
-    'long adversarial runs move to threads',
-    { elapsedMs: 5_000, remainingMs: 0, scenarios: 1 },
-    true,
-  ],
+  ['long guided runs move to threads', { elapsedMs: 5_000, remainingMs: 0, scenarios: 1 }, true],
   [
     'many short scenarios move to threads',
     { elapsedMs: 1_500, remainingMs: 10, scenarios: 9 },

@@ -39,7 +39,7 @@ const DAY_MS = 24 * 60 * MINUTE_MS
 /**
  * `run --for`: runs the scenarios round-robin until the time is up, on seeds not yet in the
  * campaign log (the `--ledger` file). Each turn runs one generation: a range of seeds, followed by
- * adversary-guided runs (`games`).
+ * guided runs (`games`).
  */
 export const runContinuously: RunMode = async (
   { scenarios, options, session, settings },

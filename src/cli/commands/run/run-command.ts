@@ -1,6 +1,6 @@
-import { parseStrategy } from '../../../explore/search/strategy-names.ts'
+import { parseStrategy } from '../../../explore/guided/strategy-names.ts'
+import { LocalWorkers } from '../../../runner/campaign/local-workers.ts'
 import { runFolders } from '../../../runner/campaign/scenario-scheduler.ts'
-import { LocalWorkers } from '../../../runner/campaign/seed-pool.ts'
 import { countSeeds, type SeedRange } from '../../../runner/campaign/seed-range.ts'
 import type { LoadedScenario } from '../../../runner/loader/scenario-loader.ts'
 import { parseTime } from '../../../simulator/kernel/time.ts'

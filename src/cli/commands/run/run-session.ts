@@ -173,7 +173,7 @@ export class RunSession {
     const scenarioCount = this.scenarios.length
     const outcomes: ScenarioOutcome[] = []
     for await (const receivedOutcome of pending) {
-      // After an interruption, a scenario may have finished its seeds but not the adversary-guided
+      // After an interruption, a scenario may have finished its seeds but not the guided
       // runs that follow them.
       const outcome = interrupted.aborted
         ? { ...receivedOutcome, complete: false }
@@ -364,7 +364,7 @@ function computeExitCode(
 
 /**
  * Prints one JSON line for the scenario and one for each failing seed. In the output, `games`
- * counts adversary-guided runs, `neverMet` lists missed fault coverage points, `judgements` holds
+ * counts guided runs, `neverMet` lists missed fault coverage points, `judgements` holds
  * the results of statistical properties, and `situations` counts abstract states.
  */
 function printJson(outcome: ScenarioOutcome, saved: readonly SavedOutcome[]): void {

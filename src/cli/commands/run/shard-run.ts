@@ -89,8 +89,8 @@ export const runShard: RunMode = async (
 }
 
 /**
- * Yields this shard's part of each generation (a range of seeds, followed by adversary-guided runs
- * numbered from `firstGame`). The number of guided runs depends on all the generation's seeds, so a
+ * Yields this shard's part of each generation (a range of seeds, followed by guided runs
+ * numbered from `firstGuidedRun`). The number of guided runs depends on all the generation's seeds, so a
  * shard gets them only for whole generations.
  */
 function* getShardGenerations(
@@ -98,7 +98,8 @@ function* getShardGenerations(
   scenarioIndex: number,
   shardIndex: number,
 ): Generator<Generation> {
-  for (const { slices, firstGame } of assignGenerations(shardingPlan, scenarioIndex))
+  for (const { slices, firstGuidedRun } of assignGenerations(shardingPlan, scenarioIndex))
     for (const { shard, seeds } of slices)
-      if (shard === shardIndex) yield { seeds, firstGame: slices.length === 1 ? firstGame : null }
+      if (shard === shardIndex)
+        yield { seeds, firstGuidedRun: slices.length === 1 ? firstGuidedRun : null }
 }

@@ -1,6 +1,6 @@
 import { Random } from 'lightcone'
 import { describe, expect, it } from 'vitest'
-import { NoveltyEstimator } from '../../../src/explore/search/novelty-estimator.ts'
+import { NoveltyEstimator } from '../../../src/explore/coverage/novelty-estimator.ts'
 
 function createEstimator(runs: readonly (readonly number[])[]): NoveltyEstimator {
   const novelty = new NoveltyEstimator()

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { Quota } from '../../../src/explore/adversary/quota.ts'
+import { Quota } from '../../../src/explore/guided/quota.ts'
 
 it('keeps most of its amount for later in the run', () => {
   const quota = new Quota(3, 10, 1_000)

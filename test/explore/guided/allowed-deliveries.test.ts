@@ -10,7 +10,7 @@ import {
   simulate,
 } from 'lightcone'
 import { expect, test } from 'vitest'
-import { Adversary } from '../../../src/explore/adversary/adversary.ts'
+import { GuidedSearch } from '../../../src/explore/guided/guided-search.ts'
 
 /** Announces each of its incarnations once. */
 const worker = defineNode('worker', {
@@ -51,9 +51,9 @@ function build(faults, predicate) {
 
 /** The first violation that 250 guided runs find, among the plans that `accepts` selects. */
 function search(testScenario, accepts = (_plan) => true) {
-  const adversary = new Adversary(testScenario)
+  const search = new GuidedSearch(testScenario)
   for (let number = 1; number <= 250; number++) {
-    const { failingRun } = adversary.run(number)
+    const { failingRun } = search.run(number)
     if (failingRun !== null && accepts(failingRun.plan)) return failingRun
   }
   return null
@@ -109,8 +109,8 @@ test('terminates even if every late message changes a role', () => {
     until: seconds(4),
     events: 20_000,
   })
-  const adversary = new Adversary(testScenario)
-  const events = Array.from({ length: 30 }, (_, run) => adversary.run(run + 1).events)
+  const search = new GuidedSearch(testScenario)
+  const events = Array.from({ length: 30 }, (_, run) => search.run(run + 1).events)
   expect(Math.max(...events)).toBeGreaterThan(100)
   expect(Math.max(...events)).toBeLessThan(20_000)
 })

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { MessageClassifier } from '../../../src/explore/adversary/message-classifier.ts'
+import { MessageClassifier } from '../../../src/explore/guided/message-classifier.ts'
 
 it('tells packets apart by their keywords, but not by their numbers and ids', () => {
   const classifier = new MessageClassifier()

@@ -1,15 +1,15 @@
 /**
- * Names a run for display: `seed 17`, or `adversarial run 3` for the seed label `game 3`. The label
+ * Names a run for display: `seed 17`, or `guided run 3` for the seed label `game 3`. The label
  * itself cannot change, because it seeds the run and is stored in saved failures.
  */
 export function formatRunName(seed: string | number): string {
   const runNumber = parseGuidedRunNumber(seed)
-  return runNumber === null ? `seed ${seed}` : `adversarial run ${runNumber}`
+  return runNumber === null ? `seed ${seed}` : `guided run ${runNumber}`
 }
 
 /**
  * Returns the number in the seed label of a guided run, whose faults are chosen as it executes
- * (shown to users as an "adversarial run"); `null` for an ordinary seed.
+ * (the label is stored in saved failures); `null` for an ordinary seed.
  */
 export function parseGuidedRunNumber(seed: string | number): number | null {
   const digits = /^game (\d+)$/.exec(`${seed}`)?.[1]

@@ -1,7 +1,7 @@
 import { always, chaos, crashes, defineNode, ms, scenario, seconds, simulate } from 'lightcone'
 import { expect, it } from 'vitest'
-import { AllowedFaults } from '../../../src/explore/adversary/allowed-faults.ts'
-import { GuidedRun } from '../../../src/explore/adversary/guided-run.ts'
+import { AllowedFaults } from '../../../src/explore/guided/allowed-faults.ts'
+import { GuidedRun } from '../../../src/explore/guided/guided-run.ts'
 
 /** `n1` tells `n2` every 100 ms how often it has started. */
 const server = defineNode('server', {

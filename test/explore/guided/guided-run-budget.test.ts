@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import {
   countAffordableGuidedRuns,
   type SearchEffort,
-} from '../../../src/explore/adversary/guided-run-budget.ts'
+} from '../../../src/explore/guided/guided-run-budget.ts'
 import { plainRaft } from './scenarios.ts'
 
 /** Counts all guided runs that follow the seeds, if every run has 1,000 events. */

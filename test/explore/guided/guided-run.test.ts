@@ -11,9 +11,9 @@ import {
   simulate,
 } from 'lightcone'
 import { expect, it } from 'vitest'
-import { AllowedFaults } from '../../../src/explore/adversary/allowed-faults.ts'
-import { GuidedRun } from '../../../src/explore/adversary/guided-run.ts'
-import { listTurns } from '../../../src/explore/adversary/strategy/strategy.ts'
+import { AllowedFaults } from '../../../src/explore/guided/allowed-faults.ts'
+import { GuidedRun } from '../../../src/explore/guided/guided-run.ts'
+import { listTurns } from '../../../src/explore/guided/strategy/strategy.ts'
 import { filterByBudget } from '../../../src/simulator/faults/budget.ts'
 import { plainRaft } from './scenarios.ts'
 

@@ -1,12 +1,12 @@
-// Decides how many guided runs (adversarial runs that choose faults by observing the nodes) follow
+// Decides how many guided runs (runs that choose faults by observing the nodes) follow
 // the ordinary seeds. The budget is estimated CPU time, computed from counts of runs and events and
 // never from a clock, so a campaign gives the same results on any machine.
 
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import type { Batch } from '../batch.ts'
-import { Adversary } from './adversary.ts'
 import { hasAimableFaults, listPrograms, supportsGuidedSearch } from './allowed-faults.ts'
+import { GuidedSearch } from './guided-search.ts'
 
 // CPU costs, in units of one event of an ordinary run. The overheads are per run. A guided event
 // costs more because it is observed.
@@ -70,7 +70,7 @@ export class GuidedRunScheduler {
   private readonly scenario: Scenario
   private readonly effort: SearchEffort
   private readonly tally = { seeds: 0, events: 0, games: 0, eventsOfGames: 0 }
-  private adversary: Adversary | null = null
+  private search: GuidedSearch | null = null
 
   constructor(scenario: Scenario, effort: SearchEffort = 'full') {
     this.effort = effort
@@ -99,9 +99,9 @@ export class GuidedRunScheduler {
       remaining > 0;
       remaining = countAffordableGuidedRuns(scenario, tally, effort)
     ) {
-      this.adversary ??= new Adversary(scenario)
+      this.search ??= new GuidedSearch(scenario)
       for (; remaining > 0; remaining--) {
-        const { events, failingRun } = this.adversary.run(first + tally.games)
+        const { events, failingRun } = this.search.run(first + tally.games)
         tally.games++
         tally.eventsOfGames += events
         if (failingRun !== null) return failingRun

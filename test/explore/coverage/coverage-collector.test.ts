@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { CoverageCollector } from '../../../src/explore/search/coverage-collector.ts'
+import { CoverageCollector } from '../../../src/explore/coverage/coverage-collector.ts'
 import { hashText } from '../../../src/simulator/kernel/text-hash.ts'
 import { simulate } from '../../../src/simulator/simulation/simulate.ts'
 import { fullScenario } from './scenarios.ts'

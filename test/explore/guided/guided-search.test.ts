@@ -11,13 +11,13 @@ import {
   simulate,
 } from 'lightcone'
 import { expect, it } from 'vitest'
-import { Adversary } from '../../../src/explore/adversary/adversary.ts'
+import { GuidedSearch } from '../../../src/explore/guided/guided-search.ts'
 import { plainRaft } from './scenarios.ts'
 
 /** Returns the first guided run that finds a violation. */
-function findFirstFailure(adversary: Adversary, runsMax: number) {
+function findFirstFailure(search: GuidedSearch, runsMax: number) {
   for (let number = 1; number <= runsMax; number++) {
-    const { failingRun } = adversary.run(number)
+    const { failingRun } = search.run(number)
     if (failingRun !== null) return { number, failingRun }
   }
   throw new Error(`Expected one of ${runsMax} guided runs to find a violation, got none.`)
@@ -27,18 +27,18 @@ it('finds a bug that the first seeds miss, and returns an ordinary plan', { tags
   const testScenario = plainRaft('compares-length-before-term')
   for (let seed = 1; seed <= 30; seed++)
     expect(simulate(testScenario, { seed }).violations).toEqual([])
-  const adversary = new Adversary(testScenario)
-  const { number, failingRun } = findFirstFailure(adversary, 400)
+  const search = new GuidedSearch(testScenario)
+  const { number, failingRun } = findFirstFailure(search, 400)
   const { plan, violations } = failingRun
   expect(simulate(testScenario, { plan: JSON.parse(JSON.stringify(plan)) }).violations).toEqual(
     violations,
   )
-  expect(new Adversary(testScenario).run(number).failingRun?.hash).toBe(failingRun.hash)
+  expect(new GuidedSearch(testScenario).run(number).failingRun?.hash).toBe(failingRun.hash)
 })
 
 it('finds no violation in a correct system', { tags: 'long' }, () => {
-  const adversary = new Adversary(plainRaft())
-  for (let number = 1; number <= 40; number++) expect(adversary.run(number).failingRun).toBeNull()
+  const search = new GuidedSearch(plainRaft())
+  for (let number = 1; number <= 40; number++) expect(search.run(number).failingRun).toBeNull()
 })
 
 /** Counts its ticks since it last started, and measures the longest gap between two. */
@@ -68,7 +68,7 @@ it('injects pauses in a scenario that has no other faults', () => {
     faults: [pauses({ every: seconds(1), lastFor: [ms(50), ms(100)] })],
     holds: [always('ticks are regular', ticker, ([{ gapMax }]) => gapMax < ms(40))],
   })
-  const { plan } = findFirstFailure(new Adversary(testScenario), 20).failingRun
+  const { plan } = findFirstFailure(new GuidedSearch(testScenario), 20).failingRun
   expect(plan.faults.map(({ fault }) => fault.type)).toContain('pause')
 })
 
@@ -79,7 +79,7 @@ it('runs to the end after healAt, and checks liveness there', () => {
     healAt: seconds(1),
     holds: [eventually('it has restarted rarely', ticker, ([{ boots }]) => boots < 3)],
   })
-  const { failingRun } = findFirstFailure(new Adversary(testScenario), 40)
+  const { failingRun } = findFirstFailure(new GuidedSearch(testScenario), 40)
   expect(failingRun.endedAt).toBe(seconds(2))
   expect(failingRun.plan.until).toBeUndefined()
 })
@@ -92,7 +92,7 @@ it('reports a liveness deadline that passes before the end', () => {
     healAt: seconds(1),
     holds: [eventually('it has restarted rarely', ticker, hasRestartedRarely, { within: ms(105) })],
   })
-  const { plan, violations } = findFirstFailure(new Adversary(testScenario), 40).failingRun
+  const { plan, violations } = findFirstFailure(new GuidedSearch(testScenario), 40).failingRun
   expect(simulate(testScenario, { plan }).violations).toEqual(violations)
 })
 
@@ -106,14 +106,14 @@ it('does not check liveness if the faults never end', () => {
       eventually('it does so soon', ticker, hasRunLong, { within: seconds(1) }),
     ],
   })
-  const adversary = new Adversary(testScenario)
-  for (let number = 1; number <= 60; number++) expect(adversary.run(number).failingRun).toBeNull()
+  const search = new GuidedSearch(testScenario)
+  for (let number = 1; number <= 60; number++) expect(search.run(number).failingRun).toBeNull()
 })
 
 it('lets rare crashes hit more nodes than the budget only in search of safety violations', () => {
   const oneHasNotRestarted = (states) => states.some(({ boots }) => boots <= 1)
   const build = (property) =>
-    new Adversary(
+    new GuidedSearch(
       scenario({
         ...tickerParts,
         nodes: cluster(3, ticker()),
@@ -123,6 +123,6 @@ it('lets rare crashes hit more nodes than the budget only in search of safety vi
       }),
     )
   findFirstFailure(build(always), 40)
-  const adversary = build(eventually)
-  for (let number = 1; number <= 40; number++) expect(adversary.run(number).failingRun).toBeNull()
+  const search = build(eventually)
+  for (let number = 1; number <= 40; number++) expect(search.run(number).failingRun).toBeNull()
 })

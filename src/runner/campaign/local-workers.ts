@@ -53,15 +53,15 @@ export class LocalWorkers implements Workers {
 
   async run(workItem: WorkItem, signal: AbortSignal): Promise<WorkResult> {
     signal.throwIfAborted()
-    // `areGames`: the range numbers guided runs, not seeds. `stall`: the watchdog timeout in ms.
-    const { seeds, areGames, stall, nodes } = workItem
+    // `stall`: the watchdog timeout in ms.
+    const { seeds, isGuided, stall, nodes } = workItem
     const watchdogBuffer = createWatchdogBuffer()
     const controller = new AbortController()
     const onAbort = () => controller.abort()
     signal.addEventListener('abort', onAbort)
     let stallError: RunError | undefined
     const stopWatching = startWatchdog(watchdogBuffer, stall, nodes, ({ runs, message }) => {
-      stallError = { type: 'stuck', seed: seeds.first + runs - 1, areGames, sentence: message }
+      stallError = { type: 'stuck', seed: seeds.first + runs - 1, isGuided, sentence: message }
       controller.abort()
     })
     try {
@@ -119,13 +119,13 @@ export class LocalWorkers implements Workers {
 
   /** Records a task's duration and returns whether to switch to worker threads. */
   private recordAndCheckHandoff(
-    { file, seeds, areGames }: RunTask,
+    { file, seeds, isGuided }: RunTask,
     { took: taskMs }: WorkResult,
   ): boolean {
     this.mainThreadMs += taskMs
     const scenarioCount = this.mainThreadFiles.add(file).size
     // Guided runs give no estimate of the remaining work.
-    const remainingMs = areGames ? 0 : ((this.lastSeed - seeds.last) * taskMs) / countSeeds(seeds)
+    const remainingMs = isGuided ? 0 : ((this.lastSeed - seeds.last) * taskMs) / countSeeds(seeds)
     // Time spent at a breakpoint says nothing about the work that is left.
     return (
       this.jobs > 1 &&

@@ -1,8 +1,8 @@
 import { chaos, cluster, crashes, defineNode, ms, pauses, scenario, seconds } from 'lightcone'
 import { expect, it } from 'vitest'
-import { AllowedFaults } from '../../../../src/explore/adversary/allowed-faults.ts'
-import { listTurns } from '../../../../src/explore/adversary/strategy/strategy.ts'
-import { profileTraffic } from '../../../../src/explore/adversary/strategy/traffic-profile.ts'
+import { AllowedFaults } from '../../../../src/explore/guided/allowed-faults.ts'
+import { listTurns } from '../../../../src/explore/guided/strategy/strategy.ts'
+import { profileTraffic } from '../../../../src/explore/guided/strategy/traffic-profile.ts'
 
 const greeter = defineNode('greeter', {
   initial: () => ({}),

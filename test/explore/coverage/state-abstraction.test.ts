@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { StateAbstraction } from '../../../src/explore/search/state-abstraction.ts'
+import { StateAbstraction } from '../../../src/explore/coverage/state-abstraction.ts'
 
 const defaultState = {
   isReady: false,

@@ -24,7 +24,7 @@ import {
   type DeliveryPolicy,
   LinkMessageCounter,
 } from '../../simulator/simulation/transport/pinned-network.ts'
-import { ChangeDetector, listKindsUnderTest } from '../search/change-detector.ts'
+import { ChangeDetector, listKindsUnderTest } from '../coverage/change-detector.ts'
 import { AlignedTimers } from './aligned-timers.ts'
 import { type AllowedFaults, hasAimableFaults } from './allowed-faults.ts'
 import { ChangedArrivals } from './changed-arrivals.ts'

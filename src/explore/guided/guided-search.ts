@@ -31,14 +31,14 @@ interface Variant {
 const cachedVariantsMax = 512
 
 /**
- * Guided (adversarial) search. An ordinary seed draws its faults before the run. A guided run
+ * Guided search. An ordinary seed draws its faults before the run. A guided run
  * instead observes the nodes, and aims faults at particular steps and messages. It has no protocol
  * knowledge, and uses only faults that the scenario's generators can produce. A violation counts
  * only if it recurs when the run's decisions are replayed as an ordinary plan (the inputs of a run,
  * as data). A violation of liveness counts only if the faults end (`healAt`), and the run did not
  * crash more nodes than the system can be expected to recover from.
  */
-export class Adversary {
+export class GuidedSearch {
   private readonly scenario: Scenario
   private readonly until: Micros | undefined
   /** By the JSON of their parameters. */

@@ -13,13 +13,13 @@ import { multiPaxos, multiPaxosStateMachineSafety } from 'lightcone/paxos'
 import { expect, it } from 'vitest'
 import { createPlainScenario } from '../../../../bench/bugs/plain.ts'
 import twoPhaseCommit from '../../../../bench/search/tuned/two-phase-commit.js'
-import { AllowedFaults } from '../../../../src/explore/adversary/allowed-faults.ts'
-import { GuidedRun } from '../../../../src/explore/adversary/guided-run.ts'
+import { AllowedFaults } from '../../../../src/explore/guided/allowed-faults.ts'
+import { GuidedRun } from '../../../../src/explore/guided/guided-run.ts'
 import {
   drawInterruptedBroadcasts,
   drawMessagesAcrossCuts,
   drawRestartsDuringDelays,
-} from '../../../../src/explore/adversary/strategy/focused-tactics.ts'
+} from '../../../../src/explore/guided/strategy/focused-tactics.ts'
 
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5']
 const busyClient = logClient({
