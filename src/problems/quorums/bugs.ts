@@ -1,10 +1,7 @@
 import { createRuleSelector, type Mutant } from '../planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/**
- * Planted (deliberate) quorum bugs, keyed by the `bug` option of `flexible` and `hierarchical`.
- * `id` is a short catalogue code, and `violates` names the property that detects the bug.
- */
+/** Planted (deliberate) quorum bugs, keyed by the `bug` option of `flexible` and `hierarchical`. */
 export const quorumBugs = {
   'sizes-add-up-to-all': {
     id: 'G1',

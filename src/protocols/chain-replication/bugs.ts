@@ -1,7 +1,5 @@
-// Deliberate bugs that the properties must detect. `id` is a bug's short catalogue code, and
-// `rules` overrides the correct rules of rules.ts. *Sent* is a server's list of forwarded updates
-// that the tail has not acknowledged. A copy is a transfer of the full state from the predecessor.
-// An update is clean once it is known to be committed.
+// Deliberate bugs that the properties must detect. A copy is a transfer of the full state from the
+// predecessor. An update is clean once it is known to be committed.
 
 import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'

@@ -3,11 +3,7 @@
 //
 // A predecessor sends `succeed` ("you are my successor"), which admits the successor if the
 // configuration lists it. A successor that lacks updates replies `incomplete`, and is sent a `copy`
-// of the full state. `starts` is a server's incarnation number. `needsConfirmation` marks a server
-// that first started after the master did, and must not serve until the master confirms its
-// membership. `applied` counts the applied updates, `sent` lists those that the tail has not
-// acknowledged, and `clean` is the state without them. `isComplete` means that the server lacks no
-// update that would not be resent. Sections cite van Renesse & Schneider (2004).
+// of the full state. Sections cite van Renesse & Schneider (2004).
 
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
 import { newReplica } from '../../problems/sessions.ts'

@@ -41,7 +41,6 @@ function reconfigure(state: ChainMaster, changes: Partial<Configuration>, ctx: C
 function checkServers(state: ChainMaster, ctx: Ctx): void {
   const { timeout = ms(200), servers } = ctx.options
   const { chain, joining, starts } = state.configuration
-  // `steadyNow` is the monotonic clock.
   const isAlive = (server: NodeId) => ctx.steadyNow - (state.heard[server]?.at ?? 0) <= timeout
   const isSameIncarnation = (server: NodeId) =>
     isAlive(server) && (state.heard[server]?.starts ?? 1) === starts[server]
@@ -80,8 +79,7 @@ const master = defineNode<ChainMaster, ChainMessage, ChainMasterOptions, 'look'>
     ctx.after(ctx.options.timeout ?? ms(200), 'look')
   },
   on: {
-    // A heartbeat, with the `number` of the server's configuration. `needsConfirmation` means that
-    // the server waits to hear whether it is still a member.
+    // A heartbeat, with the `number` of the server's configuration.
     alive(state, { starts, number, needsConfirmation }: Messages['alive'], ctx) {
       // `heard` is lost in a restart, so the configuration also identifies dead incarnations.
       if (starts < (state.heard[ctx.from]?.starts ?? state.configuration.starts[ctx.from] ?? 0))

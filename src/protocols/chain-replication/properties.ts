@@ -1,6 +1,5 @@
-// The properties of chain replication (van Renesse & Schneider 2004). `starts` is a server's
-// incarnation number, `applied` its number of applied updates, and `latest.after` that number
-// before its latest update. An observer returns `null` when it has nothing to check.
+// The properties of chain replication (van Renesse & Schneider 2004). An observer returns `null`
+// when it has nothing to check.
 
 import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
 import {

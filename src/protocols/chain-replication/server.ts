@@ -72,8 +72,8 @@ const server = defineNode<ChainServer, ChainMessage, ChainServerOptions, 'heartb
     persistent: ['starts'],
     boot(state, ctx) {
       state.starts++
-      // `starts` is the incarnation number. The first chain has no history yet, so a first
-      // incarnation lacks no updates and needs no admission by a predecessor.
+      // The first chain has no history yet, so a first incarnation lacks no updates and needs no
+      // admission by a predecessor.
       const isFirstStart = state.starts === 1
       state.isComplete = isFirstStart
       state.isAdmitted = isFirstStart

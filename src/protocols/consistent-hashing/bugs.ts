@@ -23,8 +23,8 @@ export interface ConsistentHashingMutant extends PlantedBug {
 
 /**
  * Every planted bug by name. `membershipService({ bug })` plants `trusts-a-late-hello` (`hello` is
- * a store node's heartbeat), and `storeNode({ bug })` the others. `id` is a short catalogue code. A
- * view is a numbered membership, and a transfer moves keys to their replicas in a new view.
+ * a store node's heartbeat), and `storeNode({ bug })` the others. A view is a numbered membership,
+ * and a transfer moves keys to their replicas in a new view.
  */
 export const consistentHashingBugs: Readonly<
   Record<ConsistentHashingBug, ConsistentHashingMutant>

@@ -1,4 +1,4 @@
-// The replica's side of quorum reads and writes. `view` is the number of a membership.
+// The replica's side of quorum reads and writes.
 
 import type { MessagesByType } from '../../simulator/node/context.ts'
 import type { StoreMessage } from './store-messages.ts'

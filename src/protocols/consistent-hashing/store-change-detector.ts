@@ -11,7 +11,7 @@ export const dirtyBits = { view: 1, acknowledgements: 2 }
 
 /**
  * Detects changes to the fields of a store node or the membership service that safety properties
- * read, so that most events need no check. `News` is the interface of such change detectors.
+ * read, so that most events need no check.
  */
 export class StoreChangeDetector implements News {
   private viewNumber = -1

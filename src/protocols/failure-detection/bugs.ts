@@ -3,9 +3,8 @@ import { overrides } from './member-status.ts'
 import { type Rules, rules } from './rules.ts'
 
 /**
- * Planted SWIM bugs, keyed by the `bug` option of `swim`. `id` is a short catalogue code, and
- * `rules` overrides the correct rules of rules.ts. A `standing` is a member's status, and a witness
- * is a member that confirms a suspicion.
+ * Planted SWIM bugs, keyed by the `bug` option of `swim`. A `standing` is a member's status, and a
+ * witness is a member that confirms a suspicion.
  */
 export const swimBugs = {
   'keeps-a-death-to-itself': {
@@ -13,7 +12,6 @@ export const swimBugs = {
     brokenRule:
       'A member that is considered faulty is not notified, so after a restart it has nothing to refute.',
     violates: 'everybody is trusted again',
-    // `mustHear`: whether a member must be notified of its own status.
     rules: { mustHear: () => false },
   },
   'believes-no-death-of-the-same-incarnation': {
@@ -32,7 +30,6 @@ export const swimBugs = {
     brokenRule:
       'A failed probe raises no suspicion if no other member is available for an indirect probe.',
     violates: 'everybody knows who has gone',
-    // `isSilent`: whether a failed probe raises a suspicion. `helpers` counts the indirect probes.
     rules: { isSilent: (helpers) => helpers > 0 },
   },
   'asks-anybody': {

@@ -20,7 +20,6 @@ export function takePiggybackUpdates(member: NodeId, state: Swim, ctx: Ctx): New
   const updates: News[] = []
   // A faulty member (`mustHear`) or, with Lifeguard, a suspect is sent its own status to refute.
   const recipientStatus = state.opinions[member]
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { rules, lifeguard } = ctx.options
   if (
     recipientStatus !== undefined &&
@@ -90,7 +89,6 @@ export function confirmSuspicion(suspect: NodeId, witness: NodeId, state: Swim, 
   if (!ctx.options.rules.isNewWitness(suspicion.witnesses, witness)) return
   suspicion.witnesses.push(witness)
   queueUpdate(suspect, state)
-  // `since` is when the suspicion began, on the monotonic clock (`steadyNow`).
   const elapsed = ctx.steadyNow - suspicion.since
   ctx.after(Math.max(0, getSuspicionTimeout(suspect, state, ctx) - elapsed), 'suspicion', suspect)
 }

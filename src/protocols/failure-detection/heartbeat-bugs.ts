@@ -10,7 +10,7 @@ export const heartbeatRules = {
   hasSlept: (lateness: Micros, checkInterval: Micros): boolean => lateness > checkInterval,
 }
 
-/** Planted bugs, keyed by the `bug` option of `heartbeats`. `id` is a short catalogue code. */
+/** Planted bugs, keyed by the `bug` option of `heartbeats`. */
 export const heartbeatBugs = {
   'blames-others-for-its-own-pause': {
     id: 'FD4',

@@ -65,6 +65,7 @@ export interface SwimSettings {
   readonly pushPullEvery: Micros | null
   readonly firstAfter: Delay
   readonly reportTo: NodeId | null
+  /** The protocol decisions that a deliberate bug can override; correct by default. */
   readonly rules: Rules
 }
 

@@ -26,7 +26,6 @@ export function everybodyKnowsWhoHasGone(
     'everybody knows who has gone',
     detector,
     each((state, { id }) => {
-      // `standingOf` returns the status that the detector assigns to a member.
       const missed = gone.find((member) => member !== id && standingOf(state, member) !== 'faulty')
       return missed === undefined || `${id} considers ${missed} ${standingOf(state, missed)}`
     }),

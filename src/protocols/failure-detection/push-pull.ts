@@ -1,5 +1,4 @@
-// SWIM's push-pull anti-entropy, in which two members exchange their full member lists. `newcomers`
-// are the members that joined after this one started; `News` is a membership update.
+// SWIM's push-pull anti-entropy, in which two members exchange their full member lists.
 
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { addNewcomer, applyUpdates, bitLength } from './dissemination.ts'

@@ -1,7 +1,4 @@
-// The SWIM failure detector, with the optional Lifeguard extension. `news` are the membership
-// updates piggybacked on a message, `asked` is the member that requested an indirect probe, and
-// helpers are the members that perform one. `opinions` holds each member's status (`standing`),
-// `untold` the dissemination queue, and `doubt` Lifeguard's local health multiplier.
+// The SWIM failure detector, with the optional Lifeguard extension.
 
 import type { NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
@@ -87,7 +84,6 @@ const definition = defineNode<Swim, SwimMessage, SwimSettings, Timeout>('swim', 
         const { member: target, helpers, nacks } = state.probe
         // Duplicates can make the nacks outnumber the helpers.
         adjustLocalHealth(helpers === 0 ? 1 : Math.max(0, helpers - nacks), state, ctx)
-        // `isSilent`: whether the failed probe raises a suspicion. Only a planted bug says no.
         if (ctx.options.rules.isSilent(helpers)) handleFailedProbe(target, state, ctx)
       }
       const { period, timeout } = ctx.options

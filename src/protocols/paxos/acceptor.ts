@@ -38,7 +38,6 @@ export const acceptorHandlers = {
    * greater".
    */
   accept(state: Acceptor, { ballot, value }: Messages['accept'], ctx: Ctx): void {
-    // `rules` holds the correct decisions, unless a deliberate bug overrides one.
     const { rules, learners } = resolvePaxosOptions(ctx)
     if (!rules.mayAccept(state.promised, ballot)) {
       ctx.reply({ type: 'rejected', ballot, promised: state.promised! })
@@ -57,7 +56,6 @@ export const acceptorHandlers = {
 
 const definition = defineNode<Acceptor, PaxosMessage, PaxosOptions, Timeout>('acceptor', {
   initial: createAcceptor,
-  // `acceptorKeeps` lists the persistent fields: both, unless a planted bug drops one.
   persistent: ({ bug }) => selectRules(bug).acceptorKeeps,
   on: acceptorHandlers,
   // The timers of the other roles, which an acceptor never sets.

@@ -7,8 +7,8 @@ export interface PaxosMutant extends PlantedBug {
 }
 
 /**
- * Planted bugs of single-decree Paxos, keyed by the `bug` option. `id` is a short catalogue code.
- * `acceptorKeeps` and `proposerKeeps` list the persistent fields.
+ * Planted bugs of single-decree Paxos, keyed by the `bug` option. `acceptorKeeps` and
+ * `proposerKeeps` list the persistent fields.
  */
 export const paxosBugs = {
   'forgets-its-promise': {

@@ -1,5 +1,5 @@
 // The properties of single-decree Paxos, for `paxos()` nodes, which play all three roles, and for
-// standalone roles. `within` is a deadline after faults stop, in µs.
+// standalone roles.
 
 import { agreement, everyoneDecides, validity } from '../../problems/consensus.ts'
 import { alwaysStep } from '../../simulator/checkers/always-step.ts'

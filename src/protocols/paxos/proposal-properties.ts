@@ -1,6 +1,5 @@
-// The steps of the Paxos safety proof (Lamport 2001), as properties. `memory` is the state that a
-// property keeps between checks. An observer returns `true`, a violation message, or `null` when it
-// has nothing to check.
+// The steps of the Paxos safety proof (Lamport 2001), as properties. An observer returns `true`, a
+// violation message, or `null` when it has nothing to check.
 
 import { alwaysStep } from '../../simulator/checkers/always-step.ts'
 import {
@@ -88,7 +87,7 @@ function majorityPromisesFirst(
       ) as unknown as NodeView<Acceptor>[]
       return (_memory, state, { id }) => {
         const { attempt } = state as Proposer
-        // `attempt` is the ballot in progress. Its `promises` become `null` when phase 2 begins.
+        // The promises are discarded when phase 2 begins.
         if (attempt === null || attempt.promises !== null) return null
         const promised = acceptorNodes.filter(
           (node) => compareBallots(node.state.promised, attempt.ballot) >= 0,

@@ -65,7 +65,6 @@ function scheduleProposal(ctx: Ctx): void {
 /** Phase 1a: starts a ballot higher than any seen so far. */
 export function propose(state: Proposer, ctx: Ctx, timerKey: string): void {
   if (state.isDone) return
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { acceptors, values, rules } = resolvePaxosOptions(ctx)
   if (state.own === null) {
     if (values.length === 0) return
@@ -125,7 +124,6 @@ export const proposerHandlers = {
 
 const definition = defineNode<Proposer, PaxosMessage, PaxosOptions, Timeout>('proposer', {
   initial: createProposer,
-  // `proposerKeeps` lists the persistent fields: `round`, unless a planted bug drops it.
   persistent: ({ bug }) => selectRules(bug).proposerKeeps,
   boot: startProposing,
   // Unless `learners` is set, acceptors may send `accepted` here too.

@@ -1,16 +1,12 @@
 import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/**
- * Planted primary–backup bugs, keyed by the `bug` option of `primaryBackup`. `id` is a short
- * catalogue code, and `rules` overrides the correct rules of rules.ts.
- */
+/** Planted primary–backup bugs, keyed by the `bug` option of `primaryBackup`. */
 export const primaryBackupBugs = {
   'answers-before-the-backups-have-it': {
     id: 'RP6',
     brokenRule: 'The primary responds before all live backups have acknowledged an operation.',
     violates: 'linearizability',
-    // `waitsFor` lists the backups whose acknowledgements the primary needs.
     rules: { waitsFor: () => [] },
   },
   'the-old-primary-serves-on': {

@@ -143,7 +143,7 @@ const master = defineNode<
     ctx.after(ctx.options.timeout ?? ms(200), 'look')
   },
   on: {
-    // A heartbeat. `at` is its send time on the server's clock.
+    // A heartbeat.
     alive(state, { starts, at }, ctx) {
       // `heard` is lost in a restart, so the roles also identify dead incarnations.
       if (starts < (state.heard[ctx.from]?.starts ?? state.roles.starts[ctx.from] ?? 0)) return

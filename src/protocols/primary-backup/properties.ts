@@ -1,6 +1,4 @@
-// The properties of primary–backup replication. `roles` is the master node's assignment of primary
-// and backups, `reign` a primary's term, `starts` a server's incarnation number, and `applied` its
-// number of applied updates.
+// The properties of primary–backup replication.
 
 import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
 import { eventually } from '../../simulator/checkers/eventually.ts'

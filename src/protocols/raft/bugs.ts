@@ -12,10 +12,7 @@ export interface RaftBug extends PlantedBug {
 const persistentFieldsExcept = (...fields: readonly string[]) =>
   rules.persistent.filter((field) => !fields.includes(field))
 
-/**
- * Planted Raft bugs, keyed by the `bug` option of `raft`. `id` is a short catalogue code, and
- * `rules` overrides the correct rules of rules.ts.
- */
+/** Planted Raft bugs, keyed by the `bug` option of `raft`. */
 export const raftBugs = {
   'commits-older-term-by-count': {
     id: 'R1',

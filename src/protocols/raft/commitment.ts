@@ -19,7 +19,6 @@ import type { Leader, Server } from './state.ts'
 export function advanceCommitIndex(server: Server, leader: Leader, ctx: Ctx): void {
   do {
     if (mayCommit(server, leader)) {
-      // `rules` holds the correct decisions, unless a deliberate bug overrides one.
       server.commitIndex = ctx.options.rules.commitIndex(server, leader, ctx.self)
       applyCommitted(server, ctx)
     }

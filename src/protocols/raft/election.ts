@@ -74,7 +74,6 @@ function startPreVote(server: Server, ctx: Ctx): void {
 }
 
 export function handlePreVote(server: Server, message: Messages['preVote'], ctx: Ctx): void {
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { rules } = ctx.options
   const voteGranted = !hasRecentLeader(server, ctx) && rules.isUpToDate(message, getLogEnd(server))
   if (!voteGranted) ctx.note('a pre-vote is refused')

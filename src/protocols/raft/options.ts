@@ -79,6 +79,7 @@ export interface RaftOptions {
 export type Settings = Required<Omit<RaftOptions, 'members' | 'quorums' | 'bug'>> & {
   readonly quorums?: Quorums
   readonly members: readonly NodeId[] | null
+  /** The protocol decisions that a deliberate bug can override; correct by default. */
   readonly rules: Rules
 }
 

@@ -1,6 +1,4 @@
-// A Raft leader's replication progress for one follower. `round` and `sentAt` are the number and
-// send time of the latest broadcast that it acknowledged. `isActive` means that it has responded
-// since the last quorum check.
+// A Raft leader's replication progress for one follower.
 
 import type { NodeId } from '../../simulator/node/context.ts'
 import type { Ctx } from './context.ts'

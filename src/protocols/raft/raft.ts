@@ -24,7 +24,6 @@ import { serverMessageHandlers } from './terms.ts'
 
 const definition = defineNode<Server, Message, Settings, TimeoutName>('raft', {
   initial: newServer,
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   persistent: ({ rules }) => rules.persistent,
   // The fields that can grow long, whose writes are tracked entry by entry.
   logs: ['log'],

@@ -11,7 +11,6 @@ import { findProgress, type Leader, type Server } from './state.ts'
  * applied.
  */
 export function serveReads(server: Server, leader: Leader, ctx: Ctx): void {
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { machine, rules, reads } = ctx.options
   if (leader.reads.length === 0) return
   const isLeased = reads === 'lease' && hasLease(server, leader, ctx)

@@ -106,7 +106,6 @@ export function handleAppendEntriesResponse(
   if (progress === null) return
   const previousMatchIndex = progress.matchIndex
   if (message.success) {
-    // `rules` holds the correct decisions, unless a deliberate bug overrides one.
     progress.matchIndex = ctx.options.rules.matchIndex(progress, message)
     progress.nextIndex = Math.max(progress.nextIndex, progress.matchIndex + 1)
     if (progress.nextIndex <= lastIndex(server)) sendEntries(server, leader, progress, ctx)

@@ -47,7 +47,6 @@ export const serverMessageHandlers = {
 
   requestVoteResponse(server: Server, message: Messages['requestVoteResponse'], ctx: Ctx): void {
     observeTerm(server, message.term, ctx)
-    // `rules` holds the correct decisions, unless a deliberate bug overrides one.
     if (ctx.options.rules.isForThisElection(message.term, server.currentTerm))
       handleRequestVoteResponse(server, message, ctx)
   },

@@ -2,8 +2,8 @@ import type { Mutant } from '../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
 /**
- * Planted scheduler bugs, keyed by the `bug` option of `resourceManager`. `id` is a short catalogue
- * code, and `rules` overrides the correct rules of rules.ts. DRF is dominant resource fairness.
+ * Planted scheduler bugs, keyed by the `bug` option of `resourceManager`. DRF is dominant resource
+ * fairness.
  */
 export const schedulingBugs = {
   'adds-up-shares': {

@@ -28,7 +28,6 @@ export function enqueue({ tasks, queues }: TaskSet, index: number): void {
     const queue = (queues[name] ??= [])
     if (queue.at(-1) !== index) queue.push(index)
   }
-  // `near` lists the locations of the task's data.
   const { near } = tasks[index]!
   if (near.length === 0) push('anywhere')
   for (const location of near)
@@ -65,7 +64,6 @@ export function findTaskWithinLocality(
   if (choice === null || choice.level === null) return choice
   // Machines whose workers are all lost are not worth waiting for.
   if (set.tasks[choice.index]!.near.every(({ machine }) => machines[machine] === 0)) return choice
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { rules, localityWait } = ctx.options
   // When the set began skipping workers, on the monotonic clock (`steadyNow`).
   set.skippingSince ??= ctx.steadyNow

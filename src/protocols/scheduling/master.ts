@@ -40,7 +40,7 @@ export function createMaster<
   function schedule(state: State, ctx: Ctx): void {
     const { scheduler } = state
     makeOffers(scheduler, (attempt) => framework.describe(state, attempt, ctx), ctx)
-    // `ranking` lists the users with open task sets. The timers run only while there are any.
+    // The timers run only while a user has open task sets.
     if (scheduler.isTicking || scheduler.ranking.length === 0) return
     scheduler.isTicking = true
     ctx.after(tickInterval, 'tick')

@@ -37,7 +37,6 @@ export interface NodeManagerOptions {
 type Message = SchedulingMessage | { readonly type: 'worked'; readonly attempt: AttemptId }
 
 const node = defineNode<TaskRunner, Message, WorkerSettings, 'register'>('node-manager', {
-  // `attempts` holds the running task executions.
   initial: ({ capacity }) => ({ capacity, master: null, attempts: {} }),
   // Limits the simulated work (`ctx.work`) that runs concurrently to one item per CPU.
   pool: ({ capacity }) => ({ slots: capacity.cpus }),

@@ -27,7 +27,6 @@ export function makeOffers(
   describe: DescribeTask,
   ctx: SchedulerContext,
 ): void {
-  // `toOffer` lists the workers to consider in this round.
   const { toOffer, workers } = scheduler
   if (toOffer.length === 0) return
   scheduler.toOffer = []

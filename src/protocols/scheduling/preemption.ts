@@ -26,7 +26,6 @@ function computeShares(
     minShare,
     demand: addResources(used, waiting),
   }))
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const shares =
     settings.policy === 'drf'
       ? dominantResourceShares(total, claims).map((share) => computeUsage(share, total, settings))

@@ -16,7 +16,6 @@ export function computeUsage(
   total: Resources,
   { policy, rules }: SchedulerSettings,
 ): number {
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   return policy === 'drf' && used.cpus > 0 ? rules.dominantShare(used, total) : used.cpus
 }
 

@@ -144,7 +144,6 @@ function createResourceManager(options: ResourceManagerOptions) {
     is.options(jobOptionChecks, ['name', 'tasks', 'duration'])(job, `jobs[${index}]`)
   const settings = resolveSchedulerSettings(options)
   validateSubmissions(jobs, options)
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   return node({ ...settings, rules: withBug(rules, schedulingBugs, bug), jobs, remoteSlowdown })
 }
 

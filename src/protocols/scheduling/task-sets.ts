@@ -115,7 +115,7 @@ export function setStatus(
 function addWaiting(scheduler: Scheduler, set: TaskSet, taskCount: number): void {
   const user = scheduler.users[set.user]!
   user.waiting = addResources(user.waiting, set.demand, taskCount)
-  // `toOffer` lists the workers for the next round of offers. New tasks may fit any of them.
+  // New tasks may fit any worker.
   if (taskCount > 0) scheduler.toOffer = 'all'
 }
 

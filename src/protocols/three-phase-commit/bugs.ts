@@ -11,10 +11,10 @@ export type ThreePhaseCommitBug =
   | 'counts-everyone-who-recovered'
 
 /**
- * Every planted bug by name, with the rules that it replaces. `id` is a short catalogue code; AC1
- * and AC3 are the atomic commitment properties of Bernstein, Hadzilacos & Goodman (1987, §7.3).
- * `lastToFail` selects the sites whose states decide after a total failure, given each site's `up`
- * set: the sites that it believed had not failed.
+ * Every planted bug by name, with the rules that it replaces. AC1 and AC3 are the atomic commitment
+ * properties of Bernstein, Hadzilacos & Goodman (1987, §7.3). `lastToFail` selects the sites whose
+ * states decide after a total failure, given each site's `up` set: the sites that it believed had
+ * not failed.
  */
 export const threePhaseCommitBugs: Readonly<
   Record<ThreePhaseCommitBug, Mutant<ThreePhaseCommitRules>>
@@ -41,7 +41,6 @@ export const threePhaseCommitBugs: Readonly<
     id: '3PC-4',
     brokenRule: 'the coordinator aborts when an acknowledgement of the pre-commit does not come',
     violates: 'AC1 agreement',
-    // `withoutAcks` is the decision after that timeout.
     rules: { withoutAcks: () => 'abort' },
   },
   'decides-without-the-last-to-fail': {

@@ -1,5 +1,5 @@
 // The coordinator's side of three-phase commit. A transaction's `round` is what its coordinator
-// `awaits`, and `missing` lists the sites that have not responded. `work` is a site's operations.
+// `awaits`, and `missing` lists the sites that have not responded.
 
 import type { TransactionId } from '../../problems/atomic-commit.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
@@ -40,14 +40,11 @@ export function beginTransaction(
   client: Caller | null,
   ctx: Ctx,
 ): void {
-  // `lives` is the site's incarnation number, which keeps ids unique across crashes. `begun` counts
-  // its transactions.
   const transaction = `${ctx.self}.${site.lives}.${++site.begun}`
   const participants = Object.keys(work)
   const results: Record<NodeId, unknown> = {}
   const ownWork = work[ctx.self] ?? null
   const hasWork = participants.includes(ctx.self)
-  // `canPromise`: whether this site can vote yes.
   if (hasWork && !canPromise(site, ownWork, ctx)) {
     voteNo(site, transaction)
     if (client) ctx.replyTo(client, { type: 'outcome', transaction, decision: 'abort', results })

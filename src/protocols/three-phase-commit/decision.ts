@@ -1,5 +1,4 @@
-// A site's votes, decisions and broadcasts in three-phase commit. `work` is the site's share of a
-// transaction's operations, which run against its resource (its local data).
+// A site's votes, decisions and broadcasts in three-phase commit.
 
 import type { CommitStep, Decision, TransactionId } from '../../problems/atomic-commit.ts'
 import { fixedVote, type TransactionalResource } from '../../problems/transactional-resource.ts'

@@ -1,5 +1,5 @@
-// Crash recovery of a three-phase commit site. `up` is a site's UP set: the sites that it believes
-// have not failed. A transaction's `recovered` holds the reports of the sites that have restarted.
+// Crash recovery of a three-phase commit site. A transaction's `recovered` holds the reports of the
+// sites that have restarted.
 
 import type { TransactionId } from '../../problems/atomic-commit.ts'
 import { selectRules } from './bugs.ts'

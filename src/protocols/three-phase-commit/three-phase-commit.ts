@@ -1,6 +1,4 @@
-// The node definition of a three-phase commit site. `up` is a site's UP set: the sites that it
-// believes have not failed. `work` is a site's share of a transaction's operations, and `round` is
-// what the site `awaits` as a coordinator.
+// The node definition of a three-phase commit site.
 
 import { commitProcess, type TransactionId } from '../../problems/atomic-commit.ts'
 import { checkResource } from '../../problems/transactional-resource.ts'
@@ -126,7 +124,6 @@ const definition = defineNode<
       const awaits = getActiveTransaction(site, transaction)?.round?.awaits
       if (awaits === 'votes') decide(site, transaction, 'abort', ctx)
       else if (awaits === 'acks')
-        // `withoutAcks` returns 'commit', unless a deliberate bug overrides it.
         decide(site, transaction, selectRules(ctx.options.bug).withoutAcks(), ctx)
       else if (awaits === 'states') retryWithResponders(site, transaction, ctx)
     },

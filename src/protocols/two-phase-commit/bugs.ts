@@ -10,9 +10,8 @@ export type TwoPhaseCommitBug =
   | 'aborts-when-uncertain'
 
 /**
- * Every planted bug by name, with the rules that it replaces. `id` is a short catalogue code.
- * `write` appends a log record without forcing it to disk. AC1 is the atomic commitment property
- * that all processes decide alike.
+ * Every planted bug by name, with the rules that it replaces. `write` appends a log record without
+ * forcing it to disk. AC1 is the atomic commitment property that all processes decide alike.
  */
 export const twoPhaseCommitBugs: Readonly<
   Record<TwoPhaseCommitBug, PlantedBug & { readonly rules: Partial<TwoPhaseCommitRules> }>

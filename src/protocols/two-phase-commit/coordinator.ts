@@ -33,7 +33,7 @@ interface VoteCollection {
   client: Caller | null
 }
 
-/** The state of a coordinator. `DtLog` is its distributed transaction log. */
+/** The state of a coordinator. */
 export interface Coordinator extends DtLog<CoordinatorRecord> {
   /** Incarnation count. Part of transaction ids, so that they stay unique across crashes. */
   lives: number

@@ -29,7 +29,6 @@ export const promisesAreLogged: Property = withTransactionChangeTracking(
     'promises are logged',
     { coordinators: coordinator, participants: participant },
     ({ coordinators, participants }) => {
-      // `log` holds only the records on disk, and `committed` the commits that are being announced.
       for (const { committed, log } of coordinators)
         for (const transaction in committed)
           if (!hasRecord(log, 'commit', transaction))
@@ -52,7 +51,6 @@ export const abortsAreJustified: Property = always(
   'aborts are justified',
   { coordinators: coordinator, participants: participant },
   ({ coordinators, participants }) => {
-    // `voting` holds the transactions whose votes the coordinator is still collecting.
     for (const { voting } of coordinators)
       for (const transaction in voting)
         if (

@@ -45,7 +45,7 @@ type TransactionState =
   | { status: 'uncertain'; coordinator: NodeId; participants: readonly NodeId[]; work: unknown }
   | { status: Decision; coordinator: NodeId | null }
 
-/** The state of a participant. `DtLog` is its distributed transaction log. */
+/** The state of a participant. */
 export interface Participant extends DtLog<CommitStep> {
   /** The resource's committed state. */
   database: unknown

@@ -2,8 +2,8 @@ import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /**
- * Planted bugs, keyed by the `bug` option of `viewstampedReplication`. `id` is a short catalogue
- * code, and `rules` overrides the correct rules of rules.ts. The paper is Liskov & Cowling (2012).
+ * Planted bugs, keyed by the `bug` option of `viewstampedReplication`. The paper is Liskov &
+ * Cowling (2012).
  */
 export const viewstampedReplicationBugs = {
   'takes-part-without-its-log': {

@@ -1,6 +1,5 @@
 // The log of a viewstamped replica. `log` holds the operations after `checkpoint.opNumber`, and a
-// `LogSuffix` holds those after op-number `after`. `replica` is the state machine with its client
-// sessions.
+// `LogSuffix` holds those after op-number `after`.
 
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
 import { applyOnce } from '../../problems/sessions.ts'

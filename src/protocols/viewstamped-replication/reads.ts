@@ -26,7 +26,6 @@ export function handleQuery(
     redirectClient(state, ctx)
     return
   }
-  // `barrier` is the highest op-number that an earlier view may have committed.
   const opNumber = Math.max(status.barrier, commitNumber)
   status.reads.push({ caller: ctx.caller, command, round: status.round + 1, opNumber })
   sendCommit(state, status, ctx)
@@ -46,7 +45,6 @@ export function serveReads(state: ViewstampedReplica, primary: Primary, ctx: Ctx
   const { machine = keyValueStore } = ctx.options
   for (let read = primary.reads[0]; read !== undefined; read = primary.reads[0]) {
     const { round, opNumber, caller, command } = read
-    // `heard` holds the latest round that each backup has acknowledged.
     const confirming = ctx.peers.filter((peer) => (primary.heard[peer] ?? 0) >= round)
     if (state.commitNumber < opNumber || !isMajority(confirming.length + 1, ctx)) return
     ctx.replyTo(caller, { type: 'result', output: machine.read(state.replica.machine, command) })

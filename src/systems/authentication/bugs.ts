@@ -10,7 +10,6 @@ export const authenticationBugs = {
     id: 'AU1',
     brokenRule: 'Neither the key nor the MAC depends on the receiver.',
     violates: 'authenticity',
-    // `ends` returns the node ids that the key and the MAC are bound to.
     rules: { ends: (from) => [from] },
   },
   'moves-the-window-first': {

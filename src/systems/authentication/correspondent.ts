@@ -62,7 +62,6 @@ const parseOptions = is.settings({
 
 function resolveCorrespondentOptions(options: CorrespondentOptions) {
   const { bug, ...settings } = parseOptions(options, 'correspondent')
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   return { ...settings, rules: withBug(rules, authenticationBugs, bug ?? undefined) }
 }
 

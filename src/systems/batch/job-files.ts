@@ -67,7 +67,6 @@ export function findSplits(
   paths: readonly string[],
   ctx: MasterContext,
 ): void {
-  // `serial` is a counter that generates unique ids.
   const search = ++state.serial
   if (paths.length === 0) ctx.work(0, { type: 'splitsFound', job, splits: [] })
   else state.searches[job] = { id: search, splits: paths.map(() => []), unanswered: paths.length }

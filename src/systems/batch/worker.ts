@@ -113,7 +113,6 @@ export function defineBatchWorker<
     if (attempt === null) return
     const running = state.attempts[attempt]
     if (running?.phase !== 'reading' || running.missing > 0) return
-    // `scale` is simulated bytes per record byte, and `speed` is in bytes per second.
     const { scale, speed, taskOverhead } = ctx.options
     const input = running.chunks as Chunk[]
     const computation = runtime.compute(state, running.task as Task, input, ctx)
@@ -124,7 +123,6 @@ export function defineBatchWorker<
     const result = running.task.output.to === 'master' ? output[0]! : null
     running.phase = 'computing'
     running.chunks = output
-    // `facts` are framework-specific results, such as counters.
     running.report =
       computation.type === 'succeeded'
         ? { type: 'succeeded', facts: computation.facts, result }
@@ -167,7 +165,6 @@ export function defineBatchWorker<
     const running = state.attempts[attempt]
     if (running === undefined || running.phase === 'hindered') return
     if (response.type === 'refused') {
-      // `hindered` marks a failure of HDFS rather than of the task's code.
       running.phase = 'hindered'
       running.report = { type: 'hindered', error: `HDFS refuses ${path}: ${response.why}` }
       // Report after a delay, since an immediate retry would hit the same HDFS failure.

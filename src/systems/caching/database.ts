@@ -131,7 +131,6 @@ function append(state: Database, write: LoggedWrite, ctx: Ctx): void {
 }
 
 function ship(state: Database, ctx: Ctx): void {
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { replicas, caches, rules, shipEvery } = ctx.options
   state.isShipping = false
   for (const follower of rules.invalidates(state.isReplica) ? [...replicas, ...caches] : replicas) {

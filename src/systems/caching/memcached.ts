@@ -108,13 +108,11 @@ export const memcached: NodeFactory<Memcached, MemcachedOptions> = withParsedOpt
       peek: (state, { id, key }, ctx) =>
         ctx.reply(tryHit(state, id, key, ctx) ?? { type: 'miss', id }),
       set(state, { key, version, token }, ctx) {
-        // `rules` holds the correct decisions, unless a deliberate bug overrides one.
         if (ctx.options.rules.acceptsSet(getField(state.leases, key)?.token === token))
           store(state, key, version, ctx)
         else ctx.note('a set is refused')
       },
       add(state, { id, key, version }, ctx) {
-        // `steadyNow` is the monotonic clock.
         const isHeldOff = ctx.steadyNow < (getField(state.heldOffUntil, key) ?? ctx.steadyNow)
         const isAdded =
           getUnexpiredItem(state, key, ctx)?.isDeleted !== false &&

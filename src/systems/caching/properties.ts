@@ -49,8 +49,6 @@ export const noStaleSet: Property = createMemoryProperty(
       ({ writes, checkedPositions }, rawState, { id }) => {
         const state = rawState as Database | Memcached
         if ('log' in state) return recordNewWrites(writes, state)
-        // `lastKey` is the key most recently stored, and `position` how much of the log the cache
-        // has applied.
         const { lastKey, items, position } = state
         const invalidatedKeys = writes.keys.slice(checkedPositions[id] ?? 0, position)
         checkedPositions[id] = position

@@ -106,7 +106,6 @@ export const webServer: NodeFactory<WebServer, WebServerOptions> = withParsedOpt
             version,
           })
       }),
-      // `isMarked`: a write of the key is not yet replicated, so the read must go to the master.
       lease: createReadHandler((state, read, { token, isMarked }, ctx) => {
         const { warm } = ctx.options
         read.token = token
@@ -161,7 +160,6 @@ function onArrival(state: WebServer, ctx: Ctx): void {
 }
 
 function startWrite(state: WebServer, request: Request, ctx: Ctx): void {
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { master, remoteMarkers, rules } = ctx.options
   const marker = master !== null && remoteMarkers ? `${ctx.self}#${++state.lastId}` : null
   const steps = rules.stepsOfWrite()

@@ -11,14 +11,12 @@ export const cassandraBugs = {
     id: 'CA1',
     brokenRule: 'A serial read, or a compare-and-set that fails, ends without proposing anything.',
     violates: 'what was missed never appears',
-    // `proposesNothing`: whether a transaction that writes nothing still proposes a no-op.
     rules: { proposesNothing: () => false },
   },
   'overlooks-accepted-proposals': {
     id: 'CA2',
     brokenRule: 'A coordinator ignores an in-progress accepted proposal and proposes its own.',
     violates: 'linearizability',
-    // `finishes`: whether a coordinator first completes an accepted but uncommitted proposal.
     rules: { finishes: () => false },
   },
   'purges-what-one-never-got': {
@@ -52,7 +50,6 @@ export const cassandraBugs = {
     id: 'CA8',
     brokenRule: 'A stored hint counts as an acknowledgement from the replica.',
     violates: 'quorum reads see quorum writes',
-    // `whoHas`: the nodes that count as having acknowledged a write.
     rules: { whoHas: (replicas, hinted) => [...replicas, ...hinted] },
   },
   'coordinators-use-their-own-ring': {
@@ -60,7 +57,6 @@ export const cassandraBugs = {
     brokenRule:
       'While a node joins, each coordinator picks replicas from its own version of the ring.',
     violates: 'linearizability',
-    // `mayGoOn`: whether a ring change may take its next step.
     rules: { isSameRing: () => true, mayGoOn: () => true, readsPendingReplicas: () => false },
   },
   'repeats-a-compare-and-set': {

@@ -120,7 +120,6 @@ export function handleDigestSyn(
   const wanted = Object.keys(digests).filter((node) => isNewer(digests[node]!, heartbeats[node]))
   const newer = Object.keys(heartbeats).filter((node) => isNewer(heartbeats[node]!, digests[node]))
   const updates = Object.fromEntries(newer.map((node) => [node, heartbeats[node]!]))
-  // `news` holds the heartbeats that are newer than the sender's.
   ctx.reply({ type: 'gossipDigestAck', news: updates, wanted, epoch: state.ring?.epoch ?? 0 })
   requestRingIfNewer(state, epoch, ctx)
 }

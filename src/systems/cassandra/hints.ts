@@ -37,13 +37,11 @@ function getWriteTime({ row, storedAt }: Hint, ctx: Ctx): Micros {
 
 /** Sends stored hints to the nodes that are up again. */
 export function deliverHints(state: CassandraNode, ctx: Ctx): void {
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { gcGrace, rules } = ctx.options
   for (const [name, hint] of Object.entries(state.hints)) {
     const { node, key, row } = hint
     // A later tombstone may have been purged by now, so this hint could resurrect deleted data.
     if (ctx.now - getWriteTime(hint, ctx) >= gcGrace) delete state.hints[name]
-    // `hintFor` returns the row unchanged, unless a deliberate bug overrides it.
     else if (isUp(state, node))
       ctx.send(node, { type: 'hint', hint: name, key, row: rules.hintFor(row, ctx.now) })
   }

@@ -69,6 +69,7 @@ export interface CassandraOptions {
 }
 
 export type CassandraSettings = Required<Omit<CassandraOptions, 'bug'>> & {
+  /** The protocol decisions that a deliberate bug can override; correct by default. */
   readonly rules: Rules
 }
 

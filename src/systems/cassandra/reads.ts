@@ -185,7 +185,6 @@ function reconcileRows(
     { type: 'readRepair', request: getRepairId(requestId, readRequest), epoch, key, row },
     stale,
   )
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   if (isMet(needs, upToDate, createNodeLocator(ctx)) || !ctx.options.rules.waitsForRepair())
     endRead(state, requestId, row, ctx)
 }

@@ -26,8 +26,6 @@ function beginRound(
   const name = `${state.generation}.${++state.requestCount}`
   const digests = digestPrimaryRange(state, ctx.self, ctx)
   const others = ring.members.filter((member) => member !== ctx.self)
-  // `waitsFor` lists the peers not compared yet, and `differing` the mismatched leaves by peer.
-  // `hasLearned` is set if this round brings this node new data.
   state.repair = { ...params, name, hasLearned: false, digests, waitsFor: others, differing: {} }
   ctx.broadcast({ type: 'validation', repair: name, epoch: ring.epoch }, others)
   if (others.length === 0) completePeer(state, state.repair, ctx)

@@ -37,9 +37,8 @@ export function purgeTombstones(state: CassandraNode, ctx: Ctx, key: string): vo
     schedulePurge(key, row!, ctx)
     return
   }
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { onlyPurgeRepairedTombstones, rules } = ctx.options
-  // `repaired` has the digests of rows that a repair found on all replicas. It retries the purge.
+  // A row that no repair has found on all replicas stays; the repair retries the purge.
   if (
     onlyPurgeRepairedTombstones &&
     !rules.mayPurge(getField(state.repaired, key) === digestRow(row!))

@@ -131,7 +131,6 @@ function requestOutstandingAcks(state: CassandraNode, ring: Ring, ctx: Ctx): boo
   const { knownTo, streamed } = state.moving
   const others = ring.members.filter((member) => member !== ctx.self)
   const unaware = others.filter((member) => !knownTo.includes(member))
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   // The next step must wait until no member is unaware of this ring.
   if (!ctx.options.rules.mayGoOn(unaware.length)) {
     ctx.broadcast({ type: 'ring', ring }, unaware)

@@ -73,7 +73,6 @@ export function sendWrite(
     locate,
   )
   writeRequest.acknowledgedBy = []
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   // `unavailable` promises that nothing was done, which no longer holds after a ring change.
   if (
     isFirstAttempt &&

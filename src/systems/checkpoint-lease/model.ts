@@ -67,7 +67,6 @@ const parseOptions = is.settings({
 
 function resolveModelOptions(options: CheckpointModelOptions = {}) {
   const { bug, ...sizes } = parseOptions(options, 'checkpointModel')
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   return { ...sizes, rules: withBug(rules, checkpointLeaseBugs, bug ?? undefined) }
 }
 

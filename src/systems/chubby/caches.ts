@@ -8,7 +8,6 @@ import type { FileUsage, MasterContext, Purpose } from './state.ts'
 
 /** Returns the master's record of who uses a file, creating it if needed. */
 export function getFileUsage({ master }: MasterContext, path: Path): FileUsage {
-  // `announced` is the version of the last `modified` event. `underWay` counts uncommitted changes.
   master.files[path] ??= { cachedBy: [], openedBy: [], announced: '', changes: [], underWay: 0 }
   return master.files[path]
 }
@@ -19,7 +18,6 @@ export function getFileUsage({ master }: MasterContext, path: Path): FileUsage {
  */
 export function mayCache(cell: MasterContext, session: SessionId, path: Path): boolean {
   const { changes, underWay } = getFileUsage(cell, path)
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   return (
     changes.length === 0 &&
     underWay === 0 &&

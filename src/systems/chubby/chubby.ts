@@ -87,7 +87,6 @@ const log = part('log', multiPaxos, {
       return
     }
     delete master.proposals[number]
-    // `purpose` says what to do now that the change is committed, such as which client to answer.
     handleCommitted(cell, response.output as Outcome, proposal.purpose)
   },
 })
@@ -151,7 +150,6 @@ const replica = defineNode<ChubbyReplica, ChubbyMessage, CellSettings, Timeout>(
       if (getMasterContext(state, ctx) !== null) replyWithMaster(state, ctx)
     },
     openSession(state, { sent }, ctx) {
-      // `sent` is the send time on the client's clock, `since` the arrival time on this node's.
       const { from: client, caller, steadyNow: since } = ctx
       getMasterContext(state, ctx)?.propose(
         { f: 'openSession', client },
@@ -215,7 +213,6 @@ function asMaster(
 function getMasterContext(state: ChubbyReplica, ctx: Ctx): MasterContext | null {
   const { master } = state
   const replica = log.at(state)
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   if (master === null || !ctx.options.rules.mayAnswer(masterUntil(replica) > ctx.steadyNow))
     return null
   // `change` is replicated; `purpose` stays here and says what to do once it is committed.

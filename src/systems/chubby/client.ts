@@ -160,7 +160,6 @@ function handleCallResult(state: ChubbyClient, message: Messages['returned'], ct
   const pending = state.calls[number]
   if (session !== state.session || pending === undefined) return
   state.isAnswered = true
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   // The session may have ended, and its locks with it. The call is retried if it has not.
   if (!ctx.options.rules.mayAcceptResult(state.status === 'safe')) return
   delete state.calls[number]
@@ -268,7 +267,6 @@ function handleSessionOpened(
   message: Messages['sessionOpened'],
   ctx: Ctx,
 ): void {
-  // `granted` is the session's lease; its `sent` echoes the time of the request.
   const { session, epoch, granted } = message
   // Ignore a duplicate session; it expires on its own.
   if (state.session !== null || epoch !== state.epoch) return

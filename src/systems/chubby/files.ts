@@ -26,10 +26,8 @@ export function handleCall(cell: MasterContext, message: Messages['call']): void
     ctx.reply({ type: 'sessionEnded', session })
     return
   }
-  // `waiting` is the lowest call number that the client still awaits; lower ones are duplicates.
   lease.waiting = Math.max(lease.waiting, waiting)
   if (isAnswered(lease, message)) return
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   // Drop the call while any session has yet to acknowledge the failover; the client retries (§2.9,
   // step 4).
   if (!ctx.options.rules.mayServe(master.unawareCount)) return
@@ -156,7 +154,6 @@ export function handleCommitted(cell: MasterContext, outcome: Outcome, purpose: 
     const granted = { sent, held: ctx.steadyNow - arrivedAt, lease }
     ctx.replyTo(caller, { type: 'sessionOpened', session, epoch: master.epoch, granted })
   }
-  // `underWay` counts the file's proposed but uncommitted changes.
   if (purpose.type === 'discard') getFileUsage(cell, purpose.path).underWay--
   if (purpose.type === 'call') respondToCall(cell, outcome, purpose.call)
   if (purpose.type === 'endSession') {
@@ -191,7 +188,6 @@ function respondToCall(cell: MasterContext, outcome: Outcome, call: Call): void 
   if ('value' in outcome) {
     // Events are sent only after the change is readable (§2.5).
     const version = `${call.change.instance}.${outcome.value}`
-    // `announced` is the version of the last event, so that a retried write sends no second one.
     if (type === 'setContents' && version !== usage.announced) {
       usage.announced = version
       for (const other of usage.openedBy)

@@ -36,7 +36,6 @@ export function discardIfUnopened(cell: MasterContext, path: Path): void {
     isUsedByEndingSession(cell, path)
   )
     return
-  // `f` names the database operation.
   const change = { f: 'discard', path, instance: file.instance } as const
   invalidateAndPropose(cell, path, change, { type: 'discard', path }, null)
 }

@@ -56,7 +56,6 @@ export function beginLockDelays(
       lockGeneration,
       ...(delayRestarts !== undefined && { delayRestarts }),
     }
-    // `delayed` holds the change to propose when each running timer fires.
     if (equal(master.delayed[path], end)) continue
     master.delayed[path] = end
     ctx.after(lock.lockDelay, 'lockDelay', path)

@@ -47,7 +47,6 @@ export function createMaster(epoch: number): Master {
  */
 export function takeOver(cell: MasterContext): void {
   const { master, database, ctx } = cell
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { rules, lease, longLease, busyFrom, sweepAfter } = ctx.options
   // A master with `busyFrom` sessions grants long leases, which is possible only if the cell has
   // ever opened that many.
@@ -107,7 +106,6 @@ export function expireSession(cell: MasterContext, session: SessionId): void {
   master.sessionCount--
   master.waiting = master.waiting.filter(({ change }) => change.session !== session)
   acknowledgeFailover(cell, session)
-  // `used` holds the paths that the session has accessed through this master.
   const locks = Object.keys({ ...cell.database.sessions[session]?.locks, ...lease.used })
   // The first argument is the change to replicate, whose `f` names the database operation. The
   // second stays on this master and says what to do once the change is committed.

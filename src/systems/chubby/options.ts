@@ -70,6 +70,7 @@ export interface ChubbyClientOptions extends CommonOptions {
 export type CellSettings = Required<Omit<ChubbyOptions, 'bug'>> & { readonly rules: Rules }
 
 export type ClientSettings = Required<Omit<ChubbyClientOptions, 'bug' | 'cell'>> & {
+  /** The protocol decisions that a deliberate bug can override; correct by default. */
   readonly rules: Rules
 }
 

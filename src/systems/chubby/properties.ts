@@ -47,8 +47,6 @@ export const leasesAreNeverShortened: Property = alwaysWithMemory(
   }),
   ({ promised, seen }, { master }, { id }) => {
     if (master === null) return true
-    // `grants` counts this master's lease grants; `granted` lists the sessions of the most recent
-    // ones.
     const { epoch, sessions, grants, granted } = master
     const uncheckedGrants = grants - (seen[epoch] ?? 0)
     if (uncheckedGrants === 0) return true

@@ -58,7 +58,6 @@ export function holdKeepAlive(
   lease: SessionLease,
   { sent, heard: lastReceived }: Messages['keepAlive'],
 ): readonly Notice[] {
-  // `sent` is the send time on the client's clock, `since` the arrival time on the master's.
   lease.keepAlive = { caller: ctx.caller, sent, since: ctx.steadyNow }
   const acknowledged = lease.notices.filter(({ number }) => number <= lastReceived)
   lease.notices = lease.notices.filter(({ number }) => number > lastReceived)
@@ -103,7 +102,6 @@ export function replyToKeepAliveWhenDue({ master, ctx }: MasterContext, session:
     type: 'kept',
     session,
     epoch: master.epoch,
-    // `held` is how long the KeepAlive waited here.
     granted: { sent, held: ctx.steadyNow - since, lease: lease.until - ctx.steadyNow },
     notices: [...lease.notices],
   })

@@ -17,7 +17,6 @@ export const crdtBugs = {
     id: 'D2',
     brokenRule: 'A replica that restarts counts from nothing, under its old name.',
     violates: 'every acknowledged addition counts',
-    // `keeps` lists the persistent fields.
     rules: { keeps: [] },
   },
   'keeps-what-both-have': {
@@ -36,7 +35,6 @@ export const crdtBugs = {
       'Two states that know the same updates are taken for the same: what one has removed comes back.',
     violates: 'data means what its updates say',
     rules: {
-      // `upTo` is a state's version vector.
       staysInMerge: (entry) =>
         rules.staysInMerge(entry) || identical(entry.own.upTo, entry.other.upTo),
     },

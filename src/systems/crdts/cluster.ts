@@ -54,7 +54,6 @@ const updatesAreCausal: Property = createMemoryProperty(
           const start = checked[author] ?? 0
           if (countUpdates(author) < start) return `${id} has lost updates of ${author}`
           for (let index = start; index < countUpdates(author); index++) {
-            // `saw` is the author's version vector at the time of the update.
             const { id: update, saw } = known[made[author]![index]!]!
             if ((saw[author] ?? 0) !== index) return `${id} has ${update} out of order or twice`
             const lacking = Object.keys(saw).find((other) => countUpdates(other) < saw[other]!)
@@ -95,7 +94,6 @@ const deltasHaveNoGaps: Property = createMemoryProperty('deltas have no gaps', [
 const updatesPropagate: Property = createRecoveryProperty(
   'every update reaches every replica',
   (nodes) => () => {
-    // `isThere` is false before a node joins the cluster and after it leaves.
     const replicas = filterByKind(nodes, crdtReplica).filter(({ isThere }) => isThere !== false)
     const updates = new Set(replicas.flatMap(({ state }) => Object.keys(state.known)))
     for (const { id, state } of replicas)

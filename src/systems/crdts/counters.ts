@@ -22,7 +22,6 @@ const checkAddition = is.satisfying<Addition>(
  * replica.
  */
 export function gCounter(rules: Rules = defaultRules): ReplicatedType<Counts, Addition, number> {
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   return {
     name: 'g-counter',
     initial: {},

@@ -42,7 +42,6 @@ export interface Entry {
 export function mergeDotted(
   own: Dotted,
   other: Dotted,
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   rules: { staysInMerge(entry: Entry): boolean },
 ): Dotted {
   const dots: Record<Dot, string> = {}

@@ -27,7 +27,6 @@ export type Stamped = { readonly value: string; readonly at: Micros; readonly by
 
 /** A last-writer-wins register. Ties go to the replica whose id sorts first. */
 export function lwwRegister(
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   rules: Rules = defaultRules,
 ): ReplicatedType<Stamped, Write, string | null> {
   const supersedes = (other: Stamped, own: Stamped): boolean => {

@@ -41,6 +41,7 @@ interface Settings {
   readonly data: (rules?: Rules) => AnyReplicatedType
   readonly gossipEvery: Micros
   readonly deltas: boolean
+  /** The protocol decisions that a deliberate bug can override; correct by default. */
   readonly rules: Rules
 }
 
@@ -249,7 +250,6 @@ export function dataMeansItsUpdates(data: CrdtOptions['data']): Property {
     })
   // The model checker visits states in no temporal order; a simulation can check incrementally.
   const fullCheck = createSpecCheck(({ known }) => type.meaning(Object.values(known)))
-  // `follow` is the incremental form of a predicate or specification.
   const follow = (nodes: readonly NodeView<CrdtReplica>[]) =>
     createSpecCheck(createIncrementalSpec(type)).follow!(nodes)
   return always(

@@ -1,4 +1,4 @@
-// Replicated sets. `f` is the name of an operation, as in Jepsen.
+// Replicated sets.
 
 import * as is from '../../simulator/options/checks.ts'
 import { createDotted, type Dotted, getLiveValues, mergeDotted, nextDot } from './dots.ts'
@@ -47,7 +47,6 @@ export function gSet(): ReplicatedType<
  * addition wins (Bieniusa et al., "An optimized conflict-free replicated set", 2012).
  */
 export function orSet(
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   rules: Rules = defaultRules,
 ): ReplicatedType<Dotted, SetUpdate, readonly string[]> {
   return {

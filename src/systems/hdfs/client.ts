@@ -1,5 +1,5 @@
 // The HDFS client library: routes the application's requests to NameNode calls, input streams and
-// output streams, and times out slow DataNodes. `since` is when the current wait began.
+// output streams, and times out slow DataNodes.
 
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
@@ -199,7 +199,6 @@ function handleStreamRequest(
 function handleNameNodeReply(state: HdfsClient, reply: Messages['nameNodeReply'], ctx: Ctx): void {
   const pending = takeCompletedCall(state, reply, ctx)
   if (!pending?.asker) return
-  // `asker` identifies the recipient of the result: the application, a read, or an output stream.
   const { call, asker } = pending
   if ('caller' in asker) ctx.replyTo(asker.caller, reply.result as HdfsAnswer)
   else if ('input' in asker) handleLocations(state, asker.input, reply.result!, ctx)

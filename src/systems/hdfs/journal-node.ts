@@ -60,7 +60,6 @@ export const journalNode: NodeKind<JournalNode> = createJournalNode
  */
 function withEpochCheck(handle: (state: JournalNode, request: JournalRequest) => Segment[]) {
   return (state: JournalNode, request: JournalRequest, ctx: Ctx): void => {
-    // `rules` holds the correct decisions, unless a deliberate bug overrides one.
     const isAdmitted = ctx.options.rules.admitsEpoch(request.epoch, state.promisedEpoch)
     if (isAdmitted) {
       state.promisedEpoch = Math.max(state.promisedEpoch, request.epoch)

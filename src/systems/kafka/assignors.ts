@@ -63,7 +63,6 @@ export function computeStickyAssignment(members: Members, counts: PartitionCount
 export function computeCooperativeAssignment(
   members: Readonly<Record<string, Subscription>>,
   counts: PartitionCounts,
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   rules: Rules,
 ): Assignment {
   const latestGenerations = new Map<string, number>()

@@ -13,7 +13,6 @@ const maxEjectionMultiplier = 10
 export function checkHealth(state: Balancer, ctx: Ctx): void {
   for (const server of state.servers) {
     const upstream = state.upstreams[server]!
-    // `owesCheck`: the previous health check is still unanswered.
     if (upstream.owesCheck) recordCheck(state, upstream, false, ctx)
     upstream.owesCheck = true
   }
@@ -59,13 +58,11 @@ export function watchForOutlier(
 
 /** Ejects the servers whose success rate since the last sweep is far below that of the others. */
 export function sweepOutliers(state: Balancer, ctx: Ctx): void {
-  // `volume` is the number of attempts that a server needs in order to be compared.
   const { every, volume, deviations } = ctx.options.outliers!
   ctx.after(every, 'sweep')
   const rates: { server: NodeId; rate: number }[] = []
   for (const server of state.servers) {
     const upstream = state.upstreams[server]!
-    // `swept` holds the counts at the previous sweep.
     const { succeeded, failed, swept } = upstream
     const [successes, failures] = [succeeded - swept.succeeded, failed - swept.failed]
     upstream.swept = { succeeded, failed }
@@ -83,7 +80,6 @@ export function sweepOutliers(state: Balancer, ctx: Ctx): void {
 }
 
 function eject(state: Balancer, server: NodeId, ctx: Ctx): void {
-  // `atMost` is the share of servers that may be ejected, in parts per million.
   const { atMost, ejectFor } = ctx.options.outliers!
   const upstream = state.upstreams[server]!
   if (upstream.isEjected) return

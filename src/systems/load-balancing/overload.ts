@@ -62,7 +62,6 @@ export function computeBackoff(
   { attempts, deadline }: Forwarded,
   ctx: Ctx,
 ): Micros | null {
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { retry, budget, rules } = ctx.options
   if (retry === null || attempts >= retry.attempts) return null
   if (budget && !rules.affordsRetry(state.tokens, budget.tokens * oneToken)) {

@@ -75,7 +75,6 @@ function pickRandom({ servers, avoided }: Candidates, ctx: Ctx, except?: NodeId)
 /** A server's load with one more request, divided by its weight. */
 function getCost(state: Balancer, server: NodeId, ctx: Ctx): number {
   const upstream = state.upstreams[server]!
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   return (ctx.options.rules.loadOf(upstream) + 1) / upstream.weight
 }
 
@@ -123,7 +122,6 @@ function pickBoundedHash(
   candidates: Candidates,
   ctx: Ctx,
 ): NodeId | null {
-  // `balance` is a server's maximum load as a multiple of the average.
   const { ringOf, balance } = ctx.options
   const ring = ringOf(state.servers)
   const start = ring.successor(ring.position(key))

@@ -45,8 +45,7 @@ function defineChoiceProperty(
 ): Property {
   return defineBalancerProperty(
     name,
-    // `judged` is the id of the last choice that was checked.
-    () => ({ judged: 0 }),
+    () => ({ checked: 0 }),
     (state, memory) => {
       const choice = takeNewChoice(state, memory)
       return choice && check(state, choice)
@@ -54,10 +53,10 @@ function defineChoiceProperty(
   )
 }
 
-/** Returns the latest choice, unless it was already checked (its id is `memory.judged`). */
-function takeNewChoice({ lastChoice }: Balancer, memory: { judged: number }): Choice | null {
-  if (lastChoice === null || lastChoice.id === memory.judged) return null
-  memory.judged = lastChoice.id
+/** Returns the latest choice, unless it was already checked (its id is `memory.checked`). */
+function takeNewChoice({ lastChoice }: Balancer, memory: { checked: number }): Choice | null {
+  if (lastChoice === null || lastChoice.id === memory.checked) return null
+  memory.checked = lastChoice.id
   return lastChoice
 }
 
@@ -90,7 +89,6 @@ export const loadsAreBounded: Property = defineChoiceProperty(
 export const onlyFullServersArePassedOver: Property = defineChoiceProperty(
   'only full servers are passed over',
   (state, choice) => {
-    // `passed` lists the servers that were skipped on the hash ring.
     for (const server of choice.passed) {
       const { load, bound } = getLoadAndBound(state, server, choice)
       if (load < bound)
@@ -132,7 +130,7 @@ export const errorsDoNotAttract: Property = defineChoiceProperty(
  */
 export const sharesFollowWeights: Property = defineBalancerProperty(
   'shares follow weights',
-  () => ({ judged: 0, rotation: 0, turns: 0, shares: {} as Record<NodeId, number> }),
+  () => ({ checked: 0, rotation: 0, turns: 0, shares: {} as Record<NodeId, number> }),
   (state, cycle) => {
     const { policy } = state.promised
     const choice = takeNewChoice(state, cycle)
@@ -181,7 +179,7 @@ export const retriesStayWithinBudget: Property = defineChoiceProperty(
 /** An open circuit breaker lets no request through, and a half-open one a single request. */
 export const breakerLetsOneTry: Property = defineBalancerProperty(
   'a breaker lets one request try',
-  () => ({ judged: 0, tries: 0 }),
+  () => ({ checked: 0, tries: 0 }),
   (state, memory) => {
     const { phase } = state.breaker
     if (phase !== 'half-open') memory.tries = 0

@@ -125,7 +125,6 @@ export function onFetchFailed(
 }
 
 function scheduleStarvationCheck(run: RunningJob, ctx: Ctx): void {
-  // `isWatched`: the timer for `preemptReducer` is already running.
   if (!run.isWatched) ctx.after(seconds(1), 'makeRoom', String(run.job))
   run.isWatched = true
 }

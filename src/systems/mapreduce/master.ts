@@ -145,7 +145,7 @@ function startJob(
     isWatched: false,
   }
   beginOutput(state, job, submission.output, reducers || splits.length)
-  // Opens a task set in the scheduler. `near` lists each task's preferred nodes, for data locality.
+  // Opens a task set in the scheduler.
   openSet(scheduler, { name: sets.map, job, submission, near: splits.map(({ near }) => near) }, ctx)
   // The reduce tasks are held back until enough maps have completed.
   if (reducers > 0)
@@ -175,7 +175,6 @@ function finishJob(state: MapReduceMaster, job: number, error: string | null, ct
     ctx,
   )
   delete state.running[job]
-  // `readers` lists the jobs that read this job's output.
   for (const reader of ctx.options.readers[job]!)
     if (error === null) resolveDependency(state, reader, ctx)
     else if (state.awaited[reader] !== null) {

@@ -1,5 +1,5 @@
-// A bank whose accounts are keys in a range-sharded store. `f` names an operation. The client is a
-// generator: `yield*` suspends it until a response or a timer arrives.
+// A bank whose accounts are keys in a range-sharded store. The client is a generator: `yield*`
+// suspends it until a response or a timer arrives.
 
 import { type Balances, type BankInput, bank } from '../../problems/machines/bank.ts'
 import { createOperationsReturnProperty } from '../../problems/workloads/client-progress.ts'
@@ -59,7 +59,6 @@ const definition = defineProgram<Router, RangesMessage, RangeBankOptions>('range
       yield* ctx.sleep(thinkTime)
       const operation = ctx.invoke(input)
       ctx.complete(operation, yield* transact(state, ctx, input))
-      // `over` counts the finished operations, out of `planned`.
       state.over++
     }
   },

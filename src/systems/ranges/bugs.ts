@@ -13,7 +13,6 @@ export const rangeBugs = {
     brokenRule:
       'A read is served without checking the epoch of the range, which may have split since.',
     violates: 'linearizability',
-    // `isOver`: the range has been merged into another.
     rules: { mayRead: (range) => range.merging === null && !range.isOver },
   },
   'reads-while-it-is-taken-over': {

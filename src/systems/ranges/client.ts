@@ -90,7 +90,6 @@ export type RoutingCtx<Options extends RoutingOptions = RoutingOptions> = Progra
 /** Runs an operation on the range that currently holds its key, retrying until it succeeds. */
 export function* perform(state: Router, ctx: RoutingCtx, input: DataInput): Wait<unknown> {
   const { driver, timeout = ms(300) } = ctx.options
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const rules = selectRules(ctx.options.bug)
   const sequence = ++state.sequence
   for (;;) {

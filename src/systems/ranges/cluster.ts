@@ -51,7 +51,6 @@ export function rangeCluster(
     servers: [...stores, 'driver'],
     stores,
     client: { driver: 'driver', ...bugOption },
-    // `foundingMembersAgree`: all replicas of a key range start with the same set of Raft voters.
     safety: [
       ...restrictToHost(rangeStore, [...raftSafety, raftStatesAgree]),
       eachKeyHasOneRange,

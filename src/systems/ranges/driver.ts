@@ -106,7 +106,6 @@ const definition = defineNode<
   },
   on: {
     report(state, { route, keys, requests }, ctx) {
-      // `rules` holds the correct decisions, unless a deliberate bug overrides one.
       const rules = selectRules(ctx.options.bug)
       if (!learnRoute(state.routes, route, rules)) {
         if (!state.routes.some(({ id, version }) => id === route.id && version === route.version))

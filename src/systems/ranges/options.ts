@@ -42,6 +42,7 @@ export interface StoreSettings {
   readonly reportEvery: Micros
   /** The longest election timeout, as a number of report intervals. */
   readonly reportsPerElection: number
+  /** The protocol decisions that a deliberate bug can override; correct by default. */
   readonly rules: Rules
   /** The options of each range's Raft group. */
   readonly group: RaftOptions

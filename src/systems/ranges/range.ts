@@ -129,7 +129,6 @@ export function createRange(id: string, start: string, end: string | null, versi
  * snapshot.
  */
 export function createRangeMachine(
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   rules: Rules,
 ): StateMachine<Range, RangeCommand, RangeOutput> &
   Pick<MembershipAwareMachine<Range>, 'leaveConfiguration'> {

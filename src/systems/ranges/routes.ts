@@ -38,7 +38,6 @@ export function findRoute(routes: readonly Route[], key: string): Route | undefi
 export function learnRoute(
   routes: Route[],
   reported: Route,
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   rules: { isNewer(a: Epoch, b: Epoch): boolean },
 ): boolean {
   const replaced = routes.filter(

@@ -63,7 +63,6 @@ type ReplyTarget = { readonly caller: Caller; readonly echo?: number } | null
  * this store lacks.
  */
 const groups = parts('ranges', rangeGroup, {
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   options: ({ group, rules }: StoreSettings): RaftOptions => ({
     ...group,
     machine: createRangeMachine(rules) as StateMachine,
@@ -81,10 +80,9 @@ const groups = parts('ranges', rangeGroup, {
   },
   changed(state: RangeStore, group: Server, ctx: Ctx, id) {
     const range = getRange(group)
-    // `born` holds the ranges that were just split off.
     if (range.born.length > 0) createSplitGroups(state, group, ctx)
-    // `isOver`: the range has been merged away. Leave a tombstone and delay the removal, so that
-    // followers learn of the range's end before its leader goes away.
+    // Leave a tombstone and delay the removal, so that followers learn of the range's end before
+    // its leader goes away.
     if (range.isOver && state.over[id] === undefined) {
       state.over[id] = range.absorbed
       ctx.after(10 * ctx.options.reportEvery, 'bury', id)

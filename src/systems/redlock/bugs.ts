@@ -18,7 +18,6 @@ export const redlockBugs = {
     id: 'L5',
     brokenRule: 'An instance that restarts without its keys grants locks at once.',
     violates,
-    // `staysAway`: how long an instance grants nothing after a restart.
     rules: { staysAway: () => 0 },
   },
   'expires-by-the-time-of-day': {

@@ -39,7 +39,6 @@ export function redlockCluster(options: RedlockClusterOptions = {}): SystemClust
     nodes,
     servers,
     client: { servers, ...(ttl !== undefined && { ttl }) },
-    // `optionalKinds`: the properties do not require the scenario to have Redlock clients.
     safety: [{ ...oneHolderAtATime, optionalKinds: oneHolderAtATime.kinds }],
     liveness: [{ ...lockIsGranted, optionalKinds: lockIsGranted.kinds }],
   }

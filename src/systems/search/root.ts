@@ -42,7 +42,6 @@ export const rootNode = defineNode<SearchRoot, SearchMessage, Settings, Timeout>
     partial: gather,
     click(state, click, ctx) {
       sendClick(click, 0, ctx)
-      // `rules` holds the correct decisions, unless a deliberate bug overrides one.
       if (state.hedgeAfter === null || !ctx.options.rules.hedgesWrites()) return
       state.writes[click.id] = click
       ctx.after(state.hedgeAfter, 'hedgeWrite', click.id)

@@ -23,7 +23,6 @@ export const sparkBugs = {
     id: 'SP3',
     brokenRule: 'A fetch failure strikes off one map output, not all of the lost host.',
     violates: 'every application succeeds',
-    // `strikesOff`: whether a failed fetch unregisters a map output on the same host.
     rules: { strikesOff: (output, failed) => output === failed },
   },
   'accumulates-reruns': {

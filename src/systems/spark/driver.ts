@@ -101,7 +101,6 @@ function onReport(state: SparkDriver, attempt: Attempt, report: Report<TaskFacts
   const { name, shuffle, failures, children } = application.stages[attempt.set]!
   if (report.type !== 'succeeded') {
     excludeWorker(scheduler, scheduler.sets[name]!, worker, report.error)
-    // `hindered` is a failure of HDFS, which does not count against the task.
     if (report.type === 'hindered') return
     failures[index] = (failures[index] ?? 0) + 1
     if (failures[index] >= ctx.options.maxAttempts)
@@ -131,7 +130,6 @@ function recordTaskFacts(
   { cached, updates }: TaskFacts,
   ctx: Ctx,
 ): void {
-  // `updates` has what each partition added to the accumulators, and `sums` their totals.
   application.tasksRun++
   for (const name of cached) application.cached[name] = { worker, id: `${name}/${id}` }
   for (const [name, update] of Object.entries(updates)) {

@@ -40,7 +40,6 @@ function runTask(
   input: readonly Chunk[],
   ctx: Ctx,
 ): Computation<TaskFacts> {
-  // `scale` is the number of simulated bytes per actual record byte.
   const { jobs, parallelism, scale } = ctx.options
   // Messages cannot carry closures, so rebuild the RDD graph by replaying the driver program with
   // its first `task.resumed` action results.

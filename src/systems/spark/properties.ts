@@ -106,7 +106,6 @@ export function resultsEqualLocalRun(cluster: SparkCluster): Property {
     cluster,
     ({ local, actual, evaluate }) => {
       const expected = evaluate()
-      // `dependsOnChance`: the RDD derives from a `repartition`, which makes its order random.
       const difference = local.session.request!.rdd.dependsOnChance
         ? describeMismatch(sortDeep(actual), sortDeep(expected))
         : describeMismatch(actual, expected)

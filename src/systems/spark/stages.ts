@@ -125,7 +125,6 @@ function rollBack(
   shuffle: Lineage,
   ctx: Ctx,
 ): string[] | null {
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const rules = selectRules(ctx.options.bug)
   if (shuffle.type !== 'shuffle' || !shuffle.isIndeterminate || !rules.rollsBack()) return []
   ctx.note('an indeterminate stage is rolled back')

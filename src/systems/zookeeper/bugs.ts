@@ -16,14 +16,12 @@ export const zookeeperBugs = {
     id: 'Z11',
     brokenRule: 'A change can be read before its watchers are notified.',
     violates: 'notification before change',
-    // `tellsFirst`: whether watchers are notified before a change can be read.
     rules: { tellsFirst: () => false },
   },
   'hears-the-old-server': {
     id: 'Z13',
     brokenRule: 'A request is executed although its session has moved to another server.',
     violates: 'FIFO client order',
-    // `isAt`: whether a request came through its session's current server.
     rules: { isAt: () => true },
   },
   'does-not-know-its-own-place': {
@@ -38,7 +36,6 @@ export const zookeeperBugs = {
     brokenRule:
       'In a new session, a client keeps using the znode of its old session, which is about to be deleted.',
     violates: 'mutual exclusion at the store',
-    // `keepsPlace`: whether a client keeps its position in the lock's queue in a new session.
     rules: { keepsPlace: () => true },
   },
 } as const satisfies Readonly<Record<string, Mutant<Rules>>>

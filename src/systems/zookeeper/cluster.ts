@@ -48,7 +48,6 @@ export function zookeeperCluster(
       fifoClientOrder,
       treesAgree,
       ...serverInvariants,
-      // `optionalKinds`: these properties do not require the scenario to have their node kinds.
       { ...notificationBeforeChange, optionalKinds: notificationBeforeChange.kinds },
       { ...oneLiveSessionPerLock, optionalKinds: oneLiveSessionPerLock.kinds },
     ],

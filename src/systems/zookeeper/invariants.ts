@@ -123,7 +123,6 @@ const holdersOwnTheirZnodes: Property = {
       return (_memory, _state, node) => {
         const client = clients.find((other) => other === node)?.state
         let result: true | null = null
-        // `places` holds the client's queue entry for each lock.
         for (const [name, { isHeld, guid, session }] of Object.entries(client?.places ?? {})) {
           if (!isHeld) continue
           if (session !== getSessionId(client!)) return `${node.id} holds ${name} after its session`

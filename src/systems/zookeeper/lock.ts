@@ -1,4 +1,4 @@
-// A client for ZooKeeper's lock recipe. `places` holds its entry in the queue of each lock.
+// A client for ZooKeeper's lock recipe.
 
 import {
   createReentryError,

@@ -10,6 +10,7 @@ export interface ZookeeperOptions extends Omit<ZabOptions, 'machine' | 'bug'> {
 }
 
 export interface ZookeeperSettings extends Omit<ZabSettings, 'machine' | 'rules'> {
+  /** The protocol decisions that a deliberate bug can override; correct by default. */
   readonly rules: Rules
 }
 

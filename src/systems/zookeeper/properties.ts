@@ -21,12 +21,12 @@ import { zookeeper } from './zookeeper.ts'
  */
 export const fifoClientOrder: Property = createDeliveryProperty(
   'FIFO client order',
-  // `judged` counts the log positions already checked; `latest` is each session's last request id.
-  () => ({ judged: 0, latest: {} as Record<string, number> }),
+  // `checked` counts the log positions already checked; `latest` is each session's last request id.
+  () => ({ checked: 0, latest: {} as Record<string, number> }),
   (memory, { transaction: { value }, place: position }, _server, { id }) => {
     // All servers deliver the same sequence, so check only the first delivery of each position.
-    if (position < memory.judged || value.type !== 'broadcast') return true
-    memory.judged = position + 1
+    if (position < memory.checked || value.type !== 'broadcast') return true
+    memory.checked = position + 1
     const submission = value.value as Submission
     if (submission.type !== 'request') return true
     const { session, xid } = submission
@@ -133,7 +133,6 @@ export const oneLiveSessionPerLock: Property = createMemoryProperty(
           }
         if (!clients.some((client) => client === node)) return null
         const holders = new Map<string, string>()
-        // `places` holds the client's queue entry for each lock.
         for (const { id, state } of clients)
           for (const [name, { isHeld, session }] of Object.entries(state.places)) {
             if (!isHeld || !latest.sessions.includes(session!)) continue

@@ -38,7 +38,6 @@ const broadcast = part('zab', zab, {
   changed(server: ZookeeperServer, log: ZabServer, ctx: Ctx) {
     const { snapshot, lastCommitted, role, currentEpoch } = log
     if (snapshot !== null && server.applied < snapshot.length) {
-      // `held` is the application state stored in the snapshot.
       server.tree = clone(snapshot.held as Tree)
       server.applied = snapshot.length
       server.lastZxid = snapshot.zxid
@@ -54,7 +53,6 @@ const broadcast = part('zab', zab, {
         ? `${currentEpoch}`
         : role.connection
       : null
-    // `reign` identifies the leadership under which this server has been serving clients.
     if (leadership === server.reign) return
     dropClients(server, ctx)
     if (server.leader !== null) ctx.close(server.leader)
@@ -279,7 +277,6 @@ function tick(state: ZookeeperServer, ctx: Ctx): void {
     broadcast.ask(state, ctx, { type: 'takeSnapshot', held: state.tree })
   for (const change of state.untold.splice(0)) notifyWatchers(state, change, ctx)
   ctx.after(ctx.options.tick, 'tick')
-  // `isHeard` marks clients that were active since the last tick.
   const activeClients = Object.values(state.clients).filter(
     ({ isHeard, isConnected }) => isHeard && isConnected,
   )

@@ -2,8 +2,8 @@ import { createRuleSelector, type Mutant } from '../../../problems/planted-bug.t
 import { type Rules, rules } from './rules.ts'
 
 /**
- * Planted bugs of rollback recovery, keyed by the `bug` option of `recoverable`. `id` is a short
- * catalogue code. An orphan is a process that has received a message whose send was undone.
+ * Planted bugs of rollback recovery, keyed by the `bug` option of `recoverable`. An orphan is a
+ * process that has received a message whose send was undone.
  */
 export const recoveryBugs = {
   'sends-before-it-logs': {

@@ -1,5 +1,5 @@
 // The properties of rollback recovery. `state.now` is a process's current point of execution, with
-// its application state and message counts. `epoch` counts recoveries.
+// its application state and message counts.
 
 import { always } from '../../../simulator/checkers/always.ts'
 import { eventually } from '../../../simulator/checkers/eventually.ts'

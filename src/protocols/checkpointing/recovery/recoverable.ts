@@ -88,7 +88,7 @@ const definition = defineNode<Recoverable, RecoveryMessage, RecoverableOptions, 
       if (checkpoints !== 'coordinated') scheduleCheckpoint(ctx)
     },
     timeout: {
-      // A spontaneous step of the application. `chance` records the random value that it draws.
+      // A spontaneous step of the application.
       act(state, ctx) {
         if (state.status === 'running' && !isReplaying(state, ctx.self))
           processEvent(state, { type: 'act', chance: null }, ctx)
@@ -209,7 +209,6 @@ function processEvent(state: Recoverable, event: ProcessEvent, ctx: Ctx): void {
   if (logging === 'pessimistic' && selectRules(bug).logsFirst()) state.log.push(appliedEvent)
   else if (logging === 'pessimistic' || logging === 'optimistic') state.unlogged.push(appliedEvent)
   else if (logging === 'causal' && !isReplayedEvent(state, ctx)) {
-    // `list` holds the determinants of the events that follow the first `after` events.
     const { after, list } = state.determinants[ctx.self]!
     const ownDeterminants = { after, list: [...list, toDeterminant(appliedEvent)] }
     state.determinants = { ...state.determinants, [ctx.self]: ownDeterminants }

@@ -1,10 +1,7 @@
 import { createRuleSelector, type Mutant } from '../../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/**
- * Planted bugs of Chandy–Lamport snapshots, keyed by the `bug` option of `chandyLamport`. `id` is a
- * short catalogue code, and `rules` overrides the correct rules of rules.ts.
- */
+/** Planted bugs of Chandy–Lamport snapshots, keyed by the `bug` option of `chandyLamport`. */
 export const snapshotBugs = {
   'the-marker-leaves-late': {
     id: 'CK1',

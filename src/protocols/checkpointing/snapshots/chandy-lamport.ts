@@ -157,7 +157,6 @@ function collect(from: NodeId, localRecord: LocalRecord, state: SnapshotProcess,
   state.snapshot = snapshot
   state.collected = {}
   ctx.note('a snapshot is complete')
-  // `detect` is a stable property, such as deadlock, to evaluate on each snapshot.
   if (detect?.holds(snapshot) && state.detected === null) {
     state.detected = detect.name
     ctx.note(`${detect.name} is detected`)

@@ -19,9 +19,9 @@ import type { SnapshotProcess } from './state.ts'
 export const snapshotsAreConsistent: Property = alwaysWithMemory(
   'snapshots are consistent',
   chandyLamport,
-  // `judged` holds the number of each initiator's latest checked snapshot.
-  () => ({ judged: {} as Record<string, number> }),
-  ({ judged: lastChecked }, { snapshot }, { id }) => {
+  // `checked` holds the number of each initiator's latest checked snapshot.
+  () => ({ checked: {} as Record<string, number> }),
+  ({ checked: lastChecked }, { snapshot }, { id }) => {
     if (snapshot === null || lastChecked[id] === snapshot.number) return true
     const { records, number } = snapshot
     lastChecked[id] = number
@@ -48,10 +48,10 @@ export const snapshotsHaveBeen: Property = createMemoryProperty(
   [chandyLamport.kind],
   {
     // `seen` holds the fingerprints of all global states that have occurred.
-    memory: () => ({ seen: {} as Record<string, true>, judged: {} as Record<string, number> }),
+    memory: () => ({ seen: {} as Record<string, true>, checked: {} as Record<string, number> }),
     observer(nodes) {
       const processes = filterByKind(nodes, chandyLamport)
-      return ({ seen, judged: lastChecked }, changed, { id }) => {
+      return ({ seen, checked: lastChecked }, changed, { id }) => {
         seen[fingerprint(processes.map(({ state }) => state.process))] = true
         const { snapshot } = changed as SnapshotProcess
         if (snapshot === null || lastChecked[id] === snapshot.number) return true

@@ -1,6 +1,6 @@
 // Checkpoint barriers of a stream task. `state.work` is the operator state, `waiting` the input
 // queue, `arrived` the inputs whose barrier has arrived, and `recording` the unaligned checkpoint
-// in progress. `attempt` counts the job's deployments.
+// in progress.
 
 import { clone } from '../../../simulator/data/clone.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'

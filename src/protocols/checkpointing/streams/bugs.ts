@@ -2,9 +2,8 @@ import { createRuleSelector, type Mutant } from '../../../problems/planted-bug.t
 import { type Rules, rules } from './rules.ts'
 
 /**
- * Planted bugs of stream checkpointing, keyed by the `bug` option of `streamTask`. `id` is a short
- * catalogue code, and `rules` overrides the correct rules of rules.ts. `isLate` makes a sink add a
- * record to the transaction of its latest checkpoint instead of the next.
+ * Planted bugs of stream checkpointing, keyed by the `bug` option of `streamTask`. `isLate` makes a
+ * sink add a record to the transaction of its latest checkpoint instead of the next.
  */
 export const streamBugs = {
   'reads-on-after-a-barrier': {

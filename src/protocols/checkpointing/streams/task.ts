@@ -1,7 +1,5 @@
 // A task of a stream processor with barrier checkpoints, as in Flink. `state.work` is the operator
 // state, `waiting` the input queue, and `open` a sink's records since the latest checkpoint.
-// `attempt` counts the job's deployments, and a record's `place` is its sequence number on its
-// channel.
 
 import { clone } from '../../../simulator/data/clone.ts'
 import { ms } from '../../../simulator/kernel/time.ts'

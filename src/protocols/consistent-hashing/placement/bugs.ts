@@ -59,10 +59,7 @@ function createJoinOrderRing(
   })
 }
 
-/**
- * The planted placement bugs by name. Each is a faulty variant of `hashRing`. `id` is a short
- * catalogue code.
- */
+/** The planted placement bugs by name. Each is a faulty variant of `hashRing`. */
 export const placementBugs: Readonly<Record<PlacementBug, PlacementMutant>> = {
   'replicas-share-a-physical-node': {
     id: 'H1',

@@ -1,10 +1,7 @@
 import { createRuleSelector, type Mutant } from '../../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/**
- * Planted Multi-Paxos bugs, keyed by the `bug` option of `multiPaxos`. `id` is a short catalogue
- * code, and `rules` overrides the correct rules of rules.ts.
- */
+/** Planted Multi-Paxos bugs, keyed by the `bug` option of `multiPaxos`. */
 export const multiPaxosBugs = {
   'leader-learns-from-a-late-catch-up': {
     id: 'P6',

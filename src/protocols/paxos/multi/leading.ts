@@ -75,7 +75,6 @@ export function handlePromiseAll(
   ctx: Ctx,
 ): void {
   if (candidate.promises.some(({ from }) => from === ctx.from)) return
-  // `known` holds the slots that the acceptor already knows to be chosen.
   learnAll(state, known, ctx)
   candidate.promises.push({ from: ctx.from, accepted })
   tryBecomeLeader(state, candidate, ctx)

@@ -38,7 +38,6 @@ export function isBoundByLease(
 export function findLeaseEnd(role: Candidate | Leader, ctx: Ctx): Micros | undefined {
   const { masterLease } = ctx.options
   if (masterLease === undefined) return undefined
-  // `asked` holds the send time of each heartbeat round; `masterUntil` is the end of the lease.
   const firstRequestedAt = role.type === 'leader' ? role.asked?.[1] : undefined
   const end = firstRequestedAt === undefined ? role.masterUntil : firstRequestedAt + masterLease
   return end !== undefined && end > ctx.steadyNow ? end : undefined

@@ -1,6 +1,5 @@
-// The steps of the Multi-Paxos safety proof, as properties. `memory` is the state that a property
-// keeps between checks. An observer returns `true`, a violation message, or `null` when it has
-// nothing to check.
+// The steps of the Multi-Paxos safety proof, as properties. An observer returns `true`, a violation
+// message, or `null` when it has nothing to check.
 
 import {
   type Answer,

@@ -21,7 +21,6 @@ export function handleQuery(state: MultiPaxosNode, { command }: Messages['query'
     ctx.reply({ type: 'notLeader', leader: role.type === 'follower' ? role.leader : null })
     return
   }
-  // `barrier` is the highest slot that an earlier ballot may have chosen.
   const slot = Math.max(role.barrier, state.lastApplied)
   role.reads.push({ caller: ctx.caller, command, round: role.round + 1, slot })
   sendHeartbeat(state, role, ctx)

@@ -22,7 +22,6 @@ import {
  * (§6).
  */
 export function advanceMembershipChange(server: Server, leader: Leader, ctx: Ctx): boolean {
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { rules } = ctx.options
   if (server.configurationIndex > server.commitIndex) return false
   const current = getCurrentConfiguration(server)

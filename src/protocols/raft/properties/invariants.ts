@@ -39,7 +39,6 @@ export const noVoteDuringLease: Property = alwaysWithMemory(
   'no vote during a lease',
   raft,
   () => ({}),
-  // `leaseLeftAtVote` is set only by such a vote: the lease's remaining time, in µs.
   (_memory, { leaseLeftAtVote, votedFor, currentTerm }, { id }) =>
     leaseLeftAtVote === undefined ||
     `${id} votes for ${votedFor} in term ${currentTerm}, ${formatTime(leaseLeftAtVote)} before the lease that it granted ends`,

@@ -1,8 +1,7 @@
 // Invariants of Raft leaders (Ongaro & Ousterhout 2014). `news` creates a per-node change detector,
 // and `reads` selects the changes that trigger a check (`onLeader`: only at a leader). With
 // `unread: 'nothing at risk'`, a change that triggers no check does not count as exercising the
-// property. `memory` is the state that a property keeps between checks, and an observer returns
-// `null` when it has nothing to check.
+// property.
 
 import { alwaysStep } from '../../../simulator/checkers/always-step.ts'
 import {

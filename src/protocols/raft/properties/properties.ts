@@ -1,9 +1,7 @@
 // Raft's safety and liveness properties (Ongaro & Ousterhout 2014). `news` creates a per-node
 // change detector, and `reads` selects the changes that trigger a check (`onLeader`: only at a
 // leader). With `unread: 'nothing at risk'`, a change that triggers no check does not count as
-// exercising the property. `memory` is the state that a property keeps between checks, and an
-// observer returns an `Answer` (`true` or a violation message), or `null` when it has nothing to
-// check. `within` is a deadline after faults stop, in µs.
+// exercising the property.
 
 import {
   isSameEntry,

@@ -35,7 +35,6 @@ export const onLeader = (bits: number) => bits << 4
 /**
  * Detects changes to the fields that the Figure 3 properties read, so that events such as most
  * heartbeats need no check. Only the end of the log is compared; log matching covers the rest.
- * `News` is the interface of such change detectors.
  */
 class ServerChangeDetector implements News {
   private term = -1

@@ -103,7 +103,6 @@ export const ringChangesEnd: Property = createMemberProperty(
     if (latest.moving !== null) return `${latest.moving.node} has yet to ${latest.moving.type}`
     if (ring?.epoch !== latest.epoch) return `${id} lacks the ring of epoch ${latest.epoch}`
     if (!ring.members.includes(id)) return `${id} has not begun to join`
-    // `commands` are the decommission commands that this node has yet to complete.
     return ownProgress.commands.length === 0 || `${id} has not begun to leave`
   },
 )

@@ -30,7 +30,6 @@ function createMasterProperty(
 /** A change is proposed only after every cached copy has been invalidated (§2.7). */
 const changesWaitForCaches = createMasterProperty('changes wait for caches', (master) => {
   for (const path in master.files) {
-    // `underWay` counts the file's proposed changes, and `changes` holds those that wait.
     const { cachedBy, changes, underWay } = master.files[path]!
     if (cachedBy.length === 0 && changes.length > 0)
       return `delays a change of ${path}, which nobody caches`

@@ -85,7 +85,7 @@ export function handleRecoveryInfo(
   ctx: Ctx,
 ): void {
   const recovery = state.recoveries[id]
-  // Ignore responses to another attempt or phase. `isUpdated` marks those of the second phase.
+  // Ignore responses to another attempt or phase.
   if (recovery?.recoveryId !== recoveryId || isUpdated !== (recovery.agreed !== null)) return
   recovery.awaited = recovery.awaited.filter((node) => node !== ctx.from)
   if (replica !== null) recovery.replicas[ctx.from] = replica
@@ -106,7 +106,6 @@ export function advanceRecovery(state: DataNode, ctx: Ctx, id: BlockId): void {
     sendToNameNodes(state, { type: 'commitBlockSynchronization', block: agreed }, ctx)
     return
   }
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { version, participants } = chooseRecoveredVersion(replicas, ctx.options.rules)
   const block = { ...version, generationStamp: recoveryId }
   state.recoveries[id] = { recoveryId, agreed: block, awaited: participants, replicas: {} }

@@ -123,7 +123,6 @@ function acknowledge(state: DataNode, id: BlockId, ctx: Ctx): void {
   receiver.written--
   receiver.confirmed--
   const { end, isLast } = receiver.unacknowledged.shift()!
-  // `visible` is the number of records that readers may see.
   const replica = updateReplica(state, id, { visible: end })
   if (isLast) {
     storeReplica(state, id, { ...replica, state: 'FINALIZED' }, ctx)

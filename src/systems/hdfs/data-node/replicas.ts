@@ -58,7 +58,6 @@ export function updateReplica(
 export function storeReplica(state: DataNode, id: BlockId, stored: Replica, ctx: Ctx): void {
   state.replicas[id] = stored
   const replica = createReplicaReport(state, id)
-  // `audit` is a log of actions, which only properties read.
   if (replica.state === 'FINALIZED') state.audit.push({ type: 'finalized', block: replica })
   sendToNameNodes(state, { type: 'blockReceivedAndDeleted', id, replica }, ctx)
 }

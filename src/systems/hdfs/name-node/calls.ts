@@ -60,7 +60,6 @@ function executeCall(state: NameNode, call: Call, ctx: Ctx, client: string): Cal
     ctx.note('a change waits for safe mode to end')
     return notYet
   }
-  // `holders` maps each open file to its lease holder.
   if ('file' in call && state.namespace.holders[call.file] !== client) return refused('leaseLost')
   return (handlers[call.type] as CallHandler<Call>)(state, call, ctx, client)
 }
@@ -155,7 +154,6 @@ const handlers: {
     const current = getLastBlock(namespace, file)!.generationStamp
     // Whether the client wants a replacement DataNode.
     const count = wantsAnother ? 1 : 0
-    // `rules` holds the correct decisions, unless a deliberate bug overrides one.
     return {
       type: 'stamped',
       generationStamp: ctx.options.rules.stampOfRecovery(current, namespace.generationStamp),

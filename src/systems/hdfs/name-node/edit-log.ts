@@ -62,7 +62,6 @@ function nextJournalCall({ synced, due, since: openedAt }: OpenSegment, ctx: Ctx
 export function sendHeldReplies(state: NameNode, replies: readonly HeldReply[], ctx: Ctx): void {
   for (const { caller, reply } of replies) ctx.replyTo(caller, reply)
   if (replies.length > 0)
-    // `audit` is a log of actions, which only properties read.
     state.audit.push({ type: 'acknowledged', epoch: state.epoch, txid: replies.at(-1)!.txid })
 }
 
@@ -99,7 +98,6 @@ export function sendCall({ call, epoch, segment }: NameNode, ctx: Ctx): void {
         round,
         epoch,
         first,
-        // `written` counts the edits that each JournalNode has acknowledged.
         edits: segment.edits.slice(segment.written[node] ?? 0, length),
       })
   ctx.after(Math.ceil(ctx.options.heartbeat / 2), 'resend')

@@ -54,7 +54,6 @@ export function tailEdits(state: NameNode, ctx: Ctx): void {
 
 export function handleJournalReply(state: NameNode, reply: JournalReply, ctx: Ctx): void {
   const { call, segment } = state
-  // `round` is the id of the pending call to the JournalNodes.
   if (call?.round !== reply.round) return
   if (reply.isRefused) {
     stepDown(state, ctx)

@@ -49,7 +49,6 @@ export function tryToClose(state: NameNode, file: FileId, mustSync = true): bool
   logEdit(state, { type: 'close', file }, mustSync)
   for (const block of blocks) {
     delete state.pipelines[block.id]
-    // `audit` is a log of actions, which only properties read.
     state.audit.push({ type: 'completed', block: locateBlock(state, block) })
   }
   return true

@@ -81,7 +81,6 @@ export const nameNode: NodeKind<NameNode> = createNameNode
 
 /** A run starts with an established cluster, in which all DataNodes have already reported. */
 function registerInitialDataNodes(state: NameNode, ctx: Ctx): void {
-  // `layout` lists the initial blocks of each DataNode.
   for (const [node, blocks] of Object.entries(ctx.options.layout)) {
     const replicas = blocks.map(
       (block) => ({ ...block, state: 'FINALIZED', isCorrupt: false }) as const,

@@ -1,6 +1,5 @@
 // Keeps each block at its replication factor: schedules copies, and deletes excess replicas. A
-// `'doomed'` replica has a pending command to delete it. `audit` is a log that only properties
-// read.
+// `'doomed'` replica has a pending command to delete it.
 
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { type BlockId, toBlockVersion } from '../blocks.ts'
@@ -43,7 +42,6 @@ function meetsReplication(
   replication: number,
   { options }: Ctx,
 ): boolean {
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   return (
     nodes.length >= replication &&
     countRacks(nodes, options) >= options.rules.racksNeeded(replication, options.rackCount)
@@ -94,7 +92,6 @@ function deleteExcessReplicas(state: NameNode, block: BlockInfo, ctx: Ctx): void
   const holders = findHolders(state, id)
   const replication = getTargetReplication(state, block)
   if (holders.length === replication) return
-  // `reportedIn` is the Active epoch of the DataNode's last full block report.
   if (
     !ctx.options.rules.mayDelete(
       holders.every((node) => state.dataNodes[node]!.reportedIn === state.epoch),

@@ -24,7 +24,6 @@ export const reachesThreshold = ({ reported, total }: BlockCounts): boolean =>
 /** Ends safe mode once the threshold has held for `safeModeExtension`. */
 export function checkSafeMode(state: NameNode, ctx: Ctx): void {
   const { safeMode, isLoaded } = state
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { rules, safeModeExtension } = ctx.options
   if (safeMode === null || !isLoaded) return
   safeMode.endsAt = reachesThreshold(countReportedBlocks(state))
@@ -38,7 +37,6 @@ export function leaveSafeMode(state: NameNode, isForced: boolean, ctx: Ctx): voi
   if (state.safeMode === null) return
   ctx.note('safe mode ends')
   state.safeMode = null
-  // `audit` is a log of actions, which only properties read.
   state.audit.push({ type: 'leftSafeMode', ...countReportedBlocks(state), isForced })
   startActiveServices(state, ctx)
 }

@@ -220,7 +220,6 @@ function cleanLogs({ logs }: KafkaBroker, ctx: Ctx): void {
   const { now, options } = ctx
   for (const [partition, log] of Object.entries(logs)) {
     const { cleanupPolicy, retention, deleteRetention } = getTopicSettings(options, partition)
-    // `rules` holds the correct decisions, unless a deliberate bug overrides one.
     if (cleanupPolicy === 'delete') {
       if (deleteBefore(log, now - retention)) ctx.note('old records are deleted')
     } else if (compact(log, now, options.rules.deleteHorizon(now, deleteRetention)))

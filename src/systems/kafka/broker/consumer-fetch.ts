@@ -54,7 +54,6 @@ function getReadableEnd(
   { readsCommitted }: Messages['fetch' | 'listOffsets'],
   ctx: Ctx,
 ): number {
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   return readsCommitted
     ? ctx.options.rules.lastStableOffset(log.producers, log.highWatermark)
     : log.highWatermark

@@ -22,7 +22,6 @@ type FollowerPartition = LocalPartition<Follower>
 
 /** Starts following in a new leader epoch. */
 export function becomeFollower(local: FollowerPartition, hasSameLeader: boolean, ctx: Ctx): void {
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { truncation, truncatesUnderSameLeader } = ctx.options.rules
   if (local.replica.metadata.leader === null) return
   // Older protocol versions truncate to the own high watermark, or first ask the leader where the

@@ -16,7 +16,6 @@ import { type Ctx, isUnderMinIsr, type LeaderPartition } from './state.ts'
  */
 export function advanceWatermark(local: LeaderPartition, ctx: Ctx): void {
   const { log, role, replica } = local
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   if (
     log.highWatermark === log.endOffset ||
     (isUnderMinIsr(local) && ctx.options.rules.hasEligibleLeaders)

@@ -63,7 +63,6 @@ export function handleProduce(
     ctx.reply({ type: 'refused', error: 'notEnoughReplicas', header })
     return
   }
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   // `'next'` for a new batch, an error, or the base offset at which a duplicate was first stored.
   const admission = stamp === null ? 'next' : ctx.options.rules.admission(log.producers, stamp)
   if (admission === 'invalidProducerEpoch' || admission === 'outOfOrderSequence') {
@@ -113,13 +112,12 @@ export function handleReplicaFetch(
   { id, end }: Messages['replicaFetch'],
   ctx: Ctx,
 ): void {
-  // `fencesWatermark`: only fetches of the leader's own epoch may move the watermark.
   const local = checkFollowerRequest(broker, id, ctx.options.rules.fencesWatermark, ctx)
   if (local === null) return
   const { log, role } = local
   const { rules, fetchWait } = ctx.options
   const previousFetchId = role.followers[ctx.from]?.id
-  // Ignore duplicate and reordered fetches. `serial` is the follower's request counter.
+  // Ignore duplicate and reordered fetches.
   if (
     previousFetchId !== undefined &&
     (id.brokerEpoch - previousFetchId.brokerEpoch || id.serial - previousFetchId.serial) <= 0

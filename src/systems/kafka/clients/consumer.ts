@@ -121,7 +121,6 @@ function resolveConsumerOptions(options: KafkaConsumerOptions): Settings {
       `Expected kafkaConsumer({ deliverTo: '${deliverTo}' }) to have neither forwardTo nor manualAck: false, because it delivers to one node and always waits for recordsProcessed.`,
     )
   const delivery = deliverTo === undefined ? {} : { forwardTo: deliverTo, manualAck: true }
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   return { protocol: 'eager', ...parsed, ...delivery, rules: selectKafkaRules(bug) }
 }
 
@@ -177,7 +176,6 @@ export const kafkaConsumer: NodeFactory<KafkaConsumer, KafkaConsumerOptions> = d
       if (pending === undefined || pending.records.at(-1)!.offset !== offset) return
       delete state.unacknowledged![partition]
       ctx.cancel('resend', partition)
-      // `reached` is the offset to commit after these records.
       if (state.membership !== null) state.uncommitted[partition] = pending.reached
       pollAfterProcessing(state, partition, ctx)
     },

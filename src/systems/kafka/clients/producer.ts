@@ -212,8 +212,6 @@ export const kafkaProducer: NodeFactory<KafkaProducer, KafkaProducerOptions> = d
     }
     const batch = handleProduceResponse(state, pending, response, ctx)
     if (batch !== null)
-      // `parcels` are the batch's records; `isInDoubt` means that they may have been written
-      // despite an error.
       reportResults(state, pending.partition, batch.parcels, response, batch.isInDoubt, ctx)
   },
   on: {

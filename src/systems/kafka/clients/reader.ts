@@ -163,8 +163,8 @@ export function handleReadResponse(
   if (response.type === 'fetched') {
     reader.positions[partition] = response.next
     reader.lastRead = partition
-    // `changed` is newer partition metadata. Skip ahead to its leader: the leader of an
-    // intermediate epoch may lack these records and report a truncation.
+    // Skip ahead to the newest known leader: the leader of an intermediate epoch may lack these
+    // records and report a truncation.
     if (response.changed !== null) reader.routes[partition]!.metadata = response.changed
     if (response.records.length === 0) poll(reader, partition, ctx)
     return response.records

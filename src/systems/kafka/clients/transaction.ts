@@ -179,7 +179,6 @@ export function handleTransactionResponse(
   if (response.type === 'refused') endTransaction(state, ctx)
   else if (request.type === 'addPartitionsToTxn') writeAll(state, ctx)
   else if (response.type === 'produced') {
-    // `parcels` are the batch's records; each `tag` is the record's index in `sends`.
     for (const [index, { tag }] of batch!.parcels.entries())
       state.transaction!.offsets[tag] = response.baseOffset + index
     countCompletedWrites(state, batch!.parcels.length, ctx)

@@ -1,8 +1,7 @@
 // The active controller's decisions about brokers and partitions. Each one is appended to the
-// metadata log. `image` is the cluster state that results from that log. ISR is a partition's set
-// of in-sync replicas, and ELR its eligible leader replicas (KIP-966). A broker is "displaced" if a
-// new registration removed it from an ELR but no heartbeat has yet confirmed that it really
-// restarted.
+// metadata log. ISR is a partition's set of in-sync replicas, and ELR its eligible leader replicas
+// (KIP-966). A broker is "displaced" if a new registration removed it from an ELR but no heartbeat
+// has yet confirmed that it really restarted.
 
 import { equal } from '../../../simulator/data/equal.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
@@ -35,7 +34,6 @@ function decidePartitionState(
   requested: PartitionChange,
   ctx: Ctx,
 ): PartitionState {
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { hasEligibleLeaders, awaitsDisplaced } = ctx.options.rules
   const after = applyPartitionChange(before, requested, {
     isUnfenced: (broker) => isUnfenced(image, broker),
@@ -256,7 +254,7 @@ export function alterPartition(
   if (before === undefined) return
   if (partitionEpoch === before.partitionEpoch) {
     // A refusal also bumps the partition epoch, so that a late duplicate cannot be granted after
-    // the leader has dropped the request. `joining` is the broker to add to the ISR, if any.
+    // the leader has dropped the request.
     const isGranted = joining === null || isEligible(image, joining.broker, joining.brokerEpoch)
     changePartition(state, active, partition, isGranted ? { isr } : {}, ctx)
   }
@@ -280,7 +278,6 @@ export function handleAdminCommand(
   const before = active.image.partitions[partition]
   if (command > (active.commands[ctx.from] ?? -1)) {
     if (before === undefined || (leader !== null && !before.isr.includes(leader))) return
-    // `confirmedIn` is the controller epoch in which the operator confirmed the command.
     if (message.confirmedIn !== state.epoch && mayBeOutdated(state, active, message)) {
       ctx.reply({ type: 'confirmCommand', command, epoch: state.epoch })
       return

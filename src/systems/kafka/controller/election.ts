@@ -103,7 +103,6 @@ function becomeLeader(state: KafkaController, ctx: Ctx): void {
   const { brokers, sessionTimeout, electionTimeout } = ctx.options
   const image = createEmptyImage()
   for (const entry of state.log.entries) applyEntry(image, entry)
-  // `waiting` is the request number of a voter's held fetch.
   const voters = Object.fromEntries(
     ctx.peers.map((voter) => [voter, { endOffset: 0, fetchedAt: ctx.steadyNow, waiting: null }]),
   )

@@ -1,5 +1,5 @@
 // Pull-based replication of the metadata log (KRaft). Voters are the other controllers; observers
-// are brokers, which see only committed entries. `serial` is a fetch's request number.
+// are brokers, which see only committed entries.
 
 import {
   createConfiguration,

@@ -29,7 +29,6 @@ export function consumerGroupHeartbeat(
       ctx,
     )
   const before = group.members[memberId]!
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const after = reconcileMember(before, owned, group.generation, group.assignment[memberId]!, () =>
     ctx.options.rules.awaitsRevocation
       ? Object.values(group.members).flatMap((other) =>

@@ -1,6 +1,5 @@
 // The transaction coordinator: two-phase commit that logs the outcome, then writes a marker to each
-// partition. `commits` is the outcome (commit rather than abort). `isSameProducer` says that the
-// previous epoch belonged to the same producer, which may still retry its `endTxn`.
+// partition.
 
 import { appendBatch, replyWhenCommitted } from '../broker/leader.ts'
 import {
@@ -51,7 +50,6 @@ export function initTransactions(
     refuse(local, header, 'concurrentTransactions', ctx)
     return
   }
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   if (current === initialTransaction || ctx.options.rules.fencesProducers)
     decideOutcome(local, producerId, { commits: false, isSameProducer: false }, ctx)
   const { producerEpoch } = getTransaction(local, producerId)

@@ -36,6 +36,7 @@ export interface ModelSettings {
   readonly maxLeaderEpoch: number
   /** Whether only the first of several interchangeable replicas takes a step. */
   readonly symmetry: boolean
+  /** The protocol decisions that a deliberate bug can override; correct by default. */
   readonly rules: Rules
 }
 

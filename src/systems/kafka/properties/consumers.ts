@@ -34,7 +34,6 @@ export const readConsistency: Property = createCommitProperty(
   consumerKinds,
   (tracker) => ({
     node({ id, state }) {
-      // `lastRead` is the partition of the consumer's latest fetch response.
       const { positions, lastRead } = state as Member
       const position = positions[lastRead]
       if (!position || position.epoch < 0) return null
@@ -107,7 +106,6 @@ export const readersEndWithLatestValues: Property = createCommitProperty(
       for (const { id, state } of listConsumers(nodes))
         for (const [partition, position] of Object.entries(state.positions)) {
           const committed = tracker.committed(partition)
-          // `table` is the consumer's own view of the latest value of each key.
           if (state.table === null || position?.offset !== committed.length) continue
           const table = new Map(Object.entries(state.table[partition] ?? {}))
           for (const [key, value] of getLatestValues(committed, state.readsCommitted)) {

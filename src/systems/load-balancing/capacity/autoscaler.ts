@@ -108,7 +108,6 @@ function resolveAutoscalerOptions(options: AutoscalerOptions) {
     throw new UsageError(
       `Expected autoscaler.target with its tolerance to stay below 100 %, or it would never grow, got ${target / 10_000} % and ${tolerance / 10_000} %.`,
     )
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   return { ...settings, rules: withBug(rules, autoscalerBugs, bug ?? undefined, 'autoscaler.bug') }
 }
 

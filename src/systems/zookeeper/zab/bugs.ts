@@ -29,7 +29,6 @@ export const zabBugs = {
     brokenRule:
       'A follower acknowledges its new leader before the transactions that it was sent are on disk.',
     violates: 'leader log completeness',
-    // `waitsForDisk`: whether transactions from this type of message are written with a delay.
     rules: { waitsForDisk: (messageType) => messageType === 'diff' },
   },
   'proposes-to-who-acknowledged': {
@@ -37,7 +36,6 @@ export const zabBugs = {
     brokenRule:
       'Proposals go only to followers that have acknowledged NEWLEADER, not to all that were sent it.',
     violates: 'total order',
-    // `hearsProposals`: whether the leader sends proposals to a follower.
     rules: { hearsProposals: ({ acknowledged }) => acknowledged !== null },
   },
   'never-truncates-within-its-range': {
@@ -57,7 +55,6 @@ export const zabBugs = {
     brokenRule:
       'A proposal that is queued for the disk is still written after the follower has switched leaders.',
     violates: 'prefix consistency',
-    // `stopsWriting`: whether a follower that leaves its leader discards its pending writes.
     rules: { waitsForDisk: (messageType) => messageType === 'proposal', stopsWriting: () => false },
   },
   'compares-zxids-before-epochs': {

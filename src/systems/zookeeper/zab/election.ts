@@ -48,7 +48,6 @@ export function handleNotification(
 
 /** The more recent history wins; ties go to the node that comes later in the node list. */
 function isBetter(vote: Vote, other: Vote, { options: { rules }, nodes }: Ctx): boolean {
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   if (rules.isMoreRecent(vote, other)) return true
   return (
     !rules.isMoreRecent(other, vote) && nodes.indexOf(vote.leader) > nodes.indexOf(other.leader)

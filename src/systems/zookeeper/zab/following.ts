@@ -56,7 +56,6 @@ export function handleNewEpoch(
   const isPromise = epoch > server.acceptedEpoch
   server.acceptedEpoch = epoch
   role.phase = 'synchronization'
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const lastZxid = ctx.options.rules.lastZxid(server)
   ctx.reply({ type: 'ackEpoch', currentEpoch: isPromise ? server.currentEpoch : null, lastZxid })
 }

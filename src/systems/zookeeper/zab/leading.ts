@@ -127,7 +127,6 @@ export function handleAckEpoch(
   ctx: Ctx,
 ): void {
   if (currentEpoch !== null && role.phase === 'discovery') {
-    // `rules` holds the correct decisions, unless a deliberate bug overrides one.
     const ownSummary = {
       currentEpoch: server.currentEpoch,
       lastZxid: ctx.options.rules.lastZxid(server),

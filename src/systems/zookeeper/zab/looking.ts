@@ -13,7 +13,6 @@ const resendIntervalMax = ms(1_600)
  */
 export function startElection(server: ZabServer, ctx: Ctx): void {
   for (const timer of ['limit', 'ping'] as const) ctx.cancel(timer)
-  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   // Discard the delayed disk writes for the previous leader.
   if (ctx.options.rules.stopsWriting()) server.unwritten = []
   server.electionEpoch++
