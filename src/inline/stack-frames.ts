@@ -34,7 +34,5 @@ export function findUserFrame(captured: CapturedStack): string | undefined {
 
 /** Formats a frame as `client.ts:12`, or as `p-retry/index.js:40` if it is in a package. */
 export function formatFrame(frame: string | undefined): string | null {
-  const location = findSourceLocation(frame)
-  const packageName = /.*node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/.exec(frame ?? '')?.[1]
-  return packageName === undefined ? location : `${packageName}/${location}`
+  return findSourceLocation(frame)
 }

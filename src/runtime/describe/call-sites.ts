@@ -1,8 +1,8 @@
 // Finds the places in a simulated program's source that are calling the runtime.
 
 import { readFileSync } from 'node:fs'
-import { basename } from 'node:path'
 import { isInstalled } from '../../compiler/files.ts'
+import { formatLocation } from '../../simulator/kernel/stack-frames.ts'
 import type { ProjectImage, SourceFile } from '../loader/project-image.ts'
 
 /** A position in a program's source. Lines and columns count from 1. */
@@ -36,9 +36,9 @@ export function captureCallSites(image: ProjectImage): CallSite[] {
   }
 }
 
-/** Formats a site as `store.js:31`, or with its package as `steno/index.js:70`. */
-export function formatCallSite({ source, line, isOwn }: CallSite): string {
-  return `${isOwn ? '' : `${getPackageName(source)}/`}${basename(source.path)}:${line}`
+/** Formats a site as `store.js:31`, or with its package as `steno/lib/index.js:70`. */
+export function formatCallSite({ source, line }: CallSite): string {
+  return formatLocation(source.virtualPath, line)
 }
 
 function getPackageName({ virtualPath }: SourceFile): string | undefined {

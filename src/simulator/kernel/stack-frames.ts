@@ -14,7 +14,7 @@ export interface StackFrame {
   readonly line: number
   /** From 1. */
   readonly column: number
-  /** The file name and line, such as `lock.ts:12`, which are the same on every machine. */
+  /** The result of `formatLocation`, which is the same on every machine. */
   readonly location: string
 }
 
@@ -37,10 +37,15 @@ export function parseFrames(stack: string | undefined): StackFrame[] {
         path,
         line: Number(line),
         column: Number(column),
-        location: `${path.slice(path.lastIndexOf('/') + 1)}:${line}`,
+        location: formatLocation(path, Number(line)),
       }
     },
   )
+}
+
+/** Formats a location as `lock.ts:12`, or in an installed package as `p-retry/lib/index.js:40`. */
+export function formatLocation(path: string, line: number): string {
+  return `${path.replace(/^.*\/node_modules\/|^.*\//, '')}:${line}`
 }
 
 /** Returns the frames that are neither lightcone's nor Node's, innermost first. */
@@ -69,8 +74,9 @@ function toPath(url: string): string {
   }
 }
 
-/** This file is one level deep in lightcone's code, both in `src` and in `dist`. */
-const ownFolder = parseFrames(new Error().stack)[0]?.path.replace(/[^/]*\/[^/]*$/, '') ?? ''
+/** This code is in `src/simulator/kernel`, or bundled one level deep in `dist`. */
+const ownPath = parseFrames(new Error().stack)[0]?.path ?? ''
+const ownFolder = ownPath.replace(/(?:simulator\/kernel|[^/]*)\/[^/]*$/, '')
 /** Where source maps are applied, as in vitest, the frames of `dist` may name `src` instead. */
 const libraryFolders = ['/src/', '/dist/']
   .map((name) => ownFolder.replace(/\/(?:src|dist)\/$/, name))

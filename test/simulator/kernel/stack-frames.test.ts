@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
 import {
   findSourceLocation,
@@ -36,4 +37,17 @@ it("the user's frames start after those of lightcone", () => {
     expect(findSourceLocation(stack)).not.toContain('stack-frames.test.ts')
     expect(findUserFrames(stack)[0]!.location).toContain('stack-frames.test.ts')
   }
+})
+
+it.each([
+  ['/app/node_modules/beats/reconnect/index.js', 'beats/reconnect/index.js:3'],
+  ['/app/node_modules/.pnpm/a@1/node_modules/@scope/a/lib/b.js', '@scope/a/lib/b.js:3'],
+  ['C:\\app\\node_modules\\a\\lib\\b.js', 'a/lib/b.js:3'],
+])('a location in a package has its path within the package: %s', (path, location) => {
+  expect(findSourceLocation(`Error\n    at retry (${path}:3:4)`)).toBe(location)
+})
+
+it("frames in every folder of lightcone are not the user's", () => {
+  const path = fileURLToPath(new URL('../../../src/inline/simulated.ts', import.meta.url))
+  expect(findUserFrames(`Error\n    at simulated (${path}:3:4)`)).toEqual([])
 })
