@@ -1,22 +1,7 @@
-import { readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { configDefaults, defineConfig } from 'vitest/config'
 
 const sources = fileURLToPath(new URL('src/', import.meta.url))
-
-/** The files of which `npm test` runs a part of the cases, and `npm run test:exhaustive` all. */
-function runInPart(): string[] {
-  const files = readdirSync('test', { recursive: true, encoding: 'utf8' }).map(
-    (file) => `test/${file}`,
-  )
-  return files.filter(
-    (file) =>
-      file.endsWith('.test.ts') &&
-      /tags: 'long'| from '(?:fast-check|.*\/(?:cases|passing-scenarios|planted-bugs)\.ts)'/.test(
-        readFileSync(file, 'utf8'),
-      ),
-  )
-}
 
 export default defineConfig(({ mode }) => ({
   // Scenarios import the library as its users do; tests run them over the sources.
@@ -29,9 +14,11 @@ export default defineConfig(({ mode }) => ({
     ],
   },
   test: {
-    include:
-      mode === 'exhaustive' ? ['test/exhaustive/*.test.ts', ...runInPart()] : ['test/**/*.test.ts'],
-    tags: [{ name: 'long', description: 'Takes seconds: left to npm run test:exhaustive.' }],
+    include: ['test/**/*.test.ts'],
+    // Prints failures and a summary.
+    reporters: ['minimal'],
+    globalSetup: mode === 'installed' ? ['test/installed/tarball.ts'] : [],
+    tags: [{ name: 'long', description: 'Takes seconds: left to npm run test:slow.' }],
     // Commands that fail on purpose must not print annotations when the tests run in CI.
     env: { GITHUB_ACTIONS: 'false' },
     setupFiles: ['test/fast-check.ts'],

@@ -411,12 +411,6 @@ describe('the house rule', () => {
     expect(house(code)).toEqual([])
   })
 
-  it('allows only test files to import the case-count helper', () => {
-    const code = `import { cases } from '../cases.ts'`
-    expect(house(code, 'test/simulator/kernel/clocks.ts')).toHaveLength(1)
-    expect(house(code)).toEqual([])
-  })
-
   it('rejects an expected type error in src', () => {
     expect(
       house('// @ts-expect-error: it is wrong', 'src/simulator/kernel/planted.ts'),

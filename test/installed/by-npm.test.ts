@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { simulate } from 'lightcone'
 import { minVersion } from 'semver'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest'
 import { scenarioPaths } from '../scenarios/scenario-paths.ts'
 import { Consumer, readGuideLock } from './consumer.ts'
 
@@ -26,13 +26,7 @@ afterAll(() => {
 })
 
 /** The package as it would be published. */
-let tarball: string
-
-beforeAll(() => {
-  const { folder } = newConsumer()
-  execFileSync('npm', ['pack', '--pack-destination', folder], { stdio: 'pipe' })
-  tarball = join(folder, readdirSync(folder).find((file) => file.endsWith('.tgz'))!)
-})
+const tarball = inject('tarball')
 
 function expectCommandAndImport(consumer: Consumer): void {
   consumer.write('lock.ts', fixed)

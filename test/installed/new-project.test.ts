@@ -1,7 +1,7 @@
-import { execFileSync, execSync } from 'node:child_process'
-import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { execSync } from 'node:child_process'
+import { copyFileSync, existsSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, inject, it } from 'vitest'
 import { Consumer } from './consumer.ts'
 
 // A newcomer's first steps with the tarball. These tests need a registry for the dependencies.
@@ -11,11 +11,11 @@ const other = new Consumer()
 const main = join(project.folder, 'node_modules/lightcone/dist/cli/main.js')
 
 beforeAll(() => {
-  const { version } = JSON.parse(readFileSync('package.json', 'utf8'))
-  execFileSync('npm', ['pack', '--pack-destination', other.folder], { stdio: 'pipe' })
   rmSync(join(project.folder, 'package.json'))
   project.run('npm', 'init', '-y')
-  const tarball = join(other.folder, `lightcone-${version}.tgz`)
+  // A copy that can be deleted, since nothing may depend on it after the installation.
+  const tarball = join(other.folder, 'lightcone.tgz')
+  copyFileSync(inject('tarball'), tarball)
   project.run('npm', 'install', '--save-dev', tarball, 'typescript', 'vitest')
   rmSync(tarball)
   project.run('npx', '--no', '--', 'tsc', '--init')

@@ -77,9 +77,7 @@ export function findHouseViolations(source: Source): RuleViolation[] {
     ...source.nodes.flatMap((node) => {
       const message =
         describeForbiddenNode(node) ??
-        (source.path.startsWith('test/')
-          ? (describeProcessChange(node) ?? describeCasesImport(node, source))
-          : null)
+        (source.path.startsWith('test/') ? describeProcessChange(node) : null)
       return message === null ? [] : [formatViolation(source, node.start, message)]
     }),
   ]
@@ -143,21 +141,6 @@ function describeProcessChange(node: SyntaxNode): string | null {
     )
   return changesProcess || callsForChange
     ? 'changes the process, which it shares with the tests of other files; start one, or pass the value'
-    : null
-}
-
-/**
- * Only test files may import `cases.ts`: vitest.config.ts finds them by that import, and
- * `npm run test:exhaustive` runs them with all cases.
- */
-function describeCasesImport({ type, source: from }: SyntaxNode, { path }: Source): string | null {
-  return type === 'ImportDeclaration' &&
-    isNode(from) &&
-    /\/cases\.ts$/.test(`${from.value}`) &&
-    !/\.test\.ts$|^test\/(fast-check|scenarios\/passing-scenarios|systems\/planted-bugs)\.ts$/.test(
-      path,
-    )
-    ? 'tries a part of the cases, which only a test file may; have it pass their number'
     : null
 }
 
