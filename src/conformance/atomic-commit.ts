@@ -70,7 +70,6 @@ export function atomicCommitSuite(
       survivesMinority: nonBlocking,
       build(variant) {
         const { profile, servers: participants, timeout, stableAt, deadline } = variant
-        // `stableAt` is the time after which no fault begins.
         const clientOptions = { participants, timeout, stableAt }
         // Without faults, one slow client avoids lock conflicts, so every abort is an error.
         const isSerial = profile === 'none'

@@ -137,7 +137,6 @@ export const auditor = defineProgram<{ over: number; planned: number }, Message,
   'commit-auditor',
   {
     client: true,
-    // `over` counts the finished operations, out of `planned`.
     initial: () => ({ over: 0, planned: 1 }),
     *run(state, ctx) {
       const { participants, stableAt, timeout } = ctx.options

@@ -87,7 +87,6 @@ const proposer = defineProgram<
   ProposerOptions
 >('consensus-client', {
   client: true,
-  // `over` counts the finished operations.
   initial: () => ({ over: 0, planned: 0 }),
   operations: ({ timeout }, random, { self }) =>
     [drawLogUniform(random, 1, 2 * timeout), random.int(1, 8 * timeout)].map(

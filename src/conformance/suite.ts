@@ -140,7 +140,6 @@ export function defineSuite(problem: Problem, options: SuiteOptions): Scenario {
       network: { latency: uniform(latencyMin, 5 * latencyMin) },
       storage: { persist: diskTime, fsync: diskTime },
       faults: createFaults(profile, { targets, timeout, stableAt, tolerates }),
-      // `healAt` is the time at which all faults end.
       ...(profile !== 'minority-down' && { healAt: stableAt }),
       until: stableAt + deadline + timeout,
       holds,

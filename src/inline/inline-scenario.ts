@@ -91,8 +91,7 @@ export class InlineScenario {
           if (name === wakeUpTimer) node.describer?.setEventCause(`${node.name} continues`, null)
           node.fireTimer(name, key)
         })
-    // `isReal` marks a node whose memory is outside its state. `unheard` runs an event while
-    // withholding it from the node. `steady` puts all timers on the monotonic clock.
+    // `unheard` runs an event while withholding it from the node.
     const definition = {
       ...base.definition,
       ...(isTest && { isDriver: true }),

@@ -295,7 +295,6 @@ export class TestRun {
   private evaluateWatchers(): void {
     const { state, watchers } = this
     for (const watcher of watchers) {
-      // `refusal` is a usage error, and `failure` an error that the test threw.
       if (state.failure !== null || state.refusal !== null) return
       const { owner, check } = watcher
       if (!owner.isAlive) watchers.delete(watcher)

@@ -123,7 +123,6 @@ function alwaysByStep<Memory extends object>(
 ): Property {
   const kinds = processes.map(({ kind }) => kind)
   return createMemoryProperty(name, kinds, {
-    // `seen` counts the steps already read from each node; `of` holds the caller's memory.
     memory: () => ({ seen: {} as Record<NodeId, number>, of: createMemory() }),
     observer(nodes) {
       const read = createCursorStepReader(processes, nodes)

@@ -77,7 +77,6 @@ function decidesWithin(
     name,
     type: 'eventually',
     kinds: processes.map(({ kind }) => kind),
-    // `rule` is the form for the model checker, and `monitor` the one for simulation.
     rule: {
       type: 'progress',
       begin: (nodes) => createUnblockedCheck(processes, nodes, startsWhenFaultsStop),
@@ -142,7 +141,6 @@ function decidesWithin(
         ended({ at }) {
           const message = checkDeadline(at)
           if (message !== null) return message
-          // `undecided` is an inconclusive result: the run ended before the deadline.
           if (faultsStoppedAt === null) return undecided
           return [...openVotes.values()].some((vote) => vote.since !== null) ? undecided : null
         },

@@ -48,7 +48,7 @@ export interface ProgramOptions<State extends object = Record<string, unknown>> 
   readonly client?: boolean
   /**
    * Generates the workload that `operations()` of `lightcone/probe` returns. The shrinker removes
-   * operations one by one. `Outlook` is the context in which the workload is generated.
+   * operations one by one.
    */
   readonly operations?: (random: Random, workload: Outlook) => readonly unknown[]
   /**

@@ -110,8 +110,7 @@ export function createProgramNode<State>(
     sizes: packetSizes,
     ...(operations && { operations: (_, random, workload) => operations(random, workload) }),
   })
-  // `isReal` marks a Node.js program. `unheard` runs an event while withholding it from the
-  // program. `steady` puts all timers on the monotonic clock.
+  // `unheard` runs an event while withholding it from the program.
   const definition = {
     ...base.definition,
     isReal: true,
@@ -164,7 +163,6 @@ function runEventLoopTurn(
     if (!isSuppressed || body === runDueTasks) body(proc)
     getImmediates(proc).run()
     reports.refreshExposedState()
-    // `refCount` counts the timers, sockets and requests that keep the process alive.
     if (proc.refCount === 0) exitIfIdle(proc)
   })
   if (proc.hasExited) cleanUpAfterExit(proc)

@@ -79,7 +79,6 @@ class ClientConnection implements Line {
 
   *waitUntil(condition: () => boolean, timeout: Micros): Wait<boolean> {
     const { ctx } = this
-    // `steadyNow` is the node's monotonic clock.
     const deadline = ctx.steadyNow + timeout
     while (!condition()) {
       const received = this.isOpen

@@ -65,10 +65,7 @@ export function createCounterexample(
   return { property, message, depth, steps, ...replay, ...(stack !== undefined && { stack }) }
 }
 
-/**
- * Returns the property's violation at the end of a path, if it has a message. `vector` is the
- * encoded final state.
- */
+/** Returns the property's violation at the end of a path, if it has a message. */
 function findViolationAtEnd(
   { vector, violations }: Path,
   { invariants }: CheckedModel,
@@ -109,7 +106,6 @@ export function isConfirmed(
 
 /** Returns the scenario with all properties expected to fail, so that no violation ends a run. */
 function expectAllViolations(scenario: Scenario): Scenario {
-  // `holds` lists the properties that must hold, and `violates` those expected to fail.
   const properties = [...scenario.holds, ...scenario.violates].filter(
     ({ name }) => name !== noCrash.name,
   )

@@ -46,7 +46,6 @@ export function createPlanForPath(
 ): Plan {
   const clock = scenario.verify?.clock ?? null
   const stepCount = steps.filter(({ type }) => type !== 'begin').length
-  // In µs. `healAt` is when faults end, and `until` when the run does.
   const timePerStep = (scenario.healAt ?? scenario.until) / (stepCount + 2)
   const stepInterval = clock === null ? Math.max(1, Math.min(ms(1), Math.floor(timePerStep))) : 1
   const script = new PinScript()
@@ -108,7 +107,6 @@ class PinScript {
 
   add(step: Step, now: Micros): void {
     const { type, node } = step
-    // `over` is the connection that the step concerns.
     if (step.over !== undefined) this.connections.add(step, now)
     else if (type === 'crash') this.faults.push({ at: now, fault: crash(node) })
     else if (type === 'restart') this.faults.push({ at: now, fault: restart(node) })
@@ -146,7 +144,6 @@ class PinScript {
         isConsumed: false,
       })
     }
-    // `settings` lists the timers that the step set.
     for (const label of step.settings) {
       const nth = this.increment(`${node}\n${label}`)
       this.timerSettings.push({ node, label, nth, at: now, firesAt: null })

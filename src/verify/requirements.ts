@@ -122,7 +122,6 @@ function requireClockSupport(scenario: Scenario, { clock, mayEnd }: VerifyBounds
     throw new UsageError(
       `Expected no ${subject} where '${title}' is verified with a clock, because the clock cuts runs short; leave one of them out.`,
     )
-  // `healAt` is when faults end, and `until` when the run does.
   const end = healAt ?? until
   if (clock.until + clock.tick > end)
     throw new UsageError(

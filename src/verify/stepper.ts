@@ -9,10 +9,7 @@ import { TransitionSystem } from './states/transition-system.ts'
 import { decodeAction, type Happening } from './step.ts'
 import { decodeNodeStates, listInFlight, type NodeStates } from './visited-state.ts'
 
-/**
- * A possible next step, and its effects. `Happening` is its event: the type, the node, and the
- * message, timer or file involved.
- */
+/** A possible next step, and its effects. */
 export interface Choice extends Happening {
   /** The changes to the node's state, one line per field. */
   readonly changes: readonly string[]

@@ -65,7 +65,6 @@ export function runSearch(scenario: Scenario, options: SearchOptions): Verificat
 
 /**
  * Whether the scenario has a liveness property, which needs the whole state graph in one thread.
- * `holds` lists the properties that must hold, and `violates` those expected to fail.
  */
 export function hasLivenessProperty(scenario: Scenario): boolean {
   // The checked variant is the scenario rebuilt with its `verify.parameters`, if any.
@@ -121,7 +120,6 @@ export function createShardedSearch(original: Scenario, options: SearchOptions):
   )
   shard.visit = attachObservers(shard.system, options)
   const conclude = () => {
-    // `unsound` is a state-space reduction that turned out to be invalid for this scenario.
     if (levels.unsound !== null) return repeatWithout(levels.unsound, scenario, options)
     const violations = levels
       .listViolations()

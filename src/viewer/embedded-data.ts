@@ -28,7 +28,6 @@ declare global {
 export async function readEmbeddedData(): Promise<EmbeddedData> {
   const origin = deserialize(readElementText('lightcone-origin')) as ReportOrigin
   const recording = globalThis.lightconeRecording ?? (await readRecording('lightcone-recording'))
-  // `told` is the failure's explanation, and its `plan` the inputs of the shrunk run.
   const shrunk = origin.told?.plan ? await readRecording('lightcone-shrunk') : null
   return { origin, recording, shrunk, live: globalThis.lightconeLive ?? null }
 }

@@ -59,8 +59,6 @@ export class RunSelection {
 
   constructor(embedded: EmbeddedData) {
     this.embedded = embedded
-    // `live` is the runnable scenario, and `origin.told` the failure's explanation; both may be
-    // null.
     const { recording, shrunk, live, origin } = embedded
     this.original = createShownRun('original', recording, live)
     this.shrunk =

@@ -85,7 +85,6 @@ export class Viewer {
 
   /** The linearization or cycle drawn over the diagram while the History panel is open. */
   readonly historyOverlay = computed(() => {
-    // `pictures` has a diagram per history property; `part` selects an object or cycle in it.
     const { property, part } = this.display.historySelection.value
     const { pictures } = this.run.value.recording
     const picture = this.display.panel.value === 'history' ? pictures[property]?.picture : undefined
@@ -111,7 +110,6 @@ export class Viewer {
     this.run = this.runs.run
     this.viewport = new Viewport(this.run, this.cursor)
     this.colours = new Colouring(this.runs)
-    // `told` is the failure's explanation.
     this.steps = embedded.origin.told?.steps ?? []
     this.showFailure()
     effect(() => {
@@ -120,7 +118,6 @@ export class Viewer {
     })
     effect(() => {
       const run = this.runs.baseline.value
-      // `live` is the runnable scenario, and `plan` the run's inputs.
       const { live, recording } = run
       if (live === null || this.replayHashes.peek().has(run)) return
       whenIdle(() => {

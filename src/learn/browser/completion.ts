@@ -32,7 +32,6 @@ async function loadTypeScriptSupport(): Promise<Extension> {
   await types.open(compiler, files)
   return [
     autocompletion({ override: [(context) => complete(types, context)] }),
-    // `problems` returns the compiler's diagnostics.
     linter(async ({ state }) =>
       (await types.problems(state.doc.toString())).map((problem) => ({
         ...problem,
@@ -60,7 +59,6 @@ async function complete(
   const word = context.matchBefore(/\w+|\./)
   if (word === null && !context.explicit) return null
   const text = context.state.doc.toString()
-  // `offers` lists the completions, and `about` returns the documentation of one.
   const options = (await types.offers(text, context.pos)).map(
     (completion): Completion => ({
       ...completion,

@@ -68,7 +68,6 @@ export function Outcome({ classroom, lesson, exerciseIndex }: OutcomeProps) {
   )
 }
 
-/** `found` is the feedback text, and `run.story` an example run's trace, one line per event. */
 function VerdictReport({ verdict: { passed, found, run } }: { verdict: Verdict }) {
   const [first, ...rest] = found.split('\n')
   return (

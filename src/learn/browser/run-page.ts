@@ -36,7 +36,6 @@ export async function createRunPage(
   // The report's metadata: the page has the code (no `notLive` reason), but no explanation
   // (`told`).
   const origin = { engine: version, scenario, commands: [], notLive: null, told: null }
-  // `world` names one of the exercise's scenarios; `plan` holds the run's inputs.
   const { world, property, plan } = run
   const rerunScript = [
     `lightconeLive = lightconeGrader.liveScenario(buildScenarios(answer)[${JSON.stringify(world)}], ${JSON.stringify(property)})`,

@@ -34,7 +34,6 @@ export function breakIt(options: BreakItOptions): Exercise {
   return {
     worlds: (answer) => ({ world: world(parseFaults(answer)) }),
     // In a verdict, `found` is the feedback for the student and `run` an example run.
-    // `grading` holds the grader's options: a salt for the seeds, and the budget for shrinking.
     grade(answer, grading) {
       const faults = parseFaults(answer)
       if (faults.length === 0)

@@ -14,7 +14,6 @@ export function createDemoRun(world: string, scenario: Scenario): ShownRun {
   const { plan } = simulate(scenario, { seed: 1 })
   const all = listEvents(scenario, plan)
   const events = all.length <= maxLines ? all : all.filter(isSignificant)
-  // `story` is the trace as text, one line per event.
   const { story, diagram } = formatTrace(events.slice(0, maxLines), scenario)
   if (events.length > maxLines) for (const lines of [story, diagram]) lines.push('…')
   return { world, plan, property: null, story, diagram }

@@ -25,9 +25,8 @@ const maxShownEvents = 16
 const minCausalTraceLines = 5
 
 /**
- * Shrinks a failing run, formats it to fit on a screen and describes the violation. `world` is the
- * scenario's name, `plan` the run's inputs, and `effort` the shrinking budget in events. In the
- * result, `story` is the trace as lines of text.
+ * Shrinks a failing run, formats it to fit on a screen and describes the violation. In the result,
+ * `story` is the trace as lines of text.
  */
 export function explainFailure(
   [world, scenario]: readonly [string, Scenario],
@@ -51,7 +50,6 @@ export function explainFailure(
     spent += counters[0]!
     return spent > effort
   }
-  // `brief` is the condensed causal trace.
   const { violation, brief, ...shrunk } = explain(scenario, plan, property, {
     stop,
     vitals: counters,

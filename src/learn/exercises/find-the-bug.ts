@@ -42,7 +42,6 @@ export function findTheBug(options: FindTheBugOptions): Exercise {
         ? { correct: correct(exported), ...Object.fromEntries(buildBuggyScenarios(exported)) }
         : {},
     // In a verdict, `found` is the feedback for the student and `run` an example run.
-    // `grading` holds the grader's options: a salt for the seeds, and the budget for shrinking.
     grade({ default: exported }, grading) {
       if (!isProperty(exported))
         return {

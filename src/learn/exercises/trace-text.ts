@@ -31,15 +31,12 @@ export function listEvents(scenario: Scenario, plan: Plan): AnnotatedEvent[] {
   // A script's failure is already shown as the violation.
   const isScriptResult = ({ event }: AnnotatedEvent) =>
     event.kind === 'output' && (event.detail as { readonly part: string }).part === scriptPart
-  return (
-    events
-      .filter(
-        (annotated) =>
-          !isIdleStart(annotated) && !isCrashFault(annotated) && !isScriptResult(annotated),
-      )
-      // `scriptEntry` refers to the fault script, such as `fault#2`, which students do not see.
-      .map((annotated) => ({ ...annotated, scriptEntry: null }))
-  )
+  return events
+    .filter(
+      (annotated) =>
+        !isIdleStart(annotated) && !isCrashFault(annotated) && !isScriptResult(annotated),
+    )
+    .map((annotated) => ({ ...annotated, scriptEntry: null }))
 }
 
 /** Whether an event changed node state, or is a fault or violation. */

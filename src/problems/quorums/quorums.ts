@@ -147,7 +147,6 @@ function hasMajorityInMostGroups(
   members: readonly NodeId[],
   bug?: string,
 ): boolean {
-  // `weightOf` returns the group's total weight, unless a planted bug overrides it.
   const { weightOf } = selectRules(bug)
   let votingGroups = 0
   let groupsWon = 0

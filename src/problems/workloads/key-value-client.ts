@@ -64,7 +64,6 @@ const definition = defineProgram<KeyValueClient, Message, KeyValueClientOptions>
   {
     client: true,
     persistent: ['counter'],
-    // `favourite` is the server currently used; `over` counts finished operations.
     initial: ({ servers }) => ({ favourite: servers[0]!, counter: 0, over: 0, planned: 0 }),
     operations(options, random, { self }) {
       const { workload = defaultWorkload } = options

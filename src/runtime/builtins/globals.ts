@@ -198,8 +198,7 @@ for (const [name, create] of Object.entries(lazyGlobals))
 /** Creates a function from its parameters and body, with the running process's globals. */
 function createFunction(texts: readonly string[], isAsync = false): object {
   const global = currentProcess().global!
-  // `runtime` holds the helpers that rewritten code calls. The strict global throws for a missing
-  // name, as an undeclared variable does.
+  // The strict global throws for a missing name, as an undeclared variable does.
   return compileFunction(texts, isAsync)(runtime, global, createStrictGlobal(global)) as object
 }
 setFunctionCompiler(createFunction)

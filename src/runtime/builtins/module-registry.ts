@@ -63,8 +63,6 @@ interface BuiltinSpec {
 
 /** Makes a class callable without `new`, like Node.js's classes. */
 function makeCallable<Class extends new (...args: never[]) => object>(target: Class): Class {
-  // `share` returns its argument, registered as common to all processes, so that one program's
-  // changes to it can be reverted.
   return new Proxy(share(target), {
     apply: (_, receiver, args) =>
       receiver instanceof target

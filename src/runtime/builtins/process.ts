@@ -194,7 +194,6 @@ export const os = {
   endianness: () => 'LE',
   homedir: () => home,
   tmpdir: () => '/tmp',
-  // `steadyNow` is the monotonic clock in µs.
   uptime: () => currentProcess().steadyNow / 1e6,
   loadavg: () => [0, 0, 0],
   totalmem: () => 8 * gibibyte,

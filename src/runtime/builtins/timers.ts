@@ -181,7 +181,7 @@ const nextImmediate = (value?: unknown, options?: WaitOptions) =>
   wait((done) => new Immediate(done, []), value, options)
 
 function* intervalTicks(delay = 1, value?: unknown, options?: WaitOptions): Coroutine {
-  // `steadyNow` is the monotonic clock in µs. A plain `yield` awaits; `Yielded` emits a value.
+  // A plain `yield` awaits; `Yielded` emits a value.
   for (let due = currentProcess().steadyNow; ; ) {
     due += Math.max(1, delay) * 1_000
     yield new Yielded(

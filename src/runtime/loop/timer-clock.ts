@@ -23,7 +23,6 @@ export class TimerClock {
     if (now - this.lastStartedAt >= 1_000) this.isCoarse = hasEarlyTimers
     this.lastStartedAt = now
     if (!this.isCoarse) return now + delay
-    // `mix` is an integer hash, which gives each millisecond its own wake-up delay in µs.
     const dueMs = Math.floor((now + delay) / 1_000)
     return dueMs * 1_000 + ((mix(this.salt ^ dueMs) >>> 0) % 1_000)
   }

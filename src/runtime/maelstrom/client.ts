@@ -72,7 +72,6 @@ function* runFinalOperation(session: Session, ctx: Ctx): Wait<boolean> {
   const { last: finalOperation, countUnread } = workloads[ctx.options.workload]
   for (;;) {
     const before = sumOffsets(session)
-    // `atLast` marks this as the final operation and names the node that receives it.
     if (!(yield* runOperation({ ...finalOperation, atLast: ctx.options.server }, session, ctx)))
       return false
     const unread = countUnread?.(session) ?? 0

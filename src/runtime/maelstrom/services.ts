@@ -39,7 +39,6 @@ type Serve = (store: Store, versions: (Version | null)[], request: Body, ctx: Co
 
 function defineService(kind: string, types: readonly string[], serve: Serve): NodeSpec {
   const handle = (store: Store, request: Body, ctx: Context<Body>) => {
-    // `fingerprint` returns a canonical JSON text.
     const key = fingerprint(request.key ?? null)
     store.versions[key] ??= []
     ctx.reply({ ...serve(store, store.versions[key], request, ctx), in_reply_to: request.msg_id })

@@ -113,7 +113,6 @@ export class Endpoint {
     const { host, launch } = this.owner
     while (this.outbox !== '' && this.credit > 0 && !this.isClosed) {
       let size = Math.min(this.outbox.length, this.credit, segmentSize)
-      // `launch` holds the program's options; `fragmentation` is the chance of splitting a write.
       if (launch.fragmentation && host.ctx.random.chance(launch.fragmentation))
         size = host.ctx.random.int(1, size)
       this.wire.send({ type: 'DATA', bytes: this.outbox.slice(0, size) })

@@ -117,7 +117,6 @@ class Ports {
     }
     if (packet.type === 'UDP')
       this.udp.findHandler(packet.port, from)?.(fromLatin1(packet.bytes), from)
-    // `connection` is empty for a message that was sent outside any connection.
     else if (endpoint === undefined && connection !== '')
       this.accept(this.createWire(node, connection), connection, packet.port, from)
   }

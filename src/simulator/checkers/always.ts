@@ -40,8 +40,6 @@ export function always(
     name,
     type: 'always',
     kinds: listKindNames(kinds),
-    // `rule` is the form of the property that the model checker uses; `monitor` checks one
-    // simulated run.
     rule: {
       type: 'state',
       begin(nodes) {

@@ -71,8 +71,6 @@ export function eventually(
     name,
     type: 'eventually',
     kinds: listKindNames(kinds),
-    // `rule` is the form of the property that the model checker uses; `monitor` checks one
-    // simulated run.
     rule: { type: 'state', begin: (nodes) => createEvaluator(kinds, predicate, nodes) },
     monitor: (nodes) => createMonitor(() => prepareEvaluation(kinds, predicate, nodes), within),
   }

@@ -54,8 +54,6 @@ export function serializable(
       // The check uses only the real-time order of operations, which the model checker preserves.
       judge(history) {
         const result = check(history)
-        // `judged` is false if the history is uncheckable: a value was written twice, or `null` was
-        // written.
         if (!result.judged)
           throw new UsageError(
             `Expected a history that can be checked for '${level}' under model checking, got one that cannot: ${result.reason} Make clients write unique values.`,
@@ -97,7 +95,6 @@ function toViolation(
   { verdict, complete, anomalies, reason }: IsolationResult,
   history: History,
 ): string | null | typeof undecided {
-  // `complete` is false if the search ran out of budget.
   if (verdict === 'unknown') return history.length === 0 || complete ? null : undecided
   if (verdict === 'valid') return null
   const worst = anomalies.find(({ forbidden }) => forbidden)

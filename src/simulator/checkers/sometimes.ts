@@ -30,8 +30,6 @@ export function sometimes<State>(
     name,
     type: 'sometimes',
     kinds: kind ? [kind.kind] : [],
-    // `rule` is the form of the property that the model checker uses; `monitor` checks one
-    // simulated run.
     rule:
       kind && predicate
         ? { type: 'state', begin: (nodes) => createEvaluator(kind, predicate, nodes) }

@@ -108,7 +108,6 @@ class DownNodeTracker {
   /** Applies the fault and returns true, unless it would exceed the budget or have no effect. */
   tryApply(at: Micros, fault: Fault): boolean {
     this.expireBefore(at)
-    // `lasts` is the fault's duration in µs.
     const until =
       at + ('lasts' in fault && fault.lasts !== undefined ? fault.lasts : Number.POSITIVE_INFINITY)
     switch (fault.type) {

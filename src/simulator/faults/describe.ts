@@ -50,11 +50,9 @@ export function describeFault(fault: Fault): string {
     case 'disk':
     case 'runtime':
       return `${fault.type} of ${fault.node}: ${fault.fault}${formatDuration(fault.lasts)}`
-    // `place` is a machine, rack or site.
     case 'outage':
       return `${fault.fault} ${getKindAndName(fault.place).join(' ')}${formatDuration(fault.lasts)}`
     case 'replay': {
-      // `back` is the number of messages before the most recent one.
       const { from, to, back = 0 } = fault
       return `replay the last message${back > 0 ? ` but ${back}` : ''}${formatEndpoints(from, to)}`
     }
@@ -134,8 +132,6 @@ function describeLatency(latency: Latency): string {
     case 'logNormal':
       return `log-normal, median ${formatTime(latency.median)}, sigma ${latency.sigma}`
     case 'bimodal':
-      // `usual` is the common distribution, `tail` the rare one, and `rarely` its probability in
-      // parts per million.
       return `${describeNestedLatency(latency.usual)}, and rarely (${latency.rarely / 10_000} %) ${describeLatency(latency.tail)}`
     default:
       return latency satisfies never

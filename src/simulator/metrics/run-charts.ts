@@ -59,7 +59,6 @@ const wholePercents = Array.from({ length: 101 }, (_, percent) => percent)
 
 /** Plots each node's mean if there are few nodes, and otherwise the median and 99th percentile. */
 function createCurves(series: Series, bucketWidth: Micros): Curve[] {
-  // `places` holds each sample's node, as an index into `series.nodes`.
   const nodeIndexes = new Set(series.places)
   if (nodeIndexes.size > 1 && nodeIndexes.size <= nodeCurvesMax)
     return [...nodeIndexes]

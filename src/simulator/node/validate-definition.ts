@@ -5,7 +5,6 @@ import type { NodeSpec } from './definition.ts'
 import type { NodeParts, ProgramParts } from './definition-fields.ts'
 import { checkPool } from './work.ts'
 
-// `NodeParts` and `ProgramParts` are the arguments of `defineNode` and `defineProgram`.
 type AnyNodeParts = NodeParts<Record<string, unknown>, AnyMessage, unknown, string, string>
 type AnyProgramParts = ProgramParts<Record<string, unknown>, AnyMessage, unknown>
 
@@ -76,7 +75,6 @@ export function validateNodeParts(kind: string, value: unknown): void {
   const where = describeNode(kind)
   const parts = checkNodeParts(value, where)
   const timers = Object.keys(parts.timeout ?? {})
-  // `steady` lists the timers that follow the monotonic clock.
   if (parts.steady?.length && timers.length === 0)
     throw invalid(`Expected steady of ${where} to name timers, but it has none.`)
   is.list(is.oneOf(timers))(parts.steady ?? [], locate(where, 'steady'))

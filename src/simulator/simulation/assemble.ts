@@ -80,7 +80,6 @@ export function assembleRun(
   const hasMachines = Object.keys(scenario.machines).length > 0
   const locations = hasMachines ? resolveLocations(nodes, scenario.machines, topology) : null
   const network = new Network(nodes, scenario.network, plan.seed, locations)
-  // `fates` is the caller's own policy for each message's latency, loss and duplication.
   // `plan.network` is a deterministic network, which with `keepsLinks` respects the topology.
   const deliveryPolicy =
     options.fates ??
@@ -128,7 +127,6 @@ export function assembleRun(
     seed: plan.seed,
   })
   const views = createClusterViews(nodes, scenario.nodes)
-  // `mapPacked` is `map`, tuned for V8.
   const instances = withDeterminismGuard(() =>
     mapPacked(views, (view, index) => createInstance(scenario, plan, environment, index, view)),
   )
@@ -142,7 +140,6 @@ export function assembleRun(
   // A man-in-the-middle attacker, which replays, alters and forges messages.
   const intruder = new Intruder(recorder, network, transmission, connections, nodes)
   const delays = new MessageDelays(eventList, recorder, scenario, nodes)
-  // `every` is the sampling interval of the built-in metrics, in µs.
   const { every } = scenario.measures
   if (every !== undefined) {
     workScheduler.enableMetrics()
@@ -191,7 +188,6 @@ export function assembleRun(
     checker,
     membership,
   })
-  // `perils` is the public name of the fault coverage option.
   const faultCoverage = options.perils
     ? new FaultCoverageTracker(eventList, recorder, connections, scenario)
     : null
@@ -216,7 +212,6 @@ export function assembleRun(
     faultCoverage,
     membership,
   })
-  // `chances` are the times at which the random streams switch to another seed.
   for (const { at, seed } of plan.chances ?? []) eventList.schedule(at, entryKinds.reseed, -1, seed)
   // Scheduled before the heal, so that they come first at equal times.
   for (const { at, fault } of plan.faults) eventList.schedule(at, entryKinds.fault, -1, fault)
@@ -243,7 +238,6 @@ export function assembleRun(
     observer,
     nodeEvents,
     clusterEvents,
-    // `handling` is the processing time per event.
     needsSlowPath:
       scenario.handling > 0 || options.states === 'immutable' || interceptor !== undefined,
     transmission,

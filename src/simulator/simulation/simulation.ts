@@ -152,8 +152,6 @@ export class Simulation {
       plan.until ?? scenario.until,
       scenario.until,
     )
-    // `deepHash` adds payloads and final states to the trace hash, besides the event headers.
-    // `vitals` are the watchdog's progress counters.
     const { messages = 'shared', freeze = false, deepHash = false, vitals } = options
     this.rerunOptions =
       messages === 'shared' && !freeze ? { deepHash, ...(vitals && { vitals }) } : null
@@ -344,7 +342,7 @@ export class Simulation {
   private start(): boolean {
     if (this.started) return !this.isFinished
     this.started = true
-    // `isMember`: the node is in the cluster. Nodes that are declared to join later are not yet.
+    // Nodes that are declared to join later are not members yet.
     for (const instance of this.hosts)
       if (instance.isMember && !this.components.checker.stopped)
         // The cause is -1, because no event precedes the first boot.

@@ -129,7 +129,6 @@ export class Audit {
 
   /** The cases that the search or the audit did not cover. */
   get gaps(): Gap[] {
-    // `memories` are the properties' history variables.
     const { configurations, memories } = this.model.system
     const envelopeLayouts = this.local.envelopes.layouts
     const localLayouts = this.local.locals.layouts

@@ -26,7 +26,6 @@ export function findShortestLasso(
   components: FairComponents,
   heartbeat: () => void,
 ): Lasso | null {
-  // `fair` holds the strongly connected components in which a fair run can stay forever.
   const { fair, componentByState } = components
   const entry = stems.states.find((state) => fair.has(componentByState[state]!))
   if (entry === undefined) return null

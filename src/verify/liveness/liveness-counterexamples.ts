@@ -22,7 +22,6 @@ export function findLivenessViolations(
   counterexamples: Counterexample[]
   unsettled: Record<string, ExhaustedBound | BlockingBound>
 } {
-  // `exhausted` is the limit that ended the search early, if any.
   const { graph, exhausted, model } = search
   const counterexamples: Counterexample[] = []
   const unsettled: Record<string, ExhaustedBound | BlockingBound> = {}

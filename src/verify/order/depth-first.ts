@@ -71,7 +71,7 @@ export class DepthFirst implements Order {
     return true
   }
 
-  /** Queues the state with id `index`. `high` and `low` are the halves of its 64-bit hash. */
+  /** Queues the state with id `index`. */
   private enqueue({ vector, length, high, low }: NextState, index: number): void {
     const depth = this.depth + 1
     if (depth < this.depthLimit) this.current.push(vector, length, index, high, low, depth)

@@ -75,9 +75,8 @@ export class Independence {
 
   /** Adds the step that the system has just taken, which leads to `next`. */
   addTaken({ type, node, detail }: Action, next: NextState): void {
-    const { memories, firstMemorySlot, isEntangled, transition } = this.system
-    // `isEntangled` means that a memory update read other nodes or found a violation.
-    let effect = isEntangled ? memoryDependsOnOthers : memoryUnchanged
+    const { memories, firstMemorySlot, isGlobalUpdate, transition } = this.system
+    let effect = isGlobalUpdate ? memoryDependsOnOthers : memoryUnchanged
     for (
       let slot = firstMemorySlot;
       slot < firstMemorySlot + memories.length && effect === memoryUnchanged;

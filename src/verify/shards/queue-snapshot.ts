@@ -30,7 +30,6 @@ export function exportQueue(
   { levelStart }: VisitedSet,
   sleepSets: SleepSets | null,
 ): QueueSnapshot {
-  // `levelStart` is the lowest state id of the next level (breadth-first depth).
   const oldestId = findLeastId(current, frontierHeaderLength, levelStart)
   return {
     definitions: new IdExporter(system).exportDefinitions([current, next]),

@@ -109,7 +109,6 @@ export class RoundScheduler {
         : yield* this.broadcast((shard) => ({ level, give: transfers[shard] ?? null }))
     // The number of state ids that each shard may allocate in this round.
     const allowance = Math.floor((getCapacity(visited.table) - visited.allocated) / shardCount)
-    // `signals` holds the flags and counters that the threads share.
     visited.table.signals![roundEndedIndex] = 0
     return yield* this.broadcast((shard) => {
       const take =

@@ -223,10 +223,7 @@ export class Shard implements SuccessorVisitor {
     if (this.unreachedLabels.length > 0) this.checkLabels(this.reader.high, this.reader.low)
   }
 
-  /**
-   * Called by the transition system for each successor. `high` and `low` are the halves of a 64-bit
-   * hash.
-   */
+  /** Called by the transition system for each successor. */
   found(next: NextState): void {
     const { model, system, reader, position, visited } = this
     model.fingerprint(next)

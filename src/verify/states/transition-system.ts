@@ -99,7 +99,7 @@ export class TransitionSystem {
   /** The violations of the last step. */
   readonly violations: (StepViolation & { readonly node: number })[] = []
   /** Whether a memory update in the last step read other nodes or found a violation. */
-  isEntangled = false
+  isGlobalUpdate = false
 
   /** The overrides of the initial state that was last reported. */
   overrides: InitialOverrides = {}
@@ -293,7 +293,6 @@ export class TransitionSystem {
   ): void {
     this.begin(vector, start, high, low)
     const idleCount = this.collectSteps(vector, start)
-    // `stayed` counts steps that lead back to the same state.
     if (idleCount > 0 && !this.consumes) visitor.stayed(idleCount)
     const { messageSteps, nodeSteps } = this
     for (let index = 0; index < messageSteps.length; index++)
@@ -336,7 +335,7 @@ export class TransitionSystem {
       if (local.locals.isTickEnabled.items[configurations.getLocal(next.before(node))] !== 1) return
     next.beginStep(none, this.fromHigh, this.fromLow, true)
     if (this.violations.length > 0) this.violations.length = 0
-    this.isEntangled = false
+    this.isGlobalUpdate = false
     for (let node = 0; node < nodeCount; node++) {
       const before = next.before(node)
       const after = configurations.after(
@@ -468,7 +467,7 @@ export class TransitionSystem {
     if (memories.length > 0 || (flags & effects.isChecked) !== 0) {
       const highBefore = next.high
       const lowBefore = next.low
-      this.isEntangled = false
+      this.isGlobalUpdate = false
       if (this.transition !== none) this.observe(steps.getNode(step), this.transition)
       const isUnchanged =
         highBefore === next.high && lowBefore === next.low && this.violations.length === 0
@@ -526,7 +525,7 @@ export class TransitionSystem {
     const slot = this.firstMemorySlot + index
     const after = memories.next(this.next.before(slot), local, this.next)
     this.setInterned(slot, after, memories.values)
-    if (memories.isEntangled) this.isEntangled = true
+    if (memories.isGlobalUpdate) this.isGlobalUpdate = true
     if (memories.message !== null)
       this.violations.push({ property: memories.name, message: memories.message, node })
   }

@@ -147,7 +147,6 @@ function layOutMessages(
   const drawn: DrawnMessage[] = []
   for (const flight of flights) {
     const [a, b] = [positions[flight.from]!, positions[flight.to]!]
-    // `due` is the arrival time.
     const progress = Math.min(1, (now - flight.sentAt) / Math.max(1, flight.due - flight.sentAt))
     const length = Math.hypot(b.x - a.x, b.y - a.y) || 1
     const along = (a.radius + progress * (length - a.radius - b.radius)) / length

@@ -9,7 +9,6 @@ export function ProtocolPanels() {
   const { nodes } = viewer.run.value.recording
   const states = viewer.nodeStates.value
   if (states === null) return null
-  // `embeddedViews` are the protocol-specific displays included in this run's HTML page.
   return embeddedViews.map((view) => {
     const matching = states.flatMap((node, index) => {
       const { kind } = nodes[index]!

@@ -48,7 +48,6 @@ function Difference({ branch }: { branch: ShownRun }) {
   const viewer = useViewer()
   const divergence = viewer.runs.divergence.value
   if (divergence === null) return <b>It is the same run, to the last event.</b>
-  // `marks` are each node's roles over time.
   const withMarks = (run: ShownRun) => ({ run, marks: viewer.colours.marks.value.get(run) ?? null })
   const { times } = branch.timeline
   const divergedAt = times[Math.min(divergence, times.length - 1)]!

@@ -8,7 +8,6 @@ import { Notice } from './notice.tsx'
 export function TopBar() {
   const viewer = useViewer()
   const { recording, timeline } = viewer.run.value
-  // `live` is the scenario's runnable code; `null` if the page embeds only a recording.
   const { origin, live } = viewer.embedded
   const [firstViolation] = recording.violations
   const verdict = firstViolation

@@ -25,14 +25,13 @@ const medianLatencies = new WeakMap<Timeline, number>()
 /** Computes the line of a flight: one copy of a message, from sending to delivery or loss. */
 export function computeFlightPath(scene: Scene, flight: Flight): FlightPath {
   const { lanes, run, axis } = scene
-  // `due` is the arrival time. `origin` and `end` index the events that sent and ended it, or are
-  // -1.
+  // `origin` and `end` index the events that sent and ended it, or are -1.
   const { from, to, sentAt, due, endedAt, origin, end, status } = flight
   const startsAtEvent = origin >= 0 && run.timeline.times[origin] === sentAt
   const x0 = startsAtEvent ? entryToX(scene, origin) : timeToX(scene, sentAt)
   const [y0, target] = [lanes.y[from]!, lanes.y[to]!]
-  // Lifts a message to oneself off its lane. `pitch` is the distance between lanes.
-  const bulge = from === to ? -lanes.pitch * 0.3 : 0
+  // Lifts a message to oneself off its lane.
+  const bulge = from === to ? -lanes.laneSpacing * 0.3 : 0
   if (status === 'lost' && endedAt <= sentAt) {
     const x1 = timeToX(scene, sentAt + lostFraction * getMedianLatency(run.timeline, run.flights))
     const minLength = axis.kind === 'order' ? 6 : 0

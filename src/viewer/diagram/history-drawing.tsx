@@ -37,7 +37,7 @@ function LinearizationLine({
         : []
     },
   )
-  // The operation that cannot be linearized, if any. `place` is its index in the history.
+  // The operation that cannot be linearized, if any.
   const stuck = linearization.stuck && run.operations[linearization.stuck.place]
   return (
     <>

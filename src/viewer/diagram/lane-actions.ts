@@ -30,7 +30,6 @@ export function shiftLane(viewer: Viewer, id: string, offset: number): void {
 /** Hides a node's lane, unless it is the only visible one. */
 export function hideLane(viewer: Viewer, id: string): void {
   if (listVisibleNodes(viewer).length < 2) return
-  // `first` lists the lanes that the user has moved to the top.
   const { first, hidden } = viewer.display.arrangement.value
   viewer.display.arrangement.value = { first, hidden: new Set([...hidden, id]) }
 }

@@ -22,8 +22,8 @@ export function LaneNames({
   const { nodes } = run.recording
   // Each node's roles over time.
   const marks = viewer.colours.getLaneMarks(run)
-  // In pixels: `pitch` is the distance between lanes, `headroom` the space above the first.
-  const { y, height, order, pitch, headroom } = lanes.value
+  // In pixels: `laneSpacing` is the distance between lanes, `headroom` the space above the first.
+  const { y, height, order, laneSpacing, headroom } = lanes.value
   const hiddenCount = nodes.length - order.length
   const onDrag = (event: PointerEvent) => {
     const dragState = dragged.current
@@ -32,7 +32,7 @@ export function LaneNames({
     list.current!.setPointerCapture(event.pointerId)
     const offsetY =
       (event.clientY - list.current!.getBoundingClientRect().top) / zoom.value - headroom
-    moveLane(viewer, dragState.id, Math.floor(offsetY / pitch))
+    moveLane(viewer, dragState.id, Math.floor(offsetY / laneSpacing))
   }
   const onDrop = () => {
     dragged.current = null

@@ -18,7 +18,7 @@ export interface Lanes {
   /** Space above the first lane, for the axis and cluster-wide faults. */
   readonly headroom: number
   /** Distance between lanes in pixels. */
-  readonly pitch: number
+  readonly laneSpacing: number
   readonly isShown: (node: number) => boolean
 }
 
@@ -41,25 +41,24 @@ export function layOutLanes(
     const { id, client } = nodes[node]!
     return first.includes(id) ? first.indexOf(id) - first.length : client ? 1 : 0
   }
-  // `comes` is 'never' for a spare node that the run never adds.
   const order = nodes
     .map((_, node) => node)
     .filter((node) => !hidden.has(nodes[node]!.id) && nodes[node]!.comes !== 'never')
     .sort((a, b) => rank(a) - rank(b) || a - b)
-  const pitch = Math.max(
+  const laneSpacing = Math.max(
     minPitch,
     Math.min(160, (availableHeight - headroom - 12) / Math.max(1, order.length)),
   )
   const y = nodes.map((_, node) => {
     const position = order.indexOf(node)
-    return position < 0 ? offscreenY : headroom + pitch * (position + 0.5)
+    return position < 0 ? offscreenY : headroom + laneSpacing * (position + 0.5)
   })
   return {
     order,
     y,
-    pitch,
+    laneSpacing,
     headroom,
-    height: headroom + pitch * order.length + 12,
+    height: headroom + laneSpacing * order.length + 12,
     isShown: (node) => node >= 0 && y[node]! > offscreenY,
   }
 }

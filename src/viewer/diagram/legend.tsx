@@ -67,7 +67,6 @@ export function Legend({ colours }: { colours: ReadonlySignal<Colours | null> })
 
 function MessageTypeToggles() {
   const viewer = useViewer()
-  // `by` says what determines a message's colour.
   const { by, hueByKey } = viewer.colours.hues.value
   const hidden = viewer.display.hiddenTypes.value
   const toggle = (type: string) => {

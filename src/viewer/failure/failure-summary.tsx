@@ -9,7 +9,7 @@ export function FailureSummary() {
     ? viewer.run.value.recording.violations
     : []
   if (shownViolation === undefined) return null
-  // `told` is the failure's explanation. It describes one run, usually the shrunk one.
+  // The explanation describes one run, usually the shrunk one.
   const summary = viewer.showsExplainedRun.value ? viewer.embedded.origin.told!.summary : []
   return (
     <section class="failure" aria-label="What went wrong">

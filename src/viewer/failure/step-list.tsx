@@ -29,7 +29,6 @@ export function StepList() {
       </header>
       <ol ref={list}>
         {viewer.steps.map((step, index) => (
-          // `reasons` says why the step matters, such as `fault`; each has its own style.
           <li key={step.entry} class={step.reasons.join(' ')}>
             <button
               type="button"
@@ -48,8 +47,6 @@ export function StepList() {
 }
 
 function StepText({ step: { at, text, source, entries } }: { step: FailureStep }) {
-  // `told` is the failure's explanation. `entries` names the injected faults and delays behind this
-  // step, such as `fault#2`; `necessary` names those that the failure needs.
   const { necessary } = useViewer().embedded.origin.told!
   const location = source?.split(/[\\/]/).at(-1)
   return (

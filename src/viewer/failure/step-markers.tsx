@@ -10,7 +10,6 @@ export function StepMarkers({ scene }: { scene: Scene }) {
   // The steps refer to one run only, usually the shrunk one.
   if (scene.run !== viewer.runs.explained) return null
   const current = viewer.currentStep.value
-  // `entry` is the step's index in the event log. It is important if it has any `reasons`.
   const candidates = viewer.steps.map(({ entry, reasons }, index) => {
     const node = scene.run.timeline.entryNodes[entry]!
     const x = entryToX(scene, entry)

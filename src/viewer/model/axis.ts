@@ -18,7 +18,6 @@ export class Axis {
   constructor(timeline: Timeline, kind: AxisKind) {
     this.timeline = timeline
     this.kind = kind
-    // `steps` holds the length of the event log after each step.
     const { steps } = timeline.recording
     this.stepTimes = new Float64Array(steps.length)
     for (let step = 1; step < steps.length; step++)

@@ -35,7 +35,6 @@ export function computeBands(timeline: Timeline): Band[] {
         bands.push({ ...band, to })
       }
   }
-  // `comes` is set for a node that is absent at the start.
   for (const [node, { id, comes }] of timeline.recording.nodes.entries())
     if (comes)
       open.push({

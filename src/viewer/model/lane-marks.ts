@@ -88,7 +88,6 @@ export function inferStatus(state: unknown, id?: string): NodeStatus | null {
     fields.view ??
     fields.epoch ??
     fields.ballot
-  // `parts` holds the states of the protocols nested in the node.
   if (role === null) return getStatusFromNestedProtocols(fields.parts)
   const epochText = typeof epoch === 'string' ? epoch : getEpoch({ epoch })
   return { role, epoch: epochText, isEmphasized: isLeaderRole(role) }

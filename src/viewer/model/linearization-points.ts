@@ -20,7 +20,6 @@ export function computeLinearizationPoints(
 ): LinearizationPoint[] {
   const latest = computeLatestTimes(operations, history, end)
   let earliest = 0
-  // `place` is the operation's index in the history.
   return operations.map(({ place, text }, index) => {
     const start = Math.max(earliest, history[place]!.invokedAt ?? 0)
     const at = start + Math.max(0, latest[index]! - start) * 0.5

@@ -77,7 +77,6 @@ function formatValue(value: unknown): string {
   if (steps !== null) return steps
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     return shortJson(value, 60)
-  // `f` is the operation's name, as in Jepsen's histories.
   const { f, type, ...rest } = value as Readonly<Record<string, unknown>>
   const name = f ?? type
   if (typeof name !== 'string') return shortJson(value, 60)

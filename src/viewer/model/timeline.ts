@@ -37,7 +37,6 @@ export class Timeline {
     this.entryCauses = Int32Array.from(journal.cause)
     this.entrySteps = new Int32Array(this.length)
     const entriesByNode: number[][] = nodes.map(() => [])
-    // `steps` holds the length of the journal after each simulation step.
     let step = 0
     for (let entry = 0; entry < this.length; entry++) {
       while (step < steps.length - 1 && entry >= steps[step]!) step++

@@ -4,9 +4,9 @@ import { useViewer } from '../viewer-context.ts'
 
 /**
  * The shrunk failure: its fault script and causal trace, with each line linking to its event.
- * `script` lists the run's inputs, and `necessary` the ids of those that the failure needs. `story`
- * is the causal trace. `plan` is `null` if there is no separate shrunk run, and `minimal` says
- * whether shrinking finished. All are fields of the prop `told`, the explanation of the failure.
+ * `script` lists the run's inputs, and `necessary` the ids of those that the failure needs. `plan`
+ * is `null` if there is no separate shrunk run, and `minimal` says whether shrinking finished. All
+ * are fields of the prop `told`, the explanation of the failure.
  */
 export function FailureExplanation({
   told: { plan, script, minimal, necessary, story },

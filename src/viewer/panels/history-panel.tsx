@@ -14,7 +14,7 @@ import { CycleGraph } from './cycle-graph.tsx'
 export function HistoryPanel() {
   const viewer = useViewer()
   const { recording, operations } = viewer.run.value
-  // One diagram per history property. `part` is the index of the selected object or cycle in it.
+  // One diagram per history property.
   const { pictures } = recording
   const { property, part } = viewer.display.historySelection.value
   const shown = pictures[property]?.picture

@@ -14,7 +14,6 @@ export function WatchedField() {
   const { recording, timeline } = viewer.run.value
   const changes = viewer.colours.watchedFieldChanges.value
   const cursor = viewer.cursor.value
-  // `entry` and `cursor` are indices into the run's event log.
   const current = changes.findLastIndex(({ entry }) => entry <= cursor)
   const first = Math.max(0, current - contextCount)
   return (

@@ -182,7 +182,6 @@ function MessageChanges() {
   const viewer = useViewer()
   const { flightIndex, recording } = viewer.run.value
   const now = viewer.playhead.value
-  // `sent` is the index among the recorded sends, or -1 if it is unknown.
   const inFlight = flightIndex.at(now).filter(({ sent, status }) => sent >= 0 && status !== 'lost')
   if (inFlight.length === 0) return <p class="empty">None is in flight at this moment.</p>
   return (

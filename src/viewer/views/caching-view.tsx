@@ -75,7 +75,6 @@ function getCachedVersion(key: string, node: ViewedNode): number | string {
   if ('log' in state) return state.versions[key] ?? 0
   if (key in state.leases) return 'lease'
   const item = state.items.byKey[key]
-  // `steadyNow` is the node's monotonic clock.
   if (item === undefined || (item.expiresAt !== null && item.expiresAt <= node.steadyNow)) return ''
   return item.isDeleted ? 'gone' : item.version
 }

@@ -35,7 +35,6 @@ function Chain({ nodes }: { nodes: readonly ViewedNode[] }) {
   const { chain, joining, number } = latest
   const getSortKey = (id: string) =>
     chain.includes(id) ? chain.indexOf(id) : id === joining ? 1_000 : 1_001
-  // `applied` counts a server's updates; `sent` lists those that the tail has not acknowledged.
   const acknowledged = Math.min(
     ...servers
       .filter(({ id }) => chain.includes(id))

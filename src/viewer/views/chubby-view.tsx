@@ -15,7 +15,6 @@ export default {
   getStatus(state): NodeStatus {
     const { master } = state as ChubbyReplica
     if (master === null) return { role: 'replica', epoch: '', isEmphasized: false }
-    // `unawareCount` counts the sessions that have not acknowledged the failover.
     const isTakingOver = master.unawareCount > 0
     return {
       role: isTakingOver ? 'taking over' : 'master',
@@ -48,7 +47,6 @@ function Files({ nodes }: { nodes: readonly ViewedNode[] }) {
       <tbody>
         {Object.entries(files).map(([path, file]) => {
           const usage = master.files[path]
-          // `underWay` counts the changes that are proposed but not yet committed.
           const isChanging = usage !== undefined && usage.changes.length + usage.underWay > 0
           return (
             <tr key={path}>

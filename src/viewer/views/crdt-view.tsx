@@ -44,7 +44,6 @@ function Replicas({ nodes }: { nodes: readonly ViewedNode[] }) {
   )
 }
 
-/** `known` holds all updates merged into the replica's data. */
 function countUpdates(state: unknown): number {
   return Object.keys((state as CrdtReplica).known ?? {}).length
 }

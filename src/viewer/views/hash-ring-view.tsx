@@ -34,7 +34,6 @@ function HashRing({ nodes }: { nodes: readonly ViewedNode[] }) {
   if (latest === null) return <p class="empty">No view has been installed.</p>
   const { settings } = states[0]!
   const placement = placementOf(settings, latest.members)
-  // `cells` is a node's stored data, by key.
   const keys = [...new Set(states.flatMap(({ cells }) => Object.keys(cells)))].sort()
   const shown = selected ?? latest.members[0]?.id
   const colour = (id: string) => (id === shown ? 'var(--accent)' : 'var(--line)')

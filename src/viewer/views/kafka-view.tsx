@@ -53,8 +53,6 @@ function Cluster({ nodes }: { nodes: readonly ViewedNode[] }) {
   const [latest] = brokers
     .map(({ state }) => state as KafkaBroker)
     .sort((a, b) => b.metadataOffset - a.metadataOffset)
-  // `image` is a broker's copy of the metadata; `isr` and `elr` are the in-sync and the eligible
-  // leader replicas.
   const partitions = Object.entries(latest?.image.partitions ?? {})
   const consumers = nodes.filter(({ kind }) => consumerKinds.includes(kind))
   return (

@@ -14,7 +14,6 @@ export default {
 } satisfies ProtocolView
 
 function Owners({ nodes }: { nodes: readonly ViewedNode[] }) {
-  // `reign` is the state that only a leader has: its term and the leases' expiry times.
   const getLeaderState = ({ state }: ViewedNode) => (state as LeaseServer).reign
   const [leader] = nodes
     .filter(getLeaderState)
@@ -24,7 +23,6 @@ function Owners({ nodes }: { nodes: readonly ViewedNode[] }) {
   const rows = Object.entries(queues).flatMap(([name, { owners, token }]) =>
     owners.map((id, position): GridRow => {
       const until = getLeaderState(leader)!.leases[id]
-      // `steadyNow` is the monotonic clock, in µs.
       const remaining =
         until === undefined
           ? ''

@@ -19,7 +19,6 @@ export default {
   Panel: Servers,
 } satisfies ProtocolView
 
-/** `promised` holds a balancer's configured options; `rotation.isPanic` is Envoy's panic mode. */
 function getRole(state: Balancer | Backend | Autoscaler): string {
   if ('fleet' in state) return `${state.size} servers`
   if ('service' in state) return state.waiting >= 10 ? 'backlog' : state.service
@@ -59,7 +58,6 @@ function Servers({ nodes }: { nodes: readonly ViewedNode[] }) {
 }
 
 function UpstreamTable({ id, state }: { id: string; state: Balancer }) {
-  // `tokens` is the remaining retry budget, in millionths of a token.
   const { servers, upstreams, retries, tokens, promised } = state
   return (
     <table class="grid">

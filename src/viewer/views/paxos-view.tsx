@@ -16,7 +16,6 @@ export default {
     const { attempt, promised, accepted, decided } = state as AnyRole
     if (decided !== undefined && decided !== null)
       return { role: `decided ${decided}`, epoch: '', isEmphasized: true }
-    // `attempt` is the proposer's current ballot; its `promises` are `null` in phase 2.
     if (attempt)
       return {
         role: attempt.promises === null ? 'proposes' : 'prepares',

@@ -9,7 +9,6 @@ export default {
   getStatus(state, id) {
     const server = state as PrimaryBackupServer
     const role = getRole(server, id)
-    // `reign` is the primary's term.
     return { role, epoch: String(server.reign), isEmphasized: role === 'primary' }
   },
   Panel: Servers,
@@ -21,7 +20,6 @@ function Servers({ nodes }: { nodes: readonly ViewedNode[] }) {
     const server = state as PrimaryBackupServer
     const { applied, waiting, leaseUntil } = server
     const role = getRole(server, id)
-    // `steadyNow` is the monotonic clock. The style `open` marks a cell as pending.
     const isLeaseExpired = role === 'primary' && leaseUntil <= steadyNow
     return {
       id,
@@ -41,7 +39,6 @@ function Servers({ nodes }: { nodes: readonly ViewedNode[] }) {
   )
 }
 
-/** `starts` is an incarnation number: a role assigned before the server's restart is void. */
 function getRole({ roles, starts }: PrimaryBackupServer, id: string): string {
   if (roles?.starts[id] !== starts) return 'outside'
   if (roles.primary === id) return 'primary'

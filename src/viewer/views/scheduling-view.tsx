@@ -20,7 +20,6 @@ export default {
       .map(({ id, state }) => <Shares key={id} scheduler={(state as ResourceManager).scheduler} />),
 } satisfies ProtocolView
 
-/** `total` is the cluster's resources, and `sets` holds the task set of each job. */
 function Shares({ scheduler: { users, total, sets } }: { scheduler: Scheduler }) {
   const rows = Object.entries(users).map(([name, { used }]) => ({
     name,

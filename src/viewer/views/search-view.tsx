@@ -19,8 +19,6 @@ export default {
 
 function Searches({ nodes }: { nodes: readonly ViewedNode[] }) {
   const root = nodes.find(({ kind }) => kind === 'search-root')!
-  // `gatherings` are the searches in flight, each begun at `since` on the monotonic clock
-  // (`steadyNow`). `probation` holds the leaves that the root avoids.
   const { gatherings, probation, hedges, requests } = root.state as SearchRoot
   const searches = Object.values(gatherings)
   return (

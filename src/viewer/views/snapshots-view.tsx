@@ -3,10 +3,7 @@ import { shortJson } from '../../simulator/trace/short-json.ts'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { type GridRow, StateGrid } from './shared/state-grid.tsx'
 
-/**
- * Chandy–Lamport: each process's recorded state and channels, and the markers it still awaits.
- * `open` lists the channels that await a marker.
- */
+/** Chandy–Lamport: each process's recorded state and channels, and the markers it still awaits. */
 export default {
   title: 'Snapshots',
   kinds: ['chandy-lamport'],

@@ -32,7 +32,6 @@ function Stages({ nodes }: { nodes: readonly ViewedNode[] }) {
   )
 }
 
-/** `sets` holds the scheduler's task set for each submitted stage. */
 function createStageRows({ applications, scheduler: { sets } }: SparkDriver): Row[] {
   const stages = Object.values(applications).flatMap(({ stages }) =>
     Object.values(stages).sort((a, b) => a.rdd - b.rdd),

@@ -44,7 +44,6 @@ function isCoordinator(state: unknown): state is Coordinator {
 
 function listTransactions(state: unknown): string[] {
   if (!isCoordinator(state)) return Object.keys((state as Participant).transactions)
-  // `tail` holds the coordinator's log records that are not yet durable.
   const logged = [...state.log, ...state.tail].map(({ transaction }) => transaction)
   return [...logged, ...Object.keys(state.voting), ...Object.keys(state.committed)]
 }

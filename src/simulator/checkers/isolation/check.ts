@@ -111,7 +111,6 @@ export function checkCycles(
     level,
     checkedModels: listCheckedModels(orders),
     complete: complete && undecidedReason === null,
-    // `judged` says that the history could be checked; `unknown` is why it is still undecided.
     judged: true,
     unknown: vacuousReason ?? undecidedReason,
   })

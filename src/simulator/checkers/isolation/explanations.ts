@@ -18,8 +18,6 @@ export function formatItem(value: unknown): string {
 
 /** Describes the transaction at an index of the history. */
 export function describeTransaction(transactions: Transactions, transaction: number): string {
-  // `start` gives each transaction's first row; `f` (READ or WRITE), `key` and `value` are columns
-  // with one row per micro-operation.
   const { operations, start, f, key, value, keys } = transactions
   const operation = operations[transaction]!
   const parts: string[] = []

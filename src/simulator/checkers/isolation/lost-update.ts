@@ -13,8 +13,6 @@ export function findLostUpdates(
   findings: Findings,
   versions: readonly string[],
 ): void {
-  // `start` gives each transaction's first row; `f` (READ or WRITE), `key` and `value` are columns
-  // with one row per micro-operation.
   const { operations, start, f, key, value, keys } = transactions
   const updatersByVersion = new Map<string, { key: number; read: unknown; writers: number[] }>()
   let readCount = 0

@@ -33,8 +33,6 @@ export interface WriteRegistry {
 }
 
 export function registerWrites(transactions: Transactions): WriteRegistry {
-  // `start` gives each transaction's first row; `f` (READ or WRITE), `key` and `value` are columns
-  // with one row per micro-operation.
   const { operations, start, f, key, value, keys } = transactions
   const ids: Map<Identity, number>[] = keys.map(() => new Map())
   const values: unknown[] = []

@@ -27,7 +27,6 @@ export function checkBank(
   history: History<ParsedInput, unknown>,
   { initial, negativeBalances = false }: BankOptions = {},
 ): HistoryVerdict {
-  // `f` is the operation's name.
   const reads = [...history.entries()].filter(
     ([, { input, outcome }]) => input.f === 'read' && outcome === 'ok',
   )

@@ -56,7 +56,6 @@ function decideBySearch<State, Input, Output>(
   const search = new LinearizationSearch(timeline, model)
   const outcome = search.run(limits)
   if (outcome === 'unknown') return { verdict: 'unknown' }
-  // `stuck`: no linearization gets past the return at index `furthest`.
   if (outcome === 'stuck') return { verdict: 'not-linearizable', reached: search.furthest }
   return { verdict: 'linearizable', order: () => search.linearization().order }
 }

@@ -24,7 +24,6 @@ interface Item {
   readonly drainPredecessor?: Item
 }
 
-/** `Settled` is the verdict of a model's own decision procedure. */
 const NOT_LINEARIZABLE: Settled<never, never> = { linearizable: false }
 
 /**

@@ -27,7 +27,6 @@ export class InnerMonitor {
 
   checkChange(view: NodeView, now: Micros): string | null {
     const { monitor } = this
-    // `isAttentive` is false while a monitor needs no `changed` calls.
     if (monitor.isAttentive?.() === false || !this.isDirty(view)) return null
     return prefixWithGroup(this.group, monitor.changed?.(view, now) ?? null)
   }

@@ -53,7 +53,6 @@ export function churn(options: ChurnOptions): FaultGenerator {
         )
       const drawn: TimedFault[] = []
       let at = random.int(0, options.every)
-      // `until` is the time in µs by which all faults must have ended.
       while (at < context.until - 1) {
         const canRemove = present.length > atLeast
         if (pending.length === 0 && !canRemove) break

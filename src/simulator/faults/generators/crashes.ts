@@ -77,8 +77,7 @@ export function crashes(options: CrashOptions): FaultGenerator {
     generate(random, context) {
       const nodes = resolveTargets('crashes', options, context)
       const targets = by === undefined ? nodes : listLocations('crashes', by, nodes, context)
-      // `mapPacked` is `map`, tuned for V8. With `by`, `node` is the name of a machine, rack or
-      // site.
+      // With `by`, `node` is the name of a machine, rack or site.
       const drawn = mapPacked(
         drawNodeWindows(random, timing, targets, context.until),
         ({ at, node, lasts }) => {

@@ -61,8 +61,7 @@ function drawIntrusion(random: Random, type: Intrusion['type']): Intrusion {
   const contentSeed = random.int(0, 999_999)
   switch (type) {
     case 'replay': {
-      // `back` counts messages before the most recent one. Older ones tend to do more harm, so
-      // sample ages at all scales.
+      // Older messages tend to do more harm, so sample ages at all scales.
       const back = drawLogUniform(random, 1, 256) - 1
       return { type, ...(back > 0 && { back }) }
     }

@@ -90,7 +90,7 @@ export function partitions(options: PartitionOptions): FaultGenerator {
       const targets = listPartitionTargets(nodes, context)
       const possible = listFeasibleShapes(targets)
       if (possible.length === 0) return []
-      // `mapPacked` is `map`, tuned for V8. A window is a fault's start time and duration.
+      // A window is a fault's start time and duration.
       return mapPacked(drawWindows(random, options, context.until), ({ at, lasts }) => {
         const drawn = drawPartition(random, random.pick(possible), random.shuffle(targets))
         const cut = by === undefined ? drawn : expandToNodes(drawn, by, nodes, context)

@@ -63,7 +63,6 @@ export function upgrades(options: UpgradeOptions): FaultGenerator {
     generate(random, context) {
       const nodes = resolveTargets('upgrades', options, context)
       const drawn: TimedFault[] = []
-      // `until` is the time in µs by which all faults must have ended.
       let at = random.int(0, Math.max(0, context.until - 2))
       for (const version of versions)
         for (const node of random.shuffle(nodes)) {

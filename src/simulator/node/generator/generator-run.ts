@@ -136,7 +136,6 @@ export class GeneratorRun {
   }
 
   completeWork(): void {
-    // `worked` records the completion of `ctx.work`.
     this.tape?.inputs.push({ type: 'worked', now: this.instance.localNow })
     if (this.waitingFor?.type === 'work') this.finishWait(undefined)
   }

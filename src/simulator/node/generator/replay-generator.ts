@@ -33,7 +33,6 @@ export function replayGenerator(
   for (const input of inputs.slice(0, count)) {
     replayEnvironment.now = input.now
     try {
-      // `worked` is a completed `ctx.work`, and `chance` a switch to another random seed.
       if (input.type === 'start') replayed.boot()
       else if (input.type === 'timeout') replayed.generator!.fireTimer()
       else if (input.type === 'worked') replayed.generator!.completeWork()

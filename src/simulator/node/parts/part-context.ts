@@ -222,8 +222,6 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
   }
 
   replyTo(caller: Caller, message: AnyMessage): void {
-    // `asker` is where the request came from (`holder` is the parent node); `about` is the parent's
-    // correlation value.
     const { asker = 'other', about } = caller as Partial<PartCaller>
     if (asker === 'holder')
       this.owner.replyToParent(this.parentState, this.parentContext, this.id, message, about)

@@ -210,7 +210,6 @@ export class PartKind implements PartDescriptor, PartOwner {
   }
 
   private runLocalEvent(parentState: unknown, ctx: Context, id: string, input: NodeInput): void {
-    // `holder` marks the parent node as the origin.
     this.run(parentState, ctx, id, { node: ctx.self, call: 0, asker: 'holder' }, input)
   }
 

@@ -239,7 +239,6 @@ function findUsedFields(
   for (const instance of instances) {
     if (instance.spec.kind !== kind) continue
     const { definition, options } = instance.spec
-    // `holding` is set if the node has nested protocols, which have persistent fields of their own.
     if (
       definition.holding === null &&
       definition.persistent(options).every((field) => used.has(field))

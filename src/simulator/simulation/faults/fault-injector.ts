@@ -25,7 +25,6 @@ export class FaultInjector {
     const id = this.nextId++
     if (!this.apply(id, fault)) return
     this.target.recordInjection(faultLabel(fault))
-    // `lasts` is the fault's duration in µs.
     if ('lasts' in fault && fault.lasts !== undefined)
       this.target.scheduleEnd(fault.lasts, { id, fault })
   }

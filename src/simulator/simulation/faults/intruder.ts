@@ -70,7 +70,6 @@ export class Intruder {
     this.transmission.enableIntruder(this)
     switch (intrusion.type) {
       case 'replay': {
-        // `back` is the number of messages before the most recent one.
         const matching = this.observed.filter((candidate) => this.matches(intrusion, candidate))
         const replayed = matching.at(-1 - (intrusion.back ?? 0))
         return replayed !== undefined && this.injectMessage(replayed)

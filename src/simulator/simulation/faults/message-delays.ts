@@ -17,10 +17,7 @@ interface ActiveDelay {
   readonly counts: Map<string, number>
 }
 
-/**
- * A delayed message. It waits outside the network, so partitions do not affect it. `from` and `to`
- * are node indexes, and `call` is a request's id, its negation for the reply, or 0.
- */
+/** A delayed message. It waits outside the network, so partitions do not affect it. */
 export interface HeldMessage extends IndexedMessage {
   readonly type: MessageType
   /** The index, in the recorded trace, of the event that sent it. */

@@ -134,7 +134,6 @@ export class Observer implements EffectReader {
   onEnd(history: History, isComplete: boolean): void {
     const { eventList, recorder, scenario } = this
     const { notes } = recorder.counters
-    // `notes` counts the labels of `ctx.note`, and `measures` holds the metrics.
     const measures = dropWarmUp(recorder.measures, scenario.measures.warmUp)
     this.checker.onEnd(
       { at: eventList.now, history, notes, measures, isCutShort: !isComplete },

@@ -104,13 +104,11 @@ export class PropertyChecker {
     scenario: Pick<Scenario, 'holds' | 'violates' | 'reaches'>,
     instances: readonly NodeInstance[],
   ) {
-    // `mapPacked` is `map` with a result that V8 keeps packed.
     const nodes = mapPacked(instances, (instance) => new InstanceView(instance))
     this.views = nodes
     const track = (property: Property, expected: boolean): TrackedProperty => {
       const monitor = property.monitor(nodes)
       const { reads: readMask = allDirty } = property
-      // `unread` says whether the property is at risk from a change to parts that it does not read.
       const exercisedPerSkip = property.unread === 'nothing at risk' ? 0 : 1
       // `isAttentive` reports whether the monitor still needs state changes.
       const mayDeactivate = monitor.isAttentive !== undefined
@@ -222,7 +220,6 @@ export class PropertyChecker {
     if (view === undefined) return false
     for (const tracked of this.properties) {
       if (tracked.violated || !tracked.property.kinds.includes(view.kind)) continue
-      // `regrouped` is the monitor's callback for membership changes.
       const message = callMonitor(tracked, () => tracked.monitor.regrouped?.(view, now) ?? null)
       if (message !== null) this.addViolation(tracked, instance.id, now, event, message)
     }

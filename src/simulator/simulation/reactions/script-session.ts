@@ -164,7 +164,6 @@ export class ScriptSession {
 
   private *receive(pattern: MessagePattern, options: ExpectOptions): ScriptWait<Send | null> {
     const matches = this.createMatcher(pattern, options, { within: is.time({ min: 0 }) })
-    // `within` is the timeout in µs.
     const deadline = this.now + (options.within ?? seconds(1))
     for (;;) {
       const index = this.mailbox.findIndex(matches)

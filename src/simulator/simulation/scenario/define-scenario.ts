@@ -80,7 +80,6 @@ function buildScenario<const N extends Nodes>(
   const parts = omitUnset(given)
   validateParts(parts)
   const { healAt, swarm } = parts
-  // `swarm` lists candidate parameter values, from which each seed picks its own.
   if (swarm !== undefined) checkSwarm(swarm, parts.title, variable)
   const faults = (parts.faults ?? []) as readonly FaultSource[]
   const verify = (parts.verify ?? null) as VerifyBounds | null

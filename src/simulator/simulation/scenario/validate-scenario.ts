@@ -43,7 +43,6 @@ export function validateParts(value: unknown): void {
   validateNetwork(parts.network ?? {}, ids)
   is.record(is.optional(checkClock), is.node(ids))(parts.clocks, formatPath('clocks'))
   validatePlacement(parts, ids, formatPath)
-  // `until` is the end of the run, and `healAt` the time at which all faults end.
   const { until, healAt = 0, measures: { warmUp = 0 } = {} } = parts
   if (healAt > until)
     throw invalid(

@@ -62,7 +62,6 @@ export class MessageSender {
       return
     }
 
-    // `isUniform`: all links have the default latency and loss, and none is blocked.
     const behaviour =
       network.isUniform === true && from !== to
         ? network.defaultBehaviour

@@ -26,8 +26,7 @@ interface MessageInterceptor {
 /**
  * Decides the delivery of each message that leaves its sender, and schedules its arrivals. Latency,
  * loss, duplication and corruption all derive from the message's draw (one random integer), unless
- * the message is pinned: its delivery is fixed by the delivery policy. `from` and `to` are node
- * indexes, and `call` is a request's id, its negation for the reply, or 0.
+ * the message is pinned: its delivery is fixed by the delivery policy.
  */
 export class Transmission {
   private readonly eventList: EventList

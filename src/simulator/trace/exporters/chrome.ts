@@ -92,7 +92,6 @@ function assignSlots(instant: readonly TraceEvent[], lanes: readonly string[]) {
 
 function getSliceName({ kind, detail }: TraceEvent): string {
   if (kind === 'deliver' || kind === 'corrupted') return (detail as { type: string }).type
-  // `worked` is a completed `ctx.work`, and `note` a label from `ctx.note`.
   if (kind === 'worked') return (detail as { type: string } | null)?.type ?? 'work'
   return kind === 'timeout' || kind === 'note' ? String(detail) : kind
 }

@@ -137,7 +137,7 @@ export class GeneratorStep {
     assert(input.type !== 'corrupted', 'the model checker corrupts no messages')
     if (input.type !== 'message') return { type: input.type }
     const { from, connection, callId: call } = this.ctx
-    // The notice that a connection has ended is created locally. `brings` is the segment type.
+    // The notice that a connection has ended is created locally.
     const isSent = envelope !== undefined && (envelope.brings ?? 'message') === 'message'
     const { message, shared } = isSent ? envelope : { ...input, shared: undefined }
     return { type: 'deliver', from, message, shared, call, connection }

@@ -62,7 +62,7 @@ export class EnvelopeTable extends Interned<Envelope> {
       this.lastMessage = { message, text: stateFingerprint(message, describeSource) }
     }
     const { text } = this.lastMessage
-    // With `keepsLayouts`, key order and aliasing distinguish messages. `call` is a request id.
+    // With `keepsLayouts`, key order and aliasing distinguish messages.
     const layout = this.rules.keepsLayouts ? describeLayout(message, envelope) : ''
     const connection = over === undefined ? '' : ` ${brings} ${over}`
     return `${from}>${to} ${text}${connection}${layout}${call === undefined ? '' : ` #${call}`}`

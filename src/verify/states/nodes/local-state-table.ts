@@ -76,7 +76,6 @@ export class LocalStateTable extends Interned<LocalState> {
       this.sharing.rememberObjects(local.state)
     if (id === this.timersByState.length) {
       const { clock } = this.rules
-      // `mapPacked` is `map` with a result that V8 stores without holes, which is faster to read.
       const timers = mapPacked(this.values[id]!.timers, decodeTimer)
       this.isUp.push(local.up ? 1 : 0)
       this.timersByState.push(mapPacked(timers, ([label]) => this.timers.intern(label)))
@@ -88,7 +87,6 @@ export class LocalStateTable extends Interned<LocalState> {
 
   /** Returns the interning key of a local state. */
   toText(local: LocalState): string {
-    // `invoked` counts the node's client operations; `ends` holds its connection endpoints.
     const { node, up, state, timers, invoked, now, files, ends } = local
     const text = stateFingerprint(state, () => `the state of ${this.nodeIds[node]}`)
     const time = now === undefined ? '' : `${now} `

@@ -138,8 +138,6 @@ export class LocalStates {
   /** Whether a message can arrive at a node in a local state. */
   isReadyFor(local: number, envelope: number): boolean {
     const { up, ends } = this.locals.values[local]!
-    // `over` is the packet's connection, and `brings` its segment type; `ends` is the node's
-    // connection state.
     const packet = this.envelopes.values[envelope]!
     if (isFailure(packet)) return ends?.open[packet.over!] !== undefined
     if (!up || (packet.brings ?? 'message') !== 'message') return true

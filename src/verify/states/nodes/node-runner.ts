@@ -128,7 +128,6 @@ export class NodeRunner {
    * @throws UsageError if the handler uses a feature that the model checker does not support.
    */
   run(before: LocalState, stimulus: Stimulus, merged?: ReadonlyMap<object, object>): StepOutcome {
-    // `mapPacked` is `map` with a result that V8 keeps packed. `invoked` counts client operations.
     const effects = createEffects(mapPacked(before.timers, decodeTimer), before.invoked)
     const envelope = stimulus.type === 'deliver' ? stimulus.envelope : undefined
     if (!this.runsUserCode(before, stimulus)) return this.runUnobserved(before, stimulus, effects)
@@ -184,7 +183,6 @@ export class NodeRunner {
    */
   private runsUserCode({ node, generator }: LocalState, stimulus: Stimulus): boolean {
     if (stimulus.type !== 'deliver') return stimulus.type !== 'tick'
-    // `over` is the message's connection, if any, and `brings` its segment type there.
     const { brings, over, message } = stimulus.envelope
     return (
       brings !== 'connect' &&
@@ -246,7 +244,6 @@ export class NodeRunner {
         : null
     const { state } = generator ?? copies
     ctx.enter(effects, before.now ?? null, this.openConnections(before, effects.sent))
-    // `settings` lists the timers that the step sets; an fsync counts as one.
     if (this.rules.hasDisks)
       ctx.files = new ModelDisk(files, (label) => effects.settings.push(label))
     const input = prepareInput(stimulus, copies.message, ctx, files)

@@ -30,7 +30,6 @@ export function prepareInput(
     return { type: 'message', name: message.type, message }
   }
   if (stimulus.type === 'deliver') {
-    // `call` is a request id, `over` the connection, if any, and `brings` the segment type on it.
     const { from, call = 0, over, brings = 'message' } = stimulus.envelope
     ctx.callId = call
     const message =

@@ -38,7 +38,7 @@ export class PropertyMemory implements CallLog {
   /** The violation message of the last `next` call, or `null`. */
   message: string | null = null
   /** Whether the last `next` call read other nodes or found a violation. */
-  isEntangled = false
+  isGlobalUpdate = false
 
   private readonly views: StateViews
   private readonly observe: (memory: object, state: unknown, node: NodeView) => Answer | null
@@ -104,12 +104,12 @@ export class PropertyMemory implements CallLog {
    */
   next(memory: number, local: number, current: { readonly vector: Int32Array }): number {
     this.message = null
-    this.isEntangled = false
+    this.isGlobalUpdate = false
     const cached = this.resultCache.get(memory, local)
     if (cached >= 0) return cached
     const result =
       cached < dependsOnOthers ? cached : this.findResult(memory, local, current.vector, cached)
-    this.isEntangled = result < 0 || this.resultCache.get(memory, local) === dependsOnOthers
+    this.isGlobalUpdate = result < 0 || this.resultCache.get(memory, local) === dependsOnOthers
     if (result >= 0) return result
     const { next, message } = this.violations[-3 - result]!
     this.message = message

@@ -56,7 +56,6 @@ export class OutputMonitors {
         continue
       }
       for (const [index, { name, rule }] of this.properties.entries()) {
-        // `part` names the nested protocol that made the output, if any.
         const known = { node, part: step.part, value: clone(step.value) as AnyRecord }
         const output = refuseReads<Output>(known, ['at', 'incarnation'], name)
         const message = callPredicate(name, () => rule.onOutput?.(memories[index], output) ?? null)

@@ -55,7 +55,6 @@ export class StateProperty implements CallLog {
     this.configurations = configurations
     this.views = new StateViews(configurations)
     this.evaluate = createEvaluator(this.views)
-    // `local` holds the tables of single-node states.
     const { local } = configurations
     this.readsNode = local.ids.map((_, node) => kinds?.includes(local.getSpec(node).kind) ?? true)
     this.nodes = Int32Array.from(
@@ -144,7 +143,6 @@ export function compileGoals(
     // A `progress` rule checks that no node is stuck waiting. A node may wait for nodes of any
     // kind, so the rule reads them all (`null`).
     const readKinds = rule.type === 'progress' ? null : kinds
-    // `rule` is the property's declarative form; `begin` binds its predicate to the node views.
     const property = new StateProperty(name, readKinds, configurations, ({ nodes }) =>
       rule.begin(nodes),
     )

@@ -35,7 +35,7 @@ function paintBlock(
   to: number,
   labels: Labels,
 ): void {
-  const height = Math.min(lanes.pitch * 0.6, 30)
+  const height = Math.min(lanes.laneSpacing * 0.6, 30)
   const top = lanes.y[node]! - height / 2
   const [left, right] = [Math.max(-4, from), Math.min(width + 4, to)]
   const isHalted = kind === 'down' || kind === 'paused'
@@ -82,7 +82,12 @@ function paintPartition(
   context.fillStyle = colours.band
   for (const node of getMinority(band))
     if (lanes.isShown(node))
-      context.fillRect(left, lanes.y[node]! - lanes.pitch / 2, right - left, lanes.pitch)
+      context.fillRect(
+        left,
+        lanes.y[node]! - lanes.laneSpacing / 2,
+        right - left,
+        lanes.laneSpacing,
+      )
   context.strokeStyle = colours.muted
   context.lineWidth = right - left < 40 ? 0.75 : 1.25
   context.setLineDash([6, 4])
@@ -91,7 +96,7 @@ function paintPartition(
     const next = lanes.order[position + 1]
     const [side, other] = [sides.get(node), sides.get(next ?? -1)]
     if (next === undefined || side === undefined || other === undefined || side === other) continue
-    const y = lanes.y[node]! + lanes.pitch / 2
+    const y = lanes.y[node]! + lanes.laneSpacing / 2
     context.moveTo(left, y)
     context.lineTo(right, y)
   }

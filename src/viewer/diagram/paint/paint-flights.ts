@@ -29,7 +29,6 @@ export function paintFlights(
   const batches = new Map<string, { flight: Flight; alpha: number; paths: FlightPath[] }>()
   const lines: { flight: Flight; path: FlightPath }[] = []
   for (const flight of listVisibleFlights(scene)) {
-    // `cone` is set while only the selected event's causal past and future are highlighted.
     const alpha = scene.cone === null ? 1 : getFlightOpacity(scene, flight)
     if (alpha === 0) continue
     const path = computeFlightPath(scene, flight)

@@ -20,8 +20,7 @@ const [maxHeight, minWidth] = [16, 4]
 
 /** The boxes of the visible folds, from left to right on each lane. */
 export function layOutFolds(scene: Scene): FoldBox[] {
-  // `pitch` is the distance between lanes.
-  const height = Math.max(4, Math.min(maxHeight, scene.lanes.pitch - 22))
+  const height = Math.max(4, Math.min(maxHeight, scene.lanes.laneSpacing - 22))
   return scene.folding.folds.flatMap((fold) => {
     const left = positionToX(scene, fold.start) - 2
     const width = Math.max(minWidth, positionToX(scene, fold.end) + 2 - left)
@@ -40,7 +39,6 @@ export function paintFolds(context: CanvasRenderingContext2D, scene: Scene): voi
   for (const { fold, left, top, width, height } of layOutFolds(scene)) {
     const isLost = fold.lost === fold.flights.length
     const colour = isLost ? colours.bad : scene.getColour(fold.typical)
-    // `cone` is set while only the selected event's causal past and future are highlighted.
     const alpha =
       scene.cone === null ? 1 : Math.max(...fold.flights.map(({ end }) => getOpacity(scene, end)))
     if (alpha === 0) continue

@@ -19,7 +19,6 @@ export function paintLanes(context: CanvasRenderingContext2D, scene: Scene): voi
     context.lineTo(end, y)
     context.stroke()
     for (const { mark, from, to } of listRoleSegments(scene, node)) {
-      // `epoch` is the role's term, ballot or view.
       context.globalAlpha = mark.isEmphasized
         ? 0.95
         : mark.epoch === '' && mark.colour === undefined

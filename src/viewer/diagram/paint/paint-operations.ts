@@ -22,11 +22,9 @@ export function paintOperations(
   labels: Labels,
 ): void {
   const { lanes, colours, width, cone } = scene
-  const height = Math.min(12, lanes.pitch * 0.4)
+  const height = Math.min(12, lanes.laneSpacing * 0.4)
   for (const { node, operations, left, right } of groupOperations(scene)) {
     if (right < 0 || left > width || !lanes.isShown(node)) continue
-    // `cone` is set while only the selected event's causal past and future are highlighted.
-    // `invoked` and `returned` are event indices; `returned` is -1 without a response.
     const alpha =
       cone === null
         ? 1

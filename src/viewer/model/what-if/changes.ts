@@ -64,8 +64,6 @@ export function selectBasePlan(
 /** Later pins of a message replace earlier ones. */
 function mergePins(pins: readonly Pin[], newPins: readonly Pin[]): Pin[] {
   const byMessage = new Map<string, Pin>()
-  // `over` is the message's connection; a pin with `fails` fixes when and how that connection
-  // fails, instead of a message's delays.
   for (const pin of [...pins, ...newPins])
     byMessage.set(`${pin.from}>${pin.to}#${pin.nth} ${pin.over} ${pin.fails}`, pin)
   return [...byMessage.values()]

@@ -98,7 +98,6 @@ function formatEpoch(
   { entry, epoch }: LaneMark,
 ): string {
   if (epoch === '') return ''
-  // `lane` names the state fields that hold the node's role and epoch.
   const declaredField = recording.nodes[node]!.lane?.[1]
   // Re-executes the run up to the mark, and reads the node's state there.
   const field = rewinder?.peek(timeline.entrySteps[entry]!, node, (state) =>

@@ -29,7 +29,6 @@ export function createWorkerRow({ id, up, state }: ViewedNode): Row {
   return {
     name: id,
     isDown: !up,
-    // `open` is the warning colour, for work in progress.
     tone: activities.length > 0 ? 'open' : '',
     cells: [up ? activities.join(', ') : 'down', Object.keys(mapOutputs).length],
   }

@@ -8,7 +8,6 @@ import { embeddedViews } from './embedded-views.ts'
  */
 export function getNodeStatus({ id, kind, lane }: RecordedNode, state: unknown): NodeStatus | null {
   if (lane) return getStatusFromFields(lane, state)
-  // `embeddedViews` are the protocol-specific displays included in this run's HTML page.
   const view = embeddedViews.find(({ kinds }) => kinds.includes(kind))
   if (!view) return inferStatus(state, id)
   try {

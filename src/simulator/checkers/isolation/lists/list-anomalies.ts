@@ -16,7 +16,6 @@ export function findListAnomalies(
   findIncompatibleOrders(transactions, versions, findings)
   findDirtyUpdates(transactions, registry, versions, findings)
   findInternalAnomalies(transactions, findings)
-  // `prefix` says that the list read is a prefix of the longest one read of that key.
   const toVersionId = ({ prefix, list }: ListRead) =>
     prefix ? `${list.length}` : String(toIdentity(list))
   findLostUpdates(transactions, 'append', findings, versions.reads.map(toVersionId))
@@ -29,7 +28,6 @@ function findInvalidReads(
   { reads, orders, indexOf }: ListVersions,
   findings: Findings,
 ): void {
-  // `orders` has the inferred order of appends per key. Its elements are ids from `registry`.
   const { keys } = transactions
   const describe = (transaction: number) => describeTransaction(transactions, transaction)
   const isAborted = (element: number) =>
@@ -171,8 +169,6 @@ function findDirtyUpdates(
  * Cerone, Bernardi & Gotsman 2015), or that show its own later appends ("future-read").
  */
 function findInternalAnomalies(transactions: Transactions, findings: Findings): void {
-  // `start` gives each transaction's first row; `f` (READ or WRITE), `key` and `value` are columns
-  // with one row per micro-operation.
   const { operations, start, f, key, value, keys } = transactions
   const describe = (transaction: number) => describeTransaction(transactions, transaction)
   for (const [transaction, { outcome }] of operations.entries()) {

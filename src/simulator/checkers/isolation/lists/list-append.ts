@@ -95,8 +95,6 @@ function createEdgeExplainer(
   registry: WriteRegistry,
   versions: ListVersions,
 ): EdgeExplainer {
-  // `start` gives each transaction's first row; `f` (READ or WRITE), `key` and `value` are columns
-  // with one row per micro-operation.
   const { start, f, key, value, keys } = transactions
   const { orders, reads, indexOf } = versions
   const listReads = (transaction: number) => {

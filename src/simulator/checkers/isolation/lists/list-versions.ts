@@ -45,8 +45,6 @@ export function inferListVersions(
   transactions: Transactions,
   registry: WriteRegistry,
 ): ListVersions {
-  // `start` gives each transaction's first row; `f` (READ or WRITE), `key` and `value` are columns
-  // with one row per micro-operation.
   const { operations, start, f, key, value, keys } = transactions
   const EMPTY: readonly unknown[] = []
   const rows: number[] = []

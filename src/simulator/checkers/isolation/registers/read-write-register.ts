@@ -124,8 +124,7 @@ export function checkReadWriteRegister(
   const search = (): string | null => {
     const { level } = settings
     const requirement = findSufficientRequirement(level)
-    // `base` is the least severe class of cycles that the level forbids. Any version order that is
-    // consistent with the dependencies avoids G0 and G1c.
+    // Any version order that is consistent with the dependencies avoids G0 and G1c.
     if (requirement.base === 'G0' || requirement.base === 'G1c') return null
     const keys = collectKeyVersions(history, accessesByKey, versionAccesses.writer)
     if (requirement.order !== REALTIME) {

@@ -12,8 +12,6 @@ export function inferInitialVersions(
   transactions: Transactions,
   registry: WriteRegistry,
 ): readonly number[] {
-  // `start` gives each transaction's first row; `f` (READ or WRITE), `key` and `value` are columns
-  // with one row per micro-operation.
   const { operations, start, f, key, value, keys } = transactions
   const nullVersions = keys.map((_, keyIndex) => registry.intern(keyIndex, null))
   const unwrittenVersions: Set<number>[] = keys.map(() => new Set())

@@ -33,8 +33,6 @@ export function groupAccessesByKey(
   transactions: Transactions,
   registry: WriteRegistry,
 ): readonly (readonly KeyAccess[])[] {
-  // `start` gives each transaction's first row; `f` (READ or WRITE), `key` and `value` are columns
-  // with one row per micro-operation.
   const { operations, start, f, key, value, keys } = transactions
   const accessesByKey: KeyAccess[][] = keys.map(() => [])
   const accessed = new Map<number, { read: number | null; written: number | null }>()

@@ -41,8 +41,6 @@ export class TransactionPoints {
     this.transactions = transactions
     this.allowsConcurrentWriters = allowsConcurrentWriters
     this.pointShift = base === 'G-nonadjacent' ? 1 : 0
-    // `base` is the least severe class of forbidden cycles, and `order` the transaction order added
-    // to the graph: none (0), session or real-time.
     const ignoredKinds =
       (order === 0 ? PROCESS | REALTIME : order === PROCESS ? REALTIME : 0) |
       (base === 'G-single' ? RW : 0)

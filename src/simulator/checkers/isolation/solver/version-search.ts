@@ -42,7 +42,7 @@ export function searchVersions(
       orders,
     }
 
-  // `base` is the least severe class of forbidden cycles. G-single has one anti-dependency.
+  // G-single has one anti-dependency.
   const isGSingle = requirement.base === 'G-single'
   const comparisons = new VersionComparisons(
     history.length,
