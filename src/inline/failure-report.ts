@@ -120,8 +120,7 @@ function createError(inline: InlineScenario, files: FailureFiles, found: FoundFa
   ]
   const thrown = property === noCrash.name ? state.failure : null
   const { violation } = explanation
-  // The command line's `--full` does not exist here.
-  const text = explanationText(explanation).replace('; --full shows more', '')
+  const text = explanationText(explanation)
   // The opening paragraph describes the violation. An error or a hang has a message of its own.
   const [opening, ...details] = text.trimEnd().split(/\n\n(?=\S)/)
   const error =

@@ -43,7 +43,7 @@ it('a long script is truncated to fit a screen, and a long trace keeps its last 
   const text = explainFailure({ ...failing, plan: { ...planOf(lock, 4), faults: many } }, 0).text()
   expect(text).toContain('\n\nWith more time it may get smaller: { budget: seconds(30) }.\n\n')
   expect(text).toMatch(/\n {4}fault#\d+: at [^\n]*\n {4}… 47 faults more\n/)
-  expect(text).toMatch(/\nWhat happens \(\d+ of \d+ events; .* --full shows more/)
+  expect(text).toMatch(/\nWhat happens \(\d+ of \d+ events/)
   expect(text).toMatch(/ms {2}✗ mutual exclusion\n/)
 })
 

@@ -40,7 +40,7 @@ export function explanationText(
     ...(full ? evidence : takeFirstLines(evidence, evidenceLinesMax)).map(indent),
     ...(statesRead?.split('\n') ?? []),
   ]
-  const coverage = `${brief.events} of ${story.length + omitted} events; "given" is the state that a handler read; --full shows more`
+  const coverage = `${brief.events} of ${story.length + omitted} events; "given" is the state that a handler read`
   const sections = [
     formatSection(formatHeading(violation), opening),
     formatSection(`What happens (${coverage}):`, brief.story),
