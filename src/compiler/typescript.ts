@@ -12,7 +12,7 @@ import { libraryRequire } from './files.ts'
 export type TypeScript = typeof ts
 
 /** Where the build puts the copy, relative to `dist`. */
-export const typeScriptFile = 'typescript/typescript-6.0.3.cjs'
+const typeScriptFile = 'typescript/typescript-6.0.3.cjs'
 
 const codeCacheName = `typescript-${process.versions.v8}-${process.arch}.bin`
 

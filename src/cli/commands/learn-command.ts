@@ -1,5 +1,7 @@
+import { join } from 'node:path'
 import { shippedCourse } from '../../learn/grading/bundled-course.ts'
 import { type CourseFolder, findExercise, readCourse } from '../../learn/grading/course-folder.ts'
+import { writeSite } from '../../learn/grading/course-site.ts'
 import { validateExercise } from '../../learn/grading/course-validation.ts'
 import type { ExerciseFolder } from '../../learn/grading/exercise-folder.ts'
 import { findNextExercise } from '../../learn/grading/exercise-order.ts'
@@ -15,7 +17,6 @@ import { formatContents } from '../output/lesson-text.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 import { requireReportName } from '../pages/html-report.ts'
 import { type LessonOptions, LessonSession } from './lesson-session.ts'
-import { siteCommand } from './site-command.ts'
 
 export interface LearnCommandOptions extends LessonOptions {
   readonly course?: string
@@ -103,5 +104,26 @@ async function exportCourse(
   console.log(
     `Wrote the course without solutions. Students run: lightcone learn --course ${folder}`,
   )
+  return exitCodes.ok
+}
+
+/** `lightcone learn --site`: exports a course as a static website. */
+async function siteCommand(course: CourseFolder, folder: string): Promise<ExitCode> {
+  const progressLine = new ProgressLine(process.stderr)
+  let site: Awaited<ReturnType<typeof writeSite>>
+  try {
+    site = await writeSite(course, folder, (written) =>
+      progressLine.show(() => `${written} of ${course.exercises.length} exercises written`),
+    )
+  } finally {
+    progressLine.clear()
+  }
+  console.log(
+    `The course is written: open ${join(folder, 'index.html')}, or put the folder on any web host.`,
+  )
+  if (!site.hasTypes)
+    console.log(
+      "Its editor completes lightcone's names, but knows no types: for them, npm install typescript@6 here, and write it again.",
+    )
   return exitCodes.ok
 }

@@ -1,7 +1,8 @@
 // The Web Worker that grades a student's answer to a course exercise.
 
+import { transform } from 'sucrase'
+import { createModuleExpression } from '../answers/answer-expression.ts'
 import type { Verdict } from '../exercises/exercise.ts'
-import { compileAnswer, formatParseError } from './answer-script.ts'
 import { type Attempt, type AttemptRequest, createFailedAttempt } from './attempt.ts'
 import { runScript } from './run-script.ts'
 
@@ -30,4 +31,24 @@ function runAttempt({ judge: graderScript, answer }: AttemptRequest): Attempt {
     return createFailedAttempt(formatParseError(error))
   }
   return { verdict: gradeAnswer(globalThis.answer), printed: lightconeGrader.printed, script }
+}
+
+/**
+ * Compiles a student's answer to a script that sets the global `answer` to an `AnswerModule`.
+ * @throws Error if the source has a syntax error.
+ */
+function compileAnswer(text: string): string {
+  const { code } = transform(text, {
+    transforms: ['typescript', 'imports'],
+    disableESTransforms: true,
+  })
+  return `globalThis.answer = ${createModuleExpression(code)}`
+}
+
+/** Formats a parser error: `Unexpected token (line 3, column 5)`. */
+function formatParseError(error: unknown): string {
+  const { message } = error as Error
+  return message
+    .replace(/^.*?SyntaxError: /, '')
+    .replace(/ ?\((\d+):(\d+)\)$/, ' (line $1, column $2)')
 }

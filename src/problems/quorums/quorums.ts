@@ -164,7 +164,7 @@ export function hasWeight(group: Weights): boolean {
   return Object.values(group).some((weight) => weight > 0)
 }
 
-export function getColumns(rows: readonly (readonly NodeId[])[]): NodeId[][] {
+function getColumns(rows: readonly (readonly NodeId[])[]): NodeId[][] {
   return (rows[0] ?? []).map((_, column) => rows.map((row) => row[column]!))
 }
 

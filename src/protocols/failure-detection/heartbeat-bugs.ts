@@ -2,7 +2,7 @@ import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 
 /** The rules of heartbeats that planted bugs break. */
-export const heartbeatRules = {
+const heartbeatRules = {
   /**
    * Whether this member was paused, and so may have unread heartbeats: its periodic check for
    * silent members ran much later than scheduled.

@@ -4,9 +4,22 @@ import type { SeedRange } from '../campaign/seed-range.ts'
 import { createThreadPool } from '../threads/thread-pool.ts'
 import { createWatchdogBuffer, startWatchdog, watchdogLayout } from '../threads/watchdog.ts'
 import type { BaselineTask, MutantTask } from '../workers/mutate-worker.ts'
-import { computeEventLimit } from './event-limit.ts'
 import type { InstrumentedCode } from './instrumented-bundle.ts'
 import type { Baseline, BaselineRun, MutantResult } from './trial.ts'
+
+// A mutant can flood a run with events while virtual time still advances. The watchdog sees
+// progress, so only a limit on the number of events ends such a run soon.
+
+/** Generous, so that a mutant that only retries more often is not counted as killed. */
+const baselineMultiple = 100
+const eventLimitMin = 100_000
+
+/** Returns the event limit for mutants in a scenario, given by its index. */
+function computeEventLimit(baselineRuns: readonly BaselineRun[], scenario: number): number {
+  return baselineRuns
+    .filter((run) => run.scenario === scenario)
+    .reduce((limit, { events }) => Math.max(limit, baselineMultiple * events), eventLimitMin)
+}
 
 export interface MutationOptions {
   readonly jobs: number

@@ -32,7 +32,7 @@ export function makeNamesDurable({ entries }: NameChange): void {
   for (const entry of entries) putEntry(entry.directory.durableEntries, entry)
 }
 
-export class GrowableBuffer {
+class GrowableBuffer {
   size = 0
   private storage = EMPTY_BUFFER
 

@@ -13,7 +13,7 @@ type Options =
 type Mode = number | string
 type Time = number | Date
 
-export const parseMode = (mode: Mode): number =>
+const parseMode = (mode: Mode): number =>
   (typeof mode === 'string' ? Number.parseInt(mode, 8) : mode) & 0o7777
 
 function createStat(syscall: 'stat' | 'lstat') {

@@ -84,7 +84,7 @@ const ERROR_STATUSES: Record<string, number> = {
 }
 
 /** The server side of one HTTP connection. */
-export class ServerConnection {
+class ServerConnection {
   readonly socket: Socket
   /** Unfinished responses, in order. The first one owns the socket. */
   private readonly responses: ServerResponse[] = []

@@ -15,7 +15,7 @@ export function getKindAndName(place: Place): readonly [kind: LocationKind, name
   return Object.entries(place)[0] as [LocationKind, string]
 }
 
-export function listNodesAt(place: Place, nodes: readonly string[], locate: Locate): string[] {
+function listNodesAt(place: Place, nodes: readonly string[], locate: Locate): string[] {
   const [kind, name] = getKindAndName(place)
   return nodes.filter((node) => locate(node)[kind] === name)
 }

@@ -39,7 +39,7 @@ export function createTimeCharts(measures: Measures, endedAt: Micros): Chart[] {
 }
 
 /** Creates one cumulative distribution chart per metric. */
-export function createCdfCharts(measures: Measures): Chart[] {
+function createCdfCharts(measures: Measures): Chart[] {
   return Object.values(measures)
     .filter(({ count }) => count > 0)
     .map((series) => ({

@@ -1,9 +1,12 @@
 // The Cassandra node: routes each message and timer to its handler. The ring is the versioned
 // membership; its `moving` field is the join or leave in progress.
 
+import type { NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
 import type { NodeFactory } from '../../simulator/node/definition.ts'
 import { ignore } from '../../simulator/node/ignore.ts'
+import * as is from '../../simulator/options/checks.ts'
+import { checkConsistency, consistencies } from './consistency.ts'
 import {
   createGossipState,
   handleDigestAck,
@@ -44,7 +47,7 @@ import {
   purgeTombstones,
   scheduleAllPurges,
 } from './replica.ts'
-import type { Ring } from './ring.ts'
+import { isSystemKey, type Ring, ringKey } from './ring.ts'
 import {
   advanceRingChange,
   createRingChangeProgress,
@@ -56,7 +59,6 @@ import {
   takeAgreedRing,
 } from './ring-changes.ts'
 import { type CassandraNode, type Ctx, endRequest, respond, type Timeout } from './state.ts'
-import { validateStatement } from './statements.ts'
 import { dropUnownedKeys, streamKeysTo } from './streaming.ts'
 import {
   coordinateTransaction,
@@ -68,6 +70,28 @@ import {
   retryTransaction,
 } from './transactions.ts'
 import { coordinateWrite, handleWriteAck, sendWrite, timeOutWrite } from './writes.ts'
+
+const checkKey = is.satisfying<string>(
+  `a string other than '${ringKey}', which stores the ring`,
+  (key) => typeof key === 'string' && !isSystemKey(key),
+)
+const checkColumns = is.satisfying("columns, such as { name: 'Ada' }", is.isObject)
+const checkReadConsistency = is.oneOf([...consistencies, 'SERIAL', 'LOCAL_SERIAL'])
+const checkSerial = is.optional(is.oneOf(['SERIAL', 'LOCAL_SERIAL']))
+
+/** @throws UsageError if a client's statement is malformed. */
+function validateStatement(statement: Statement, sender: NodeId): void {
+  const where = `of the statement '${statement.type}' from ${sender}`
+  checkKey(statement.key, `key ${where}`)
+  const checkLevel = statement.type === 'select' ? checkReadConsistency : checkConsistency
+  // A lightweight transaction always commits at a quorum, so it needs no level.
+  if (statement.type !== 'update' || statement.if === undefined)
+    checkLevel(statement.consistency, `consistency ${where}`)
+  if (statement.type !== 'update') return
+  checkColumns(statement.set, `set ${where}`)
+  checkColumns(statement.if ?? {}, `if ${where}`)
+  checkSerial(statement.serial, `serial ${where}`)
+}
 
 const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Timeout>('cassandra', {
   initial: () => ({

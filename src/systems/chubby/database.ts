@@ -18,7 +18,7 @@ import type {
 export const root = '/ls/local'
 
 /** The directory of the access control lists. */
-export const aclDirectory = '/ls/local/acl'
+const aclDirectory = '/ls/local/acl'
 
 /** The part of a lock's state that outlives its file. */
 export interface LockHistory {

@@ -32,7 +32,7 @@ export const stepDeltaLowOffset = 2
 export const stepNextOffset = 3
 
 /** Field offsets in `details`. */
-export const detailOffsets = {
+const detailOffsets = {
   /** The fields of `Action`. */
   type: 0,
   node: 1,

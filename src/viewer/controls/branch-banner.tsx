@@ -2,7 +2,6 @@ import type { ShownRun } from '../model/shown-run.ts'
 import { describeChange } from '../model/what-if/changes.ts'
 import { describeDifference } from '../model/what-if/difference.ts'
 import { useViewer } from '../viewer-context.ts'
-import { RunSwitch } from './run-switch.tsx'
 
 /**
  * Lists the what-if changes, summarizes their effect and switches between the two runs. The branch
@@ -60,5 +59,35 @@ function Difference({ branch }: { branch: ShownRun }) {
     <>
       <b class={branch.recording.verdict}>{first}</b> {more.join(' ')}
     </>
+  )
+}
+
+/** Switches between the baseline run and the branch, its re-run with what-if changes. */
+function RunSwitch() {
+  const viewer = useViewer()
+  const branch = viewer.runs.branch.value
+  if (branch === null) return null
+  return (
+    <div class="run-switch" role="radiogroup" aria-label="Which run">
+      <RunOption run={viewer.runs.baseline.value} isBranch={false} />
+      {'run' in branch && <RunOption run={branch.run} isBranch />}
+    </div>
+  )
+}
+
+function RunOption({ run, isBranch }: { run: ShownRun; isBranch: boolean }) {
+  const viewer = useViewer()
+  const { recording, name } = run
+  const violatedProperty = recording.violations[0]?.property
+  return (
+    <label class={recording.verdict}>
+      <input
+        type="radio"
+        name="run"
+        checked={viewer.run.value === run}
+        onChange={() => viewer.switchRun(isBranch)}
+      />
+      <b>{name}</b> {violatedProperty === undefined ? recording.verdict : `✗ ${violatedProperty}`}
+    </label>
   )
 }

@@ -1,8 +1,27 @@
+import { useSignalEffect } from '@preact/signals'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { copyLink } from '../clipboard.ts'
 import { formatCount } from '../format-count.ts'
 import { useViewer } from '../viewer-context.ts'
-import { Notice } from './notice.tsx'
+
+const displayMs = 4_000
+
+/** A toast that confirms the last action. */
+function Notice() {
+  const viewer = useViewer()
+  useSignalEffect(() => {
+    if (viewer.notice.value === null) return
+    const timer = setTimeout(() => {
+      viewer.notice.value = null
+    }, displayMs)
+    return () => clearTimeout(timer)
+  })
+  return (
+    <output class="notice" aria-live="polite">
+      {viewer.notice.value?.text}
+    </output>
+  )
+}
 
 /** The run's title, verdict, seed and hash, and the global buttons. */
 export function TopBar() {

@@ -3,8 +3,8 @@ import { useEffect, useRef } from 'preact/hooks'
 import { Axis } from '../model/axis.ts'
 import { type Fold, foldFlights } from '../model/folds.ts'
 import type { ShownRun } from '../model/shown-run.ts'
+import type { Viewer } from '../viewer.ts'
 import { useViewer } from '../viewer-context.ts'
-import { animateViewTo } from './animate-view.ts'
 import type { Colours } from './colours.ts'
 import { getTimeAndNodeAt, type Hit, hitTest } from './hit-test.ts'
 import { LaneNames } from './lane-names.tsx'
@@ -13,6 +13,35 @@ import { Overlay } from './overlay.tsx'
 import { paint } from './paint/paint.ts'
 import type { Scene } from './scene.ts'
 import { useZoom } from './zoom.ts'
+
+const durationMs = 350
+
+let frameRequestId = 0
+
+/** Animates the visible range to a new one, or jumps if the user prefers reduced motion. */
+function animateViewTo(viewer: Viewer, from: number, to: number): void {
+  cancelAnimationFrame(frameRequestId)
+  if (matchMedia('(prefers-reduced-motion: reduce)').matches) {
+    viewer.viewport.setView(from, to)
+    return
+  }
+  const start = viewer.viewport.view.peek()
+  const startedAt = performance.now()
+  const step = (now: number) => {
+    const progress = Math.min(1, Math.max(0, (now - startedAt) / durationMs))
+    const eased = progress * progress * (3 - 2 * progress)
+    // The width changes geometrically, and the centre moves in proportion to it.
+    const [startWidth, endWidth] = [start.to - start.from, to - from]
+    const width = startWidth * (endWidth / startWidth) ** eased
+    const movedFraction =
+      startWidth === endWidth ? eased : (startWidth - width) / (startWidth - endWidth)
+    const centre =
+      (start.from + start.to) / 2 + ((from + to) / 2 - (start.from + start.to) / 2) * movedFraction
+    viewer.viewport.setView(centre - width / 2, centre + width / 2)
+    if (progress < 1) frameRequestId = requestAnimationFrame(step)
+  }
+  frameRequestId = requestAnimationFrame(step)
+}
 
 /** The diagram of one run: a canvas, with an SVG overlay for the selection. */
 export function Track({

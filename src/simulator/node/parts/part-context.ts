@@ -344,7 +344,7 @@ export function withAsker(caller: Caller, asker: CallerKind): PartCaller {
 }
 
 /** Combines an instance id and a timer key. Ids never contain spaces. */
-export function encodeTimerKey(id: string, key: string): string {
+function encodeTimerKey(id: string, key: string): string {
   return key === '' ? id : `${id} ${key}`
 }
 

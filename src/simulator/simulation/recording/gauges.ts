@@ -7,7 +7,7 @@ import type { MachineScheduler } from '../loop/work-scheduler.ts'
 import type { RunRecorder } from './run-recorder.ts'
 
 /** The built-in metrics and their units, in recording order. */
-export const builtInMetrics = {
+const builtInMetrics = {
   /** Mean number of queued work items over the interval. */
   queue: '',
   /** Fraction of time that a node's CPU work slots are busy, from 0 to 1. */

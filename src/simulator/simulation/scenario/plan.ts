@@ -240,7 +240,7 @@ function validateTimedFault(
 }
 
 /** @throws UsageError if the seed is missing or invalid. */
-export function toSeedLabel(seed: Seed): string {
+function toSeedLabel(seed: Seed): string {
   const valid =
     (typeof seed === 'number' && Number.isSafeInteger(seed)) ||
     (typeof seed === 'string' && seed !== '')

@@ -13,7 +13,7 @@ import { noCrash } from '../../../simulator/simulation/properties/property-check
 import { GeneratorContext } from '../generators/generator-context.ts'
 import { GeneratorStep } from '../generators/generator-step.ts'
 import { checkStepProperties } from '../properties/step-properties.ts'
-import { advanceOneTick } from './clock.ts'
+import { advanceOneTick, roundToTicks } from './clock.ts'
 import { dropUnsynced, type Files, isDiskTimer, listDiskTimers, ModelDisk } from './files.ts'
 import {
   copyLocalState,
@@ -28,8 +28,7 @@ import { checkSharedObjects, copyWithShared } from './private-copies.ts'
 import { createEffects, type Effects, RecordingContext } from './recording-context.ts'
 import { type Sharing, SharingAnalysis } from './sharing.ts'
 import { prepareInput, type Stimulus } from './stimulus.ts'
-import { encodeSetTimer } from './timer-durations.ts'
-import { decodeTimer } from './timer-encoding.ts'
+import { type DurationRange, decodeTimer, encodeTimer } from './timer-encoding.ts'
 
 /** The result of a step, before its state and messages are interned. */
 export interface StepOutcome {
@@ -368,4 +367,25 @@ export class NodeRunner {
 
 function omitIfEmpty(files: Files): Files | undefined {
   return Object.keys(files).length === 0 ? undefined : files
+}
+
+/**
+ * Encodes a newly set timer for the model checker's state. The duration is rounded to ticks if time
+ * is modelled (`clock`), kept if timers fire shortest first (`keepsDurations`), and otherwise
+ * omitted. `kind` is the node's kind, for error messages.
+ * @throws UsageError for a duration that the bounds cannot model.
+ */
+function encodeSetTimer(
+  { keepsDurations, clock }: LocalRules,
+  kind: string,
+  label: string,
+  duration: DurationRange,
+): string {
+  if (clock === undefined && !keepsDurations) return encodeTimer(label, null)
+  const [name] = label.split('\n')
+  if (clock !== undefined) return encodeTimer(label, roundToTicks(duration, clock, name!, kind))
+  if (duration[0] === duration[1]) return encodeTimer(label, duration)
+  throw new UsageError(
+    `Expected the timers of '${kind}' to be set for a fixed time when they are verified as synchronous, as the shorter fires before the longer, but that of '${name}' is drawn; give it one time.`,
+  )
 }

@@ -41,7 +41,7 @@ export function checkListAppend(history: History, options: IsolationOptions = {}
 }
 
 /** Builds the graph of ww, wr and rw dependencies. */
-export function buildListGraph(
+function buildListGraph(
   transactionCount: number,
   registry: WriteRegistry,
   { reads, orders }: ListVersions,
