@@ -299,6 +299,10 @@ export {
 } from './simulator/faults/generators/late-messages.ts'
 export { type PartitionOptions, partitions } from './simulator/faults/generators/partitions.ts'
 export { type PauseOptions, pauses } from './simulator/faults/generators/pauses.ts'
+export {
+  type PermanentFaultOptions,
+  permanentFaults,
+} from './simulator/faults/generators/permanent-faults.ts'
 export { type SlowdownOptions, slowdowns } from './simulator/faults/generators/slowdowns.ts'
 // Combines fault generators under one limit on nodes down at once.
 export { together } from './simulator/faults/generators/together.ts'

@@ -37,7 +37,7 @@ const withArguments = (names: string, ...leading: unknown[]) =>
 /** For each function that takes options, the arguments before them. Node factories have none. */
 const leadingArguments = new Map([
   ...withArguments(`scenario exponential logNormal bimodal bursts replayMessage chaos churn clockSkews clogs
-    crashes degradations diskFaults intrusions partitions pauses slowdowns upgrades HistoryReader
+    crashes degradations diskFaults intrusions partitions pauses permanentFaults slowdowns upgrades HistoryReader
     intactLogs orderedSequential casRegisterModel counterModel keyValueModel multiRegisterModel
     mutexModel queueModel registerModel casWorkload counterWorkload keyValueWorkload listAppendWorkload
     lockWorkload queueWorkload registerWorkload setWorkload flexible breakIt findTheBug fillIn repair predict lab simulated

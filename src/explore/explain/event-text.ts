@@ -83,7 +83,7 @@ export function formatEventSummary(
     case 'output':
       return `${node} outputs ${formatOutput(detail, payloadLength)}`
     case 'heal':
-      return 'all faults healed'
+      return `all faults healed${detail === 'partial' ? ' but the permanent ones' : ''}`
     case 'crash':
       if (detail === 'removed') return `${node} is removed${formatRequester(peer)}`
       return `${node} crashes${detail === true ? ', its disk is lost' : ''}`

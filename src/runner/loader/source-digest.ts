@@ -72,9 +72,9 @@ async function bundle({ path, name }: ScenarioFile, usesCompiler: boolean): Prom
  * seed picks at random).
  */
 function hashPrograms(scenario: Scenario): string[] {
-  const variants = Object.entries(scenario.swarm ?? {}).flatMap(([name, values]) =>
-    values.map((value) => withParameters(scenario, { [name]: value })),
-  )
+  const variants = [scenario.swarm, scenario.guidedSwarm]
+    .flatMap((swarm) => Object.entries(swarm ?? {}))
+    .flatMap(([name, values]) => values.map((value) => withParameters(scenario, { [name]: value })))
   const specs = [scenario, ...variants].flatMap(({ nodes, versions }) => [
     ...Object.values(nodes),
     ...Object.values(versions),

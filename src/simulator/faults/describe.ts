@@ -4,7 +4,7 @@ import type { Latency } from '../network/latency.ts'
 import type { LinkOptions } from '../network/link-behaviour.ts'
 import type { PartitionShape } from '../network/partition.ts'
 import type { Delay } from './delay.ts'
-import type { Fault, TimedFault } from './fault.ts'
+import { type Fault, isPermanent, type TimedFault } from './fault.ts'
 import { getKindAndName } from './outage.ts'
 
 /**
@@ -12,6 +12,8 @@ import { getKindAndName } from './outage.ts'
  * `partition {n1 | n2 n3}`, `n2 → n3 clogged for 2 s`.
  */
 export function describeFault(fault: Fault): string {
+  if (isPermanent(fault))
+    return `${describeFault({ ...fault, permanent: false } as Fault)} for ever`
   switch (fault.type) {
     case 'crash':
     case 'pause':

@@ -12,7 +12,7 @@ import type { Delay } from './delay.ts'
  * the scenario's `healAt`, the time at which all faults end.
  */
 export type Fault<Id extends string = string> =
-  | { readonly type: 'crash'; readonly node: Id; readonly lasts?: Micros }
+  | ({ readonly type: 'crash'; readonly node: Id; readonly lasts?: Micros } & Permanence)
   | { readonly type: 'restart'; readonly node: Id }
   | { readonly type: 'add'; readonly node: Id }
   | { readonly type: 'remove'; readonly node: Id; readonly keepsDisk?: boolean }
@@ -21,7 +21,11 @@ export type Fault<Id extends string = string> =
   | { readonly type: 'slow'; readonly node: Id; readonly factor: number; readonly lasts?: Micros }
   | { readonly type: 'wipe'; readonly node: Id; readonly lasts?: Micros }
   | { readonly type: 'upgrade'; readonly node: Id; readonly to: string; readonly lasts?: Micros }
-  | { readonly type: 'partition'; readonly cut: PartitionShape; readonly lasts?: Micros }
+  | ({
+      readonly type: 'partition'
+      readonly cut: PartitionShape
+      readonly lasts?: Micros
+    } & Permanence)
   | {
       readonly type: 'clog'
       readonly from: readonly Id[]
@@ -62,6 +66,15 @@ export type Fault<Id extends string = string> =
   | Delay<Id>
   | Outage
   | Intrusion<Id>
+
+interface Permanence {
+  /** Neither `healAt` nor a recovery action ends the fault. Set by `permanentFaults`. */
+  readonly permanent?: boolean
+}
+
+export function isPermanent(fault: Fault): boolean {
+  return 'permanent' in fault && fault.permanent === true
+}
 
 /**
  * An action of a man-in-the-middle attacker who sees every message between machines but knows no

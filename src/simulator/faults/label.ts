@@ -1,5 +1,5 @@
 import type { PartitionShape } from '../network/partition.ts'
-import type { Fault, Outage } from './fault.ts'
+import { type Fault, isPermanent, type Outage } from './fault.ts'
 import { getKindAndName, type LocationKind } from './outage.ts'
 
 /**
@@ -7,6 +7,7 @@ import { getKindAndName, type LocationKind } from './outage.ts'
  * fault kind, or location kind.
  */
 export function faultLabel(fault: Fault): string {
+  if (isPermanent(fault)) return `permanent-${fault.type}`
   switch (fault.type) {
     case 'partition':
       return partitionLabel(fault.cut.shape)

@@ -23,6 +23,7 @@ const timePattern = String.raw`\d+(?:\.\d+)?\s*(?:us|µs|ms|s|min|m|h)`
 const numberPattern = String.raw`\d+(?:\.\d+)?(?:e[+-]?\d+)?`
 const arrowPattern = '(?:→|->)'
 const optionalDuration = `(?: for (?<lasts>${timePattern}))?`
+const foreverSuffix = ' for ever'
 
 const optionalEndpoints = `(?: (?<from>\\S+) ${arrowPattern} (?<to>\\S+))?`
 /** Message content: JSON, or `by chance N`, where N is the seed from which it is generated. */
@@ -209,6 +210,8 @@ const grammar: readonly GrammarRule[] = [
 export function parseFault(text: string): Fault {
   const trimmed = text.trim()
   if (trimmed.startsWith('{')) return parseJson(trimmed) as Fault
+  if (trimmed.endsWith(foreverSuffix))
+    return { ...parseFault(trimmed.slice(0, -foreverSuffix.length)), permanent: true } as Fault
   for (const { pattern, fault } of grammar) {
     const match = pattern.exec(trimmed)
     if (match === null) continue

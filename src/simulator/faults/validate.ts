@@ -7,7 +7,7 @@ import { runtimeFaultKinds } from '../node/runtime-fault-kinds.ts'
 import * as is from '../options/checks.ts'
 import { formatValue, invalid, locate } from '../options/messages.ts'
 import { diskFaultKinds } from '../storage/disk.ts'
-import type { Fault, Place } from './fault.ts'
+import { type Fault, isPermanent, type Place } from './fault.ts'
 import { defaultLocation, getKindAndName } from './outage.ts'
 
 /** Accepts any tag (`type` or `shape`), because the tag has already selected the validator. */
@@ -21,6 +21,7 @@ const nodeGroups = is.satisfying<unknown>(
 )
 const nodeSet = is.names()
 const lasts = is.time({ min: 0 })
+const permanent = is.boolean()
 const index = is.integer({ min: 0 })
 const isNumber = (value: unknown) => typeof value === 'number'
 
@@ -49,7 +50,7 @@ const place = is.options({ machine: is.name(), rack: is.name(), site: is.name() 
  * `cut` is the shape of a partition; `place` is a machine, rack or site.
  */
 const faultChecks: Readonly<Record<Fault['type'], is.Check<unknown>>> = {
-  crash: is.options({ type, node, lasts }, ['node']),
+  crash: is.options({ type, node, lasts, permanent }, ['node']),
   restart: is.options({ type, node }, ['node']),
   add: is.options({ type, node }, ['node']),
   remove: is.options({ type, node, keepsDisk: is.boolean() }, ['node']),
@@ -58,7 +59,7 @@ const faultChecks: Readonly<Record<Fault['type'], is.Check<unknown>>> = {
   slow: is.options({ type, node, factor: is.number(), lasts }, ['node', 'factor']),
   wipe: is.options({ type, node, lasts }, ['node']),
   upgrade: is.options({ type, node, to: is.string(), lasts }, ['node', 'to']),
-  partition: is.options({ type, cut: checkPartitionShape, lasts }, ['cut']),
+  partition: is.options({ type, cut: checkPartitionShape, lasts, permanent }, ['cut']),
   clog: is.options({ type, from: nodeSet, to: nodeSet, lasts }, ['from', 'to']),
   degrade: is.options({ type, from: nodeSet, to: nodeSet, change: checkLink, lasts }, ['change']),
   delay: is.options(
@@ -111,6 +112,10 @@ export function validateFault(
     checkType(fault?.type, 'the type of a fault')
     faultChecks[fault.type](fault, fault.type)
     checkNodeNames(fault, nodes)
+    is.ensure(
+      !(isPermanent(fault) && 'lasts' in fault),
+      'A permanent fault cannot have a duration.',
+    )
     if (fault.type === 'upgrade') checkVersion(fault.to, versions)
     if (fault.type === 'outage') checkFailureDomain(fault.place, locations())
   } catch (error) {

@@ -52,7 +52,7 @@ export function describeEvent({ kind, node, peer, detail }: TraceEvent): string 
     case 'fault-end':
       return `✂ over: ${describeFault(detail as Fault)}`
     case 'heal':
-      return '✂ all faults healed'
+      return `✂ all faults healed${detail === 'partial' ? ' but the permanent ones' : ''}`
     case 'note':
       return `${node}  note: ${String(detail)}`
     case 'output':

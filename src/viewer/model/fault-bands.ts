@@ -1,6 +1,6 @@
 import { equal } from '../../simulator/data/equal.ts'
 import { describeFault } from '../../simulator/faults/describe.ts'
-import type { Fault } from '../../simulator/faults/fault.ts'
+import { type Fault, isPermanent } from '../../simulator/faults/fault.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Timeline } from './timeline.ts'
 
@@ -62,13 +62,14 @@ export function computeBands(timeline: Timeline): Band[] {
       })
     } else if (kind === 'boot')
       close((band) => band.kind === 'down' && band.nodes[0] === node, from)
-    else if (kind === 'heal') close((band) => band.kind !== 'down', from)
+    else if (kind === 'heal') close((band) => band.kind !== 'down' && canHeal(band), from)
     else if (kind === 'fault-end') {
       const fault = timeline.detail(entry) as Fault
       close((band) => band.fault === fault || isSameFault(band.fault, fault), from)
     } else if (kind === 'fault') {
       const fault = timeline.detail(entry) as Fault
-      if (fault.type === 'heal') close((band) => band.kind === 'cut' || band.kind === 'link', from)
+      if (fault.type === 'heal')
+        close((band) => (band.kind === 'cut' || band.kind === 'link') && canHeal(band), from)
       if (fault.type === 'resume')
         close((band) => band.kind === 'paused' && band.nodes[0] === nodes.indexOf(fault.node), from)
       const bandKind = getBandKind(fault)
@@ -91,6 +92,8 @@ export function computeBands(timeline: Timeline): Band[] {
   close(() => true, timeline.end)
   return bands.sort((a, b) => a.from - b.from)
 }
+
+const canHeal = ({ fault }: OpenBand) => fault === null || !isPermanent(fault)
 
 function getBandKind({ type }: Fault): Band['kind'] | null {
   switch (type) {

@@ -1,6 +1,7 @@
-import type { Fault } from '../../faults/fault.ts'
+import { type Fault, isPermanent } from '../../faults/fault.ts'
 import { faultLabel } from '../../faults/label.ts'
 import { expandOutage } from '../../faults/outage.ts'
+import type { PartitionShape } from '../../network/partition.ts'
 import { NodeClock } from '../../node/instance/clock.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import type { DiskFaultKind } from '../../storage/disk.ts'
@@ -14,6 +15,8 @@ export class FaultInjector {
   private readonly outages: NodeOutages
   /** Active slowdowns, drifts, disk and runtime faults, oldest first. The latest of a kind wins. */
   private ongoing: { readonly id: number; readonly fault: OngoingFault }[] = []
+  private readonly permanentCuts: { readonly id: number; readonly cut: PartitionShape }[] = []
+  hasPermanentFaults = false
 
   constructor(target: FaultTarget) {
     this.target = target
@@ -23,6 +26,7 @@ export class FaultInjector {
   /** Injects a fault. One that has no effect, such as restarting a running node, is not counted. */
   inject(fault: Fault): void {
     const id = this.nextId++
+    this.hasPermanentFaults ||= isPermanent(fault)
     if (!this.apply(id, fault)) return
     this.target.recordInjection(faultLabel(fault))
     if ('lasts' in fault && fault.lasts !== undefined)
@@ -74,11 +78,10 @@ export class FaultInjector {
     }
   }
 
-  /** Ends all faults, and resumes or restarts all nodes. */
+  /** Ends all faults but the permanent ones. */
   heal(): void {
     const { target } = this
-    target.network.heal(true)
-    target.releaseClogged()
+    this.healNetwork()
     target.delays.endAll()
     this.ongoing = []
     for (const instance of target.instances) {
@@ -87,6 +90,13 @@ export class FaultInjector {
       this.outages.resume(instance)
       this.outages.restart(instance)
     }
+  }
+
+  private healNetwork(): void {
+    const { target } = this
+    target.network.heal(true)
+    for (const { id, cut } of this.permanentCuts) target.network.partition(id, cut)
+    target.releaseClogged()
   }
 
   /**
@@ -125,6 +135,7 @@ export class FaultInjector {
         this.applyOngoing(target.getInstance(fault.node))
         return true
       case 'partition':
+        if (fault.permanent) this.permanentCuts.push({ id, cut: fault.cut })
         target.network.partition(id, fault.cut)
         target.cutInFlight()
         return true
@@ -137,8 +148,7 @@ export class FaultInjector {
       case 'heal': {
         const hadDelays = target.delays.endAll()
         if (target.network.isHealthy) return hadDelays
-        target.network.heal(true)
-        target.releaseClogged()
+        this.healNetwork()
         return true
       }
       case 'clockJump': {

@@ -1,4 +1,4 @@
-import type { Fault } from '../../faults/fault.ts'
+import { type Fault, isPermanent } from '../../faults/fault.ts'
 import { faultLabel } from '../../faults/label.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
@@ -78,6 +78,8 @@ export class NodeOutages {
   /** Restarts a node, and returns whether it was down. */
   restart(instance: NodeInstance): boolean {
     if (instance.up || !instance.isMember) return false
+    const stop = getCurrentOutage(this.stops, instance)
+    if (stop !== undefined && isPermanent(stop.fault)) return false
     const pause = getCurrentOutage(this.pauses, instance)
     this.stops.delete(instance)
     this.pauses.delete(instance)

@@ -281,7 +281,7 @@ export class ClusterEvents implements FaultTarget {
   }
 
   private heal(): void {
-    this.beginEvent(kindNumbers.heal, 0, null)
+    this.beginEvent(kindNumbers.heal, 0, this.injector.hasPermanentFaults ? 'partial' : null)
     this.hasHealed = true
     this.faultCoverage?.onHeal()
     this.observer.cancelConditionalFaults()

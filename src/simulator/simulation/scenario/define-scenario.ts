@@ -79,8 +79,9 @@ function buildScenario<const N extends Nodes>(
 ): Scenario {
   const parts = omitUnset(given)
   validateParts(parts)
-  const { healAt, swarm } = parts
+  const { healAt, swarm, guidedSwarm } = parts
   if (swarm !== undefined) checkSwarm(swarm, parts.title, variable)
+  if (guidedSwarm !== undefined) checkSwarm(guidedSwarm, parts.title, variable)
   const faults = (parts.faults ?? []) as readonly FaultSource[]
   const verify = (parts.verify ?? null) as VerifyBounds | null
   return Object.freeze({
@@ -108,6 +109,7 @@ function buildScenario<const N extends Nodes>(
     verify,
     variable,
     ...(swarm && { swarm }),
+    ...(guidedSwarm && { guidedSwarm }),
     ...(parts.seeds !== undefined && { seeds: parts.seeds }),
   })
 }

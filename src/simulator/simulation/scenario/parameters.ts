@@ -5,7 +5,7 @@
 import type { Property } from '../../checkers/property.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
-import type { Parameters, Scenario, Variable } from './scenario.ts'
+import type { Parameters, Scenario, Swarm, Variable } from './scenario.ts'
 
 /**
  * Rebuilds the scenario with some parameters fixed to other values. They are removed from `swarm`,
@@ -17,9 +17,15 @@ export function withParameters(scenario: Scenario, values: Parameters): Scenario
   checkParameters(scenario, values)
   const { parameters, build } = scenario.variable!
   const built = copyOverrides(scenario, build({ ...parameters, ...values }))
-  if (scenario.swarm === undefined) return built
-  const drawn = Object.entries(scenario.swarm).filter(([name]) => !Object.hasOwn(values, name))
-  return { ...built, swarm: Object.fromEntries(drawn) }
+  const omitFixed = (swarm: Swarm) =>
+    Object.fromEntries(Object.entries(swarm).filter(([name]) => !Object.hasOwn(values, name)))
+  const { swarm, guidedSwarm } = scenario
+  if (!swarm && !guidedSwarm) return built
+  return {
+    ...built,
+    ...(swarm && { swarm: omitFixed(swarm) }),
+    ...(guidedSwarm && { guidedSwarm: omitFixed(guidedSwarm) }),
+  }
 }
 
 /**

@@ -73,8 +73,8 @@ export interface ScenarioParts<N extends Nodes> {
   /** Other versions of nodes, by the names that `upgrade` faults use. */
   readonly versions?: Nodes
   /**
-   * The time in µs at which all faults end: nodes restart, links recover and clock drift is reset.
-   * `eventually` counts from here.
+   * The time in µs at which all faults end, except those of `permanentFaults`: nodes restart, links
+   * recover and clock drift is reset. `eventually` counts from here.
    */
   readonly healAt?: Micros
   /** When a run ends, µs. */
@@ -107,6 +107,11 @@ export interface ScenarioParts<N extends Nodes> {
    */
   readonly swarm?: Swarm
   /**
+   * Like `swarm`, for guided runs only, in which it takes precedence. It adds configurations to a
+   * scenario without changing the run of any seed.
+   */
+  readonly guidedSwarm?: Swarm
+  /**
    * How many seeds `lightcone run` tries unless `--seeds` or `--for` says otherwise.
    * @defaultValue 100
    */
@@ -138,6 +143,7 @@ export interface Scenario {
   /** The scenario's parameters and builder; `null` if it declares no parameters. */
   readonly variable: Variable | null
   readonly swarm?: Swarm
+  readonly guidedSwarm?: Swarm
   readonly seeds?: number
 }
 

@@ -12,6 +12,8 @@ import type { Parameters, Scenario, Swarm, Variable } from './scenario.ts'
 
 /** How many variants of one scenario are cached. */
 const cacheSize = 512
+/** The seed labels of guided runs. */
+const guidedSeed = /^game \d+$/
 const caches = new WeakMap<Variable['build'], Map<string, Scenario>>()
 
 /** @throws UsageError unless it lists valid values for parameters that the scenario declares. */
@@ -26,7 +28,8 @@ export function checkSwarm(
 }
 
 /** The parameters that a seed draws; `undefined` if it draws none. */
-export function drawParameters({ swarm = {} }: Scenario, seed: string): Parameters | undefined {
+export function drawParameters(scenario: Scenario, seed: string): Parameters | undefined {
+  const swarm = { ...scenario.swarm, ...(guidedSeed.test(seed) && scenario.guidedSwarm) }
   const names = Object.keys(swarm)
   if (names.length === 0) return undefined
   const draw = (name: string) => new Random(`${seed}/parameters/${name}`).pick(swarm[name]!)
@@ -38,12 +41,12 @@ export function drawParameters({ swarm = {} }: Scenario, seed: string): Paramete
  * value.
  */
 export function contradictsFixedParameters(
-  { swarm = {}, variable }: Scenario,
+  { swarm, guidedSwarm, variable }: Scenario,
   { parameters = {} }: { parameters?: Parameters },
 ): boolean {
-  return Object.keys(variable?.original.swarm ?? {}).some(
+  return Object.keys({ ...variable?.original.swarm, ...variable?.original.guidedSwarm }).some(
     (name) =>
-      !Object.hasOwn(swarm, name) &&
+      !Object.hasOwn({ ...swarm, ...guidedSwarm }, name) &&
       Object.hasOwn(parameters, name) &&
       parameters[name] !== variable!.parameters[name],
   )

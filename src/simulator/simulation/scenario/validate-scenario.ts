@@ -101,6 +101,7 @@ function checkFields(value: unknown, where: string): Definition {
       reaches: properties,
       verify: object,
       swarm: object,
+      guidedSwarm: object,
       seeds: is.integer(),
     },
     ['title', 'nodes', 'until'],
