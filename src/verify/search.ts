@@ -51,6 +51,8 @@ export class Search implements SuccessorVisitor {
   readonly graph: StepGraph | null
   /** Whether the search has ended, for any reason. */
   isOver = false
+  /** Whether every state has been expanded. */
+  isComplete = false
   /**
    * Called for every new state, encoded as a vector of integers. The vector is reused after the
    * call.
@@ -59,8 +61,7 @@ export class Search implements SuccessorVisitor {
 
   private readonly bounds: VerifyBounds
   readonly model: CheckedModel
-  /** The names of the properties that are expected to be violated. */
-  private readonly expected: ReadonlySet<string>
+  private readonly scenario: Scenario
   private readonly violatedNames = new Set<string>()
   private readonly unreachedTargets: StateProperty[]
   /** The outstanding coverage goals that a handler reaches by calling `ctx.note`. */
@@ -86,7 +87,7 @@ export class Search implements SuccessorVisitor {
     const { goals } = this.model
     this.graph =
       goals.length > 0 ? new StepGraph(this.system, goals, bounds.synchronous ?? false) : null
-    this.expected = new Set(scenario.violates.map(({ name }) => name))
+    this.scenario = scenario
     this.unreachedTargets = [...this.model.reachTargets]
     this.unreachedLabels = new Set(this.model.labels)
     this.order = createOrder(this)
@@ -128,6 +129,7 @@ export class Search implements SuccessorVisitor {
       if (!hasNext) {
         this.exhausted = order.exhaustedBound
         if (this.exhausted === 'depth') this.depth = this.bounds.depth!
+        this.isComplete = this.exhausted === null
         this.isOver = true
         return
       }
@@ -140,7 +142,7 @@ export class Search implements SuccessorVisitor {
       system.expand(chunk, start, high, low, this)
       this.recordingGraph?.endState(index, chunk, start)
       if (this.successorCount === 0 && !order.isRepeated) this.handleTerminal()
-      if (isVerdictCertain(this.violations, this.expected)) this.isOver = true
+      if (isVerdictCertain(this.scenario, this.violations, this.reached.length)) this.isOver = true
       else this.checkBounds()
     }
   }

@@ -1,5 +1,6 @@
 import { UsageError } from '../simulator/kernel/errors.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import type { Gap } from './audit/gaps.ts'
 import type { Counterexample } from './counterexample.ts'
 import type { BlockingBound } from './liveness/fair-components.ts'
 import type { VerifyProgress } from './progress.ts'
@@ -17,11 +18,16 @@ export interface Verification extends VerifyProgress {
    * - `verified`: all states within the bounds were explored, and no property is violated.
    * - `violated`: a property in `holds` is violated, or something in `violates` or `reaches` does
    *   not occur within the bounds.
-   * - `shown`: every property in `violates` is violated as expected, and no other violation was
-   *   found.
+   * - `shown`: every property in `violates` is violated as expected, and the other properties are
+   *   verified.
    * - `undecided`: a search limit was reached first.
    */
   readonly verdict: 'verified' | 'violated' | 'shown' | 'undecided'
+  /**
+   * The verdict on each of `properties`, by name. A target in `reaches` is `shown` if it was
+   * reached. An unexpected violation ends the search, and leaves other properties `undecided`.
+   */
+  readonly verdicts: Readonly<Record<string, Verification['verdict']>>
   /**
    * The properties that were checked. If there are none, `verified` only means that no handler
    * throws.
@@ -59,10 +65,7 @@ export interface Verification extends VerifyProgress {
    * counts are those of the last search.
    */
   readonly repeated?: string
-  /**
-   * Descriptions of the unchecked assumptions behind a `verified` verdict; absent if there are
-   * none.
-   */
+  /** @deprecated Always absent: a verdict rests on no assumptions. */
   readonly assumptions?: readonly string[]
 }
 
@@ -70,6 +73,8 @@ export interface Verification extends VerifyProgress {
 interface SearchOutcome {
   readonly progress: VerifyProgress
   readonly exhausted: ExhaustedBound | null
+  /** Whether every state has been expanded. */
+  readonly isComplete: boolean
   readonly reached: readonly { readonly property: string; readonly depth: number }[]
   readonly ends: number
   readonly handlerRuns: number
@@ -79,6 +84,7 @@ interface SearchOutcome {
 export function createVerification(
   scenario: Scenario,
   outcome: SearchOutcome,
+  gaps: ReadonlySet<Gap>,
   reductions: Verification['reductions'],
   violations: readonly Counterexample[],
   witnesses: readonly Witness[],
@@ -86,7 +92,9 @@ export function createVerification(
   unsettled: Verification['unsettled'] = {},
 ): Verification {
   const { progress, ends, handlerRuns } = outcome
-  const exhausted = outcome.exhausted ?? Object.values(unsettled)[0] ?? null
+  const searchBound =
+    outcome.exhausted ?? (outcome.isComplete && gaps.has('loopback') ? 'loopback' : null)
+  const exhausted = searchBound ?? Object.values(unsettled)[0] ?? null
   const { states } = progress
   if (states === 0 && violations.length === 0)
     throw new UsageError(
@@ -102,23 +110,31 @@ export function createVerification(
       outcome.reached.find(({ property }) => property === name)?.depth ?? null,
     ]),
   )
-  const hasUnexpectedViolation = [...violated].some((name) => !expectedViolations.includes(name))
-  const areAllExpectedFound = expectedViolations.length > 0 && notShown.length === 0
-  const hasUnmetExpectation = notShown.length > 0 || Object.values(reached).includes(null)
+  const hasUnexpected = hasUnexpectedViolation(scenario, violations)
+  // After an unexpected violation, no second search closes the gaps of the audit.
+  const isComplete = outcome.isComplete && searchBound === null && !(hasUnexpected && gaps.size > 0)
+  const properties = [...scenario.holds, ...scenario.violates, ...scenario.reaches]
+    .map(({ name }) => name)
+    .concat(scenario.verify?.mayEnd === undefined ? [] : deadlock)
+  const decide = (name: string): Verification['verdict'] => {
+    const isWanted = expectedViolations.includes(name) || Object.hasOwn(reached, name)
+    if (violated.has(name) || typeof reached[name] === 'number')
+      return isWanted ? 'shown' : 'violated'
+    if (!isComplete || Object.hasOwn(unsettled, name)) return 'undecided'
+    return isWanted ? 'violated' : 'verified'
+  }
+  const verdicts = properties.map(decide)
+  const decideAll = (): Verification['verdict'] => {
+    if (hasUnexpected || verdicts.includes('violated')) return 'violated'
+    if (verdicts.includes('undecided')) return 'undecided'
+    if (expectedViolations.length > 0) return 'shown'
+    return isComplete ? 'verified' : 'undecided'
+  }
   return {
     ...progress,
-    verdict: hasUnexpectedViolation
-      ? 'violated'
-      : areAllExpectedFound
-        ? 'shown'
-        : exhausted !== null
-          ? 'undecided'
-          : hasUnmetExpectation
-            ? 'violated'
-            : 'verified',
-    properties: [...scenario.holds, ...scenario.violates, ...scenario.reaches]
-      .map(({ name }) => name)
-      .concat(scenario.verify?.mayEnd === undefined ? [] : deadlock),
+    verdict: decideAll(),
+    verdicts: Object.fromEntries(properties.map((name, index) => [name, verdicts[index]!])),
+    properties,
     exhausted,
     unsettled,
     violations,
@@ -131,4 +147,19 @@ export function createVerification(
     collision: (states * states) / 2 / 4_294_967_296 / 4_294_967_296,
     seed,
   }
+}
+
+function hasUnexpectedViolation({ violates }: Scenario, violations: readonly Counterexample[]) {
+  return violations.some(({ property }) => !violates.some(({ name }) => name === property))
+}
+
+/** Whether a result claims that some kind of state does not exist. */
+export function restsOnAllStates(
+  { verdict, verdicts, violations }: Verification,
+  scenario: Scenario,
+): boolean {
+  if (hasUnexpectedViolation(scenario, violations)) return false
+  return [verdict, ...Object.values(verdicts)].some(
+    (each) => each === 'verified' || each === 'violated',
+  )
 }

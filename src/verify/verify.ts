@@ -1,8 +1,9 @@
+import { equal } from '../simulator/data/equal.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { planOf } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { Audit, type UnsoundReduction } from './audit/audit.ts'
-import { assumptions, type Gap } from './audit/gaps.ts'
+import type { Gap } from './audit/gaps.ts'
 import { createCounterexample, isConfirmed } from './counterexample.ts'
 import { findLivenessViolations } from './liveness/liveness-counterexamples.ts'
 import type { OrderName } from './order/order-names.ts'
@@ -13,7 +14,7 @@ import { Search } from './search.ts'
 import { LevelCoordinator } from './shards/level-coordinator.ts'
 import { Shard } from './shards/shard.ts'
 import type { SearchReductions, TransitionSystem } from './states/transition-system.ts'
-import { createVerification, type Verification } from './verification.ts'
+import { createVerification, restsOnAllStates, type Verification } from './verification.ts'
 import { checkVerifyOptions, type VerifyOptions } from './verify-options.ts'
 import { decodeState } from './visited-state.ts'
 import { createWitness } from './witness.ts'
@@ -32,11 +33,6 @@ const pollInterval = 256
 const statesPerRoundDivisor = 64
 const statesPerRoundMax = 8192
 const defaultWalks = 1_000
-
-/**
- * The state limit of the repeated search, without merged layouts, that follows an incomplete audit.
- */
-const repeatedSearchStatesMax = 10_000
 
 /**
  * Model-checks a scenario: explores every order of deliveries, timeouts, losses, duplications,
@@ -113,11 +109,7 @@ export function createShardedSearch(original: Scenario, options: SearchOptions):
     )
   const { scenario, bounds, seed, operations } = prepareSearch(original, options)
   const shard = new Shard(scenario, bounds, operations, options.reductions)
-  const levels = new LevelCoordinator(
-    bounds,
-    new Set(scenario.violates.map(({ name }) => name)),
-    shard,
-  )
+  const levels = new LevelCoordinator(scenario, bounds, shard)
   shard.visit = attachObservers(shard.system, options)
   const conclude = () => {
     if (levels.unsound !== null) return repeatWithout(levels.unsound, scenario, options)
@@ -133,17 +125,13 @@ export function createShardedSearch(original: Scenario, options: SearchOptions):
     const verification = createVerification(
       scenario,
       levels,
+      levels.gaps,
       shard.reductions,
       violations,
       witnesses,
       seed,
     )
-    return resolveAuditGaps(
-      confirmCounterexamples(verification, scenario, options),
-      levels.gaps,
-      scenario,
-      options,
-    )
+    return confirmVerdict(verification, levels.gaps, scenario, options)
   }
   return { levels, shard, conclude }
 }
@@ -191,52 +179,45 @@ function verifyInOrder(order: OrderName, original: Scenario, options: SearchOpti
       operations,
     ),
   )
+  const gaps = new Set(audit.gaps)
   const verification = createVerification(
     scenario,
     search,
+    gaps,
     search.model.reductions,
     [...violations, ...livenessViolations],
     witnesses,
     seed,
     unsettled,
   )
-  return resolveAuditGaps(
-    confirmCounterexamples(verification, scenario, options),
-    new Set(audit.gaps),
-    scenario,
-    options,
-  )
+  return confirmVerdict(verification, gaps, scenario, options)
 }
 
 /**
- * Qualifies a `verified` verdict whose audit (the check that the search's reductions were valid)
- * was incomplete. A small search is repeated without merging layouts, that is, states that differ
- * only in key order or aliasing. Otherwise the result lists its assumptions.
+ * Makes a verdict exact. Counterexamples must replay. A verdict that rests on having seen every
+ * state needs a complete audit; otherwise the search is repeated in a way that closes the gap, and
+ * is undecided if that exhausts a bound. If both searches agree, the first one's counts stand.
  */
-function resolveAuditGaps(
-  verification: Verification,
+function confirmVerdict(
+  first: Verification,
   gaps: ReadonlySet<Gap>,
   scenario: Scenario,
-  { visit: _visit, progress: _progress, ...options }: SearchOptions,
+  options: SearchOptions,
 ): Verification {
-  if (verification.verdict !== 'verified') return verification
-  let openGaps = [...gaps].sort()
-  // The gaps: 'layouts', not every key order was audited; 'resumed', the steps before a checkpoint
-  // were not audited; 'loopback', surplus copies of a node's message to itself were left out.
-  // Repeating the search closes only the first two.
-  if (
-    (gaps.has('layouts') || gaps.has('resumed')) &&
-    verification.states < repeatedSearchStatesMax
-  ) {
+  const confirmed = confirmCounterexamples(first, scenario, options)
+  if (confirmed !== first || !restsOnAllStates(first, scenario)) return confirmed
+  const { visit: _visit, ...unobserved } = options
+  let exact = first
+  if (gaps.has('resumed'))
+    exact = {
+      repeated: 'the steps before the checkpoint could not be audited, so the search was repeated',
+      ...runSearch(scenario, unobserved),
+    }
+  else if (gaps.has('layouts')) {
     const reason = 'not every order of keys could be audited'
-    const bounds = { ...options.bounds, states: repeatedSearchStatesMax }
-    const exact = repeatWithout({ reduction: 'layout', reason }, scenario, { ...options, bounds })
-    if (exact.verdict === 'violated' || exact.verdict === 'shown') return exact
-    if (exact.verdict === 'verified') openGaps = openGaps.filter((gap) => gap === 'loopback')
+    exact = repeatWithout({ reduction: 'layout', reason }, scenario, unobserved)
   }
-  return openGaps.length === 0
-    ? verification
-    : { ...verification, assumptions: openGaps.map((gap) => assumptions[gap]) }
+  return exact.verdict === first.verdict && equal(exact.verdicts, first.verdicts) ? first : exact
 }
 
 /** Searches again, in one thread, without a reduction that is not valid for the scenario. */

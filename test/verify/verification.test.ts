@@ -4,6 +4,7 @@ import {
   alwaysWithMemory,
   cluster,
   defineNode,
+  defineProgram,
   eventually,
   eventuallyAlways,
   ms,
@@ -11,6 +12,7 @@ import {
   scenario,
   seconds,
   simulate,
+  sometimes,
   verify,
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
@@ -135,7 +137,7 @@ describe('messages from a node to itself', () => {
     const holds = [always('anything', relay, () => true)]
     expect(
       verdicts({ nodes: cluster(2, relay()), holds, verify: { network: 'set', states: 100 } }),
-    ).toEqual(pass)
+    ).toEqual(['passed', 'undecided'])
   })
 })
 
@@ -186,3 +188,79 @@ it.each(['breadth', 'depth', 'random'])(
     )
   },
 )
+
+describe.each(['breadth', 'depth'])('the verdict on each property, in %s-first order', (order) => {
+  const counter = defineNode('counter', {
+    initial: () => ({ count: 0 }),
+    boot: (_state, ctx) => ctx.after(ms(10), 'tick'),
+    timeout: {
+      tick(state, ctx) {
+        state.count++
+        ctx.after(ms(10), 'tick')
+      },
+    },
+  })
+  const below = (limit) => always(`below ${limit}`, counter, ([{ count }]) => count < limit)
+  const passes = (limit) => sometimes(`passes ${limit}`, counter, ([{ count }]) => count > limit)
+  const search = (properties, bounds = {}) =>
+    verify(
+      scenario({
+        title: 'A counter',
+        nodes: { n1: counter() },
+        until: seconds(1),
+        verify: { timeouts: 5 },
+        ...properties,
+      }),
+      { order, bounds },
+    )
+
+  it('verifies an invariant beside an undecided goal', () => {
+    const holds = [below(9), eventually('reaches 9', counter, ([{ count }]) => count >= 9)]
+    expect(search({ holds })).toMatchObject({
+      verdict: 'undecided',
+      verdicts: { 'below 9': 'verified', 'reaches 9': 'undecided' },
+    })
+  })
+
+  it('leaves the others undecided after an unexpected violation', () => {
+    expect(search({ holds: [below(2), below(4)] })).toMatchObject({
+      verdict: 'violated',
+      verdicts: { 'below 2': 'violated', 'below 4': 'undecided' },
+    })
+  })
+
+  it.each([
+    ['violated', 'violated', { holds: [below(4)] }, {}],
+    ['shown', 'verified', { holds: [below(9)] }, {}],
+    ['undecided', 'undecided', { holds: [below(9)] }, { depth: 3 }],
+    ['shown', 'shown', { reaches: [passes(4)] }, {}],
+    ['violated', 'violated', { reaches: [passes(9)] }, {}],
+  ])('is %s if another is %s after an expected violation', (verdict, other, properties, bounds) => {
+    const verification = search({ violates: [below(2)], ...properties }, bounds)
+    const { 'below 2': expected, ...others } = verification.verdicts
+    expect([verification.verdict, expected, Object.values(others)]).toEqual([
+      verdict,
+      'shown',
+      [other],
+    ])
+  })
+
+  it('stops at the expected violation if nothing else is to be decided', () => {
+    expect(search({ violates: [below(2)] })).toMatchObject({ verdict: 'shown', states: 3 })
+  })
+})
+
+it('advises a generator to sleep for a range, and verifies one that does', () => {
+  const search = (getDelay) => {
+    const sleeper = defineProgram('sleeper', {
+      initial: () => ({}),
+      *run(_state, ctx) {
+        yield* ctx.sleep(getDelay(ctx))
+      },
+    })
+    const nodes = { n1: sleeper() }
+    return verify(scenario({ title: 'A sleep', nodes, until: seconds(1), verify: { timeouts: 1 } }))
+  }
+  expect(() => search((ctx) => ctx.random.int(1, 9))).toThrow('yield* ctx.sleep([min, max])')
+  expect(search(() => [1, 9])).toMatchObject({ verdict: 'verified', states: 2 })
+})

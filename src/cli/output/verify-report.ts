@@ -51,13 +51,8 @@ export function formatVerification(
   { verification, explanation, took }: VerifyResult,
 ): string[] {
   const { verdict, violations } = verification
-  const mark =
-    verdict === 'violated'
-      ? colorize('red', '✗')
-      : verdict === 'undecided'
-        ? colorize('yellow', '?')
-        : colorize('green', '✓')
-  const lines = [`${mark} ${file.name}  ${formatVerdict(scenario, verification)}`]
+  const lines = [`${formatMark(verdict)} ${file.name}  ${formatVerdict(scenario, verification)}`]
+  lines.push(...formatPropertyVerdicts(verification))
   lines.push(colorize('dim', `  ${formatSearchStats(verification, took)}`))
   lines.push(colorize('dim', `  ${formatReductionsHint(verification)}`))
   // `repeated` says why the search was run again with fewer reductions.
@@ -88,6 +83,26 @@ export function formatVerification(
   return lines
 }
 
+function formatMark(verdict: Verification['verdict']): string {
+  if (verdict === 'violated') return colorize('red', '✗')
+  return verdict === 'undecided' ? colorize('yellow', '?') : colorize('green', '✓')
+}
+
+/** Lists the properties by verdict, unless the headline speaks for all of them. */
+function formatPropertyVerdicts({ verdict, verdicts }: Verification): string[] {
+  const labels = {
+    verified: 'holds in all states within the bounds',
+    shown: 'found, as expected',
+    violated: 'failed',
+    undecided: 'undecided',
+  } as const
+  if (verdict === 'verified' || Object.values(verdicts).every((each) => each === verdict)) return []
+  return (Object.keys(labels) as (keyof typeof labels)[]).flatMap((each) => {
+    const names = Object.keys(verdicts).filter((name) => verdicts[name] === each)
+    return names.length === 0 ? [] : `  ${formatMark(each)} ${labels[each]}: ${quoteNames(names)}`
+  })
+}
+
 /** Explains why simulating a counterexample's steps does not reproduce its violation. */
 function explainReplayMismatch({ cycle }: Counterexample): string {
   return cycle === undefined
@@ -98,16 +113,12 @@ function explainReplayMismatch({ cycle }: Counterexample): string {
 function formatVerdict(scenario: Scenario, verification: Verification): string {
   // An expected violation (one in `violates`) is "shown" once the search finds it. `notShown` lists
   // those that it did not find.
-  const { verdict, notShown, reached, violations } = verification
+  const { verdict, verdicts, reached, violations } = verification
+  const notShown = verification.notShown.filter((name) => verdicts[name] === 'violated')
   if (verdict === 'undecided') return formatUndecided(verification)
   if (verdict === 'verified' && verification.properties.length === 0)
     return `no property is checked, only that no handler throws within its bounds (${formatBounds(scenario)}); list properties under holds`
-  if (verdict === 'verified') {
-    const caveats = (verification.assumptions ?? []).map(
-      (assumption) => `, assuming that ${assumption}`,
-    )
-    return `verified within its bounds (${formatBounds(scenario)})${caveats.join('')}`
-  }
+  if (verdict === 'verified') return `verified within its bounds (${formatBounds(scenario)})`
   if (verdict === 'shown')
     return `expected failure: ${quoteNames(violations.map(({ property }) => property))}`
   const expected = new Set(scenario.violates.map(({ name }) => name))
@@ -133,6 +144,8 @@ function formatVerdict(scenario: Scenario, verification: Verification): string {
 function formatUndecided({ exhausted, unsettled }: Verification): string {
   if (exhausted === 'stopped') return 'stopped before the search was complete'
   if (exhausted === 'walks') return 'undecided: random walks cover only part of the state space'
+  if (exhausted === 'loopback')
+    return "undecided: redelivery lets a node queue any number of copies of a message to itself, and only two were searched; use network: 'unordered' with duplicates, or do not send it again"
   const names = Object.keys(unsettled)
   const suffix =
     names.length === 0 ? '' : ` before it was clear whether ${quoteNames(names)} eventually holds`

@@ -236,10 +236,10 @@ export interface ProgramContext<Message extends AnyMessage = AnyMessage, Options
   extends BaseContext<Message, Options> {
   readonly disk: Omit<Disk, 'fsync'>
   /**
-   * Waits for `delay` µs of local time, or until the next arrival of a process such as
-   * `poisson(200)`.
+   * Waits for `delay` µs of local time, for a random time in `[min, max]`, or until the next
+   * arrival of a process such as `poisson(200)`.
    */
-  sleep(delay: Micros | Arrivals): Wait<void>
+  sleep(delay: Delay | Arrivals): Wait<void>
   /** Sends a request and waits for the reply; `null` after `timeout` µs. */
   call(to: NodeId, message: Message, timeout: Micros): Wait<Message | null>
   /**
@@ -275,7 +275,7 @@ export type Wait<Result> = Generator<Suspension, Result, unknown>
  * replies to several (`gather`).
  */
 export type Suspension =
-  | { readonly type: 'sleep'; readonly delay: Micros | Arrivals }
+  | { readonly type: 'sleep'; readonly delay: Delay | Arrivals }
   | { readonly type: 'answer'; readonly call: number; readonly timeout: Micros }
   | {
       readonly type: 'answers'

@@ -50,7 +50,7 @@ export interface LayoutBatch {
   readonly needsOrders?: boolean
   /**
    * The history variables of properties, each with the index of its property. Absent in
-   * checkpoints.
+   * older checkpoints.
    */
   readonly memories?: readonly (readonly [property: number, memory: object])[]
 }
@@ -97,8 +97,8 @@ export class Audit {
     needsOrders: false,
   }
   private hasSkippedCombinations = false
-  private hasCheckedIdentity = false
-  private hasSampled = false
+  /** The number of transitions when they were last sampled. */
+  private sampledCount = -1
 
   constructor(model: CheckedModel) {
     this.model = model
@@ -116,11 +116,12 @@ export class Audit {
     // The audit's handler executions must not count towards the search's.
     const { runs } = runner
     const unsound = withDeterminismGuard(() => {
-      this.sampleHandlers()
+      const hasNewTransitions = this.sampledCount < this.local.transitions.size
+      this.sampledCount = this.local.transitions.size
+      if (hasNewTransitions) this.sampleHandlers()
       const found = this.checkLayouts()
       if (found !== null) return found
-      if (!this.hasCheckedIdentity) checkIdentity(this.model, this.isSameOutcome.bind(this))
-      this.hasCheckedIdentity = true
+      if (hasNewTransitions) checkIdentity(this.model, this.isSameOutcome.bind(this))
       return this.checkSymmetry()
     })
     runner.runs = runs
@@ -136,8 +137,24 @@ export class Audit {
       [localLayouts, envelopeLayouts].some(({ skipped }) => skipped[this.variants]) ||
       memories.some(({ layouts }) => layouts.skipped.layouts)
     const gaps: Gap[] = configurations.hasSkippedLoopback ? ['loopback'] : []
+    if (this.local.rules.keepsLayouts) return gaps
     if (this.hasSkippedCombinations || isPartial) gaps.push('layouts')
+    if (this.allLayouts.some((layouts) => layouts.hasSealedValueChanged)) gaps.push('resumed')
     return gaps
+  }
+
+  private get allLayouts() {
+    const { locals, envelopes } = this.local
+    return [locals, envelopes, ...this.model.system.memories].map(({ layouts }) => layouts)
+  }
+
+  /**
+   * Continues the audit of a checkpoint. The steps before it are not stored, but were audited in
+   * all of these layouts. That stays sufficient until one of their values gets a new layout.
+   */
+  resume(saved: LayoutBatch): void {
+    this.importLayouts({ ...saved, needsOrders: true })
+    for (const layouts of this.allLayouts) layouts.seal()
   }
 
   /** Returns the layouts seen since the previous call, for other threads or a checkpoint. */
@@ -170,8 +187,6 @@ export class Audit {
   }
 
   private sampleHandlers(): void {
-    if (this.hasSampled) return
-    this.hasSampled = true
     const { local } = this
     const counts = new Map<string, number>()
     for (let transition = 0; transition < local.transitions.size; transition++) {

@@ -1,13 +1,7 @@
 /**
- * For each way in which a model-checking search or its audit (the check that merging states was
- * valid) can be incomplete (a `Gap`), what the verdict then assumes.
+ * A way in which a search or its audit can be incomplete.
+ * - `layouts`: there were too many layouts to audit them all.
+ * - `resumed`: the steps before a checkpoint were not audited in every layout.
+ * - `loopback`: surplus copies of a node's message to itself were left out.
  */
-export const assumptions = {
-  layouts: 'nothing depends on the order of keys: there are too many orders to try them all',
-  resumed:
-    'the steps before the checkpoint do not depend on the order of keys or on symmetric names: only later ones were audited',
-  loopback:
-    'two queued copies of a message from a node to itself are enough: further ones were left out',
-} as const
-
-export type Gap = keyof typeof assumptions
+export type Gap = 'layouts' | 'resumed' | 'loopback'

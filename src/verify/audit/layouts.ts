@@ -65,6 +65,9 @@ export class Layouts<Value extends Sharing> {
   readonly all: Value[] = []
   /** Whether a layout, or even a shape, has been left out because its value has too many. */
   readonly skipped = { layouts: false, shapes: false }
+  /** Whether a value that was known at `seal` has been seen in a new layout since. */
+  hasSealedValueChanged = false
+  private sealedCount = 0
   private readonly contents: (value: Value) => unknown
   private readonly entries: Entry<Value>[] = []
 
@@ -113,6 +116,11 @@ export class Layouts<Value extends Sharing> {
     return this.entries.some(({ values }, id) => this.getShapes(id).length < values.length)
   }
 
+  /** Marks the layouts of all values so far as final. */
+  seal(): void {
+    this.sealedCount = this.entries.length
+  }
+
   /** Records a value's layout. Returns true if it is new and kept. */
   add(id: number, value: Value): boolean {
     const entry = this.entries[id]
@@ -133,6 +141,7 @@ export class Layouts<Value extends Sharing> {
     const text = describe(value)
     if (entry.layoutKeys.has(text)) return false
     entry.layoutKeys.add(text)
+    this.hasSealedValueChanged ||= id < this.sealedCount
     if (entry.values.length >= exhaustiveMax) {
       const list = (layout: Value) => listFeatures(this.contents(layout), layout)
       entry.features ??= new Set(entry.values.flatMap(list))

@@ -22,12 +22,11 @@ export function findLivenessViolations(
   counterexamples: Counterexample[]
   unsettled: Record<string, ExhaustedBound | BlockingBound>
 } {
-  const { graph, exhausted, model } = search
+  const { graph, exhausted, isComplete, model } = search
   const counterexamples: Counterexample[] = []
   const unsettled: Record<string, ExhaustedBound | BlockingBound> = {}
   if (graph === null) return { counterexamples, unsettled }
   // Liveness is not checked if the search was cut short for another reason, such as a violation.
-  const isComplete = exhausted === null && search.queued === 0
   const isBounded = exhausted === 'depth' || exhausted === 'states' || exhausted === 'walks'
   const getAction = (step: number) => graph.actionsById[graph.actions.items[step]!]!
   for (const { property, type, lasso, blockingBound } of isComplete || isBounded

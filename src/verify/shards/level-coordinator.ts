@@ -1,3 +1,4 @@
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { VerifyBounds } from '../../simulator/simulation/scenario/verify-bounds.ts'
 import type { LayoutBatch, UnsoundReduction } from '../audit/audit.ts'
 import type { Gap } from '../audit/gaps.ts'
@@ -52,6 +53,8 @@ export interface SavedLevels {
   readonly layouts?: LayoutBatch
   /** The cases that the search or its audit did not cover; absent in older checkpoints. */
   readonly gaps?: readonly Gap[]
+  /** Whether all steps so far have passed the audit; absent in older checkpoints. */
+  readonly isAudited?: boolean
 }
 
 /**
@@ -85,7 +88,7 @@ export class LevelCoordinator {
   statesPerRound = 1024
 
   private readonly bounds: VerifyBounds
-  private readonly expected: ReadonlySet<string>
+  private readonly scenario: Scenario
   /** The depth of the states being found. */
   private level = 0
   /** Whether all states at that depth have been found. */
@@ -93,6 +96,8 @@ export class LevelCoordinator {
   /** The number of states at each depth. */
   private readonly levelSizes: number[] = []
   private isPaused = false
+  /** Whether the search was resumed from a checkpoint, or audited for one. */
+  private hasCheckpoint = false
   /** The counts from the checkpoint that this search resumed. */
   private restoredCounts: Pick<
     LevelCoordinator,
@@ -114,20 +119,22 @@ export class LevelCoordinator {
     reached: [],
   }
 
-  /**
-   * @param expected the properties that are expected to be violated
-   * @param firstShard the shard on this thread
-   */
-  constructor(bounds: VerifyBounds, expected: ReadonlySet<string>, firstShard: Shard) {
+  /** @param firstShard the shard on this thread */
+  constructor(scenario: Scenario, bounds: VerifyBounds, firstShard: Shard) {
     this.firstShard = firstShard
     this.scheduler = new RoundScheduler(firstShard.visited)
     this.bounds = bounds
-    this.expected = expected
+    this.scenario = scenario
   }
 
   get progress(): VerifyProgress {
     const { generated, unchanged, states, queued, depth, bytes, levelSizes } = this
     return { generated, unchanged, states, queued, depth, bytes, walks: null, levels: levelSizes }
+  }
+
+  /** Whether every state has been expanded. */
+  get isComplete(): boolean {
+    return this.queued === 0 && this.exhausted === null
   }
 
   /** The properties violated or reached at earlier depths. */
@@ -150,11 +157,10 @@ export class LevelCoordinator {
     this.isPaused = false
     for (;;) {
       if ((this.isLevelDone && this.isOver()) || this.exhausted !== null) {
-        const { unsound, gaps } = yield* this.scheduler.audit(this.exhausted !== null)
-        this.unsound = unsound
-        for (const gap of gaps) this.gaps.add(gap)
+        yield* this.audit(this.exhausted !== null)
         return true
       }
+      if (this.unsound !== null) return true
       if (this.isPaused) return false
       const level = this.isLevelDone
         ? { ...this.known, levelStart: this.firstShard.visited.allocated }
@@ -164,6 +170,22 @@ export class LevelCoordinator {
       this.aggregate(yield* this.scheduler.expand(level, this.statesPerRound))
       if (!this.isLevelDone && isOutOfMemory(this.bounds, this.bytes)) this.exhausted ??= 'memory'
     }
+  }
+
+  /** @param mayResume Whether a checkpoint may follow; see `RoundScheduler.audit`. */
+  private *audit(mayResume: boolean): Coordination<void> {
+    this.hasCheckpoint ||= mayResume
+    const { unsound, gaps } = yield* this.scheduler.audit(mayResume)
+    this.unsound ??= unsound
+    for (const gap of gaps) this.addGap(gap)
+  }
+
+  /**
+   * A checkpoint makes the audit try every order of keys, even if no code reads it. A search
+   * without a checkpoint may then have no gap, and is much cheaper than one without merging.
+   */
+  private addGap(gap: Gap): void {
+    this.gaps.add(gap === 'layouts' && this.hasCheckpoint ? 'resumed' : gap)
   }
 
   /** Creates the requests with which `otherCount` more shards join a paused single-shard search. */
@@ -180,8 +202,12 @@ export class LevelCoordinator {
     }))
   }
 
-  /** Collects the visited and queued states of all shards, for a checkpoint. */
+  /**
+   * Collects the visited and queued states of all shards, for a checkpoint. That omits the steps
+   * taken so far, so they are audited now, unless the end of the search has done that.
+   */
   *snapshot(): Coordination<SearchSnapshot> {
+    if (this.exhausted === null) yield* this.audit(true)
     // `part: true` requests each shard's queued states.
     const replies = yield* this.scheduler.broadcast(() => ({ part: true }))
     this.aggregate(replies)
@@ -204,7 +230,7 @@ export class LevelCoordinator {
       this
     const [violations, reached] = [[...this.violations], [...this.reached]]
     const levels = [...this.levelSizes]
-    const { local } = this.firstShard.system
+    const { local, memories } = this.firstShard.system
     return {
       violations,
       reached,
@@ -218,12 +244,15 @@ export class LevelCoordinator {
       level,
       isLevelDone,
       levels,
-      // Of node states, and of messages.
       layouts: {
         locals: [...local.locals.layouts.all],
         envelopes: [...local.envelopes.layouts.all],
+        memories: memories.flatMap(({ layouts }, index) =>
+          layouts.all.map(({ memory }) => [index, memory] as const),
+        ),
       },
-      gaps: [...new Set([...this.gaps, ...this.firstShard.audit.gaps])],
+      gaps: [...this.gaps],
+      isAudited: this.unsound === null,
     }
   }
 
@@ -256,9 +285,10 @@ export class LevelCoordinator {
     this.depth = depth
     this.level = level
     this.isLevelDone = isLevelDone
-    for (const gap of saved.gaps ?? []) this.gaps.add(gap)
-    this.gaps.add('resumed')
-    if (saved.layouts !== undefined) this.firstShard.audit.importLayouts(saved.layouts)
+    this.hasCheckpoint = true
+    for (const gap of saved.gaps ?? []) this.addGap(gap)
+    if (saved.isAudited) this.firstShard.audit.resume(saved.layouts!)
+    else this.gaps.add('resumed')
     this.firstShard.restore(parts, this.known)
   }
 
@@ -306,7 +336,8 @@ export class LevelCoordinator {
 
   /** Whether the state space is exhausted, the verdict is certain, or a bound is reached. */
   private isOver(): boolean {
-    const isFinished = this.queued === 0 || isVerdictCertain(this.violations, this.expected)
+    const isFinished =
+      this.queued === 0 || isVerdictCertain(this.scenario, this.violations, this.reached.length)
     if (isFinished) this.exhausted = null
     else this.checkBounds()
     return isFinished || this.exhausted !== null

@@ -46,7 +46,9 @@ describe('small clusters of Raft', () => {
     { tags: 'long' },
     async (name, property, depth) => {
       const scenario = await loadScenario(name)
-      expect(verify(scenario).violations).toMatchObject([{ property, depth, replays: true }])
+      expect(verify(scenario, { bounds: { depth } }).violations).toMatchObject([
+        { property, depth, replays: true },
+      ])
       expect(
         verify(correctTwin(scenario, rules), { bounds: { depth: depth + 2 } }).violations,
       ).toEqual([])

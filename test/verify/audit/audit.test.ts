@@ -58,7 +58,7 @@ const collector = (count, close = () => {}, add = (state, from) => (state.seen[f
 const offers = (count) => cluster(count, sender('collector', { type: 'offer' }))
 
 /** Searches to a depth, and goes on from a checkpoint. */
-function resume(subject, depth) {
+function resume(subject, depth, savedFields = {}, options = {}) {
   const follow = ({ shard }, course) => {
     let next = course.next()
     while (!next.done) next = course.next([shard.execute(next.value[0])])
@@ -69,8 +69,8 @@ function resume(subject, depth) {
   follow(before, before.levels.rounds())
   const parts = [follow(before, before.levels.snapshot())]
   const saved = structuredClone({ parts, levels: before.levels.save() })
-  const after = createShardedSearch(subject, {})
-  after.levels.restore(saved.levels, saved.parts)
+  const after = createShardedSearch(subject, options)
+  after.levels.restore({ ...saved.levels, ...savedFields }, saved.parts)
   follow(after, after.levels.rounds())
   return after.conclude()
 }
@@ -237,27 +237,44 @@ describe('a search in which the order of keys matters', () => {
     })
   })
 
-  const unordered = (count, close = (state) => (state.result = Object.keys(state.seen).length)) => {
+  const unordered = (
+    count,
+    close = (state) => (state.result = Object.keys(state.seen).length),
+    bounds = {},
+  ) => {
     const kind = collector(count, close)
     const holds = [always('few', kind, ([state]) => state.count <= count)]
-    return verify(createScenario({ nodes: { ...offers(count), collector: kind() }, holds }))
+    return verify(createScenario({ nodes: { ...offers(count), collector: kind() }, holds }), {
+      bounds,
+    })
   }
 
-  it('assumes nothing if a second search can try all orders, and keeps the counts of the first', () => {
+  it('keeps the counts of the first search if a second one with all orders agrees', () => {
     const verification = unordered(5)
     expect(verification).toMatchObject({ verdict: 'verified', states: 33 })
-    expect(verification.assumptions).toBeUndefined()
   })
 
-  it('assumes nothing about orders that no code reads', () => {
-    const { verdict, assumptions } = unordered(7, () => {})
-    expect([verdict, assumptions]).toEqual(['verified', undefined])
+  it('needs no second search for orders that no code reads', () => {
+    expect(unordered(7, () => {}, { states: 200 }).verdict).toBe('verified')
   })
 
-  it('states its assumption if there are too many orders for that', { tags: 'long' }, () => {
-    expect(unordered(7)).toMatchObject({
-      verdict: 'verified',
-      assumptions: [expect.stringContaining('order of keys')],
+  it('searches without merging for as long as it takes', { tags: 'long' }, () => {
+    const kind = collector(
+      7,
+      (state) => (state.result = Object.keys(state.seen).slice(0, 3).join()),
+    )
+    const holds = [always('another order', kind, ([{ result }]) => result !== 'n5,n2,n7')]
+    expect(
+      verify(createScenario({ nodes: { ...offers(7), collector: kind() }, holds })).verdict,
+    ).toBe('violated')
+  })
+
+  it('is undecided if the search without merging exhausts a bound', () => {
+    expect(unordered(5, undefined, { states: 100 })).toMatchObject({
+      verdict: 'undecided',
+      verdicts: { few: 'undecided' },
+      exhausted: 'states',
+      repeated: expect.stringContaining('order of keys'),
     })
   })
 
@@ -280,15 +297,21 @@ describe('a search in which the order of keys matters', () => {
     expect(shards.conclude().verdict).toBe('violated')
   })
 
-  it('states its assumption if a large search was resumed', { tags: 'long' }, () => {
-    const kind = collector(14, undefined, () => {})
-    const holds = [always('few', kind, ([{ count }]) => count <= 14)]
-    expect(
-      resume(createScenario({ nodes: { ...offers(14), collector: kind() }, holds }), 2),
-    ).toMatchObject({
-      verdict: 'verified',
-      assumptions: [expect.stringContaining('before the checkpoint')],
-    })
+  it.each([
+    { isAudited: true, verdict: 'verified' },
+    { isAudited: undefined, verdict: 'undecided' },
+  ])('repeats a resumed search only if its checkpoint was not audited: %o', (expected) => {
+    const kind = collector(4, undefined, () => {})
+    const holds = [always('few', kind, ([{ count }]) => count <= 4)]
+    const subject = createScenario({ nodes: { ...offers(4), collector: kind() }, holds })
+    // Only a repeated search polls `stop`.
+    const { verdict } = resume(
+      subject,
+      2,
+      { isAudited: expected.isAudited },
+      { stop: () => 'time' },
+    )
+    expect(verdict).toBe(expected.verdict)
   })
 
   it.each([2, 3])('finds it, and merges what may be merged, in %i threads', (count) => {
@@ -527,7 +550,7 @@ it('with healAt 0, requires a goal only once, as a run does', () => {
   ])
 })
 
-it('reports the assumption if it drops a third copy of a self-addressed message', () => {
+it('is undecided if it drops a third copy of a self-addressed message', () => {
   const kind = defineNode('collector', {
     initial: () => ({ isDone: false }),
     on: {
@@ -539,10 +562,10 @@ it('reports the assumption if it drops a third copy of a self-addressed message'
     nodes: { ...offers(1), collector: kind() },
     holds: [always('any', kind, () => true)],
   })
-  expect(verify(subject).assumptions).toBeUndefined()
+  expect(verify(subject).verdict).toBe('verified')
   expect(verify(subject, { bounds: { network: 'set' } })).toMatchObject({
-    verdict: 'verified',
-    assumptions: [expect.stringContaining('to itself')],
+    verdict: 'undecided',
+    exhausted: 'loopback',
   })
 })
 

@@ -7,7 +7,7 @@
 import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Arrivals } from '../arrivals.ts'
-import type { AnyMessage, Caller, NodeId, Wait } from '../context.ts'
+import type { AnyMessage, Caller, Delay, NodeId, Wait } from '../context.ts'
 
 /** What the blocking operations need from a context. */
 export interface WaitContext {
@@ -25,9 +25,10 @@ export interface Received {
   message: AnyMessage
 }
 
-export function* sleep(ctx: WaitContext, waitId: number, delay: Micros | Arrivals): Wait<void> {
+export function* sleep(ctx: WaitContext, waitId: number, delay: Delay | Arrivals): Wait<void> {
   ctx.startWait(waitId)
   if (typeof delay === 'number') validateWait(delay, 'ctx.sleep(delay)')
+  else if (Array.isArray(delay)) for (const end of delay) validateWait(end, 'ctx.sleep([min, max])')
   yield { type: 'sleep', delay }
 }
 

@@ -326,7 +326,7 @@ export class InstanceContext
   // A wait created without `yield*` never starts. Creation and start are both tracked to detect
   // this.
 
-  sleep(delay: Micros | Arrivals): Wait<void> {
+  sleep(delay: Delay | Arrivals): Wait<void> {
     return waits.sleep(this, this.trackWait(operationIndexes.sleep), delay)
   }
 

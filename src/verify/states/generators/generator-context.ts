@@ -1,6 +1,13 @@
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { Arrivals } from '../../../simulator/node/arrivals.ts'
-import type { AnyMessage, Connection, Disk, NodeId, Wait } from '../../../simulator/node/context.ts'
+import type {
+  AnyMessage,
+  Connection,
+  Delay,
+  Disk,
+  NodeId,
+  Wait,
+} from '../../../simulator/node/context.ts'
 import {
   operationIndexes,
   type UnstartedWaits,
@@ -26,6 +33,8 @@ export class GeneratorContext extends RecordingContext implements waits.WaitCont
   /** Tracks the waits that were created but not yet started, to detect a missing `yield*`. */
   unstartedWaits!: UnstartedWaits
 
+  protected override readonly randomDelayCall = 'yield* ctx.sleep([min, max])'
+
   /** One object for all steps, because a generator may keep it in a variable. */
   private readonly replayableDisk: Disk = {
     append: (file, bytes) => this.replayed !== null || super.disk.append(file, bytes),
@@ -50,7 +59,7 @@ export class GeneratorContext extends RecordingContext implements waits.WaitCont
     else this.effects.sent.push({ to, message })
   }
 
-  sleep(delay: Micros | Arrivals): Wait<void> {
+  sleep(delay: Delay | Arrivals): Wait<void> {
     return waits.sleep(this, this.trackWait(operationIndexes.sleep), delay)
   }
 

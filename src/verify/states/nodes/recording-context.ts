@@ -81,6 +81,8 @@ export class RecordingContext implements Context, SameKindCheck {
   connections: ModelConnections | null = null
   /** Whether outputs are effects. If no property reads them, they would only add steps. */
   recordsOutputs = false
+  /** How this kind of node waits for a random time, for error messages. */
+  protected readonly randomDelayCall: string = 'ctx.after([min, max], …)'
   private readonly spec: NodeSpec
   private readonly specs: readonly NodeSpec[]
   private readonly locations: readonly Location[]
@@ -141,14 +143,14 @@ export class RecordingContext implements Context, SameKindCheck {
     if (this.time !== null) return this.time
     throw this.reportUnsupported(
       feature,
-      'no time passes: any timer may fire at any moment. Decide by timers alone, or let time pass with verify: { clock: { tick: ms(50), until: ms(500) } }',
+      'no time passes: any timer may fire at any moment. Decide by timers or sleeps alone, or let time pass with verify: { clock: { tick: ms(50), until: ms(500) } }',
     )
   }
 
   get random(): Random {
     throw this.reportUnsupported(
       'ctx.random',
-      'the model checker does not explore random choices. For a random delay write ctx.after([min, max], …); let other choices be drawn by operations, or be different nodes',
+      `the model checker does not explore random choices. For a random delay write ${this.randomDelayCall}; let other choices be drawn by operations, or be different nodes`,
     )
   }
 
@@ -252,7 +254,7 @@ export class RecordingContext implements Context, SameKindCheck {
     if (typeof delay === 'object' && 'type' in delay)
       throw this.reportUnsupported(
         `arrivals at a rate (${delay.type})`,
-        'the model checker explores possibilities, not rates. Write ctx.after([min, max], …)',
+        `the model checker explores possibilities, not rates. Write ${this.randomDelayCall}`,
       )
     const duration: DurationRange =
       typeof delay === 'number' ? [delay, delay] : [delay[0], delay[1]]
@@ -326,7 +328,7 @@ export class RecordingContext implements Context, SameKindCheck {
 
   private reportUnsupported(feature: string, reason: string): UsageError {
     this.unsupportedError ??= new UsageError(
-      `Expected the handlers of '${this.spec.kind}' not to use ${feature} when they are verified, as ${reason}.`,
+      `Expected the code of '${this.spec.kind}' not to use ${feature} when it is verified, as ${reason}.`,
     )
     return this.unsupportedError
   }

@@ -365,7 +365,7 @@ it('the model checker rejects membership changes', () => {
     on: {},
   })
   expect(searched({ a: leaver() })).toThrow(
-    "Expected the handlers of 'leaver' not to use ctx.removeNode when they are verified, as the model checker cannot add or remove nodes. Add a node option that skips the call.",
+    "Expected the code of 'leaver' not to use ctx.removeNode when it is verified, as the model checker cannot add or remove nodes. Add a node option that skips the call.",
   )
 })
 

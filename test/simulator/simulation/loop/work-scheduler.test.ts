@@ -255,7 +255,7 @@ describe('misuse of ctx.work', () => {
   it('includes calling it under the model checker', () => {
     const nodes = { w: worker({ costs: three }) }
     const world = scenario({ title: 'Work', nodes, until: seconds(1), verify: {} })
-    expect(() => verify(world)).toThrow("Expected the handlers of 'worker' not to use ctx.work")
+    expect(() => verify(world)).toThrow("Expected the code of 'worker' not to use ctx.work")
   })
 })
 
