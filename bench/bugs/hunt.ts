@@ -1,9 +1,8 @@
-import { GuidedRunScheduler } from '../../src/explore/guided/guided-run-budget.ts'
+import { Campaign } from '../../src/explore/campaign.ts'
 import type { StrategyName } from '../../src/explore/guided/strategy-names.ts'
 import type { Violation } from '../../src/simulator/simulation/properties/violation.ts'
 import type { Plan } from '../../src/simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'
-import { simulate } from '../../src/simulator/simulation/simulate.ts'
 
 /** The result of a search for a violation. */
 export interface SearchResult {
@@ -25,26 +24,16 @@ export function searchForViolation(
   options: { readonly first: number; readonly seeds: number; readonly stop: () => boolean },
 ): SearchResult {
   const { first, seeds, stop } = options
-  const guidedRuns = new GuidedRunScheduler(scenario)
-  let events = 0
-  let count = 0
-  while (count < seeds && !stop()) {
-    const run = simulate(scenario, { seed: first + count })
-    events += run.events
-    count++
-    guidedRuns.recordRun(run)
-    const failing =
-      run.violations.length > 0
-        ? run
-        : strategy === 'adversary'
-          ? guidedRuns.runWithinBudget(first)
-          : null
-    if (failing !== null)
-      return {
-        seeds: count,
-        events: events + guidedRuns.events,
-        found: { plan: failing.plan, violation: failing.violations[0]! },
-      }
+  const campaign = new Campaign(scenario)
+  for (let count = 0; count < seeds && campaign.failures.length === 0 && !stop(); count++) {
+    campaign.runSeeds([first + count])
+    if (strategy === 'adversary') campaign.runGuided(first)
   }
-  return { seeds: count, events: events + guidedRuns.events, found: null }
+  const { batch, failures } = campaign
+  const [failure] = failures
+  return {
+    seeds: batch.seeds,
+    events: batch.events + batch.eventsOfGames,
+    found: failure ? { plan: failure.runs[0]!.plan, violation: failure.violation } : null,
+  }
 }

@@ -3,19 +3,20 @@
 // modules with all other runs, so the first run is repeated before and after the others, and a
 // failing run before it is reported. A plan is all inputs of a run: seed, faults and workload.
 
-import { batchFromRun, emptyBatch, evaluateBatch, mergeBatches } from '../explore/batch.ts'
+import type { Batch } from '../explore/batch.ts'
+import { Campaign, formatSeedCount, listSeeds, listUnmetExpectations } from '../explore/campaign.ts'
 import { hasAimableFaults } from '../explore/guided/allowed-faults.ts'
-import { GuidedRunScheduler } from '../explore/guided/guided-run-budget.ts'
 import { formatRunName } from '../explore/guided/run-name.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { seconds } from '../simulator/kernel/time.ts'
-import { type Plan, planOf, validatePlan } from '../simulator/simulation/scenario/plan.ts'
-import { type Run, Simulation } from '../simulator/simulation/simulation.ts'
+import { planOf, validatePlan } from '../simulator/simulation/scenario/plan.ts'
+import { type Run, Simulation, type SimulationOptions } from '../simulator/simulation/simulation.ts'
 import { requireSameRun } from './determinism-check.ts'
 import type { FailureFiles } from './failure-files.ts'
 import { printOutput, reportFailure } from './failure-report.ts'
 import { detectSavedReferences } from './globals/saved-references.ts'
 import { type InlineScenario, terminationName } from './inline-scenario.ts'
+import type { OutputLine } from './run-state.ts'
 import type { SimulatedOptions } from './simulated-options.ts'
 
 export class InlineCampaign {
@@ -41,36 +42,40 @@ export class InlineCampaign {
     const isSingleRun = seed !== undefined || plan !== undefined
     if (!isSingleRun) this.replaySavedFailures()
 
-    const firstPlan = plan ?? planOf(scenario, seed ?? firstSeed)
-    inline.keepsOutput = true
-    const first = this.execute(firstPlan, true)
-    const { output } = inline.latestRun.state
-    inline.keepsOutput = false
-    this.requirePass(first, plan === undefined ? describeSeed(first) : 'The given plan fails.')
-    this.requireRepeatable(first)
-    const { trace: _, ...firstWithoutTrace } = first
-    const runs: Run[] = [firstWithoutTrace]
-    if (!isSingleRun) {
-      for (let next = firstSeed + 1; next <= lastSeed; next++) {
-        const run = this.execute(planOf(scenario, next))
-        this.requirePass(run, describeSeed(run))
-        runs.push(run)
-      }
+    const runs: Run[] = []
+    let first: Run | undefined
+    let output: OutputLine[] | null = null
+    const campaign = new Campaign(scenario, (runOptions) => {
+      const isFirst = first === undefined
+      inline.keepsOutput = isFirst
+      const run = this.execute({ ...runOptions, record: isFirst })
+      inline.keepsOutput = false
+      if (isFirst) output = inline.latestRun.state.output
+      this.requirePass(run, plan === undefined ? describeSeed(run) : 'The given plan fails.')
+      if (isFirst) this.requireRepeatable(run)
+      first ??= run
+      const { trace: _, ...withoutTrace } = run
+      runs.push(isFirst ? withoutTrace : run)
+      return run
+    })
+    if (isSingleRun) campaign.run(plan ?? planOf(scenario, seed!))
+    else {
+      campaign.runSeeds(listSeeds(firstSeed, lastSeed))
       if (runs.length > 1) {
-        requireSameRun(first, this.execute(firstPlan, true))
-        this.searchWithGuidance(runs, firstSeed)
+        requireSameRun(first!, this.execute({ plan: first!.plan, record: true }))
+        this.runGuided(campaign, firstSeed)
       }
-      this.requireMeaningfulPass(runs)
+      this.requireMeaningfulPass(campaign.batch, runs)
     }
     printOutput(output)
     return runs
   }
 
   /** @throws UsageError if a node misused the API or reached the real world. */
-  private execute(plan: Plan, record = false): Run {
+  private execute(runOptions: SimulationOptions): Run {
     const { inline, options } = this
     const deepHash = options.deepHash === false ? false : 'exact'
-    const run = new Simulation(inline.scenario, { plan, record, deepHash }).run()
+    const run = new Simulation(inline.scenario, { ...runOptions, deepHash }).run()
     // `refusal` is a usage error, such as real I/O; `failure` is an error that the test threw.
     const { refusal, failure } = inline.latestRun.state
     if (refusal !== null) throw refusal
@@ -82,7 +87,7 @@ export class InlineCampaign {
   private requireRepeatable(run: Run): void {
     requireSameRun(
       run,
-      detectSavedReferences(() => this.execute(run.plan, true)),
+      detectSavedReferences(() => this.execute({ plan: run.plan, record: true })),
     )
   }
 
@@ -112,52 +117,36 @@ export class InlineCampaign {
           `The saved failure ${path} no longer fits this test; delete it. ${error.message}`,
         )
       }
-      this.requirePass(this.execute(plan), `The saved failure ${path} still fails.`, true)
+      this.requirePass(this.execute({ plan }), `The saved failure ${path} still fails.`, true)
     }
   }
 
-  /** Follows the seeds with runs that choose faults by observing the nodes. */
-  private searchWithGuidance(runs: readonly Run[], firstSeed: number): void {
+  private runGuided(campaign: Campaign, firstNumber: number): void {
     const { inline } = this
     // The faults that guided runs add for real programs do not affect async nodes.
     if (!hasAimableFaults(inline.scenario)) return
-    const scheduler = new GuidedRunScheduler(inline.scenario)
-    for (const run of runs) scheduler.recordRun(run)
     inline.exposesValues = true
-    const failing = scheduler.runWithinBudget(firstSeed)
+    campaign.runGuided(firstNumber)
     inline.exposesValues = false
-    if (failing === null) return
-    const origin = `None of ${runs.length} seeds fails, but ${formatRunName(failing.plan.seed)} does.`
-    const repeated = this.execute(failing.plan)
+    const failing = campaign.failures[0]?.runs[0]
+    if (failing === undefined) return
+    const origin = `None of ${campaign.batch.seeds} seeds fails, but ${formatRunName(failing.plan.seed)} does.`
+    const repeated = this.execute({ plan: failing.plan })
     // The summaries of values enter a deep hash only, so compare the outcomes alone.
     requireSameRun({ ...failing, hash: repeated.hash }, repeated)
     this.requirePass(repeated, origin)
   }
 
   /** Fails a test whose properties are unmet across all seeds, or whose runs checked nothing. */
-  private requireMeaningfulPass(runs: readonly Run[]): void {
+  private requireMeaningfulPass(batch: Batch, runs: readonly Run[]): void {
     const { scenario } = this.inline
-    // A batch aggregates property results over runs. `open` properties are undecided, and a
-    // judgement's `sentence` explains the result.
-    const batches = runs.map((run) => batchFromRun(scenario, run))
-    const verdict = evaluateBatch(scenario, mergeBatches(emptyBatch(scenario), ...batches))
-    const seeds = runs.length === 1 ? '1 seed' : `${runs.length} seeds`
-    const problems = [
-      ...[...verdict.violated, ...verdict.open].map(
-        (name) => `'${name}' is not met over ${seeds}: ${verdict.judgements[name]?.sentence}.`,
-      ),
-      ...verdict.notReached.map((name) => `'${name}' was not reached in ${seeds}.`),
-    ]
-    const declared = scenario.holds.filter(({ name }) => name !== terminationName)
-    if (declared.length > 0 && declared.every(({ name }) => verdict.notExercised.includes(name)))
-      problems.push(
-        `No property under holds was exercised in ${seeds}, so they hold only vacuously.`,
-      )
+    const holds = scenario.holds.filter(({ name }) => name !== terminationName)
+    const problems = listUnmetExpectations({ ...scenario, holds }, batch, 'some')
     const hasTimedFaults = scenario.faults.some((source) => !('when' in source))
     const meetsFault = ({ plan, endedAt }: Run) => plan.faults.some(({ at }) => at <= endedAt)
     if (hasTimedFaults && runs.length > 1 && !runs.some(meetsFault))
       problems.push(
-        `The test finished before its first fault in all ${seeds}. Make faults more frequent, set healAt near the test's duration, or make the test longer.`,
+        `The test finished before its first fault in all ${formatSeedCount(runs.length)}. Make faults more frequent, set healAt near the test's duration, or make the test longer.`,
       )
     if (problems.length > 0) throw new Error(problems.join('\n'))
   }

@@ -22,7 +22,7 @@ export interface FailingPlan {
   /** A sentence that describes how the failure was found, such as how many seeds fail. */
   readonly found?: string
   /** Whether the plan's seed alone reproduces it. */
-  readonly isOfSeed: boolean
+  readonly isOfSeed?: boolean
   /** Finds further failures. The one that shrinks best is reported. */
   readonly others?: ShrinkOptions['others']
   /** Whether the scenario itself declares the property. */

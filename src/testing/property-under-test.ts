@@ -27,7 +27,7 @@ export function resolveProperty(
   }
   if (typeof propertyOrName?.monitor !== 'function')
     throw new UsageError(
-      `Expected a property, made by always(…), eventually(…), linearizable(…), …, or its name, got ${JSON.stringify(propertyOrName)}.`,
+      `Expected a property, made by always(…), eventually(…), linearizable(…), …, or its name, got ${JSON.stringify(propertyOrName)}. To check all properties, name none.`,
     )
   if (propertyOrName.type === 'sometimes')
     throw new UsageError(
@@ -50,6 +50,15 @@ export function withOnlyProperty(scenario: Scenario, property: Property): Scenar
     ({ name }) => name === noCrash.name && name !== property.name,
   )
   return { ...scenario, holds: [property], violates: crashes, reaches: [] }
+}
+
+/** Returns the name of the first violated property that the scenario does not expect to fail. */
+export function findUnexpectedViolation(
+  { violates }: Scenario,
+  { violations }: Run,
+): string | undefined {
+  return violations.find(({ property }) => !violates.some(({ name }) => name === property))
+    ?.property
 }
 
 /** The result of a run that checked a single property. */

@@ -73,7 +73,7 @@ export function findFailingSavedFailure(
     }
     if (replayed === null || replayed.finding === 'upheld' || !failsTest(replayed)) continue
     if (replayed.finding === 'undecided')
-      return { message: formatUndecided(failure.property, `The saved failure ${path}`) }
+      return { message: formatUndecided(`The saved failure ${path}`) }
     const caveat = isCertain
       ? ''
       : ` It was saved for '${failure.scenario}'. If that is another scenario, pass { corpus: false } or another corpus.`
@@ -151,37 +151,6 @@ function getScenarioFileHint(
     : { scenarioFile: relative(process.cwd(), path) }
 }
 
-/** Explains why a run is inconclusive for a property. */
-export function formatUndecided(property: string, subject: string): string {
-  return `${subject} could not be decided: '${property}' was not violated, but the run stopped early or the checker ran out of budget.`
-}
-
-/** The information that the command line needs to find and replay a saved failure. */
-export interface SaveTarget {
-  readonly scenario: Scenario
-  readonly name: string | null
-  /** Whether the scenario itself lists the property. */
-  readonly isDeclared: boolean
-}
-
-/**
- * @throws UsageError unless the command line could find the saved failure's scenario and property.
- */
-export function requireCorpus(
-  { scenario, name, isDeclared }: SaveTarget,
-  corpus: string | false | undefined,
-): void {
-  const { title } = scenario
-  if (corpus === false)
-    throw new UsageError(
-      'Expected a corpus to save failures in, got corpus: false with save: true.',
-    )
-  if (name === null)
-    throw new UsageError(
-      `Expected the name of a file that exports '${title}' by default, so that its failures can be saved: { file: 'my-scenario.ts', save: true }.`,
-    )
-  if (!isDeclared)
-    throw new UsageError(
-      `Expected a property that '${title}' lists under holds, so that a saved failure can be replayed by name; add it there.`,
-    )
+export function formatUndecided(subject: string): string {
+  return `${subject} could not be decided: nothing was violated, but the run stopped early or a checker ran out of budget.`
 }

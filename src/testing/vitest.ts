@@ -21,16 +21,19 @@ type Asymmetric = ReturnType<ExpectStatic['anything']>
 
 interface LightconeMatchers {
   /**
-   * Asserts that a property holds in a run, or in all seeds of a scenario, at least one of which
-   * must exercise it. A failure is shrunk and explained. With `token`, a failure encoded as a
-   * string, that failure is replayed instead of seeds.
+   * Asserts that a scenario passes as under `lightcone run`, and that its seeds exercise each
+   * property under `holds`; or that a run violates none of those. Given a property, checks only that
+   * one. A failure is shrunk and explained.
    *
    * @example
    * ```ts
+   * expect(lock).toUphold()
    * expect(lock).toUphold('mutual exclusion', { seeds: 200 })
    * ```
    */
-  toUphold: (property: Property | string, options?: UpholdOptions) => MatcherResult<this>
+  toUphold: (
+    ...args: [options?: UpholdOptions] | [property: Property | string, options?: UpholdOptions]
+  ) => MatcherResult<this>
   /** Asserts that a run's history, or a plain history, is linearizable with respect to `model`. */
   toBeLinearizable: <State, Input, Output>(
     model: Model<State, Input, Output>,

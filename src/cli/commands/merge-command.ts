@@ -1,13 +1,13 @@
 import { readdirSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { isFile, isFolder } from '../../corpus/project.ts'
-import {
-  Campaign,
-  type GenerationResult,
-  type ScenarioOutcome,
-} from '../../runner/campaign/campaign.ts'
 import { concatFindings, Dispatcher, type RangeFindings } from '../../runner/campaign/dispatcher.ts'
 import { LocalWorkers } from '../../runner/campaign/local-workers.ts'
+import {
+  type GenerationResult,
+  ParallelCampaign,
+  type ScenarioOutcome,
+} from '../../runner/campaign/parallel-campaign.ts'
 import { countSeeds } from '../../runner/campaign/seed-range.ts'
 import { findMatchingFiles } from '../../runner/distributed/code-version.ts'
 import { readShardResults, sliceKey } from '../../runner/distributed/shard-file.ts'
@@ -51,7 +51,7 @@ export async function mergeCommand(
   async function* outcomes(): AsyncGenerator<ScenarioOutcome> {
     for (const [scenarioIndex, loaded] of scenarios.entries()) {
       if (signal.aborted) return
-      const campaign = new Campaign(loaded, dispatcher, {
+      const campaign = new ParallelCampaign(loaded, dispatcher, {
         ...run,
         signal,
         stall,
@@ -83,7 +83,7 @@ export async function mergeCommand(
  * (`games`). If the generation was split across shards, its guided runs are executed here.
  */
 async function assembleGeneration(
-  campaign: Campaign,
+  campaign: ParallelCampaign,
   generation: AssignedGeneration,
   getShardResult: (firstSeed: number) => GenerationResult | undefined,
 ): Promise<GenerationResult> {

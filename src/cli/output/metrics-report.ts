@@ -1,6 +1,6 @@
 import { type Batch, evaluateBatch } from '../../explore/batch.ts'
 import { aggregateMetric, type MetricOverview } from '../../explore/metric-summary.ts'
-import type { ScenarioOutcome } from '../../runner/campaign/campaign.ts'
+import type { ScenarioOutcome } from '../../runner/campaign/parallel-campaign.ts'
 import { formatEstimate } from '../../simulator/checkers/distribution.ts'
 import type { DistributionVerdict } from '../../simulator/checkers/property.ts'
 import { formatQuantity } from '../../simulator/metrics/format-quantity.ts'

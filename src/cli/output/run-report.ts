@@ -2,7 +2,7 @@
 // scenario or folder, then a summary.
 
 import type { UnreadableFile } from '../../corpus/corpus.ts'
-import type { ScenarioOutcome } from '../../runner/campaign/campaign.ts'
+import type { ScenarioOutcome } from '../../runner/campaign/parallel-campaign.ts'
 import type { LoadedScenario } from '../../runner/loader/scenario-loader.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import type { TestResult } from '../reporters/test-result.ts'

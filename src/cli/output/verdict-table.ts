@@ -5,7 +5,7 @@ import { hasExpectedOutcome, isInconclusive, type SavedOutcome } from '../../cor
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { type Batch, evaluateBatch, type Failure, firstFailures } from '../../explore/batch.ts'
 import { formatRunName } from '../../explore/guided/run-name.ts'
-import type { ScenarioOutcome } from '../../runner/campaign/campaign.ts'
+import type { ScenarioOutcome } from '../../runner/campaign/parallel-campaign.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import { hasProperties } from '../../simulator/simulation/scenario/scenario.ts'

@@ -3,10 +3,8 @@
 // never from a clock, so a campaign gives the same results on any machine.
 
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import type { Run } from '../../simulator/simulation/simulation.ts'
 import type { Batch } from '../batch.ts'
 import { hasAimableFaults, listPrograms, supportsGuidedSearch } from './allowed-faults.ts'
-import { GuidedSearch } from './guided-search.ts'
 
 // CPU costs, in units of one event of an ordinary run. The overheads are per run. A guided event
 // costs more because it is observed.
@@ -63,50 +61,4 @@ function computeAllowance(scenario: Scenario, seedCount: number): number {
   const scale = ratio < 1 ? ratio * ratio * ratio * ratio : Math.sqrt(ratio)
   const divisor = listPrograms(scenario).length > 0 ? programAllowanceDivisor : 1
   return (defaultAllowance * scale * Math.max(1, seeds / proportionalSeedsMin)) / divisor
-}
-
-/** Executes guided runs on this thread, within the budget that ordinary runs have accrued. */
-export class GuidedRunScheduler {
-  private readonly scenario: Scenario
-  private readonly effort: SearchEffort
-  private readonly tally = { seeds: 0, events: 0, games: 0, eventsOfGames: 0 }
-  private search: GuidedSearch | null = null
-
-  constructor(scenario: Scenario, effort: SearchEffort = 'full') {
-    this.effort = effort
-    this.scenario = scenario
-  }
-
-  /** Total events of the guided runs. */
-  get events(): number {
-    return this.tally.eventsOfGames
-  }
-
-  /** Adds an ordinary run to the budget. */
-  recordRun({ events }: Run): void {
-    this.tally.seeds++
-    this.tally.events += events
-  }
-
-  /**
-   * Executes guided runs until the budget is spent. Returns the first failing run, or `null`.
-   * @param first The number of the first guided run.
-   */
-  runWithinBudget(first = 1): Run | null {
-    const { scenario, tally, effort } = this
-    for (
-      let remaining = countAffordableGuidedRuns(scenario, tally, effort);
-      remaining > 0;
-      remaining = countAffordableGuidedRuns(scenario, tally, effort)
-    ) {
-      this.search ??= new GuidedSearch(scenario)
-      for (; remaining > 0; remaining--) {
-        const { events, failingRun } = this.search.run(first + tally.games)
-        tally.games++
-        tally.eventsOfGames += events
-        if (failingRun !== null) return failingRun
-      }
-    }
-    return null
-  }
 }

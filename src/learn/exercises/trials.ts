@@ -1,5 +1,4 @@
-import { GuidedRunScheduler } from '../../explore/guided/guided-run-budget.ts'
-import type { Property } from '../../simulator/checkers/property.ts'
+import { runCampaign } from '../../explore/campaign.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Plan, Seed } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -44,44 +43,45 @@ export function runTrials(
   { seeds, guided = true, events = defaultEventLimit }: TrialOptions,
   { salt, effort }: Grading,
 ): TrialResults {
-  const limited: Scenario = { ...scenario, events: Math.min(scenario.events, events) }
-  // Further failures only serve to find a short one to explain.
-  const failureLimit = effort === 0 ? 1 : maxFailures
+  const limited: Scenario = {
+    ...scenario,
+    events: Math.min(scenario.events, events),
+    // Any violation fails an answer, even one that the scenario expects.
+    ...(scenario.violates.length > 0 && {
+      holds: [...scenario.holds, ...scenario.violates],
+      violates: [],
+    }),
+  }
   const exercisedNames = new Set<string>()
-  const guidedRuns = new GuidedRunScheduler(limited, 'light')
-  let [runs, failures] = [0, 0]
-  let failing: TrialResults['failing'] = null
-  while (runs < seeds && failures < failureLimit) {
-    runs++
-    const run = simulate(limited, { seed: deriveSeed(runs, salt) })
-    guidedRuns.recordRun(run)
-    // A run in which a checker gave up is no evidence, for or against the answer.
-    if (run.verdict !== 'undecided')
-      for (const { name, exercised } of run.properties) if (exercised > 0) exercisedNames.add(name)
-    const [violation] = run.violations
-    if (violation !== undefined) {
-      failures++
-      if (failing === null || run.events < failing.events)
-        failing = { plan: run.plan, property: violation.property, events: run.events }
-    } else if (run.events >= limited.events)
-      throw new UsageError(
-        `Expected a run to end, but it needs more than ${limited.events} events: does a node answer each message with another one, for ever?`,
-      )
+  const { batch, failures } = runCampaign(limited, {
+    seeds: Array.from({ length: seeds }, (_, index) => deriveSeed(index + 1, salt)),
+    // Further failures only serve to find a short one to explain.
+    failuresMax: effort === 0 ? 1 : maxFailures,
+    firstGuidedRun: guided && scenario.violates.length === 0 ? 1 : null,
+    effort: 'light',
+    execute(options) {
+      const run = simulate(limited, options)
+      if (run.violations.length === 0 && run.events >= limited.events)
+        throw new UsageError(
+          `Expected a run to end, but it needs more than ${limited.events} events: does a node answer each message with another one, for ever?`,
+        )
+      // A run in which a checker gave up is no evidence, for or against the answer.
+      if (run.verdict !== 'undecided')
+        for (const { name, exercised } of run.properties)
+          if (exercised > 0) exercisedNames.add(name)
+      return run
+    },
+  })
+  const shortest = failures[0]?.runs[0]
+  const required = [...scenario.holds, ...scenario.reaches].map(({ name }) => name)
+  return {
+    runs: batch.seeds,
+    failing: shortest
+      ? { plan: shortest.plan, property: failures[0]!.violation.property, events: shortest.events }
+      : null,
+    failures: batch.failed,
+    missed: required.filter((name) => !exercisedNames.has(name)),
   }
-  if (failing === null && guided) {
-    const guidedFailure = guidedRuns.runWithinBudget()
-    if (guidedFailure !== null) {
-      failures++
-      failing = {
-        plan: guidedFailure.plan,
-        property: guidedFailure.violations[0]!.property,
-        events: guidedFailure.events,
-      }
-    }
-  }
-  // `holds` lists the properties that must hold, and `reaches` the coverage goals.
-  const required = [...scenario.holds, ...scenario.reaches].map(({ name }: Property) => name)
-  return { runs, failing, failures, missed: required.filter((name) => !exercisedNames.has(name)) }
 }
 
 function deriveSeed(runNumber: number, salt: string | null): Seed {

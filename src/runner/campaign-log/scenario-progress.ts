@@ -1,13 +1,13 @@
 import { type Batch, evaluateBatch, firstFailures } from '../../explore/batch.ts'
 import { DigestSum } from '../../simulator/kernel/trace-hash.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
-import type { ScenarioOutcome } from '../campaign/campaign.ts'
 import type { RangeFindings } from '../campaign/dispatcher.ts'
 import {
   createLaterGeneration,
   type Generation,
   SEEDS_PER_GENERATION,
 } from '../campaign/generations.ts'
+import type { ScenarioOutcome } from '../campaign/parallel-campaign.ts'
 import { mergeRanges, type SeedRange } from '../campaign/seed-range.ts'
 import type { RunError } from '../workers/run-worker.ts'
 import { CoverageSketch } from './coverage-sketch.ts'

@@ -14,7 +14,7 @@ import { planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
 import { runInlineOrInWorker } from '../threads/main-thread.ts'
 import type { CorpusTask } from '../workers/corpus-worker.ts'
-import type { ScenarioOutcome } from './campaign.ts'
+import type { ScenarioOutcome } from './parallel-campaign.ts'
 
 /** Replays a scenario's saved failures. `stall` is the watchdog timeout in wall-clock ms. */
 export async function replaySavedFailures(

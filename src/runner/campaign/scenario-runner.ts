@@ -1,12 +1,12 @@
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
-import {
-  Campaign,
-  type CampaignOptions,
-  type GenerationResult,
-  type ScenarioOutcome,
-} from './campaign.ts'
 import { Dispatcher, type Workers } from './dispatcher.ts'
 import { type Generation, SEEDS_PER_GENERATION, splitIntoGenerations } from './generations.ts'
+import {
+  type CampaignOptions,
+  type GenerationResult,
+  ParallelCampaign,
+  type ScenarioOutcome,
+} from './parallel-campaign.ts'
 import { countSeeds, type SeedRange } from './seed-range.ts'
 
 export interface RunOptions extends CampaignOptions {
@@ -19,7 +19,7 @@ export interface RunOptions extends CampaignOptions {
  * accumulates its scenario's results.
  */
 export interface ScheduledGeneration {
-  readonly campaign: Campaign
+  readonly campaign: ParallelCampaign
   readonly generation: Generation
 }
 
@@ -38,7 +38,7 @@ export async function* runScenarios(
   const dispatcher = new Dispatcher(options.workers)
   function* generations(): Generator<ScheduledGeneration> {
     for (const loaded of scenarios) {
-      const campaign = new Campaign(loaded, dispatcher, options)
+      const campaign = new ParallelCampaign(loaded, dispatcher, options)
       for (const generation of splitIntoGenerations(
         seeds,
         untilQuiet === null ? SEEDS_PER_GENERATION : SEEDS_PER_SATURATION_CHECK,
@@ -48,7 +48,7 @@ export async function* runScenarios(
       }
     }
   }
-  let unfinished: Campaign | null = null
+  let unfinished: ParallelCampaign | null = null
   for await (const { campaign, generation, result } of runGenerations(
     generations(),
     dispatcher,

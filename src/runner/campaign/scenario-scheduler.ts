@@ -1,7 +1,7 @@
 import { dirname } from 'node:path'
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
-import type { ScenarioOutcome } from './campaign.ts'
 import type { Workers } from './dispatcher.ts'
+import type { ScenarioOutcome } from './parallel-campaign.ts'
 import { type RunOptions, runScenarios } from './scenario-runner.ts'
 import { countSeeds } from './seed-range.ts'
 

@@ -1,13 +1,8 @@
 // The worker thread of `lightcone run`. It runs ranges of seeds or of guided runs, in
 // which `GuidedSearch` picks the faults as the run proceeds.
 
-import {
-  type Batch,
-  batchFromGuidedRun,
-  batchFromRun,
-  emptyBatch,
-  mergeBatches,
-} from '../../explore/batch.ts'
+import type { Batch } from '../../explore/batch.ts'
+import { Campaign, type RunExecutor } from '../../explore/campaign.ts'
 import { CoverageCollector } from '../../explore/coverage/coverage-collector.ts'
 import type { RunCoverage } from '../../explore/coverage/run-coverage.ts'
 import { GuidedSearch } from '../../explore/guided/guided-search.ts'
@@ -92,12 +87,6 @@ const mutationFreeProperties = new WeakMap<Scenario, Set<string>>()
 
 const guidedSearches = new WeakMap<Scenario, GuidedSearch>()
 
-/**
- * Merge per-seed batches this often. Keeping them all would promote them to V8's old generation,
- * and merging each one would re-sort the metrics.
- */
-const MERGE_INTERVAL = 32
-
 const loadedPaths = new Set<string>()
 
 /** Worker entry point. */
@@ -113,20 +102,13 @@ export function runTask(scenario: Scenario, task: RunTask): WorkResult {
   const { seeds, isGuided } = task
   const startTime = performance.now()
   const runner = new TaskRunner(scenario, task)
-  const batches = [emptyBatch(scenario)]
-  const partialSums: Batch[] = []
   let runError: RunError | null = null
   for (let seed = seeds.first; seed <= seeds.last && runError === null; seed++) {
-    if (batches.length === MERGE_INTERVAL) partialSums.push(mergeBatches(...batches.splice(0)))
     // Tells the watchdog which run of the range is in progress.
     runner.vitals[watchdogLayout.runsOffset] = seed - seeds.first + 1
     try {
-      if (isGuided) batches.push(runner.runGuided(seed))
-      else {
-        const { batch, divergentPlan } = runner.runSeed(seed)
-        batches.push(batch)
-        if (divergentPlan !== null) runError = { type: 'difference', seed, plan: divergentPlan }
-      }
+      if (isGuided) runner.runGuided(seed)
+      else runError = runner.runSeed(seed)
     } catch (error) {
       if (!(error instanceof UsageError)) throw error
       // An invalid option or predicate is a bug in the scenario, not a finding about this seed.
@@ -138,7 +120,7 @@ export function runTask(scenario: Scenario, task: RunTask): WorkResult {
     }
   }
   return {
-    batch: mergeBatches(...partialSums, ...batches),
+    batch: runner.campaign.batch,
     discoveries: runner.discoveries,
     trouble: runError,
     slowProperty: runner.slowProperty,
@@ -150,54 +132,49 @@ class TaskRunner {
   /** Progress counters shared with the watchdog. */
   readonly vitals: Int32Array
   readonly discoveries: RunCoverage[] = []
+  readonly campaign: Campaign
   slowProperty: string | null = null
   private readonly scenario: Scenario
   private readonly task: RunTask
-  private readonly expected: ReadonlySet<string>
-  /** The expected violations that some seed has already produced. */
-  private readonly seenExpected = new Set<string>()
 
   constructor(scenario: Scenario, task: RunTask) {
     this.scenario = scenario
     this.task = task
     this.vitals = new Int32Array(task.watchdogBuffer)
-    this.expected = new Set(scenario.violates.map(({ name }) => name))
+    this.campaign = new Campaign(scenario, (options) => this.execute(options))
   }
 
-  /**
-   * Runs one seed. With `checkDeterminism`, also returns its plan (the inputs generated from the
-   * seed) if two runs of it diverged.
-   */
-  runSeed(seed: number): { readonly batch: Batch; readonly divergentPlan: Plan | null } {
-    const { scenario, vitals, expected, seenExpected, discoveries } = this
-    const { watchEvery, until, checkDeterminism } = this.task
+  /** With `checkDeterminism`, returns an error if two runs of the seed diverge. */
+  runSeed(seed: number): RunError | null {
+    const { scenario, vitals } = this
+    const { until, checkDeterminism } = this.task
     const plan = { ...planOf(scenario, seed), ...(until !== undefined && { until }) }
-    const coverage = watchEvery > 0 && seed % watchEvery === 0 ? new CoverageCollector() : null
-    const options: SimulationOptions = { plan, vitals }
     // The deep hash also covers payloads and states. Compute it before the normal run, while
     // module-level caches are still empty. `messages: 'trusted'` skips the check for mutated
     // messages.
     const computeDeepHash = () =>
-      simulate(scenario, { ...options, messages: 'trusted', deepHash: 'exact' }).hash
+      simulate(scenario, { plan, vitals, messages: 'trusted', deepHash: 'exact' }).hash
     const firstHash = checkDeterminism ? computeDeepHash() : null
-    const result = this.simulateTimed({
+    this.campaign.run(plan)
+    return firstHash === null || firstHash === computeDeepHash()
+      ? null
+      : { type: 'difference', seed, plan }
+  }
+
+  private execute(requested: Parameters<RunExecutor>[0]): Run {
+    const { scenario, vitals } = this
+    const { watchEvery } = this.task
+    const seed = Number(requested.plan.seed)
+    const coverage = watchEvery > 0 && seed % watchEvery === 0 ? new CoverageCollector() : null
+    const options = { ...requested, vitals }
+    const run = this.simulateTimed({
+      messages: 'trusted',
       ...options,
       ...(coverage && { watch: coverage.watch(scenario) }),
-      messages: 'trusted',
-      // Collect fault coverage points.
       perils: true,
     })
-    if (coverage !== null) discoveries.push(coverage.toRunCoverage(seed, result))
-    const run = diagnoseMessageMutation(scenario, options, result)
-    // Keep only the first seed of each expected violation, because building its message can take
-    // longer than the run.
-    const violations = run.violations.filter(({ property }) => !seenExpected.has(property))
-    for (const { property } of violations) if (expected.has(property)) seenExpected.add(property)
-    const batch = batchFromRun(scenario, { ...run, violations })
-    return {
-      batch,
-      divergentPlan: firstHash === null || firstHash === computeDeepHash() ? null : plan,
-    }
+    if (coverage !== null) this.discoveries.push(coverage.toRunCoverage(seed, run))
+    return diagnoseMessageMutation(scenario, options, run)
   }
 
   private simulateTimed(options: SimulationOptions): Run {
@@ -210,7 +187,7 @@ class TaskRunner {
     return run
   }
 
-  runGuided(index: number): Batch {
+  runGuided(index: number): void {
     const { scenario, vitals } = this
     const { until } = this.task
     let search = guidedSearches.get(scenario)
@@ -218,7 +195,7 @@ class TaskRunner {
       search = new GuidedSearch(scenario, until)
       guidedSearches.set(scenario, search)
     }
-    return batchFromGuidedRun(scenario, search.run(index, { vitals, perils: true }))
+    this.campaign.addGuidedRun(search.run(index, { vitals, perils: true }))
   }
 }
 

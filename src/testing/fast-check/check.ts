@@ -2,8 +2,8 @@ import * as fc from 'fast-check'
 import { saveFailure } from '../../corpus/corpus.ts'
 import { defaultCorpusFolder } from '../../corpus/project.ts'
 import { version } from '../../corpus/version.ts'
+import { Campaign, listUnmetExpectations } from '../../explore/campaign.ts'
 import { formatScript } from '../../explore/explain/script.ts'
-import { GuidedRunScheduler } from '../../explore/guided/guided-run-budget.ts'
 import { formatRunName } from '../../explore/guided/run-name.ts'
 import { type FailureRecord, failureFormat } from '../../explore/replay/failure-record.ts'
 import { encodeToken } from '../../explore/replay/token.ts'
@@ -23,9 +23,15 @@ import { findCallerFile } from '../caller-file.ts'
 import { explainFailure, formatReplayCommand, placeholderFileName } from '../explained-failure.ts'
 import { corpusChecks, explanationChecks } from '../failure-options.ts'
 import { plainPalette } from '../palette.ts'
-import { declaresProperty, resolveProperty, withOnlyProperty } from '../property-under-test.ts'
-import { findFailingSavedFailure, type ReplayedPlan, requireCorpus } from '../saved-plans.ts'
-import { locateScenario, type ScenarioLocation } from '../scenario-file.ts'
+import {
+  declaresProperty,
+  findUnexpectedViolation,
+  resolveProperty,
+  withOnlyProperty,
+} from '../property-under-test.ts'
+import type { ReplayedPlan } from '../saved-plans.ts'
+import { locateScenario } from '../scenario-file.ts'
+import { type ScenarioTest, testSavedFailures } from '../scenario-test.ts'
 import { checkArbitrary } from './arbitrary-check.ts'
 import { plans } from './plans.ts'
 
@@ -109,7 +115,7 @@ const checkOptions = is.options<CheckOptions>(
  */
 export function check(scenario: Scenario, options: CheckOptions = {}): void {
   is.satisfying('a scenario', isScenario)(scenario, 'the first argument of check()')
-  const { assert, path, corpus, save = false, file } = checkOptions(options, 'check()')
+  const { assert, path, file } = checkOptions(options, 'check()')
   const runs =
     options.runs ??
     checkRuns(fc.readConfigureGlobal().numRuns ?? 100, 'fc.configureGlobal({ numRuns })')
@@ -128,21 +134,16 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
       typeof assert === 'function' ? toPredicate(assert) : (run) => isExpectedOutcome(checked, run),
     options: { ...options, runs },
     isDeclared: property === null || declaresProperty(scenario, property),
-    guidedRuns: new GuidedRunScheduler(checked),
-    name: location.name,
+    expectsViolations: scenario.violates.length > 0,
+    campaign: new Campaign(checked),
+    location,
   }
-  if (save) requireCorpus(context, corpus)
-  replayCorpus(context, location)
+  replayCorpus(context)
   // Our shrinker knows the structure of plans, so fast-check stops at the first failure.
   const results = runPlans(context, { ...(path !== undefined && { path }), endOnFailure: true })
   if (!results.failed) {
-    const isGuided =
-      typeof assert !== 'function' && options.plan === undefined && scenario.violates.length === 0
-    const guidedFailure =
-      isGuided && !results.interrupted ? context.guidedRuns.runWithinBudget(results.seed) : null
-    if (guidedFailure === null) return
-    const summary = `All ${results.numRuns} plans pass, but ${formatRunName(guidedFailure.plan.seed)}, which followed them, fails.`
-    throw explainViolation(context, guidedFailure.plan, summary) ?? new Error(summary)
+    if (typeof assert !== 'function' && !results.interrupted) concludePassing(context, results)
+    return
   }
   if (results.counterexample === null) throw new Error(fc.defaultReportMessage(results))
   if (results.errorInstance instanceof InvalidAssertion) throw results.errorInstance
@@ -155,6 +156,22 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
       results.errorInstance,
     ) ?? explainAssertionFailure(context, results)
   )
+}
+
+/** @throws Error if a guided run fails, or if the plans exercised no property. */
+function concludePassing(context: CheckContext, { seed, numRuns }: PlanResults): void {
+  const { scenario, campaign, options, expectsViolations } = context
+  if (options.plan === undefined && !expectsViolations) campaign.runGuided(seed)
+  const plan = campaign.failures[0]?.runs[0]?.plan
+  if (plan !== undefined) {
+    const summary = `All ${numRuns} plans pass, but ${formatRunName(plan.seed)}, which followed them, fails.`
+    throw explainViolation(context, plan, summary) ?? new Error(summary)
+  }
+  // fast-check's plans are not a fair sample, so they decide nothing about all runs together.
+  const holds = scenario.holds.filter(({ judge }) => judge === undefined)
+  const perRun = { ...scenario, holds, violates: [], reaches: [] }
+  const unmet = listUnmetExpectations(perRun, campaign.batch, 'some')
+  if (unmet.length > 0 && options.path === undefined) throw new Error(unmet.join('\n'))
 }
 
 /** Thrown when an `assert` function returns something other than a boolean or nothing. */
@@ -184,44 +201,31 @@ function toPredicate(assert: (run: Run) => unknown): (run: Run) => boolean {
 }
 
 /** @throws Error if a saved failure still fails, or cannot be replayed. */
-function replayCorpus(context: CheckContext, location: ScenarioLocation): void {
-  const { scenario, name: file, isDeclared, options } = context
+function replayCorpus(context: CheckContext): void {
   // The user's own assertion decides whether a violation fails this test.
   const failsTest = ({ failure }: ReplayedPlan) =>
-    typeof options.assert !== 'function' || fails(context, failure.plan)
-  const failing = findFailingSavedFailure(scenario, location, options.corpus, failsTest)
-  if (failing === null) return
-  if ('message' in failing) throw new Error(failing.message)
-  // `found` says how the failure was found, and `isOfSeed` whether a seed alone reproduces it.
-  const { failure, run, found, saved } = failing
-  const { property } = run.violations[0]!
-  const plan = { scenario, plan: failure.plan, property, found, isOfSeed: false, isDeclared, file }
-  throw new Error(explainFailure(plan, options.budget).text(plainPalette, saved))
+    typeof context.options.assert !== 'function' || fails(context, failure.plan)
+  const outcome = testSavedFailures(context, failsTest)
+  if (outcome !== null) throw new Error(outcome.text(plainPalette))
 }
 
-interface CheckContext {
-  readonly scenario: Scenario
+interface CheckContext extends ScenarioTest {
   readonly passes: (run: Run) => boolean
   readonly options: CheckOptions & { readonly runs: number }
-  /** Whether the scenario itself lists the property, so that the command line can check it. */
-  readonly isDeclared: boolean
-  /** Follows the plans with runs in which a search picks the faults as the run proceeds. */
-  readonly guidedRuns: GuidedRunScheduler
-  /** The name by which the command line finds the scenario. */
-  readonly name: string | null
+  /** Guided runs are skipped then, because an expected violation could cause any other. */
+  readonly expectsViolations: boolean
+  readonly campaign: Campaign
 }
 
 type PlanResults = fc.RunDetails<[Plan]>
 
 function runPlans(
-  { scenario, passes, guidedRuns, options }: CheckContext,
+  { scenario, passes, campaign, options }: CheckContext,
   parameters: fc.Parameters<[Plan]>,
 ): PlanResults {
   const { runs, plan = plans(scenario), seed } = options
   const property = fc.property(plan, (generated) => {
-    const run = simulate(scenario, { plan: generated })
-    guidedRuns.recordRun(run)
-    if (!passes(run)) throw new ReturnedFalse('it returned false.')
+    if (!passes(campaign.run(generated))) throw new ReturnedFalse('it returned false.')
   })
   return fc.check(property, { numRuns: runs, ...(seed !== undefined && { seed }), ...parameters })
 }
@@ -247,11 +251,6 @@ function isExpectedOutcome(scenario: Scenario, run: Run): boolean {
     : findUnexpectedViolation(scenario, run) === undefined
 }
 
-function findUnexpectedViolation({ violates }: Scenario, { violations }: Run): string | undefined {
-  return violations.find(({ property }) => !violates.some(({ name }) => name === property))
-    ?.property
-}
-
 /** Explains a failure by its violated property. Returns `null` if no violation accounts for it. */
 function explainViolation(
   context: CheckContext,
@@ -268,9 +267,8 @@ function explainViolation(
     plan,
     property,
     found,
-    isOfSeed: false,
     isDeclared: context.isDeclared,
-    file: context.name,
+    file: context.location.name,
     // With custom plans or a custom assertion, failures from other plans would be irrelevant.
     ...(options.plan === undefined &&
       typeof options.assert !== 'function' && {
@@ -316,7 +314,7 @@ function explainAssertionFailure(context: CheckContext, results: PlanResults): E
   const best = shrunk.counterexample === null ? results : shrunk
   const plan = best.counterexample![0]
   const cause = best.errorInstance
-  const file = context.name
+  const file = context.location.name
   const token = encodeToken(createFailureRecord(scenario, plan, file ?? placeholderFileName))
   const text = [
     `✗ The assertion fails: ${cause instanceof Error ? cause.message : String(cause)}`,

@@ -45,8 +45,6 @@ export function toBeLinearizable<State, Input, Output>(
           scenario,
           plan,
           property: name,
-          // The seed alone may not reproduce the run.
-          isOfSeed: false,
           isDeclared,
         }).text(getPalette(this))
     }

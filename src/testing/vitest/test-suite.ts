@@ -1,13 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { GuidedRunScheduler } from '../../explore/guided/guided-run-budget.ts'
+import { listSeeds } from '../../explore/campaign.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { pinParameters } from '../../simulator/simulation/scenario/parameters.ts'
 import { isScenario, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { simulate } from '../../simulator/simulation/simulate.ts'
-import type { Run } from '../../simulator/simulation/simulation.ts'
 import { corpusChecks } from '../failure-options.ts'
-import { findFailingSavedFailure, formatUndecided } from '../saved-plans.ts'
+import { plainPalette } from '../palette.ts'
 import { locateScenario } from '../scenario-file.ts'
+import { testScenario } from '../scenario-test.ts'
 
 /** The options of {@link testSuite}. */
 export interface TestSuiteOptions {
@@ -39,14 +38,14 @@ const noTimeout = { timeout: 0 }
  * testSuite(replicatedLogSuite(raft))
  */
 export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void {
-  const { corpus, ...given } = checkOptions(options, 'testSuite()')
+  checkOptions(options, 'testSuite()')
   is.satisfying('a suite, such as replicatedLogSuite(raft)', isScenario)(suite, 'testSuite(suite)')
   is.ensure(
     // `violates` are expected to fail, and `reaches` must occur in some run.
     suite.violates.length + suite.reaches.length === 0,
     'Expected testSuite() with a scenario whose properties are all under holds; check the others with toUphold and toHaveExercised.',
   )
-  const seeds = given.seeds ?? suite.seeds ?? 100
+  const seeds = options.seeds ?? suite.seeds ?? 100
   // `swarm` lists the values that seeds pick from; a suite's `faults` parameter is its profile.
   const profiles = suite.swarm?.faults ?? []
   describe(suite.title, () => {
@@ -61,28 +60,10 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
 
   function check(scenario: Scenario, seedCount: number): void {
     const location = locateScenario(suite, { test: expect.getState().testPath })
-    const saved = findFailingSavedFailure(scenario, location, corpus)
-    if (saved !== null && 'message' in saved) throw new Error(saved.message)
-    const failing = saved?.run ?? findFailingRun(scenario, seedCount)
-    if (failing === null) return
-    const [violation] = failing.violations
-    if (violation === undefined)
-      throw new Error(formatUndecided(suite.title, `The run of seed ${failing.plan.seed}`))
-    expect(simulate(suite, { plan: failing.plan })).toUphold(violation.property)
-    throw new Error(`'${violation.property}' failed, but not when repeated: ${violation.message}`)
+    const { verdict, text } = testScenario(
+      { scenario, location, isDeclared: true, options },
+      { seeds: listSeeds(1, seedCount), failuresMax: 1, firstGuidedRun: 1, mustExercise: 'some' },
+    )
+    if (verdict !== 'passed') throw new Error(text(plainPalette))
   }
-}
-
-/**
- * Runs the seeds, and then guided runs, in which a search picks the faults. Returns the first run
- * that does not pass.
- */
-function findFailingRun(scenario: Scenario, seedCount: number): Run | null {
-  const guidedRuns = new GuidedRunScheduler(scenario)
-  for (let seed = 1; seed <= seedCount; seed++) {
-    const run = simulate(scenario, { seed })
-    if (run.verdict !== 'passed') return run
-    guidedRuns.recordRun(run)
-  }
-  return guidedRuns.runWithinBudget()
 }

@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs'
 import { withoutMetrics } from '../../../explore/batch.ts'
+import { Dispatcher } from '../../../runner/campaign/dispatcher.ts'
 import {
-  Campaign,
   type CampaignOptions,
   type GenerationResult,
+  ParallelCampaign,
   type ScenarioOutcome,
-} from '../../../runner/campaign/campaign.ts'
-import { Dispatcher } from '../../../runner/campaign/dispatcher.ts'
+} from '../../../runner/campaign/parallel-campaign.ts'
 import { saveIfNew } from '../../../runner/campaign/saved-failures.ts'
 import {
   runGenerations,
@@ -90,7 +90,7 @@ export const runContinuously: RunMode = async (
   const entriesByScenario = groupEntries(entries, ({ scenario }) => scenario)
   const logs = new Map(
     codeVersions.map(({ name, code }, index) => [
-      new Campaign(scenarios[index]!, dispatcher, campaignOptions),
+      new ParallelCampaign(scenarios[index]!, dispatcher, campaignOptions),
       new ScenarioLog({ scenario: name, code, ...common }, entriesByScenario.get(name) ?? []),
     ]),
   )
@@ -140,7 +140,9 @@ export const runContinuously: RunMode = async (
  * Yields generations of the unfinished scenarios in turn, starting with the one that has run the
  * fewest seeds.
  */
-function* roundRobin(logs: ReadonlyMap<Campaign, ScenarioLog>): Generator<ScheduledGeneration> {
+function* roundRobin(
+  logs: ReadonlyMap<ParallelCampaign, ScenarioLog>,
+): Generator<ScheduledGeneration> {
   const order = [...logs].sort(([, a], [, b]) => a.nextSeed - b.nextSeed)
   while (order.some(([campaign]) => !campaign.isFinished))
     for (const [campaign, log] of order)

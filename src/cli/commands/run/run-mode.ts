@@ -1,5 +1,5 @@
-import type { CampaignOptions } from '../../../runner/campaign/campaign.ts'
 import type { Workers } from '../../../runner/campaign/dispatcher.ts'
+import type { CampaignOptions } from '../../../runner/campaign/parallel-campaign.ts'
 import type { SeedRange } from '../../../runner/campaign/seed-range.ts'
 import type { LoadedScenario } from '../../../runner/loader/scenario-loader.ts'
 import type { ExitCode } from '../../exit-codes.ts'

@@ -1,9 +1,12 @@
 import { randomUUID } from 'node:crypto'
 import { requireWritable, writeFileAtomically } from '../../../corpus/atomic-write.ts'
 import { formatCommand } from '../../../corpus/shell-command.ts'
-import { Campaign, type CampaignOptions } from '../../../runner/campaign/campaign.ts'
 import { Dispatcher } from '../../../runner/campaign/dispatcher.ts'
 import type { Generation } from '../../../runner/campaign/generations.ts'
+import {
+  type CampaignOptions,
+  ParallelCampaign,
+} from '../../../runner/campaign/parallel-campaign.ts'
 import { countSeeds } from '../../../runner/campaign/seed-range.ts'
 import { computeCodeVersion } from '../../../runner/distributed/code-version.ts'
 import { formatFailureLine, formatRunName } from '../../../runner/distributed/failure-line.ts'
@@ -49,7 +52,7 @@ export const runShard: RunMode = async (
   let [done, failed] = [0, 0]
   let code: ExitCode = exitCodes.ok
   for (const [scenarioIndex, loaded] of scenarios.entries()) {
-    const campaign = new Campaign(loaded, dispatcher, campaignOptions)
+    const campaign = new ParallelCampaign(loaded, dispatcher, campaignOptions)
     for (const generation of getShardGenerations(shardingPlan, scenarioIndex, index)) {
       if (campaign.isFinished || signal.aborted) break
       const result = await campaign.run(generation)

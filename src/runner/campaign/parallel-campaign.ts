@@ -84,7 +84,7 @@ export interface GenerationResult {
  * are added in seed order, and only then does the campaign decide which results count. The outcome
  * is therefore independent of how the work was divided.
  */
-export class Campaign {
+export class ParallelCampaign {
   readonly loaded: LoadedScenario
   /** Number of seeds added so far. */
   seeds = 0

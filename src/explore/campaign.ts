@@ -1,0 +1,191 @@
+// A campaign runs a scenario with many seeds and then, if they pass, with guided runs. Every front
+// end is a policy on top of it: the test matchers, `check`, `simulated`, the grader, and each worker
+// of `lightcone run`, whose campaigns cover one range of seeds and are merged.
+
+import { identifyFailure } from '../simulator/simulation/properties/failure-identity.ts'
+import type { Violation } from '../simulator/simulation/properties/violation.ts'
+import { type Plan, planOf, type Seed } from '../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../simulator/simulation/simulate.ts'
+import type { Run, SimulationOptions } from '../simulator/simulation/simulation.ts'
+import {
+  type Batch,
+  batchFromGuidedRun,
+  batchFromRun,
+  emptyBatch,
+  evaluateBatch,
+  mergeBatches,
+} from './batch.ts'
+import { countAffordableGuidedRuns, type SearchEffort } from './guided/guided-run-budget.ts'
+import { type GuidedRunResult, GuidedSearch } from './guided/guided-search.ts'
+
+/** Executes one run of a campaign with at least these options. */
+export type RunExecutor = (options: SimulationOptions & { readonly plan: Plan }) => Run
+
+export interface CampaignPolicy {
+  readonly seeds: Iterable<Seed>
+  /** The number of the first guided run; `null` for none. */
+  readonly firstGuidedRun: number | null
+  readonly effort?: SearchEffort
+  /** Skips the remaining seeds once this many have failed. By default, all run. */
+  readonly failuresMax?: number
+  readonly execute?: RunExecutor
+}
+
+/** The runs that violate the same property, or throw the same type of error in the same place. */
+export interface DistinctFailure {
+  readonly count: number
+  /** That of the shortest run. */
+  readonly violation: Violation
+  /** The shortest few, which shrink best, from the shortest on. */
+  readonly runs: readonly Run[]
+  /** Whether a guided run found it, so that no seed generates its plan. */
+  readonly isGuided: boolean
+}
+
+export interface CampaignResult {
+  /** The counts of seeds, guided runs, failures and faults, and the results of each property. */
+  readonly batch: Batch
+  /** From the shortest on. Expected violations (`scenario.violates`) are not failures. */
+  readonly failures: readonly DistinctFailure[]
+}
+
+export function runCampaign(scenario: Scenario, policy: CampaignPolicy): CampaignResult {
+  const campaign = new Campaign(scenario, policy.execute)
+  campaign.runSeeds(policy.seeds, policy.failuresMax)
+  if (policy.firstGuidedRun !== null) campaign.runGuided(policy.firstGuidedRun, policy.effort)
+  return campaign
+}
+
+export function* listSeeds(first: number, last: number): Generator<number> {
+  for (let seed = first; seed <= last; seed++) yield seed
+}
+
+const shortestRunsMax = 5
+
+/**
+ * Merge the batches of single runs this often. Keeping them all would promote them to V8's old
+ * generation, and merging each one would re-sort the metrics.
+ */
+const mergeInterval = 32
+
+/** A campaign in progress, for front ends that supply its plans or act between its steps. */
+export class Campaign implements CampaignResult {
+  private readonly scenario: Scenario
+  private readonly execute: RunExecutor
+  private merged: Batch[]
+  private readonly unmerged: Batch[] = []
+  private failedRuns = 0
+  private readonly failuresByIdentity = new Map<string, DistinctFailure>()
+  /** The expected violations that some run has produced. */
+  private readonly shown = new Set<string>()
+  private search: GuidedSearch | null = null
+
+  constructor(scenario: Scenario, execute: RunExecutor = (options) => simulate(scenario, options)) {
+    this.scenario = scenario
+    this.execute = execute
+    this.merged = [emptyBatch(scenario)]
+  }
+
+  get batch(): Batch {
+    this.merged = [mergeBatches(...this.merged, ...this.unmerged.splice(0))]
+    return this.merged[0]!
+  }
+
+  get failures(): DistinctFailure[] {
+    return [...this.failuresByIdentity.values()].sort((a, b) => byLength(a.runs[0]!, b.runs[0]!))
+  }
+
+  runSeeds(seeds: Iterable<Seed>, failuresMax = Number.POSITIVE_INFINITY): void {
+    for (const seed of seeds) {
+      this.run(planOf(this.scenario, seed))
+      if (this.failedRuns >= failuresMax) return
+    }
+  }
+
+  /** Executes and counts one ordinary run. */
+  run(plan: Plan): Run {
+    const { scenario, shown } = this
+    const run = this.execute({ plan })
+    // Count each expected violation once, because building its message can take longer than the run.
+    const violations = run.violations.filter(({ property }) => !shown.has(property))
+    const batch = batchFromRun(scenario, { ...run, violations })
+    for (const { property } of batch.shown) shown.add(property)
+    this.add(batch, run, false)
+    return run
+  }
+
+  /**
+   * Unless a run has failed, executes guided runs until one fails or the budget that the ordinary
+   * runs have accrued is spent.
+   */
+  runGuided(firstNumber: number, effort: SearchEffort = 'full'): void {
+    while (this.failedRuns === 0) {
+      const { batch } = this
+      const count = countAffordableGuidedRuns(this.scenario, batch, effort)
+      if (count === 0) return
+      this.search ??= new GuidedSearch(this.scenario)
+      for (let index = 0; index < count && this.failedRuns === 0; index++)
+        this.addGuidedRun(this.search.run(firstNumber + batch.games + index))
+    }
+  }
+
+  addGuidedRun(result: GuidedRunResult): void {
+    this.add(batchFromGuidedRun(this.scenario, result), result.failingRun, true)
+  }
+
+  private add(batch: Batch, run: Run | null, isGuided: boolean): void {
+    if (this.unmerged.push(batch) === mergeInterval)
+      this.merged.push(mergeBatches(...this.unmerged.splice(0)))
+    if (run === null || batch.failed === 0) return
+    this.failedRuns++
+    const violation = run.violations.find(({ property }) => !this.shown.has(property))!
+    const identity = identifyFailure(violation)
+    const known = this.failuresByIdentity.get(identity)
+    const runs = [...(known?.runs ?? []), run].sort(byLength).slice(0, shortestRunsMax)
+    this.failuresByIdentity.set(identity, {
+      count: (known?.count ?? 0) + 1,
+      violation: runs[0] === run ? violation : known!.violation,
+      runs,
+      isGuided,
+    })
+  }
+}
+
+function byLength(a: Run, b: Run): number {
+  return a.events - b.events
+}
+
+export function formatSeedCount(count: number): string {
+  return count === 1 ? '1 seed' : `${count} seeds`
+}
+
+/**
+ * Lists, as messages, why a campaign in which no run failed does not pass all the same.
+ * @param mustExercise Whether each property under `holds` must have been exercised, or at least one.
+ */
+export function listUnmetExpectations(
+  scenario: Scenario,
+  batch: Batch,
+  mustExercise: 'each' | 'some',
+): string[] {
+  const seeds = formatSeedCount(batch.seeds)
+  if (batch.undecided > 0)
+    return [
+      `${batch.undecided} of ${seeds} could not be decided: nothing was violated, but the run reached its limit on events, or a checker ran out of budget.`,
+    ]
+  const verdict = evaluateBatch(scenario, batch)
+  const where = `${seeds} of '${scenario.title}'`
+  const vacuous = scenario.holds.filter(({ name }) => verdict.notExercised.includes(name))
+  return [
+    ...[...verdict.violated, ...verdict.open].map(
+      (name) =>
+        `Expected '${name}' to hold over ${seeds}, but ${verdict.judgements[name]?.sentence}.`,
+    ),
+    ...verdict.notShown.map((name) => `'${name}' is listed under violates, but held in ${where}.`),
+    ...verdict.notReached.map((name) => `'${name}' was not reached in ${where}.`),
+    ...(mustExercise === 'each' || vacuous.length === scenario.holds.length ? vacuous : []).map(
+      ({ name }) => `'${name}' was never exercised in ${where}, so it held only vacuously.`,
+    ),
+  ]
+}

@@ -1,0 +1,140 @@
+// A test of a whole scenario: its saved failures, then a campaign.
+
+import { saveFailure } from '../corpus/corpus.ts'
+import { defaultCorpusFolder } from '../corpus/project.ts'
+import { evaluateBatch } from '../explore/batch.ts'
+import {
+  type CampaignPolicy,
+  type CampaignResult,
+  type DistinctFailure,
+  formatSeedCount,
+  listUnmetExpectations,
+  runCampaign,
+} from '../explore/campaign.ts'
+import { formatRunName } from '../explore/guided/run-name.ts'
+import { createFailureRecord } from '../explore/replay/create-failure-record.ts'
+import { findOtherFailures } from '../explore/shrink/other-failures.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
+import type { Micros } from '../simulator/kernel/time.ts'
+import { identifyFailure } from '../simulator/simulation/properties/failure-identity.ts'
+import type { Plan } from '../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { explainFailure } from './explained-failure.ts'
+import type { Palette } from './palette.ts'
+import { findFailingSavedFailure, type ReplayedPlan } from './saved-plans.ts'
+import type { ScenarioLocation } from './scenario-file.ts'
+
+export interface ScenarioTest {
+  /** With only the properties under test. */
+  readonly scenario: Scenario
+  readonly location: ScenarioLocation
+  /** Whether the user's scenario lists those properties, so that the command line can check them. */
+  readonly isDeclared: boolean
+  readonly options: {
+    readonly budget?: Micros
+    readonly corpus?: string | false
+    readonly save?: boolean
+  }
+}
+
+interface TestPolicy extends CampaignPolicy {
+  readonly mustExercise: 'each' | 'some'
+  readonly isOfOneProperty?: boolean
+  /** False if the test expects a failure, so that the `save` option does not apply. */
+  readonly savesFailures?: boolean
+}
+
+export interface TestOutcome {
+  readonly verdict: 'passed' | 'violated' | 'undecided'
+  /** Says why the test does not pass. It shrinks a failure, and so may take seconds. */
+  readonly text: (palette: Palette) => string
+}
+
+export function testScenario(test: ScenarioTest, policy: TestPolicy): TestOutcome {
+  const { scenario } = test
+  const saved = testSavedFailures(test)
+  if (saved !== null) return saved
+  const result = runCampaign(scenario, policy)
+  if (result.failures.length > 0) return reportFailures(test, result, policy)
+  // A test of one property tolerates the errors that the scenario expects, but does not need them.
+  const expectations = policy.isOfOneProperty ? { ...scenario, violates: [] } : scenario
+  const unmet = listUnmetExpectations(expectations, result.batch, policy.mustExercise)
+  const isViolated = evaluateBatch(scenario, result.batch).violated.length > 0
+  return {
+    verdict: isViolated ? 'violated' : unmet.length > 0 ? 'undecided' : 'passed',
+    text: () => unmet.join('\n'),
+  }
+}
+
+/**
+ * Returns the outcome of the first saved failure that does not pass, or `null`.
+ * @param failsTest Whether a run that does not pass should fail the test.
+ * @throws UsageError if the test asks to save failures that could not be replayed.
+ */
+export function testSavedFailures(
+  test: ScenarioTest,
+  failsTest?: (replayed: ReplayedPlan) => boolean,
+): TestOutcome | null {
+  const { scenario, location, isDeclared, options } = test
+  if (options.save) requireCorpus(test)
+  const failing = findFailingSavedFailure(scenario, location, options.corpus, failsTest)
+  if (failing === null) return null
+  if ('message' in failing) return { verdict: 'undecided', text: () => failing.message }
+  const { failure, run, found, saved } = failing
+  const { property } = run.violations[0]!
+  const plan = { scenario, plan: failure.plan, property, found, isDeclared, file: location.name }
+  return {
+    verdict: 'violated',
+    text: (palette) => explainFailure(plan, options.budget).text(palette, saved),
+  }
+}
+
+function reportFailures(
+  { scenario, location, isDeclared, options }: ScenarioTest,
+  { batch, failures }: CampaignResult,
+  { failuresMax, savesFailures = true }: TestPolicy,
+): TestOutcome {
+  const [{ runs, violation, isGuided }, ...unexplained] = failures as [DistinctFailure]
+  const [plan, ...otherPlans] = runs.map((run) => run.plan) as [Plan]
+  const { property } = violation
+  const [seeds, runName] = [formatSeedCount(batch.seeds), formatRunName(plan.seed)]
+  const found = isGuided
+    ? `None of ${seeds} fails, but ${runName}, which followed them, does.`
+    : failuresMax === 1
+      ? `The first run that fails is that of ${runName}.`
+      : `${batch.failed} of ${seeds} ${batch.failed === 1 ? 'fails' : 'fail'}; the shortest run is that of ${runName}.${unexplained.map(formatOtherFailure).join('')}`
+  const others = (stop: () => boolean) =>
+    otherPlans.length > 0 ? otherPlans : findOtherFailures(scenario, plan, property, { stop })
+  const failing = { scenario, plan, property, found, isOfSeed: !isGuided, isDeclared, others }
+  const explain = () => explainFailure({ ...failing, file: location.name }, options.budget)
+  const { corpus = defaultCorpusFolder(), save = false } = options
+  if (!save || !savesFailures || corpus === false)
+    return { verdict: 'violated', text: (palette) => explain().text(palette) }
+  const { record, text } = explain()
+  const saved = saveFailure(corpus, record)
+  const source = { engine: record.engine, scenario: record.scenario }
+  for (const { runs, violation } of failures.slice(1))
+    saveFailure(corpus, createFailureRecord(scenario, runs[0]!.plan, violation.property, source))
+  return { verdict: 'violated', text: (palette) => text(palette, saved) }
+}
+
+function formatOtherFailure({ count, runs, violation }: DistinctFailure): string {
+  const seed = `seed ${runs[0]!.plan.seed}`
+  return `\nA different failure occurs in ${count === 1 ? seed : `${count} of them, such as ${seed}`}: ${identifyFailure(violation)}`
+}
+
+/** @throws UsageError unless the command line could find a saved failure's scenario and property. */
+function requireCorpus({ scenario: { title }, location, isDeclared, options }: ScenarioTest): void {
+  if (options.corpus === false)
+    throw new UsageError(
+      'Expected a corpus to save failures in, got corpus: false with save: true.',
+    )
+  if (location.name === null)
+    throw new UsageError(
+      `Expected the name of a file that exports '${title}' by default, so that its failures can be saved: { file: 'my-scenario.ts', save: true }.`,
+    )
+  if (!isDeclared)
+    throw new UsageError(
+      `Expected a property that '${title}' lists under holds, so that a saved failure can be replayed by name; add it there.`,
+    )
+}
