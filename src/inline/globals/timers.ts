@@ -4,17 +4,17 @@
 import timers from 'node:timers'
 import timerPromises from 'node:timers/promises'
 import { createAbortError, createInvalidArgTypeError } from '../../runtime/system-error.ts'
-import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import {
+  createTimerExecutor,
+  loopIterationTime,
+  toTimerDelay,
+  type WaitOptions,
+} from '../../runtime/timer-rules.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Incarnation } from '../incarnation.ts'
 import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
 
 type TimerKind = 'setTimeout' | 'setInterval' | 'setImmediate'
-
-/** The delay of `setImmediate` in µs. Time must advance for code that polls with it. */
-const immediateDelay = 20
-
-/** Node.js replaces a delay above this many ms by 1 ms. */
-const delayMax = 0x7fff_ffff
 
 /** Numeric ids start here, far from those of real timers. */
 const firstTimerId = 2 ** 40
@@ -45,11 +45,9 @@ class VirtualTimer {
   ) {
     if (typeof callback !== 'function')
       throw createInvalidArgTypeError('callback', 'of type function', callback)
-    const requested = Number(delay)
-    const millis = requested >= 1 && requested <= delayMax ? Math.trunc(requested) : 1
     this.#node = node
     this.#kind = kind
-    this.#delay = kind === 'setImmediate' ? immediateDelay : ms(millis)
+    this.#delay = kind === 'setImmediate' ? loopIterationTime : toTimerDelay(delay)
     this.#callback = () => Reflect.apply(callback, this, args)
     this.refresh()
   }
@@ -122,30 +120,15 @@ const callbackTimers: Readonly<Record<string, VirtualFunction>> = {
   clearImmediate: clear,
 }
 
-interface WaitOptions {
-  readonly signal?: AbortSignal
-}
-
 function wait(
   node: Incarnation,
   kind: TimerKind,
   delay: unknown,
   value: unknown,
-  { signal }: WaitOptions = {},
+  options?: WaitOptions,
 ): Promise<unknown> {
-  return new Promise((resolve, reject) => {
-    if (signal?.aborted) throw createAbortError(signal)
-    const abort = () => {
-      timer.close()
-      reject(createAbortError(signal!))
-    }
-    const finish = () => {
-      signal?.removeEventListener('abort', abort)
-      resolve(value)
-    }
-    const timer = new VirtualTimer(node, kind, finish, delay, [])
-    signal?.addEventListener('abort', abort, { once: true })
-  })
+  const start = (done: () => void) => new VirtualTimer(node, kind, done, delay, [])
+  return new Promise(createTimerExecutor(start, value, options))
 }
 
 /** Ticks that come due while the consumer is busy are yielded at once, as in Node.js. */

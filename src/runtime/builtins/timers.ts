@@ -6,14 +6,13 @@ import { type Coroutine, EmulatedAsyncGenerator, Yielded } from '../loop/corouti
 import { jobs } from '../loop/jobs.ts'
 import { TypedEmulatedPromise } from '../loop/promise.ts'
 import type { Task } from '../loop/task-queue.ts'
-import { createAbortError } from '../system-error.ts'
+import {
+  createTimerExecutor,
+  loopIterationTime,
+  toTimerDelay,
+  type WaitOptions,
+} from '../timer-rules.ts'
 import { requireFunction } from './callbacks.ts'
-
-/**
- * Virtual time per event loop iteration, in µs. Time must advance for a program that polls with
- * `setImmediate`.
- */
-const EVENT_LOOP_ITERATION_TIME = 20
 
 abstract class TimerHandle {
   // Private, because programs log and clone objects that contain timers.
@@ -63,10 +62,9 @@ export class Timeout extends TimerHandle {
   constructor(callback: unknown, delay: unknown, args: unknown[] = [], repeats = false) {
     super()
     requireFunction(callback)
-    const requested = Number(delay)
     this.#callback = callback
     this.#args = args
-    this.#delay = (requested >= 1 && requested <= 0x7fff_ffff ? Math.trunc(requested) : 1) * 1_000
+    this.#delay = toTimerDelay(delay)
     this.#repeats = repeats
     this.#onFired = currentProcess().describer?.trackTimer(
       repeats ? 'setInterval' : 'setTimeout',
@@ -146,39 +144,14 @@ export const getImmediates = perProcess((owner: EmulatedProcess) => ({
     if (this.queue.length === 0 || owner.refCount === 0) return
     for (const immediate of this.queue.splice(0)) immediate.fire()
     if (this.queue.length > 0 && (this.wakeUpTask === null || this.wakeUpTask.heapIndex < 0))
-      this.wakeUpTask = owner.schedule('immediate', EVENT_LOOP_ITERATION_TIME, () => {})
+      this.wakeUpTask = owner.schedule('immediate', loopIterationTime, () => {})
   },
 }))
 
-interface WaitOptions {
-  readonly signal?: AbortSignal
-  readonly ref?: boolean
-}
-
-function wait(
-  start: (done: () => void) => Timeout | Immediate,
-  value: unknown,
-  { signal, ref = true }: WaitOptions = {},
-): Promise<unknown> {
-  return new TypedEmulatedPromise((resolve, reject) => {
-    if (signal?.aborted) throw createAbortError(signal)
-    const abort = () => {
-      timer.close()
-      reject(createAbortError(signal!))
-    }
-    const timer = start(() => {
-      signal?.removeEventListener('abort', abort)
-      resolve(value)
-    })
-    if (!ref) timer.unref()
-    signal?.addEventListener('abort', abort)
-  })
-}
-
-const sleep = (delay: number, value?: unknown, options?: WaitOptions) =>
-  wait((done) => new Timeout(done, delay), value, options)
-const nextImmediate = (value?: unknown, options?: WaitOptions) =>
-  wait((done) => new Immediate(done, []), value, options)
+const sleep = (delay: number, value?: unknown, options?: WaitOptions): Promise<unknown> =>
+  new TypedEmulatedPromise(createTimerExecutor((done) => new Timeout(done, delay), value, options))
+const nextImmediate = (value?: unknown, options?: WaitOptions): Promise<unknown> =>
+  new TypedEmulatedPromise(createTimerExecutor((done) => new Immediate(done, []), value, options))
 
 function* intervalTicks(delay = 1, value?: unknown, options?: WaitOptions): Coroutine {
   // A plain `yield` awaits; `Yielded` emits a value.
