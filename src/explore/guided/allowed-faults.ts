@@ -6,10 +6,12 @@
  * function enforces). The run is free to choose when, and (except for wipes and generators without
  * a budget) how often.
  */
+
 import type { Fault, TimedFault } from '../../simulator/faults/fault.ts'
 import type { FaultGenerator, FaultOutlook, Span } from '../../simulator/faults/generator.ts'
 import { faultLabel } from '../../simulator/faults/label.ts'
 import { listUnavoidableFaults } from '../../simulator/faults/program-faults.ts'
+import { faultTraits, getDuration, isStandaloneKind } from '../../simulator/faults/traits.ts'
 import { Random } from '../../simulator/kernel/random.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { listNamedNodes, type PartitionShape } from '../../simulator/network/partition.ts'
@@ -53,9 +55,6 @@ export interface FaultLimits {
   readonly isRare: boolean
 }
 
-/** Fault kinds that are independent of others. Clock and disk faults come in related sequences. */
-const standaloneKinds = /^(?:crash|wipe|pause|slow|partition|clog|degrade|delay)\b/
-
 /** Number of schedules sampled from each generator. */
 const sampleCount = 24
 
@@ -72,7 +71,7 @@ export function supportsGuidedSearch(scenario: Scenario): boolean {
 
 /** Whether the scenario generates faults that a guided run can aim at steps and messages. */
 export function hasAimableFaults({ faults, nodes }: Scenario): boolean {
-  const canBeAimed = (kind: string) => kind !== 'slow' && standaloneKinds.test(kind)
+  const canBeAimed = (kind: string) => kind !== 'slow' && isStandaloneKind(kind)
   return (
     Object.values(nodes).some(({ definition }) => !definition.client) &&
     faults.some((source) => 'generate' in source && source.kinds.some(canBeAimed))
@@ -129,7 +128,7 @@ export class AllowedFaults {
    */
   createBasePlan(seed: string, keepsBackground: boolean): Plan {
     const omitted = this.generators.filter(
-      ({ kinds }) => !keepsBackground && kinds.every((kind) => standaloneKinds.test(kind)),
+      ({ kinds }) => !keepsBackground && kinds.every(isStandaloneKind),
     )
     const plan = createPlanWithout(omitted, this.scenario, seed)
     const isKept = ({ fault }: TimedFault) =>
@@ -205,17 +204,12 @@ export class AllowedFaults {
 
 /** Whether the fault takes a node down. */
 export function stopsNode({ type }: Fault): boolean {
-  return type === 'crash' || type === 'wipe' || type === 'pause'
-}
-
-/** The duration of a fault in µs; `undefined` if it does not end by itself. */
-function getDuration(fault: Fault): Micros | undefined {
-  return 'lasts' in fault ? fault.lasts : undefined
+  return faultTraits[type].stopsNode === true
 }
 
 /** Whether a generated fault could equally occur at another time. */
 function isMovable(fault: Fault): boolean {
-  return getDuration(fault) !== undefined && standaloneKinds.test(faultLabel(fault))
+  return getDuration(fault) !== undefined && isStandaloneKind(faultLabel(fault))
 }
 
 function findDurationRange(faults: readonly TimedFault[], until: Micros): Span {

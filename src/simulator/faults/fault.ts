@@ -107,11 +107,6 @@ export type Intrusion<Id extends string = string> =
       readonly message: { readonly type: string } | number
     }
 
-/** Whether the fault is an attacker's action on messages. */
-export function isManInTheMiddleFault(fault: Fault): fault is Intrusion {
-  return fault.type === 'replay' || fault.type === 'alter' || fault.type === 'forge'
-}
-
 /** The sender and receiver whose messages an attacker targets. */
 export interface Endpoints<Id extends string> {
   readonly from?: Id

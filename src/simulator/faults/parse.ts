@@ -4,7 +4,7 @@ import { parseTime } from '../kernel/time.ts'
 import type { PartitionShape } from '../network/partition.ts'
 import type { RuntimeFaultKind } from '../node/runtime-fault-kinds.ts'
 import type { DiskFaultKind } from '../storage/disk.ts'
-import type { Fault, TimedFault } from './fault.ts'
+import type { Fault, FaultType, TimedFault } from './fault.ts'
 import { parseLinkChange } from './parse-link-change.ts'
 
 type MatchGroups = Readonly<Record<string, string | undefined>>
@@ -29,13 +29,9 @@ const optionalEndpoints = `(?: (?<from>\\S+) ${arrowPattern} (?<to>\\S+))?`
 /** Message content: JSON, or `by chance N`, where N is the seed from which it is generated. */
 const contentPattern = '(?:by chance (?<seed>\\d+)|(?<json>\\{[^]*\\}))'
 
-/**
- * One rule for each form that `describeFault` produces. In a fault, `lasts` is the duration, `by` a
- * delay or clock jump, `back` the number of messages before the last, `where` the index of a
- * message predicate, and `place` a machine, rack or site.
- */
-const grammar: readonly GrammarRule[] = [
-  defineRule(
+/** One rule for each form that `describeFault` produces. The first that matches applies. */
+const rulesByType: Readonly<Record<FaultType, GrammarRule | GrammarRule[]>> = {
+  delay: defineRule(
     'delay the next 2 vote messages on n1 → n2 by 1 s',
     `(?<verb>delay|repeat)(?: the next (?<count>\\d+))?(?: (?<message>.+))? messages?(?: chosen by faults\\[(?<where>\\d+)\\])?(?: on (?:all links|(?<from>.+) ${arrowPattern} (?<to>.+)))? (?:by|after) (?<by>${timePattern})${optionalDuration}`,
     ({ verb, count, message, where, from = 'all', to = 'all', by }) => ({
@@ -49,7 +45,7 @@ const grammar: readonly GrammarRule[] = [
       by: parseTime(by!),
     }),
   ),
-  defineRule(
+  replay: defineRule(
     'replay the last message but 2 n1 → n2',
     `replay the last message(?: but (?<back>\\d+))?${optionalEndpoints}`,
     ({ back, ...endpoints }) => ({
@@ -58,7 +54,7 @@ const grammar: readonly GrammarRule[] = [
       ...(back !== undefined && { back: Number(back) }),
     }),
   ),
-  defineRule(
+  alter: defineRule(
     'alter the next message n1 → n2: {"amount":1000}',
     `alter the next message${optionalEndpoints}: ${contentPattern}`,
     (captures) => ({
@@ -67,7 +63,7 @@ const grammar: readonly GrammarRule[] = [
       change: parseContent(captures) as Record<string, unknown>,
     }),
   ),
-  defineRule(
+  forge: defineRule(
     'forge a message n1 → n2: {"type":"transfer"}',
     `forge a message${optionalEndpoints}: ${contentPattern}`,
     (captures) => ({
@@ -76,26 +72,19 @@ const grammar: readonly GrammarRule[] = [
       message: parseContent(captures) as { type: string },
     }),
   ),
-  defineRule(
-    'crash n1 for 300 ms',
-    `(?<type>crash|pause|wipe) (?<node>\\S+)${optionalDuration}`,
-    ({ type, node }) => ({
-      type: type as 'crash' | 'pause' | 'wipe',
-      node: node!,
-    }),
-  ),
-  defineRule(
+  crash: defineStopRule('crash'),
+  pause: defineStopRule('pause'),
+  wipe: defineStopRule('wipe'),
+  outage: defineRule(
     'crash rack r1 for 300 ms',
     `(?<fault>crash|pause|wipe|isolate) (?<kind>machine|rack|site) (?<name>\\S+)${optionalDuration}`,
     ({ fault, kind, name }) =>
       ({ type: 'outage', fault, place: { [kind!]: name } }) as Extract<Fault, { type: 'outage' }>,
   ),
-  defineRule('restart n1', '(?<type>restart|resume) (?<node>\\S+)', ({ type, node }) => ({
-    type: type as 'restart' | 'resume',
-    node: node!,
-  })),
-  defineRule('add n4', 'add (?<node>\\S+)', ({ node }) => ({ type: 'add', node: node! })),
-  defineRule(
+  restart: defineNodeRule('restart'),
+  resume: defineNodeRule('resume'),
+  add: defineNodeRule('add'),
+  remove: defineRule(
     'remove n4, but keep its disk',
     'remove (?<node>\\S+?)(?<keepsDisk>, but keep its disk)?',
     ({ node, keepsDisk }) => ({
@@ -104,42 +93,44 @@ const grammar: readonly GrammarRule[] = [
       ...(keepsDisk !== undefined && { keepsDisk: true }),
     }),
   ),
-  defineRule(
+  slow: defineRule(
     'slow n1 down 10 times',
     `slow (?<node>\\S+) down (?<factor>${numberPattern}) times${optionalDuration}`,
     ({ node, factor }) => ({ type: 'slow', node: node!, factor: Number(factor) }),
   ),
-  defineRule(
+  upgrade: defineRule(
     'upgrade n1 to v2, down for 20 ms',
     `upgrade (?<node>\\S+) to (?<to>.+?)(?:, down for (?<lasts>${timePattern}))?`,
     ({ node, to }) => ({ type: 'upgrade', node: node!, to: to! }),
   ),
-  defineRule(
-    'partition into a ring n1 n2 n3 n4',
-    `partition into a ring (?<ring>.+?)${optionalDuration}`,
-    ({ ring }) => createPartitionFault({ shape: 'ring', ring: parseNodes(ring) }),
-  ),
-  defineRule(
-    'partition {n1 n2 | n4} bridged by n3',
-    `partition \\{(?<sides>.*)\\} bridged by (?<bridge>\\S+)${optionalDuration}`,
-    ({ sides, bridge }) =>
-      createPartitionFault({ shape: 'bridge', bridge: bridge!, sides: parseGroups(sides) }),
-  ),
-  defineRule(
-    'partition {n1 | n2 n3}',
-    `partition \\{(?<parts>.*)\\}${optionalDuration}`,
-    ({ parts }) => createPartitionFault({ shape: 'groups', groups: parseGroups(parts) }),
-  ),
-  defineRule('isolate n1', `isolate (?<node>\\S+)${optionalDuration}`, ({ node }) =>
-    createPartitionFault({ shape: 'isolate', node: node! }),
-  ),
-  defineRule(
-    'cut n1 → n2 n3',
-    `cut (?<from>.+?) ${arrowPattern} (?<to>.+?)${optionalDuration}`,
-    ({ from, to }) =>
-      createPartitionFault({ shape: 'oneWay', from: parseNodes(from), to: parseNodes(to) }),
-  ),
-  defineRule(
+  partition: [
+    defineRule(
+      'partition into a ring n1 n2 n3 n4',
+      `partition into a ring (?<ring>.+?)${optionalDuration}`,
+      ({ ring }) => createPartitionFault({ shape: 'ring', ring: parseNodes(ring) }),
+    ),
+    defineRule(
+      'partition {n1 n2 | n4} bridged by n3',
+      `partition \\{(?<sides>.*)\\} bridged by (?<bridge>\\S+)${optionalDuration}`,
+      ({ sides, bridge }) =>
+        createPartitionFault({ shape: 'bridge', bridge: bridge!, sides: parseGroups(sides) }),
+    ),
+    defineRule(
+      'partition {n1 | n2 n3}',
+      `partition \\{(?<parts>.*)\\}${optionalDuration}`,
+      ({ parts }) => createPartitionFault({ shape: 'groups', groups: parseGroups(parts) }),
+    ),
+    defineRule('isolate n1', `isolate (?<node>\\S+)${optionalDuration}`, ({ node }) =>
+      createPartitionFault({ shape: 'isolate', node: node! }),
+    ),
+    defineRule(
+      'cut n1 → n2 n3',
+      `cut (?<from>.+?) ${arrowPattern} (?<to>.+?)${optionalDuration}`,
+      ({ from, to }) =>
+        createPartitionFault({ shape: 'oneWay', from: parseNodes(from), to: parseNodes(to) }),
+    ),
+  ],
+  clog: defineRule(
     'n2 → n3 clogged',
     `(?<from>.+?) ${arrowPattern} (?<to>.+?) clogged${optionalDuration}`,
     ({ from, to }) => ({
@@ -148,7 +139,7 @@ const grammar: readonly GrammarRule[] = [
       to: parseNodes(to),
     }),
   ),
-  defineRule(
+  degrade: defineRule(
     'n1 → all: loss 30 %',
     `(?:all links|(?<from>.+?) ${arrowPattern} (?<to>.+)): (?<change>.+?)${optionalDuration}`,
     ({ from = 'all', to = 'all', change }) => ({
@@ -158,8 +149,8 @@ const grammar: readonly GrammarRule[] = [
       change: parseLinkChange(change!),
     }),
   ),
-  defineRule('heal all links', 'heal all links', () => ({ type: 'heal' })),
-  defineRule(
+  heal: defineRule('heal all links', 'heal all links', () => ({ type: 'heal' })),
+  clockJump: defineRule(
     'set the clock of n1 5 ms forward',
     `set the clock of (?<node>\\S+) (?<by>${timePattern}) (?<direction>forward|back)`,
     ({ node, by, direction }) => ({
@@ -168,7 +159,7 @@ const grammar: readonly GrammarRule[] = [
       by: direction === 'back' ? -parseTime(by!) : parseTime(by!),
     }),
   ),
-  defineRule(
+  clockDrift: defineRule(
     'clock of n1 runs 200 millionths too fast',
     `clock of (?<node>\\S+) runs (?:true|(?<size>${numberPattern}) millionths too (?<direction>fast|slow))${optionalDuration}`,
     ({ node, size = '0', direction }) => ({
@@ -177,7 +168,7 @@ const grammar: readonly GrammarRule[] = [
       drift: direction === 'slow' ? -Number(size) : Number(size),
     }),
   ),
-  defineRule(
+  writeBack: defineRule(
     'write log of n1 back',
     'write (?<file>.+) of (?<node>\\S+) back',
     ({ node, file }) => ({
@@ -186,7 +177,7 @@ const grammar: readonly GrammarRule[] = [
       file: file!,
     }),
   ),
-  defineRule(
+  disk: defineRule(
     'disk of n1: torn-write',
     `disk of (?<node>\\S+): (?<fault>\\S+)${optionalDuration}`,
     ({ node, fault }) => ({
@@ -195,12 +186,14 @@ const grammar: readonly GrammarRule[] = [
       fault: fault as DiskFaultKind,
     }),
   ),
-  defineRule(
+  runtime: defineRule(
     'runtime of n1: early-timers',
     `runtime of (?<node>\\S+): (?<fault>\\S+)${optionalDuration}`,
     ({ node, fault }) => ({ type: 'runtime', node: node!, fault: fault as RuntimeFaultKind }),
   ),
-]
+}
+
+const grammar = Object.values(rulesByType).flat()
 
 /**
  * Parses a fault from the text of `describeFault` or from JSON. `->` and `...` are accepted for `→`
@@ -259,6 +252,15 @@ const timedFaultPattern = new RegExp(
 
 function defineRule(example: string, pattern: string, fault: GrammarRule['fault']): GrammarRule {
   return { example, fault, pattern: new RegExp(`^${pattern}$`) }
+}
+
+function defineStopRule(type: 'crash' | 'pause' | 'wipe'): GrammarRule {
+  const pattern = `${type} (?<node>\\S+)${optionalDuration}`
+  return defineRule(`${type} n1 for 300 ms`, pattern, ({ node }) => ({ type, node: node! }))
+}
+
+function defineNodeRule(type: 'restart' | 'resume' | 'add'): GrammarRule {
+  return defineRule(`${type} n1`, `${type} (?<node>\\S+)`, ({ node }) => ({ type, node: node! }))
 }
 
 function createPartitionFault(cut: PartitionShape): Fault {

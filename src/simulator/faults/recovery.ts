@@ -1,21 +1,15 @@
 import type { Micros } from '../kernel/time.ts'
 import type { Fault, TimedFault } from './fault.ts'
-
-/** For each recovery action, the fault types that it ends. */
-const faultsEndedBy: Readonly<Partial<Record<Fault['type'], readonly Fault['type'][]>>> = {
-  restart: ['crash', 'wipe', 'disk'],
-  resume: ['pause'],
-  heal: ['partition', 'clog', 'degrade', 'delay'],
-}
+import { faultTraits, getDuration } from './traits.ts'
 
 /** Whether a fault is a recovery action, which only ends other faults. */
 export function isRecovery({ type }: Fault): boolean {
-  return faultsEndedBy[type] !== undefined
+  return faultTraits[type].isRecovery === true
 }
 
 /** Returns the time in µs at which a fault expires, or infinity if it has no duration. */
 export function getEndTime({ at, fault }: TimedFault): Micros {
-  return 'lasts' in fault && fault.lasts !== undefined ? at + fault.lasts : Number.POSITIVE_INFINITY
+  return at + (getDuration(fault) ?? Number.POSITIVE_INFINITY)
 }
 
 /**
@@ -42,6 +36,6 @@ export function extendsAnyFault(
 }
 
 function recoversFrom(recovery: Fault, fault: Fault): boolean {
-  const matchesType = faultsEndedBy[recovery.type]?.includes(fault.type) ?? false
+  const matchesType = faultTraits[fault.type].endedBy === recovery.type
   return matchesType && (!('node' in recovery) || ('node' in fault && fault.node === recovery.node))
 }

@@ -44,11 +44,7 @@ const forgedMessage = is.satisfying<unknown>(
 const outage = is.oneOf(['crash', 'wipe', 'pause', 'isolate'])
 const place = is.options({ machine: is.name(), rack: is.name(), site: is.name() })
 
-/**
- * The fields of each type of fault, and which of them are required. `lasts` is a duration and `by`
- * a delay or clock jump, in µs; `back` counts messages before the last; `where` selects messages;
- * `cut` is the shape of a partition; `place` is a machine, rack or site.
- */
+/** The fields of each type of fault, and which of them are required. */
 const faultChecks: Readonly<Record<Fault['type'], is.Check<unknown>>> = {
   crash: is.options({ type, node, lasts, permanent }, ['node']),
   restart: is.options({ type, node }, ['node']),

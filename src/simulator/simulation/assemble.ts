@@ -1,5 +1,6 @@
 import { clone } from '../data/clone.ts'
-import { isManInTheMiddleFault, type States } from '../faults/fault.ts'
+import type { States } from '../faults/fault.ts'
+import { isIntrusion } from '../faults/traits.ts'
 import { mapPacked } from '../kernel/map-packed.ts'
 import { Network } from '../network/network.ts'
 import type { NodeId } from '../node/context.ts'
@@ -153,7 +154,7 @@ export function assembleRun(
   const conditions = mapPacked(plan.conditions, (index) => scenario.faults[index]!).filter(
     (source) => 'when' in source,
   )
-  if ([...plan.faults, ...conditions].some(({ fault }) => isManInTheMiddleFault(fault)))
+  if ([...plan.faults, ...conditions].some(({ fault }) => isIntrusion(fault)))
     transmission.enableIntruder(intruder)
   const states = conditions.length > 0 ? createStatesView(nodes, instances) : null
   // Forwards node state changes to the checker, the conditional faults and `options.watch`.

@@ -3,6 +3,7 @@ import { listFaultVariants } from '../../explore/shrink/simplifications.ts'
 import { type Budget, filterByBudget, minority } from '../../simulator/faults/budget.ts'
 import type { Fault, TimedFault } from '../../simulator/faults/fault.ts'
 import { type Span, sortByTime } from '../../simulator/faults/generator.ts'
+import { faultTraits, getDuration } from '../../simulator/faults/traits.ts'
 import { validateFault } from '../../simulator/faults/validate.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { type Micros, ms, seconds } from '../../simulator/kernel/time.ts'
@@ -126,7 +127,7 @@ export function faultSchedules<Id extends string>(
       at < until &&
       kinds.some((kind) => kind === classifyFault(fault)) &&
       (!('node' in fault) || allVictims.some((victim) => victim === fault.node)) &&
-      (INSTANTANEOUS_FAULTS.includes(fault.type) || (lasts >= shortest && lasts <= longest))
+      (faultTraits[fault.type].isInstantaneous || (lasts >= shortest && lasts <= longest))
     )
   }
   return shrinkableLists(schedules, {
@@ -140,11 +141,9 @@ export function faultSchedules<Id extends string>(
   })
 }
 
-const INSTANTANEOUS_FAULTS: readonly Fault['type'][] = ['clockJump', 'replay', 'alter', 'forge']
-
 /** Returns a fault's duration (`lasts`) in µs; `Infinity` if it has none. */
 function readDuration(fault: Fault): Micros {
-  return ('lasts' in fault ? fault.lasts : undefined) ?? Number.POSITIVE_INFINITY
+  return getDuration(fault) ?? Number.POSITIVE_INFINITY
 }
 
 function isTimedFault(

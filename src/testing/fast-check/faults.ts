@@ -18,7 +18,7 @@ import {
   wipe,
 } from '../../simulator/faults/fault.ts'
 import type { Span } from '../../simulator/faults/generator.ts'
-import { type ChaosOptions, chaos } from '../../simulator/faults/generators/chaos.ts'
+import { type ChaosOptions, chaos, defaultFaults } from '../../simulator/faults/generators/chaos.ts'
 import { type PerMillion, percent } from '../../simulator/kernel/probability.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import { uniform } from '../../simulator/network/latency.ts'
@@ -49,15 +49,6 @@ export type FaultKind =
   | NonNullable<ChaosOptions['include']>[number]
   | NonNullable<ChaosOptions['exclude']>[number]
 
-const defaultKinds: readonly FaultKind[] = [
-  'crash',
-  'pause',
-  'slow',
-  'partition',
-  'clog',
-  'degrade',
-]
-
 /**
  * The selected fault kinds that are possible among `count` nodes.
  * @throws UsageError if the selection is invalid.
@@ -69,10 +60,7 @@ export function selectFaultKinds(
   // Reuse the option validation of `chaos`.
   chaos({ include, exclude, ...(upgradeTo !== undefined && { upgradeTo }) })
   const kinds = [
-    ...new Set([
-      ...defaultKinds.filter((kind) => !(exclude as readonly FaultKind[]).includes(kind)),
-      ...include,
-    ]),
+    ...new Set([...defaultFaults.filter((kind) => !exclude.includes(kind)), ...include]),
   ]
   const possible = kinds.filter((kind) => count > 1 || (kind !== 'partition' && kind !== 'clog'))
   is.ensure(

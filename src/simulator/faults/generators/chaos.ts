@@ -4,7 +4,7 @@ import * as is from '../../options/checks.ts'
 import { invalid } from '../../options/messages.ts'
 import { type DiskFaultKind, diskFaultKinds } from '../../storage/disk.ts'
 import { type Budget, createBudgetFilter } from '../budget.ts'
-import type { Fault, TimedFault } from '../fault.ts'
+import type { TimedFault } from '../fault.ts'
 import {
   deriveSubstream,
   drawLogUniform,
@@ -12,6 +12,7 @@ import {
   listPossibleKinds,
   type Span,
 } from '../generator.ts'
+import { faultTraits, getDuration } from '../traits.ts'
 import { clockSkews } from './clock-skews.ts'
 import { clogs } from './clogs.ts'
 import { crashes } from './crashes.ts'
@@ -40,7 +41,7 @@ import { slowdowns } from './slowdowns.ts'
 import { upgrades } from './upgrades.ts'
 
 /** Faults of the asynchronous crash-recovery model, under which every protocol must be safe. */
-const defaultFaults = ['crash', 'pause', 'slow', 'partition', 'clog', 'degrade'] as const
+export const defaultFaults = ['crash', 'pause', 'slow', 'partition', 'clog', 'degrade'] as const
 
 /**
  * Faults that only some protocols tolerate. For example, a node that forgets its vote breaks
@@ -273,26 +274,12 @@ function clusterInTime(
   gapMax: Micros,
   until: Micros,
 ): TimedFault[] {
-  const boundaries = schedule.flatMap(({ at, fault }) => [at, at + getDuration(fault)])
+  const boundaries = schedule.flatMap(({ at, fault }) => [at, at + (getDuration(fault) ?? 0)])
   return schedule.map(({ at, fault }) => {
-    const shouldMove = random.chance(1, 4) && movableTypes.has(fault.type)
+    const shouldMove = random.chance(1, 4) && faultTraits[fault.type].isClustered
     const newTime = random.pick(boundaries) + drawLogUniform(random, 1, gapMax)
-    return { at: shouldMove && newTime + getDuration(fault) < until ? newTime : at, fault }
+    return { at: shouldMove && newTime + (getDuration(fault) ?? 0) < until ? newTime : at, fault }
   })
-}
-
-/** Faults that can move independently. Clock and disk faults come in related sequences. */
-const movableTypes: ReadonlySet<string> = new Set([
-  'crash',
-  'wipe',
-  'outage',
-  'pause',
-  'partition',
-  'clog',
-])
-
-function getDuration(fault: Fault): Micros {
-  return ('lasts' in fault ? fault.lasts : undefined) ?? 0
 }
 
 function validateSelection({ include = [], exclude = [], upgradeTo }: ChaosOptions): void {

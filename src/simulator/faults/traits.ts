@@ -1,0 +1,67 @@
+import type { Micros } from '../kernel/time.ts'
+import type { Fault, FaultType, Intrusion } from './fault.ts'
+
+/** What generators, the guided search and the shrinker need to know about a type of fault. */
+interface FaultTraits {
+  /** The recovery action that ends it. */
+  readonly endedBy?: FaultType
+  /** It is a recovery action, which only ends other faults. */
+  readonly isRecovery?: true
+  /** It takes one node down. */
+  readonly stopsNode?: true
+  /** It never has a duration. */
+  readonly isInstantaneous?: true
+  /** It is an attacker's action on messages. */
+  readonly isIntrusion?: true
+  /**
+   * A guided run may inject it at any time. Clock and disk faults come in related sequences
+   * instead.
+   */
+  readonly isStandalone?: true
+  /** `chaos` may move it next to the start or end of another fault. */
+  readonly isClustered?: true
+}
+
+const recovery: FaultTraits = { isRecovery: true, isInstantaneous: true }
+const intrusion: FaultTraits = { isIntrusion: true, isInstantaneous: true }
+
+/** A new type of fault is generated only once it is also among the kinds of `chaos`. */
+export const faultTraits: Readonly<Record<FaultType, FaultTraits>> = {
+  crash: { endedBy: 'restart', stopsNode: true, isStandalone: true, isClustered: true },
+  wipe: { endedBy: 'restart', stopsNode: true, isStandalone: true, isClustered: true },
+  pause: { endedBy: 'resume', stopsNode: true, isStandalone: true, isClustered: true },
+  partition: { endedBy: 'heal', isStandalone: true, isClustered: true },
+  clog: { endedBy: 'heal', isStandalone: true, isClustered: true },
+  degrade: { endedBy: 'heal', isStandalone: true },
+  delay: { endedBy: 'heal', isStandalone: true },
+  slow: { isStandalone: true },
+  outage: { isClustered: true },
+  disk: { endedBy: 'restart' },
+  upgrade: {},
+  clockDrift: {},
+  runtime: {},
+  add: { isInstantaneous: true },
+  remove: { isInstantaneous: true },
+  clockJump: { isInstantaneous: true },
+  writeBack: { isInstantaneous: true },
+  restart: recovery,
+  resume: recovery,
+  heal: recovery,
+  replay: intrusion,
+  alter: intrusion,
+  forge: intrusion,
+}
+
+export function isIntrusion(fault: Fault): fault is Intrusion {
+  return faultTraits[fault.type].isIntrusion === true
+}
+
+/** Whether a `faultLabel`, such as `partition-ring`, is that of a standalone type. */
+export function isStandaloneKind(label: string): boolean {
+  return faultTraits[label.split(/\W/)[0] as FaultType]?.isStandalone === true
+}
+
+/** The duration of a fault in µs; `undefined` if it does not end by itself. */
+export function getDuration(fault: Fault): Micros | undefined {
+  return 'lasts' in fault ? fault.lasts : undefined
+}
