@@ -61,7 +61,7 @@ const warningFormatters: Readonly<
     `no message in flight to a ${kind} when it crashed arrived after its restart (${chances} restarts)`,
 }
 
-const priorityOrder = Object.keys(warningFormatters)
+const priorityOrder = /* @__PURE__ */ Object.keys(warningFormatters)
 
 /**
  * Sums the counts of each coverage point. The result is sorted by name, so it does not depend on

@@ -1,6 +1,7 @@
 import { posix } from 'node:path'
-import { type Plugin, rolldown } from 'rolldown'
+import type { Plugin } from 'rolldown'
 import { type BuildError, formatBuildError } from '../../runner/loader/build-error.ts'
+import { bundle } from '../../runner/loader/bundle.ts'
 import { getChildren, parseStatements, type SyntaxNode } from '../../runner/mutation/syntax.ts'
 import { browserModules } from '../../runner/package-paths.ts'
 import { createModuleExpression, STEP_FUNCTION } from '../answers/answer-expression.ts'
@@ -24,20 +25,16 @@ const ROOT = 'answer/'
  * @throws Error if the answer has a syntax error or a forbidden import.
  */
 export async function compileAnswer(files: AnswerFiles): Promise<CompiledAnswer> {
-  const build = await rolldown({
-    input: `${ROOT}${ENTRY_FILE}`,
-    platform: 'browser',
-    tsconfig: false,
-    plugins: [createFilesPlugin(files)],
-    onLog: () => {},
-  })
   try {
-    const { output } = await build.generate({
-      format: 'cjs',
-      exports: 'named',
-      codeSplitting: false,
-    })
-    const [{ code, imports, exports }] = output
+    const { code, imports, exports } = await bundle(
+      {
+        input: `${ROOT}${ENTRY_FILE}`,
+        platform: 'browser',
+        tsconfig: false,
+        plugins: [createFilesPlugin(files)],
+      },
+      { format: 'cjs', exports: 'named', codeSplitting: false },
+    )
     return {
       expression: createModuleExpression(insertStepCounts(code)),
       libraries: imports,
@@ -47,8 +44,6 @@ export async function compileAnswer(files: AnswerFiles): Promise<CompiledAnswer>
     const path = (error as BuildError).errors?.[0]?.id?.split(ROOT).at(-1)
     const place = path !== undefined && Object.keys(files).length > 1 ? `${path}: ` : ''
     throw new Error(`${place}${formatBuildError(error as BuildError)}`)
-  } finally {
-    await build.close()
   }
 }
 

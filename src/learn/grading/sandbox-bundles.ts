@@ -4,8 +4,9 @@
 
 import { realpathSync } from 'node:fs'
 import { dirname, relative, resolve } from 'node:path'
-import { type OutputChunk, type OutputOptions, type Plugin, rolldown } from 'rolldown'
+import type { OutputChunk, OutputOptions, Plugin } from 'rolldown'
 import { type BuildError, formatBuildError } from '../../runner/loader/build-error.ts'
+import { bundle } from '../../runner/loader/bundle.ts'
 import { browserModules, resolveLibraryModule } from '../../runner/package-paths.ts'
 import type { AnswerRules } from '../answers/answer-expression.ts'
 import type { Grading } from '../exercises/exercise.ts'
@@ -36,7 +37,8 @@ export async function bundleEngine({ minify = false } = {}): Promise<string> {
     'Object.assign(globalThis, { lightconeModules, lightconeGrader, console })',
     'for (const [name, value] of Object.entries(webGlobals)) globalThis[name] ??= value',
   ].join('\n')
-  return (await bundle(code, [], { format: 'iife', minify: minify && MINIFY_OPTIONS })).code
+  return (await bundleForBrowser(code, [], { format: 'iife', minify: minify && MINIFY_OPTIONS }))
+    .code
 }
 
 /** Bundles an exercise's judge as an expression that evaluates to the `Exercise`. */
@@ -60,7 +62,7 @@ export function bundleJudgeAs(
   replacements: ReadonlyMap<string, string> = new Map(),
 ): Promise<OutputChunk> {
   const code = `export { default } from ${JSON.stringify(judgePath)}`
-  return bundle(
+  return bundleForBrowser(
     code,
     [createJudgePlugin(judgePath), { name: 'replacements', load: (id) => replacements.get(id) }],
     output,
@@ -69,13 +71,8 @@ export function bundleJudgeAs(
 
 /** Bundles the program of the sandbox process. */
 export async function bundleSandbox(): Promise<string> {
-  const build = await rolldown({
-    input: resolveLibraryModule('learn/grading/sandbox-process'),
-    platform: 'node',
-  })
-  const { output } = await build.generate({ format: 'es' })
-  await build.close()
-  return output[0].code
+  const input = resolveLibraryModule('learn/grading/sandbox-process')
+  return (await bundle({ input, platform: 'node' }, { format: 'es' })).code
 }
 
 /**
@@ -123,8 +120,6 @@ const MINIFY_OPTIONS = {
 const MAX_PRINTED_LINES = 100
 const MAX_LINE_LENGTH = 2_000
 
-const entry = '\0entry'
-
 function createJudgePlugin(judgePath: string): Plugin {
   // The bundler reports importers by their real paths.
   const folder = resolve(dirname(realpathSync(judgePath)), '../..')
@@ -143,31 +138,22 @@ function createJudgePlugin(judgePath: string): Plugin {
   }
 }
 
-async function bundle(
-  code: string,
-  plugins: readonly Plugin[],
-  outputOptions: OutputOptions,
+function bundleForBrowser(
+  source: string,
+  plugins: Plugin[],
+  output: OutputOptions,
 ): Promise<OutputChunk> {
-  const build = await rolldown({
-    input: entry,
-    platform: 'browser',
-    plugins: [
-      {
-        name: 'entry',
-        resolveId: (id) => (id === entry ? id : null),
-        load: (id) => (id === entry ? code : null),
+  return bundle(
+    {
+      source,
+      platform: 'browser',
+      plugins,
+      onLog: (level, log) => {
+        if (level === 'warn' && log.code === 'UNRESOLVED_IMPORT') throw new Error(log.message)
       },
-      ...plugins,
-    ],
-    onLog: (level, log) => {
-      if (level === 'warn' && log.code === 'UNRESOLVED_IMPORT') throw new Error(log.message)
     },
+    output,
+  ).catch((error: BuildError) => {
+    throw new Error(formatBuildError(error))
   })
-  try {
-    return (await build.generate(outputOptions)).output[0]
-  } catch (error) {
-    throw new Error(formatBuildError(error as BuildError))
-  } finally {
-    await build.close()
-  }
 }

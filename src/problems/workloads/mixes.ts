@@ -14,6 +14,7 @@ import { createKeyChooser, type KeyOptions, keysShape } from './keys.ts'
 import type { Workload } from './workload.ts'
 
 /** Reads and writes of registers, each value written only once. */
+// @__NO_SIDE_EFFECTS__
 export function registerWorkload(options: KeyOptions = {}): Workload<RegisterInput> {
   is.options(keysShape)(options, 'registerWorkload()')
   const chooseKey = createKeyChooser(options)
@@ -54,6 +55,7 @@ export function casWorkload(
 }
 
 /** Reads, appends and occasional overwrites of lists. Each value is written only once. */
+// @__NO_SIDE_EFFECTS__
 export function keyValueWorkload(options: KeyOptions = {}): Workload<KeyValueInput> {
   is.options(keysShape)(options, 'keyValueWorkload()')
   const chooseKey = createKeyChooser(options)

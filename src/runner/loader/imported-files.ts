@@ -1,7 +1,7 @@
 import { dirname, isAbsolute, resolve } from 'node:path'
 import { findFolderWith } from '../../compiler/files.ts'
+import { bundleUserCode } from './bundle.ts'
 import { createCompilerPlugin } from './bundler-plugin.ts'
-import { bundleUserCode } from './user-bundle.ts'
 
 /**
  * Returns `path` and the user files that it imports or runs as Node.js programs (with

@@ -6,11 +6,11 @@ import { resolveInProject } from '../../compiler/resolve.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { withParameters } from '../../simulator/simulation/scenario/parameters.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { bundleUserCode } from './bundle.ts'
 import { createCompilerPlugin } from './bundler-plugin.ts'
 import { ModuleLoader } from './module-loader.ts'
 import type { ScenarioFile } from './scenario-files.ts'
 import { loadScenario } from './scenario-loader.ts'
-import { bundleUserCode } from './user-bundle.ts'
 
 /** Matches code that may load files that a bundler cannot see. */
 const loadsAtRunTime = /["'`]lightcone\/(host|maelstrom)["'`]|\bimport\(/

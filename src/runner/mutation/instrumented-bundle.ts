@@ -1,7 +1,8 @@
 import { dirname } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { rolldown } from 'rolldown'
+import type { Plugin } from 'rolldown'
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import { bundle } from '../loader/bundle.ts'
 import { createCompilerPlugin } from '../loader/bundler-plugin.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import {
@@ -32,8 +33,6 @@ export interface MutationScope {
   readonly builtIns: readonly string[] | 'all'
 }
 
-const entry = '\0lightcone-mutants'
-
 /**
  * Bundles scenario files with their imports and inserts mutants into the selected files. The engine
  * stays external, so scenarios use the instance that runs them.
@@ -54,54 +53,41 @@ export async function instrumentScenarios(
     return unit !== null && (builtIns === 'all' || builtIns.includes(unit))
   }
   const names = files.map((_, index) => `scenario${index}`)
-  const code = [
+  const source = [
     ...files.map(({ path }, index) => `import * as ${names[index]} from ${JSON.stringify(path)}`),
     `export const scenarios = [${names.map((name) => `${name}.default ?? ${name}`).join(', ')}]`,
   ].join('\n')
+  const plugin: Plugin = {
+    name: 'lightcone-mutants',
+    async resolveId(id, importer) {
+      if (id in publicModules) {
+        if (!(id in browserModules))
+          throw new UsageError(
+            `${importer} runs real programs, in which no mutants are planted; leave it out.`,
+          )
+        const libraryModule = resolveLibraryModule(publicModules[id]!)
+        return builtIns === 'all' || builtIns.length > 0 ? libraryModule : external(libraryModule)
+      }
+      if (!importer?.startsWith(libraryRoot)) return null
+      const found = await this.resolve(id, importer, { skipSelf: true })
+      return found && findBuiltInUnit(found.id) === null ? external(found.id) : found
+    },
+    transform(text, path) {
+      return (isInstrumented(path) ? instrumenter.instrument(path, text) : text)
+        .replaceAll('import.meta.url', JSON.stringify(`${pathToFileURL(path)}`))
+        .replaceAll('import.meta.dirname', JSON.stringify(dirname(path)))
+    },
+    moduleParsed: ({ id, importedIds }) => {
+      imports.set(id, importedIds)
+    },
+  }
   try {
-    const build = await rolldown({
-      input: entry,
-      platform: 'node',
-      plugins: [
-        {
-          name: 'lightcone-mutants',
-          async resolveId(id, importer) {
-            if (id === entry) return entry
-            if (id in publicModules) {
-              if (!(id in browserModules))
-                throw new UsageError(
-                  `${importer} runs real programs, in which no mutants are planted; leave it out.`,
-                )
-              const libraryModule = resolveLibraryModule(publicModules[id]!)
-              return builtIns === 'all' || builtIns.length > 0
-                ? libraryModule
-                : external(libraryModule)
-            }
-            if (!importer?.startsWith(libraryRoot)) return null
-            const found = await this.resolve(id, importer, { skipSelf: true })
-            return found && findBuiltInUnit(found.id) === null ? external(found.id) : found
-          },
-          load: (id) => (id === entry ? code : null),
-          transform(text, path) {
-            return (isInstrumented(path) ? instrumenter.instrument(path, text) : text)
-              .replaceAll('import.meta.url', JSON.stringify(`${pathToFileURL(path)}`))
-              .replaceAll('import.meta.dirname', JSON.stringify(dirname(path)))
-          },
-          moduleParsed: ({ id, importedIds }) => {
-            imports.set(id, importedIds)
-          },
-        },
-        createCompilerPlugin(),
-      ],
-      onLog: () => undefined,
-    })
-    try {
-      const { output } = await build.generate({ format: 'es', codeSplitting: false })
-      const mutatesClients = builtIns !== 'all' && builtIns.length > 0
-      return { code: output[0].code, instrumenter, mutatesClients, imports }
-    } finally {
-      await build.close()
-    }
+    const { code } = await bundle(
+      { source, platform: 'node', plugins: [plugin, createCompilerPlugin()] },
+      { format: 'es', codeSplitting: false },
+    )
+    const mutatesClients = builtIns !== 'all' && builtIns.length > 0
+    return { code, instrumenter, mutatesClients, imports }
   } catch (error) {
     const usageMessage = /UsageError: (.*)/.exec(String(error))?.[1]
     if (usageMessage !== undefined)

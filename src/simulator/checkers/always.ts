@@ -30,6 +30,7 @@ export function always<K extends Readonly<Record<string, NodeKind<unknown>>>>(
   kinds: K,
   predicate: (states: StatesOf<K>) => Answer,
 ): Property
+// @__NO_SIDE_EFFECTS__
 export function always(
   name: string,
   kinds: NodeKind<unknown> | Readonly<Record<string, NodeKind<unknown>>>,

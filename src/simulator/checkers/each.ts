@@ -9,6 +9,7 @@ import type { Answer, NodeView } from './property.ts'
  * @example
  * always('load is bounded', server, each(({ load }) => load < 9 || 'overloaded'))
  */
+// @__NO_SIDE_EFFECTS__
 export function each<State, Result extends Answer>(
   predicate: (state: State, node: NodeView<State>) => Result,
 ): Predicate<State, Result | true> {

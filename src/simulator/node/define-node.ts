@@ -23,6 +23,7 @@ import { checkPool } from './work.ts'
  *   },
  * })
  */
+// @__NO_SIDE_EFFECTS__
 export function defineNode<
   State extends object,
   Message extends AnyMessage,
@@ -62,6 +63,7 @@ export function defineNode<
  *   },
  * })
  */
+// @__NO_SIDE_EFFECTS__
 export function defineProgram<
   State extends object,
   Message extends AnyMessage,

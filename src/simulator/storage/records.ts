@@ -62,7 +62,7 @@ export function decodeRecords<Value = unknown>(bytes: Uint8Array): ReadRecords<V
   return { records, damage: null, end: offset }
 }
 
-const crcTable = Uint32Array.from({ length: 256 }, (_, byte) => {
+const crcTable = /* @__PURE__ */ Uint32Array.from({ length: 256 }, (_, byte) => {
   let remainder = byte
   for (let bit = 0; bit < 8; bit++) remainder = (remainder >>> 1) ^ (remainder & 1 ? 0xedb88320 : 0)
   return remainder

@@ -51,7 +51,7 @@ const attacks: Readonly<
   }),
 }
 
-const allAttacks = Object.keys(attacks) as Trick[]
+const allAttacks = /* @__PURE__ */ Object.keys(attacks) as Trick[]
 
 const parseOptions = is.settings({
   tricks: is.satisfying<readonly Trick[]>(

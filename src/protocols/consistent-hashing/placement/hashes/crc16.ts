@@ -1,5 +1,5 @@
 /** CRC16/XMODEM: width 16, polynomial 0x1021, initial value 0, nothing reflected. */
-const table = Uint16Array.from({ length: 256 }, (_, byte) => {
+const table = /* @__PURE__ */ Uint16Array.from({ length: 256 }, (_, byte) => {
   let register = byte << 8
   for (let bit = 0; bit < 8; bit++) register = (register << 1) ^ (register & 0x8000 ? 0x1021 : 0)
   return register

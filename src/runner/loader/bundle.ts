@@ -1,0 +1,49 @@
+import { type InputOptions, type OutputChunk, type OutputOptions, rolldown } from 'rolldown'
+
+/** The input is a file (`input`) or the source of a module that exists only in memory. */
+interface BundleOptions extends InputOptions {
+  readonly source?: string
+}
+
+const entry = '\0entry'
+
+/**
+ * Bundles a module with its imports. Warnings are dropped, unless `onLog` handles them.
+ * @throws BuildError if bundling fails.
+ */
+export async function bundle(
+  { source, plugins, ...input }: BundleOptions,
+  output: OutputOptions,
+): Promise<OutputChunk> {
+  const build = await rolldown({
+    input: entry,
+    onLog: () => {},
+    ...input,
+    plugins: [
+      source !== undefined && {
+        name: 'entry',
+        resolveId: (id) => (id === entry ? id : null),
+        load: (id) => (id === entry ? source : null),
+      },
+      plugins,
+    ],
+  })
+  try {
+    return (await build.generate(output)).output[0]
+  } finally {
+    await build.close()
+  }
+}
+
+/**
+ * Bundles a user's file and its imports, except lightcone and Node.js built-ins, into one module.
+ * @throws BuildError if bundling fails.
+ */
+export async function bundleUserCode(
+  path: string,
+  { plugins, minify = false }: Pick<InputOptions, 'plugins'> & Pick<OutputOptions, 'minify'>,
+): Promise<string> {
+  const external = [/^lightcone(\/|$)/, /^node:/]
+  const input = { input: path, platform: 'node', external, plugins } as const
+  return (await bundle(input, { format: 'es', minify })).code
+}
