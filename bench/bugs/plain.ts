@@ -1,4 +1,3 @@
-import type { ZooEntry } from '../../src/explore/bug-zoo.ts'
 import {
   chaos,
   cluster,
@@ -18,6 +17,7 @@ import {
   seconds,
   uniform,
 } from '../../src/lightcone.ts'
+import type { ZooEntry } from './zoo.ts'
 
 /**
  * Bugs that need something this scenario lacks: leases, membership changes, very late messages or

@@ -1,9 +1,9 @@
-import { bugZoo, type ZooEntry } from '../../src/explore/bug-zoo.ts'
 import { loadScenario } from '../../src/runner/loader/scenario-loader.ts'
 import { withParameters } from '../../src/simulator/simulation/scenario/parameters.ts'
 import type { Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'
 import { createChaosScenario } from './chaos.ts'
 import { createPlainScenario } from './plain.ts'
+import { bugZoo, type ZooEntry } from './zoo.ts'
 
 /** A planted bug and a scenario in which to search for it. */
 export interface Target {

@@ -1,4 +1,5 @@
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { BuiltCommand } from './built-command.ts'
 
@@ -422,6 +423,12 @@ describe('lightcone list', () => {
       ({ protocol, name }) => protocol === 'raft' && name === 'forgets-its-vote',
     )
     expect(forgets).toMatchObject([{ violates: 'election safety' }])
+    const listed = bugs.map(({ name }) => name)
+    const files = readdirSync('src', { recursive: true, encoding: 'utf8' })
+    for (const file of files.filter((path) => path.endsWith('bugs.ts')))
+      for (const [key, table] of Object.entries<object>(await import(resolve('src', file))))
+        if (key.endsWith('Bugs'))
+          expect(listed, key).toEqual(expect.arrayContaining(Object.keys(table)))
   })
 })
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { searchForViolation } from '../../bench/bugs/hunt.ts'
 import { createPlainScenario } from '../../bench/bugs/plain.ts'
-import { bugZoo } from '../../src/explore/bug-zoo.ts'
+import { bugZoo } from '../../bench/bugs/zoo.ts'
 import { check } from '../../src/testing/fast-check.ts'
 
 /**

@@ -1,6 +1,8 @@
-import { bugZoo } from '../../explore/bug-zoo.ts'
+import { pathToFileURL } from 'node:url'
+import type { PlantedBug } from '../../problems/planted-bug.ts'
 import { listBuiltInFiles, listProjectFiles } from '../../runner/loader/scenario-files.ts'
 import type { LoadedScenario } from '../../runner/loader/scenario-loader.ts'
+import { browserModules, resolveLibraryModule } from '../../runner/package-paths.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { loadFoundFiles, loadScenarios } from '../options/scenario-arguments.ts'
 import { colorize } from '../output/colors.ts'
@@ -22,7 +24,7 @@ export async function listCommand(
   args: readonly string[],
   options: ListCommandOptions,
 ): Promise<ExitCode> {
-  if (options.bugs) print(createBugRows(), options)
+  if (options.bugs) print(await createBugRows(), options)
   else if (args.length > 0) print(createScenarioRows(await loadScenarios(args)), options)
   else {
     const projectRows = createScenarioRows(await loadFoundFiles(listProjectFiles()))
@@ -44,17 +46,37 @@ function print(rows: readonly Row[], { json: asJson }: ListCommandOptions): void
 /** @param from `'lightcone'` for built-in scenarios; appears in the JSON output */
 function createScenarioRows(scenarios: readonly LoadedScenario[], from?: 'lightcone'): Row[] {
   return scenarios.map(({ file: { name }, scenario: { title, holds, violates } }) => {
-    // `holds` are the properties that must hold, and `violates` those expected to fail.
     const names = (properties: typeof holds) => properties.map((property) => property.name)
     const json = { scenario: name, title, holds: names(holds), violates: names(violates), from }
     return { name, text: title, json }
   })
 }
 
-/** Lists `bugZoo`, the catalogue of bugs that can be switched on in the built-in protocols. */
-function createBugRows(): Row[] {
-  const width = Math.max(...bugZoo.map(({ protocol }) => protocol.length))
-  return bugZoo.map((bug) => ({
+/** Lists the planted bugs in the tables, such as `raftBugs`, that the entry points export. */
+async function createBugRows(): Promise<Row[]> {
+  const bugs = []
+  for (const module of Object.values(browserModules).sort()) {
+    if (!module.startsWith('entries/')) continue
+    const protocol = module.slice('entries/'.length)
+    const exported = await import(pathToFileURL(resolveLibraryModule(module)).href)
+    const tables = Object.keys(exported).flatMap((key) =>
+      key.endsWith('Bugs') ? exported[key] : [],
+    )
+    const byName: Record<string, PlantedBug> = Object.assign({}, ...tables)
+    bugs.push(
+      ...Object.entries(byName)
+        .map(([name, { id, brokenRule, violates }]) => ({
+          protocol,
+          name,
+          id,
+          brokenRule,
+          violates,
+        }))
+        .sort((a, b) => a.id.localeCompare(b.id, 'en', { numeric: true })),
+    )
+  }
+  const width = Math.max(...bugs.map(({ protocol }) => protocol.length))
+  return bugs.map((bug) => ({
     name: `${bug.id.padEnd(5)} ${bug.protocol.padEnd(width)}  ${bug.name}`,
     text: `violates ${bug.violates}: ${bug.brokenRule}`,
     json: bug,

@@ -11,7 +11,7 @@ export function addInspectionCommands(program: Command): void {
     .command('list')
     .description('list the scenarios, or the planted bugs')
     .argument('[scenarios...]')
-    .option('--bugs', 'list the bugs planted in the built-in protocols')
+    .option('--bugs', 'list the bugs planted in the built-in protocols and systems')
     .option('--json', 'print one JSON object per line')
     .action(
       withExitCode(async (args: string[], options: ListCommandOptions) =>

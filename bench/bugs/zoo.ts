@@ -1,10 +1,10 @@
-import type { PlantedBug } from '../problems/planted-bug.ts'
-import { consistentHashingBugs } from '../protocols/consistent-hashing/bugs.ts'
-import { paxosBugs } from '../protocols/paxos/bugs.ts'
-import { multiPaxosBugs } from '../protocols/paxos/multi/bugs.ts'
-import { raftBugs } from '../protocols/raft/bugs.ts'
-import { threePhaseCommitBugs } from '../protocols/three-phase-commit/bugs.ts'
-import { twoPhaseCommitBugs } from '../protocols/two-phase-commit/bugs.ts'
+import type { PlantedBug } from '../../src/problems/planted-bug.ts'
+import { consistentHashingBugs } from '../../src/protocols/consistent-hashing/bugs.ts'
+import { paxosBugs } from '../../src/protocols/paxos/bugs.ts'
+import { multiPaxosBugs } from '../../src/protocols/paxos/multi/bugs.ts'
+import { raftBugs } from '../../src/protocols/raft/bugs.ts'
+import { threePhaseCommitBugs } from '../../src/protocols/three-phase-commit/bugs.ts'
+import { twoPhaseCommitBugs } from '../../src/protocols/two-phase-commit/bugs.ts'
 
 /** A planted bug, with its protocol and the name that enables it. */
 export interface ZooEntry extends PlantedBug {
@@ -20,7 +20,7 @@ const bugsByProtocol: Readonly<Record<string, Readonly<Record<string, PlantedBug
   'two-phase-commit': twoPhaseCommitBugs,
 }
 
-/** All planted bugs, by protocol. */
+/** The planted bugs that the search is scored on. */
 export const bugZoo: readonly ZooEntry[] = Object.entries(bugsByProtocol).flatMap(
   ([protocol, bugs]) =>
     Object.entries(bugs).map(([name, { id, brokenRule, violates }]) => ({
