@@ -5,13 +5,18 @@ import { BuiltCommand } from '../cli/built-command.ts'
 const command = new BuiltCommand()
 afterAll(() => command.remove())
 
-const manual = readFileSync('docs/properties.md', 'utf8')
-
-/** Returns the manual's count of killed mutants for a protocol, from the given column. */
-function readKilledCount(protocol: string, column: number): number {
-  const row = manual.split('\n').find((line) => line.startsWith(`| ${protocol} |`))
-  return Number(row?.split('|')[column]?.replace(',', ''))
+/** The fewest mutants that must be killed, by the row of docs/properties.md that reports it. */
+const killedMin: Readonly<Record<string, number>> = {
+  'Two-phase commit': 143,
+  'Multi-Paxos': 105,
+  'A sample of Raft': 22,
+  'A sample of the replicated store': 20,
 }
+
+it.each(Object.entries(killedMin))('the manual reports for %s that %i are killed', (row, count) => {
+  const lines = readFileSync('docs/properties.md', 'utf8').split('\n')
+  expect(lines.find((line) => line.startsWith(`| ${row} |`))).toContain(`| ${count} |`)
+})
 
 /** Lists a folder's scenarios without planted bugs that do, or do not, use a Paxos log. */
 function listScenarios(folder: string, isLog: boolean): string[] {
@@ -28,18 +33,17 @@ it.each([
   {
     protocol: 'Two-phase commit',
     folder: 'two-phase-commit',
-    column: 4,
     options: ['--seeds', '15'],
   },
-  { protocol: 'Multi-Paxos', folder: 'paxos', column: 3, options: few },
+  { protocol: 'Multi-Paxos', folder: 'paxos', options: few },
 ])(
   'the properties of $protocol kill as many mutants as the manual says',
-  async ({ protocol, folder, column, options }) => {
+  async ({ protocol, folder, options }) => {
     const scenarios = listScenarios(folder, protocol === 'Multi-Paxos')
     const { out } = await command.run(['mutate', ...scenarios, ...options, '--json'])
     const score = JSON.parse(out.trim().split('\n').at(-1)!)
     expect(score).toMatchObject({ type: 'score', killed: expect.any(Number) })
-    expect(score.killed).toBeGreaterThanOrEqual(readKilledCount(protocol, column))
+    expect(score.killed).toBeGreaterThanOrEqual(killedMin[protocol]!)
   },
   3_600_000,
 )
@@ -69,7 +73,7 @@ it.each([
     const { out } = await command.run(['mutate', ...scenarios, ...options])
     const score = JSON.parse(out.trim().split('\n').at(-1)!)
     expect(score).toMatchObject({ type: 'score', mutants: 60 })
-    expect(score.killed).toBeGreaterThanOrEqual(readKilledCount(`A sample of ${protocol}`, 3))
+    expect(score.killed).toBeGreaterThanOrEqual(killedMin[`A sample of ${protocol}`]!)
   },
   3_600_000,
 )
