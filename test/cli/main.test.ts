@@ -427,7 +427,7 @@ describe('lightcone list', () => {
     const files = readdirSync('src', { recursive: true, encoding: 'utf8' })
     for (const file of files.filter((path) => path.endsWith('bugs.ts')))
       for (const [key, table] of Object.entries<object>(await import(resolve('src', file))))
-        if (key.endsWith('Bugs'))
+        if (key.endsWith('Bugs') && !Array.isArray(table))
           expect(listed, key).toEqual(expect.arrayContaining(Object.keys(table)))
   })
 })
