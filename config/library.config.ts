@@ -77,6 +77,7 @@ function selectChunk(path: string, graph: Rolldown.ChunkingContext): string | nu
 // Bundles the library into a few chunks. With hundreds of modules, the CLI and each worker would
 // spend most of a short run resolving, reading and linking them.
 export default defineConfig({
+  define: { IS_BUILT: 'true' },
   plugins: [typeScriptCopy, pruneDeclarations],
   build: {
     ssr: true,

@@ -22,6 +22,7 @@ export const realWorldAdvice =
   'Do real work before simulated(), pass data with node.send, node.call, node.save and node.load, or run the code with program() from lightcone/host, which simulates sockets and files.'
 
 interface PendingTimer {
+  readonly name: string
   readonly callback: () => void
   /** Carries the `AsyncLocalStorage` values of the code that set the timer. */
   readonly scope: AsyncResource
@@ -46,6 +47,11 @@ export class Incarnation implements Owner {
   messageHandler: ((message: unknown, from: string) => unknown) | null = null
   /** The callbacks that await a reply, by call id. */
   readonly calls = new Map<number, (reply: unknown) => void>()
+  /** The ends of its unfinished promise chains. Tracked only for the test body. */
+  continuations: Set<object> | null = null
+  /** The timers and sockets that would keep a real process alive, except intervals. */
+  refCount = 0
+  eventCount = 0
   /** Clock reads during the current event, to detect busy-waiting. */
   clockReads = 0
   private readonly crashCount: number
@@ -67,17 +73,16 @@ export class Incarnation implements Owner {
   }
 
   get isAlive(): boolean {
-    return this.instance.incarnation === this.crashCount
+    return this.instance.incarnation === this.crashCount && !this.run.isOver
   }
 
   /** Sets a virtual timer, and returns a function that cancels it. */
   setTimer(name: string, delay: Micros, callback: () => void): () => void {
-    if (!this.isAlive) return () => {}
     const key = `${++this.timerCount}`
     const { ctx } = this.instance
-    ctx.after(delay, name, key)
+    if (this.isAlive) ctx.after(delay, name, key)
     const origin = this.describer === undefined ? null : captureStack()
-    this.timers.set(key, { callback, scope: new AsyncResource('VirtualTimer'), origin })
+    this.timers.set(key, { name, callback, scope: new AsyncResource('VirtualTimer'), origin })
     return () => {
       if (this.timers.delete(key) && this.isAlive) ctx.cancel(name, key)
     }
@@ -100,6 +105,13 @@ export class Incarnation implements Owner {
     if (timer === undefined) return
     this.describer?.setEventCause(`${this.name}: ${name} expires`, timer.origin)
     timer.scope.runInAsyncScope(timer.callback)
+  }
+
+  /** Removes the pending timers of one name, and returns their callbacks. */
+  *takeTimers(name: string): Iterable<() => void> {
+    for (const [key, timer] of [...this.timers])
+      if (timer.name === name && this.timers.delete(key))
+        yield () => timer.scope.runInAsyncScope(timer.callback)
   }
 
   fail(error: unknown): void {
@@ -137,7 +149,9 @@ export class Incarnation implements Owner {
 
   /** Called before this node's code runs during an event of `active`. */
   onResume(active: Incarnation): void {
-    if (this.run !== active.run)
+    if (active.run.isOver) {
+      if (this.instance.incarnation === this.crashCount) this.run.foreignResumeCount++
+    } else if (this.run !== active.run)
       active.refuse(
         'woke code that an earlier run left waiting',
         'Something outlives a run, such as a queue or a lock in a module. Create it inside the test body.',

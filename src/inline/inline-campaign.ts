@@ -142,6 +142,7 @@ export class InlineCampaign {
     const { scenario } = this.inline
     const holds = scenario.holds.filter(({ name }) => name !== terminationName)
     const problems = listUnmetExpectations({ ...scenario, holds }, batch, 'some')
+    problems.push(...this.inline.idleFaults.describe(runs.length))
     const hasTimedFaults = scenario.faults.some((source) => !('when' in source))
     const meetsFault = ({ plan, endedAt }: Run) => plan.faults.some(({ at }) => at <= endedAt)
     if (hasTimedFaults && runs.length > 1 && !runs.some(meetsFault))

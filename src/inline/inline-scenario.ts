@@ -5,6 +5,7 @@
 
 import type { Property } from '../simulator/checkers/property.ts'
 import { equal } from '../simulator/data/equal.ts'
+import type { Fault } from '../simulator/faults/fault.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { formatTime, type Micros } from '../simulator/kernel/time.ts'
 import type { AnyMessage } from '../simulator/node/context.ts'
@@ -15,10 +16,13 @@ import type { SimulatedEnvironment } from '../simulator/simulation/loop/simulate
 import { scenario } from '../simulator/simulation/scenario/define-scenario.ts'
 import type { Nodes, Scenario, ScenarioParts } from '../simulator/simulation/scenario/scenario.ts'
 import { Simulation } from '../simulator/simulation/simulation.ts'
+import { trackContinuations } from './continuations.ts'
+import { refuseSharedQueue, releaseRun } from './dropped-timers.ts'
+import { IdleFaults } from './idle-faults.ts'
 import { type Incarnation, wakeUpTimer } from './incarnation.ts'
 import { checkMicrotaskDrain } from './microtasks.ts'
 import { getDescriber, NodeDescriber } from './node-describer.ts'
-import { runAsOwner } from './ownership.ts'
+import { cleanups, runAsOwner } from './ownership.ts'
 import { identifyAwait, listPendingAwaits, type PendingAwait } from './pending-awaits.ts'
 import { RunState } from './run-state.ts'
 import { receiveMessage } from './sim-node.ts'
@@ -46,6 +50,8 @@ export class InlineScenario {
   exposesValues = false
   /** While a hang is shrunk, only a run in which these awaits are pending counts as one. */
   requiredAwaits: readonly string[] = []
+  /** Covers all runs before the latest. */
+  readonly idleFaults = new IdleFaults()
   private readonly body: TestBody
   private readonly runs = new WeakMap<object, TestRun>()
   /** The declarations of the first run; `null` during that run. */
@@ -59,6 +65,7 @@ export class InlineScenario {
   constructor(body: TestBody, parts: Omit<ScenarioParts<Nodes>, 'nodes'>) {
     const { title, until, holds = [] } = parts
     this.body = body
+    cleanups.push(trackContinuations(), () => this.releaseLatestRun())
     this.runsToEndTime = holds.some(({ type }) => type === 'eventually' || type === 'distribution')
     const nodes: Record<string, NodeSpec> = { [testNodeName]: this.createSpec(true) }
     const discovery = scenario({ title, nodes: { ...nodes }, until })
@@ -127,8 +134,16 @@ export class InlineScenario {
     this.finishEvent(run, instance)
   }
 
+  private releaseLatestRun(): void {
+    if (this.latestRun === undefined) return
+    const listed = this.scenario?.faults.map((source) => (source as { fault?: Fault }).fault)
+    this.idleFaults.addRun(this.latestRun, listed ?? [])
+    releaseRun(this.latestRun)
+  }
+
   private startRun(instance: NodeInstance): TestRun {
     checkMicrotaskDrain()
+    this.releaseLatestRun()
     const { environment } = instance
     const control = (environment as SimulatedEnvironment).control!
     const state = new RunState(environment, this.isDiagnostic, this.keepsOutput)
@@ -150,6 +165,7 @@ export class InlineScenario {
     const node = run.incarnations.get(instance.id)!
     node.describer?.beginEvent(isWakeUp)
     node.clockReads = 0
+    node.eventCount++
     if (!this.isSuppressed) runAsOwner(node, () => handle(node))
     this.finishEvent(run, instance)
   }
@@ -187,7 +203,9 @@ export class InlineScenario {
           const awaits = listPendingAwaits(run.state)
           const pending = new Set(awaits.map(identifyAwait))
           const isSameHang = this.requiredAwaits.every((required) => pending.has(required))
-          return isSameHang ? describeHang(run, awaits, at) : null
+          const message = isSameHang ? describeHang(run, awaits, at) : null
+          refuseSharedQueue(run)
+          return message
         },
       }),
     }

@@ -27,8 +27,8 @@ let currentOwner: Owner | null = null
 let activeOwner: Owner | null = null
 let areLeaksIgnored = false
 const outerOwners: (Owner | null)[] = []
-/** Cancels the real timers that nodes have leaked. */
-const cleanups: (() => void)[] = []
+/** Run when tracking ends, such as to cancel the real timers that nodes have leaked. */
+export const cleanups: (() => void)[] = []
 
 export const getCurrentOwner = (): Owner | null => currentOwner
 
@@ -42,10 +42,9 @@ const hook = createHook({
     if (currentOwner === null) return
     ;(resource as Resource)[ownerKey] = currentOwner
     if (type === 'PROMISE' || type === 'TickObject' || resource instanceof AsyncResource) return
-    if (areLeaksIgnored) return
     if (type === 'Timeout') cleanups.push(() => clearTimeout(resource as NodeJS.Timeout))
     if (type === 'Immediate') cleanups.push(() => clearImmediate(resource as NodeJS.Immediate))
-    currentOwner.onLeak(type)
+    if (!areLeaksIgnored) currentOwner.onLeak(type)
   },
   before() {
     outerOwners.push(currentOwner)
@@ -101,10 +100,11 @@ export function trackOwners<Result>(work: () => Result): Result {
   try {
     return work()
   } finally {
+    for (const cleanup of cleanups) cleanup()
+    cleanups.length = 0
     hook.disable()
     outerOwners.length = 0
     process.off('unhandledRejection', onUnhandled).off('rejectionHandled', onHandledLate)
     for (const listener of listeners) process.on('unhandledRejection', listener)
-    for (const cleanup of cleanups.splice(0)) cleanup()
   }
 }

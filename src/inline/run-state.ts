@@ -24,6 +24,14 @@ export class RunState {
   refusal: UsageError | null = null
   /** Whether the test body has returned. */
   isFinished = false
+  /** Whether the run has ended. Code that still runs then has no effect on it. */
+  isOver = false
+  /** How often code of a run that is over has woken living code of this one. */
+  foreignResumeCount = 0
+  /** The unsettled results of `assert.rejects` and `assert.doesNotReject`. */
+  readonly assertions = new Set<object>()
+  /** Undo the run's changes to the process, such as listeners. */
+  readonly cleanups: (() => void)[] = []
   /** Whether the run is repeated to diagnose a failure, and so can afford stack traces. */
   readonly isDiagnostic: boolean
   /** What the nodes have printed; `null` if this run's output is discarded. */
@@ -39,11 +47,11 @@ export class RunState {
   }
 
   fail(error: unknown): void {
-    this.failure ??= { error }
+    if (!this.isOver) this.failure ??= { error }
   }
 
   refuse(error: UsageError): UsageError {
-    this.refusal ??= error
+    if (!this.isOver) this.refusal ??= error
     return error
   }
 

@@ -80,7 +80,7 @@ export interface Sim extends SimNode {
   ) => Promise<Exclude<Value, false | 0 | '' | null | undefined>>
   /**
    * Checks an invariant now and after every later event. The test fails if the synchronous function
-   * `check` throws, as `expect` does, or returns `false`.
+   * `check` throws, as `expect` does, or returns `false`, a message or an error.
    */
   readonly always: (check: () => unknown) => void
   /**

@@ -69,6 +69,7 @@ export function createSimNode(node: Incarnation, isConnected = true): SimNode {
   ): (...args: Args) => Result {
     return reportMisuse(node, (...args) => {
       const caller = findCurrentNode()
+      if (caller?.run.isOver) throw new UsageError(`node.${method} was called after its run.`)
       if (caller === node) return action(...args)
       if (caller === null)
         throw new UsageError(`node.${method} of '${name}' was called outside simulated().`)

@@ -17,15 +17,18 @@ import type { DriverControl } from '../simulator/simulation/loop/driver-control.
 import { getNodeLocations } from '../simulator/simulation/scenario/node-locations.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { findCurrentNode, Incarnation } from './incarnation.ts'
-import { getOwner, runAsOwner } from './ownership.ts'
+import { getOwner, ignoreLeaks, runAsOwner } from './ownership.ts'
 import type { RunState } from './run-state.ts'
 import type { NodeHandle, Sim, SimNode } from './sim-interface.ts'
 import { createRejection, createSimNode, reportMisuse } from './sim-node.ts'
 import { type CapturedStack, captureStack } from './stack-frames.ts'
-import { listPendingAssertions } from './vitest-state.ts'
+import { listPendingAssertions, takeFinishHooks } from './vitest-state.ts'
 
 /** The name of the node that runs the test body. */
 export const testNodeName = 'test'
+
+/** Unawaited work that needs more events of the test's node is taken for a background loop. */
+const unawaitedEventsMax = 200
 
 export type TestBody = (sim: Sim) => unknown
 
@@ -45,11 +48,15 @@ export class TestRun {
   readonly declarations = new Map<string, NodeDeclaration>()
   /** The latest incarnation of each async node. */
   readonly incarnations = new Map<string, Incarnation>()
-  private readonly control: DriverControl
+  readonly injectedFaults: Fault[] = []
+  readonly allIncarnations: Incarnation[] = []
+  readonly control: DriverControl
   /** `null` in the run that only discovers which nodes the body declares. */
   private readonly scenario: Scenario | null
   private readonly watchers = new Set<Watcher>()
   private acceptsDeclarations = true
+  private hasBodyReturned = false
+  private readonly finishHooks: (() => unknown)[] = []
 
   constructor(state: RunState, control: DriverControl, scenario: Scenario | null) {
     this.state = state
@@ -64,9 +71,17 @@ export class TestRun {
    */
   startTest(instance: NodeInstance, body: TestBody, runsToEndTime: boolean): void {
     const test = this.createIncarnation(instance)
-    const onSettled = () => {
+    test.continuations = new Set()
+    // Those of a run that was cut short.
+    takeFinishHooks()
+    const end = () => {
       this.state.isFinished = true
-      if (!runsToEndTime) test.wake(() => this.endRun())
+      if (!runsToEndTime) this.control.complete()
+    }
+    const onSettled = () => {
+      this.state.isFinished = this.hasBodyReturned = true
+      if (runsToEndTime) this.runFinishHooks(test, end)
+      else test.wake(() => this.finishUnawaitedWork(test, () => this.runFinishHooks(test, end)))
     }
     // In a later event, so that all nodes have started, and invariants have been checked on what
     // the body did last.
@@ -83,25 +98,61 @@ export class TestRun {
       const owner = getOwner(assertion) as Incarnation | undefined
       return owner?.run === this.state && owner.isAlive
     }
-    const begun = new Set(listPendingAssertions().filter(isLive))
+    const listPending = () => [...listPendingAssertions(), ...this.state.assertions]
+    const begun = new Set(listPending().filter(isLive))
     this.watch(test, () => {
-      const isSettled = !listPendingAssertions().some((it) => begun.has(it) && isLive(it))
+      const isSettled = !listPending().some((it) => begun.has(it) && isLive(it))
       if (isSettled) onSettled()
       return isSettled
     })
   }
 
+  /** Lets the code that the body started and did not await run on, since it may contain checks. */
+  private finishUnawaitedWork(test: Incarnation, onFinished: () => void): void {
+    const lastEvent = test.eventCount + unawaitedEventsMax
+    const hasWork = () => test.continuations!.size > 0 && test.refCount + test.calls.size > 0
+    this.rejectPendingWaits()
+    if (test.continuations!.size === 0) onFinished()
+    else {
+      // Evaluated from the end of this event on, when the rejections have been handled.
+      const check = () => {
+        if (hasWork() && test.eventCount < lastEvent) return false
+        if (!hasWork() && this.rejectPendingWaits()) test.wake(onFinished)
+        else onFinished()
+        return true
+      }
+      this.watchers.add({ owner: test, check, abandon: undefined })
+    }
+  }
+
+  /** Runs the `onTestFinished` hooks of this run, while its nodes and its clock still exist. */
+  private runFinishHooks(test: Incarnation, onFinished: () => void): void {
+    this.finishHooks.unshift(...takeFinishHooks())
+    const hook = this.finishHooks.shift()
+    if (hook === undefined) {
+      onFinished()
+      return
+    }
+    this.state.isFinished = false
+    // vitest sets a real timer for the hook's timeout.
+    const run = async () => await ignoreLeaks(hook)
+    const next = () => test.wake(() => this.runFinishHooks(test, onFinished))
+    test.wake(() => run().then(next, (error) => test.fail(error)))
+  }
+
   /**
    * Rejects each `handle.run` and `sim.until` that is still pending. If the test forgot to await
    * one, that is an unhandled rejection, so the checks in it cannot be skipped silently.
+   * @returns whether there was any
    */
-  private endRun(): void {
+  private rejectPendingWaits(): boolean {
+    const { size } = this.watchers
     for (const watcher of [...this.watchers]) {
       if (watcher.abandon === undefined || watcher.owner.name !== testNodeName) continue
       this.watchers.delete(watcher)
       watcher.abandon()
     }
-    this.control.complete()
+    return this.watchers.size < size
   }
 
   /** Starts or restarts an async node. */
@@ -121,6 +172,7 @@ export class TestRun {
   private createIncarnation(instance: NodeInstance): Incarnation {
     const incarnation = new Incarnation(this.state, instance)
     this.incarnations.set(instance.id, incarnation)
+    this.allIncarnations.push(incarnation)
     return incarnation
   }
 
@@ -187,7 +239,7 @@ export class TestRun {
 
   private getCaller(): Incarnation {
     const caller = findCurrentNode()
-    if (caller?.run === this.state) return caller
+    if (caller?.run === this.state && !this.state.isOver) return caller
     const error = new UsageError('A sim or node handle was used after its run had ended.')
     throw caller?.run.refuse(error) ?? error
   }
@@ -202,10 +254,16 @@ export class TestRun {
       const settle = (complete: (outcome: unknown) => void) => (outcome: unknown) => {
         isSettled = true
         caller.wake(() => {
-          isDelivered = true
-          complete(outcome)
+          const deliver = (isDurable: boolean) => {
+            isDelivered = true
+            if (isDurable) complete(outcome)
+            else reject(createCrashError())
+          }
+          this.waitUntilDurable(caller, target!, deliver)
         })
       }
+      const createCrashError = () =>
+        createRejection('CrashError', `${name} crashed during run()`, origin)
       const startTask = (node: Incarnation) => {
         node.describer?.setEventCause(`${name} starts a task for ${caller.name}`, origin)
         const execute = async () => await task(node.result?.value)
@@ -216,8 +274,7 @@ export class TestRun {
           const ready = this.findReadyNode(name)
           ready?.wake(() => startTask(ready), 'run')
           target = ready
-        } else if (!isSettled && !target.isAlive)
-          settle(reject)(createRejection('CrashError', `${name} crashed during run()`, origin))
+        } else if (!isSettled && !target.isAlive) settle(reject)(createCrashError())
         return isDelivered
       }
       const advice = 'For background work, write await handle.run((value) => void value.work()).'
@@ -227,10 +284,36 @@ export class TestRun {
     })
   }
 
+  /** Like a message, the result of a task leaves its node only once the node's writes are durable. */
+  private waitUntilDurable(
+    caller: Incarnation,
+    node: Incarnation,
+    deliver: (isDurable: boolean) => void,
+  ): void {
+    const { instance } = node
+    const { busyUntil, environment } = instance
+    // There is no snapshot if persisting is instant and cannot fail.
+    if (instance.durableSnapshot === null) deliver(true)
+    else if (!node.isAlive || instance.pendingWriteCount === 0) deliver(node.isAlive)
+    else
+      this.watch(caller, () => {
+        const { isAlive } = node
+        if (isAlive && instance.pendingWriteCount > 0 && environment.now <= busyUntil) return false
+        caller.wake(() => deliver(isAlive))
+        return true
+      })
+  }
+
   private sleep(duration: Micros): Promise<void> {
     is.time({ min: 0 })(duration, 'the duration of sim.sleep')
     const caller = this.getCaller()
-    return new Promise((resolve) => caller.setTimer('sim.sleep', duration, resolve))
+    caller.refCount++
+    return new Promise((resolve) =>
+      caller.setTimer('sim.sleep', duration, () => {
+        caller.refCount--
+        resolve()
+      }),
+    )
   }
 
   private until(condition: () => unknown): Promise<unknown> {
@@ -251,8 +334,11 @@ export class TestRun {
     is.callback()(check, 'the argument of sim.always')
     const origin = this.state.isDiagnostic ? captureStack() : null
     this.watch(test, () => {
-      if (this.requireSynchronous(check(), 'sim.always') === false)
-        throw createRejection('InvariantError', 'the check of sim.always returned false', origin)
+      const result = this.requireSynchronous(check(), 'sim.always')
+      if (result instanceof Error) throw result
+      const message = result === false ? 'the check of sim.always returned false' : result
+      if (typeof message === 'string' && message !== '')
+        throw createRejection('InvariantError', message, origin)
       return false
     })
   }
@@ -277,11 +363,15 @@ export class TestRun {
         !('node' in fault && fault.node === testNodeName && fault.type !== 'clockJump'),
         `sim.inject cannot apply '${fault.type}' to the node that runs the test body.`,
       )
-      if (healAt !== null && caller.instance.environment.now >= healAt)
+      const hasHealed = healAt !== null && caller.instance.environment.now >= healAt
+      // Stops a background loop that has outlived the body.
+      if (hasHealed && this.hasBodyReturned) return new Promise(() => {})
+      if (hasHealed)
         throw new UsageError(
           `sim.inject was called after healAt (${formatTime(healAt)}), when faults have ended. Remove healAt or make it later.`,
         )
       control.inject(fault)
+      this.injectedFaults.push(fault)
       caller.describer?.addEffect(`injects ${describeFault(fault)}`)
     }
     return new Promise((resolve) => caller.wake(resolve))

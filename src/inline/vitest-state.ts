@@ -13,8 +13,9 @@ interface Task {
   readonly result?: { state: string; retryCount?: number; repeatCount?: number }
   /** The asynchronous assertions that vitest waits for at the end of the test. */
   promises?: object[] | undefined
-  /** Includes a check for each asynchronous assertion that it was awaited. */
-  onFinished?: unknown[] | undefined
+  /** The user's hooks, and a check for each asynchronous assertion that it was awaited. */
+  onFinished?: ((context: unknown) => unknown)[] | undefined
+  readonly context?: unknown
 }
 
 interface Worker {
@@ -91,6 +92,33 @@ export function forgetAsyncAssertions<Result>(work: () => Result): Result {
 /** Lists the unsettled `expect(…).resolves` and `.rejects` of the current `simulated` call. */
 export function listPendingAssertions(): object[] {
   return testsInRun.flatMap(({ promises }) => promises ?? [])
+}
+
+/** Removes and returns the `onTestFinished` hooks that runs have registered, latest first. */
+export function takeFinishHooks(): (() => unknown)[] {
+  return testsInRun.flatMap(({ onFinished = [], context }) =>
+    onFinished
+      .splice(0)
+      .filter((hook) => !String(hook).includes('was not awaited'))
+      .map((hook) => () => hook(context))
+      .reverse(),
+  )
+}
+
+interface Expect {
+  (value: unknown): object
+  getState(): { readonly assertionCalls: number }
+  setState(state: object): void
+}
+
+/** Returns the object that has vitest's matchers. */
+export function findAssertionPrototype(): object | undefined {
+  const expect = Reflect.get(globalThis, Symbol.for('expect-global')) as Expect | undefined
+  if (expect === undefined) return undefined
+  const { assertionCalls } = expect.getState()
+  const prototype = Object.getPrototypeOf(expect(0))
+  expect.setState({ assertionCalls })
+  return prototype
 }
 
 function listCurrentTests(): Task[] {

@@ -132,3 +132,28 @@ describe('outside async nodes', () => {
     await expect(test).rejects.toThrow(/called Math.random/)
   })
 })
+
+it('a spy with the calls of earlier runs is refused, unless it is cleared', async () => {
+  // The part of a spy that vitest's matchers read.
+  const calls: unknown[][] = []
+  const fields = { _isMockFunction: true, mock: { calls }, getMockName: () => 'spy' }
+  const spy = Object.assign((...args: unknown[]) => calls.push(args), fields)
+  const body = async () => {
+    spy(await delay(1))
+    expect(spy).toHaveBeenCalled()
+  }
+  await expect(runOnce(body)).rejects.toThrow(/calls of earlier runs/)
+  await runOnce(() => calls.splice(0) && body())
+})
+
+it('date formats, marks and events use the virtual clock', () =>
+  runOnce(async () => {
+    const format = new Intl.DateTimeFormat('en', { timeZone: 'UTC' })
+    expect([format.format(), format.formatToParts().at(-1)!.value]).toEqual(['1/1/2025', '2025'])
+    performance.mark('start')
+    await delay(5_000)
+    expect(performance.measure('a', 'start').duration).toBe(5_000)
+    expect(performance.measure('b', { start: 'start' }).duration).toBe(5_000)
+    expect(performance.getEntriesByName('start')).toHaveLength(1)
+    expect(new Event('a').timeStamp).toBe(performance.now())
+  }))

@@ -1,8 +1,19 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { setTimeout as delay } from 'node:timers/promises'
-import { crash, heal, isolate, ms, pause, raft, restart, seconds, wipe } from 'lightcone'
-import type { Sim } from 'lightcone/inline'
-import { describe, expect, it } from 'vitest'
+import {
+  crash,
+  delayMessages,
+  heal,
+  isolate,
+  ms,
+  pause,
+  raft,
+  restart,
+  seconds,
+  wipe,
+} from 'lightcone'
+import { type Sim, simulated } from 'lightcone/inline'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { runOnce } from './run-once.ts'
 
 describe('an async node', () => {
@@ -210,3 +221,53 @@ describe('a test', { tags: 'long' }, () => {
     })
   })
 })
+
+describe('a test fails', { tags: 'long' }, () => {
+  it.each(['two leaders', new Error('two leaders')])('if sim.always returns %s', (result) =>
+    expect(runOnce((sim) => sim.always(() => result), { budget: 0 })).rejects.toThrow(
+      /^two leaders/,
+    ),
+  )
+
+  it('on a check in a hook that the body registers', async () => {
+    const body = () => onTestFinished(async () => expect(await delay(5, 1)).toBe(2))
+    await expect(runOnce(body, { budget: 0 })).rejects.toThrow(/expected 1 to be 2/)
+  })
+
+  it('if a fault selects no message', async () => {
+    const delayType = (type: string) =>
+      simulated({ seeds: 2, corpus: false }, async (sim) => {
+        sim.node('echo', (node) => node.onMessage((value) => value))
+        await sim.inject(delayMessages({ type, by: ms(5) }))
+        await sim.call('echo', { body: { type: 'heartbeat' } })
+      })
+    await delayType('message')
+    await expect(delayType('heartbeat')).rejects.toThrow(/selected no message/)
+  })
+})
+
+it('hooks run at the end of each complete run, latest first', async () => {
+  const calls: number[] = []
+  await runOnce(async () => {
+    for (const id of [1, 2])
+      onTestFinished(() => {
+        calls.push(id)
+      })
+    await delay(1)
+  })
+  expect(calls).toEqual([2, 1, 2, 1])
+})
+
+it("a task's result waits until what it saved is durable", () =>
+  runOnce(
+    async (sim) => {
+      const store = sim.node('store', (node) => node)
+      await store.run((node) => node.save('k', 1))
+      await sim.inject(crash('store', { lasts: ms(1) }))
+      const lost = store.run((node) => node.save('k', 2)).catch(({ name }) => name)
+      await sim.sleep(ms(3))
+      await sim.inject(crash('store', { lasts: ms(1) }))
+      expect([await lost, await store.run((node) => node.load('k'))]).toEqual(['CrashError', 1])
+    },
+    { storage: { persist: ms(5) } },
+  ))

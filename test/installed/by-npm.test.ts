@@ -163,6 +163,8 @@ describe('installed from its tarball with the latest dependencies', () => {
     const output = consumer.run(join(getBinFolder(version), 'node'), 'inline.mjs')
     expect(output).toBe(consumer.run(join(getBinFolder('20'), 'node'), 'inline.mjs'))
     expect(output).toMatch(/^[0-9a-f]{16}\n$/)
+    // `require` refuses a top-level await, which would let later imports save the real globals.
+    consumer.run(join(getBinFolder(version), 'node'), '-e', "require('lightcone/inline')")
   })
 })
 

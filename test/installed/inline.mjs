@@ -43,4 +43,7 @@ const failures = [
 ]
 for (const [body, message] of failures) await assert.rejects(simulated(options, body), { message })
 
+await simulated(options, () => process.on('SIGHUP', () => {}))
+assert.equal(process.listenerCount('SIGHUP'), 0)
+
 console.log(run.hash)

@@ -2,14 +2,14 @@
 // one start until its next crash. Its `localNow` is its wall clock and `steadyNow` its monotonic
 // clock, both in µs.
 
+import os from 'node:os'
 import { type Micros, seconds } from '../../simulator/kernel/time.ts'
 import {
   enforceDeterminismGuard,
   selfGuardingGlobals,
 } from '../../simulator/simulation/determinism-guard.ts'
 import { findCurrentNode, type Incarnation } from '../incarnation.ts'
-import { getCurrentOwner } from '../ownership.ts'
-import { type VirtualFunction, wrap, wrapFunctions } from './wrappers.ts'
+import { type VirtualFunction, wrap, wrapFunctions, wrapGetter } from './wrappers.ts'
 
 /** The Unix time at which every run starts, in ms. Programs (`lightcone/host`) see the same. */
 const startUnixMs = Date.UTC(2025, 0, 1)
@@ -64,16 +64,52 @@ function wrapDate(): void {
   if (Date.prototype.constructor === original) Date.prototype.constructor = Date
 }
 
-function wrapTimeOrigin(): void {
-  if (Object.hasOwn(performance, 'timeOrigin')) return
-  const { timeOrigin } = performance
-  Object.defineProperty(performance, 'timeOrigin', {
-    configurable: true,
-    get() {
-      const node = getCurrentOwner() as Incarnation | null
-      return node === null
-        ? timeOrigin
-        : startUnixMs + (node.instance.localNow - readUptime(node)) / 1_000
+const readMillis = (node: Incarnation) => readUptime(node) / 1_000
+
+const eventTimes = new WeakMap<Event, number>()
+
+function wrapPerformance(): void {
+  wrapGetter(
+    Object.getPrototypeOf(performance),
+    'timeOrigin',
+    (node) => startUnixMs + (node.instance.localNow - readUptime(node)) / 1_000,
+  )
+  // As in programs, an event has the time at which it is first read.
+  wrapGetter(Event.prototype, 'timeStamp', (node, _, event: Event) => {
+    if (!eventTimes.has(event)) eventTimes.set(event, readMillis(node))
+    return eventTimes.get(event)
+  })
+  wrapFunctions(performance, 'performance.', {
+    now: readMillis,
+    mark(node, args: [string, { startTime?: number }?], callOriginal) {
+      args[1] = { ...args[1], startTime: args[1]?.startTime ?? readMillis(node) }
+      node.run.cleanups.push(() => performance.clearMarks(args[0]))
+      return callOriginal()
+    },
+    measure(node, args: [string, unknown?, unknown?], callOriginal) {
+      const [name, from, to] = args
+      const range = typeof from === 'string' ? { start: from } : Object(from)
+      if ((to ?? range.end ?? range.duration) === undefined)
+        args[1] = { ...range, end: readMillis(node) }
+      node.run.cleanups.push(() => performance.clearMeasures(name))
+      return callOriginal()
+    },
+  })
+}
+
+/** Without an argument, a date format reads the real clock without using `Date`. */
+function wrapDateFormats(): void {
+  const { prototype } = Intl.DateTimeFormat
+  wrapGetter(
+    prototype,
+    'format',
+    (_, format: (date: unknown) => string) => (date: unknown) =>
+      format(date === undefined ? Date.now() : date),
+  )
+  wrapFunctions(prototype, 'Intl.DateTimeFormat.', {
+    formatToParts(node, args: unknown[], callOriginal) {
+      if (args[0] === undefined) args[0] = readWallClock(node)
+      return callOriginal()
     },
   })
 }
@@ -95,10 +131,12 @@ function refuseTemporalClock(): void {
 
 export function wrapClocks(): void {
   wrapDate()
-  wrapTimeOrigin()
+  wrapDateFormats()
+  wrapPerformance()
   refuseTemporalClock()
-  wrapFunctions(performance, 'performance.', { now: (node) => readUptime(node) / 1_000 })
-  wrapFunctions(process, 'process.', { hrtime, uptime: (node) => readUptime(node) / seconds(1) })
+  const uptime = (node: Incarnation) => readUptime(node) / seconds(1)
+  wrapFunctions(os, 'os.', { uptime })
+  wrapFunctions(process, 'process.', { hrtime, uptime })
   wrapFunctions(process.hrtime, 'process.hrtime.', {
     bigint: (node) => BigInt(readUptime(node)) * 1_000n,
   })

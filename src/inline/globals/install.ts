@@ -1,6 +1,9 @@
 import { syncBuiltinESMExports } from 'node:module'
+import { wrapRaces } from '../continuations.ts'
+import { wrapAssertions } from './assertions.ts'
 import { wrapClocks } from './clocks.ts'
 import { wrapOutput } from './output.ts'
+import { wrapProcessListeners } from './process-listeners.ts'
 import { wrapRandomness } from './randomness.ts'
 import { wrapRealIo } from './real-io.ts'
 import { wrapTimers } from './timers.ts'
@@ -15,6 +18,9 @@ export function installGlobals(): void {
   wrapRandomness()
   wrapRealIo()
   wrapOutput()
+  wrapProcessListeners()
+  wrapAssertions()
+  wrapRaces()
   // Updates named imports, such as `import { setTimeout } from 'node:timers/promises'`.
   syncBuiltinESMExports()
 }

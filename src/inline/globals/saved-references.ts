@@ -8,6 +8,7 @@ import inspector from 'node:inspector'
 import { assert } from '../../simulator/kernel/errors.ts'
 import { type Incarnation, importOrderAdvice } from '../incarnation.ts'
 import { getCurrentOwner } from '../ownership.ts'
+import { captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
 import { mayHaveLoadedUserModules } from '../vitest-state.ts'
 
 /** If the wrappers are installed first, no module can have saved an original. */
@@ -36,12 +37,19 @@ const bridgeName = '__lightconeSavedReferences'
  */
 function reportCall(name: string, argumentCount: number): false {
   // `new Date(time)` reads no clock.
-  if (name !== 'Date' || argumentCount === 0)
+  if ((name !== 'Date' || argumentCount === 0) && !isCalledByHookTimeout())
     (getCurrentOwner() as Incarnation | null)?.refuse(
       `called the real ${name}`,
       `The code saved that function when it was loaded. ${importOrderAdvice}`,
     )
   return false
+}
+
+/** vitest measures how long an `onTestFinished` hook takes. */
+function isCalledByHookTimeout(): boolean {
+  if (getCurrentOwner() === null) return false
+  const [caller = ''] = listUserAndPackageFrames(captureStack()).filter((it) => /[\\/]/.test(it))
+  return /@vitest[\\/]runner/.test(caller)
 }
 
 /** Never disconnected, because disabling V8's debugger discards the counters of block coverage. */

@@ -34,6 +34,8 @@ class VirtualTimer {
   #cancel: (() => void) | null = null
   #isClosed = false
   #hasRef = true
+  /** Whether it is counted in its node's `refCount`. */
+  #isCounted = false
   #id = 0
 
   constructor(
@@ -61,32 +63,39 @@ class VirtualTimer {
     this.#cancel?.()
     this.#cancel = this.#node.setTimer(this.#kind, this.#delay, () => {
       this.#cancel = null
+      this.#updateRefCount()
       if (this.#kind === 'setInterval') this.refresh()
       this.#callback()
     })
-    return this
+    return this.#updateRefCount()
   }
 
   close(): this {
     this.#cancel?.()
     this.#cancel = null
     this.#isClosed = true
-    return this
+    return this.#updateRefCount()
   }
 
-  /** Only affects `hasRef`: a run ends when the test body does, whatever timers remain. */
   ref(): this {
     this.#hasRef = true
-    return this
+    return this.#updateRefCount()
   }
 
   unref(): this {
     this.#hasRef = false
-    return this
+    return this.#updateRefCount()
   }
 
   hasRef(): boolean {
     return this.#hasRef
+  }
+
+  #updateRefCount(): this {
+    const isCounted = this.#hasRef && this.#cancel !== null && this.#kind !== 'setInterval'
+    this.#node.refCount += Number(isCounted) - Number(this.#isCounted)
+    this.#isCounted = isCounted
+    return this
   }
 
   [Symbol.dispose](): void {
@@ -161,7 +170,7 @@ function createTimeoutSignal(node: Incarnation, [delay]: unknown[]): AbortSignal
   const controller = new AbortController()
   const abort = () =>
     controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'))
-  new VirtualTimer(node, 'setTimeout', abort, delay, [])
+  new VirtualTimer(node, 'setTimeout', abort, delay, []).unref()
   return controller.signal
 }
 

@@ -7,14 +7,19 @@ import {
   selfGuardingGlobals,
 } from '../../simulator/simulation/determinism-guard.ts'
 import { findCurrentNode, type Incarnation } from '../incarnation.ts'
+import { getCurrentOwner } from '../ownership.ts'
 
 export type AnyFunction = (...args: never[]) => unknown
 
-/** The version of a function that nodes get. `callOriginal` makes the same call on the original. */
+/**
+ * The version of a function that nodes get. `callOriginal` calls the original with `args`, which
+ * may be changed first.
+ */
 export type VirtualFunction = (
   node: Incarnation,
   args: never,
   callOriginal: () => unknown,
+  self: never,
 ) => unknown
 
 const wrappers = new Set<unknown>()
@@ -34,7 +39,12 @@ export function wrapFunctions(
       apply(original, self, args) {
         const node = findCurrentNode()
         if (node !== null)
-          return virtual(node, args as never, () => Reflect.apply(original, self, args))
+          return virtual(
+            node,
+            args as never,
+            () => Reflect.apply(original, self, args),
+            self as never,
+          )
         if (selfGuardingGlobals.size > 0) enforceDeterminismGuard(prefix + name)
         return Reflect.apply(original, self, args)
       },
@@ -47,6 +57,23 @@ export function wrap(owner: object, name: string, handler: ProxyHandler<AnyFunct
   if (typeof original !== 'function' || wrappers.has(original)) return
   const wrapper = new Proxy(original as AnyFunction, handler)
   if (Reflect.set(owner, name, wrapper)) wrappers.add(wrapper)
+}
+
+/** Replaces a getter. Inside a node, `virtual` gets the original's result and the receiver. */
+export function wrapGetter(
+  owner: object,
+  name: string,
+  virtual: (node: Incarnation, original: never, self: never) => unknown,
+): void {
+  const original = Object.getOwnPropertyDescriptor(owner, name)?.get
+  if (original === undefined || wrappers.has(original)) return
+  function get(this: never) {
+    const node = getCurrentOwner() as Incarnation | null
+    const value = original!.call(this)
+    return node === null ? value : virtual(node, value as never, this)
+  }
+  wrappers.add(get)
+  Object.defineProperty(owner, name, { get })
 }
 
 /**

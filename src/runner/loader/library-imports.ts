@@ -4,13 +4,19 @@ import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-
 import { publicModules, resolveLibraryModule } from '../package-paths.ts'
 
 /**
+ * Defined by the build, which thereby drops the top-level `await` below. That would make
+ * `lightcone/inline` asynchronous, so that later imports would see the real globals.
+ */
+declare const IS_BUILT: true | undefined
+
+/**
  * Preloaded entry points when lightcone runs from TypeScript sources, which `require` cannot load.
  */
 const sources: Record<string, Exports> | null = resolveLibraryModule('index').endsWith('.ts')
   ? {}
   : null
 // Import sequentially: vitest returns partially loaded modules to concurrent imports.
-if (sources !== null)
+if (typeof IS_BUILT === 'undefined' && sources !== null)
   for (const name of ['index', ...Object.values(publicModules)])
     sources[name] = await import(/* @vite-ignore */ resolveLibraryModule(name))
 

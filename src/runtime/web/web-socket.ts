@@ -17,6 +17,9 @@ const closeCodes = { noStatus: 1_005, abnormal: 1_006 }
 /** The server proves that it speaks WebSocket by hashing the client's key with this (§1.3). */
 const HANDSHAKE_GUID = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11'
 
+/** The delay of the TCP keep-alive that Node.js enables. */
+const KEEP_ALIVE_MS = 60_000
+
 interface Frame {
   readonly isFinal: boolean
   readonly opcode: number
@@ -101,6 +104,7 @@ export class WebSocket extends EventTarget {
         ...(protocols.length > 0 && { 'sec-websocket-protocol': [protocols].flat().join(', ') }),
       },
     })
+    this.#request.setSocketKeepAlive(true, KEEP_ALIVE_MS)
     this.#request
       .on('upgrade', (response, socket, head) => this.#open(key, response, socket, head))
       .on('response', () => this.#fail())

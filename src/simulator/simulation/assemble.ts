@@ -170,7 +170,7 @@ export function assembleRun(
   )
   // A driver node runs the body of an inline test, and may control the whole run.
   if (instances.some(({ spec }) => spec.definition.isDriver))
-    environment.control = new DriverControl(instances, eventList, observer, checker)
+    environment.control = new DriverControl(instances, eventList, observer, checker, delays)
   const durability = new Durability(eventList, departures)
   const nodeEvents = new NodeEvents({
     scenario,

@@ -29,6 +29,8 @@ export interface HeldMessage extends IndexedMessage {
  * messages by `by` µs or, with `duplicate`, delivers an extra copy that much later.
  */
 export class MessageDelays {
+  /** Every fault that has begun, also if it has ended. */
+  readonly begun: ActiveDelay[] = []
   private active: ActiveDelay[] = []
   private readonly held = new Set<HeldMessage>()
   private readonly eventList: EventList
@@ -55,6 +57,7 @@ export class MessageDelays {
       predicate: findPredicate(this.scenario, fault),
       counts: new Map(),
     })
+    this.begun.push(this.active.at(-1)!)
   }
 
   end(id: number): void {

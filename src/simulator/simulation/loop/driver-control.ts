@@ -1,5 +1,6 @@
 import type { Fault } from '../../faults/fault.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import type { MessageDelays } from '../faults/message-delays.ts'
 import { type EventList, entryKinds } from './event-list.ts'
 
 /** The subset of `Observer` that is used here, declared to avoid an import cycle. */
@@ -18,6 +19,7 @@ interface PropertyChecker {
  */
 export class DriverControl {
   readonly instances: readonly NodeInstance[]
+  readonly delays: MessageDelays
   private readonly eventList: EventList
   private readonly observer: Observer
   private readonly checker: PropertyChecker
@@ -27,7 +29,9 @@ export class DriverControl {
     eventList: EventList,
     observer: Observer,
     checker: PropertyChecker,
+    delays: MessageDelays,
   ) {
+    this.delays = delays
     this.instances = instances
     this.eventList = eventList
     this.observer = observer
