@@ -8,13 +8,30 @@ import type { Viewer } from './viewer.ts'
 export interface KeyBinding {
   /** Values of `KeyboardEvent.key`. */
   readonly keys: readonly string[]
-  /** The key's name in the help dialog. */
-  readonly label: string
   readonly description: string
   run(viewer: Viewer): unknown
 }
 
-/** Moves to the nearest event of a kind. The cursor and entries are indices into the event log. */
+const keyLabels: Readonly<Record<string, string>> = {
+  ArrowRight: '→',
+  ArrowLeft: '←',
+  ArrowDown: '↓',
+  ArrowUp: '↑',
+  ' ': 'Space',
+  '-': '−',
+}
+
+/** A key's name in the help dialog. */
+export function formatKey(key: string): string {
+  if (/^[A-Z]$/.test(key)) return `Shift+${key}`
+  return keyLabels[key] ?? (key.length === 1 ? key.toUpperCase() : key)
+}
+
+function toggle(flag: { value: boolean }): void {
+  flag.value = !flag.value
+}
+
+/** Moves to the nearest event of a kind. */
 const goToStop =
   (stop: StopKind, direction: 1 | -1) =>
   (viewer: Viewer): void =>
@@ -66,51 +83,44 @@ const withCurrentLane =
 
 /** All keyboard shortcuts, as listed by `?`. */
 export const keyBindings: readonly KeyBinding[] = [
-  { keys: ['ArrowRight'], label: '→', description: 'next event', run: goToStop('event', 1) },
-  { keys: ['ArrowLeft'], label: '←', description: 'previous event', run: goToStop('event', -1) },
+  { keys: ['ArrowRight'], description: 'next event', run: goToStop('event', 1) },
+  { keys: ['ArrowLeft'], description: 'previous event', run: goToStop('event', -1) },
   {
     keys: ['ArrowDown', 'n'],
-    label: '↓ or N',
     description: 'next event at the same node',
     run: goToStop('same node', 1),
   },
   {
     keys: ['ArrowUp', 'p'],
-    label: '↑ or P',
     description: 'previous event at the same node',
     run: goToStop('same node', -1),
   },
-  { keys: ['f'], label: 'F', description: 'next fault', run: goToStop('fault', 1) },
-  { keys: ['F'], label: 'Shift+F', description: 'previous fault', run: goToStop('fault', -1) },
-  { keys: ['v'], label: 'V', description: 'next violation', run: goToStop('violation', 1) },
+  { keys: ['f'], description: 'next fault', run: goToStop('fault', 1) },
+  { keys: ['F'], description: 'previous fault', run: goToStop('fault', -1) },
+  { keys: ['v'], description: 'next violation', run: goToStop('violation', 1) },
   {
     keys: ['V'],
-    label: 'Shift+V',
     description: 'previous violation',
     run: goToStop('violation', -1),
   },
-  { keys: ['s'], label: 'S', description: 'next step to the failure', run: goToFailureStep(1) },
+  { keys: ['s'], description: 'next step to the failure', run: goToFailureStep(1) },
   {
     keys: ['S'],
-    label: 'Shift+S',
     description: 'previous step to the failure',
     run: goToFailureStep(-1),
   },
   {
     keys: ['x'],
-    label: 'X',
     description: 'next change of the followed field',
     run: goToFieldChange(1),
   },
   {
     keys: ['X'],
-    label: 'Shift+X',
     description: 'previous change of the followed field',
     run: goToFieldChange(-1),
   },
   {
     keys: ['c'],
-    label: 'C',
     description: 'the event that caused this one',
     run: (viewer) => {
       const cause = viewer.run.value.timeline.entryCauses[viewer.cursor.value]!
@@ -119,44 +129,34 @@ export const keyBindings: readonly KeyBinding[] = [
   },
   {
     keys: ['Home'],
-    label: 'Home',
     description: 'the first event',
     run: (viewer) => viewer.select(0),
   },
   {
     keys: ['End'],
-    label: 'End',
     description: 'the last event',
     run: (viewer) => viewer.select(viewer.run.value.timeline.length - 1),
   },
   {
     keys: [' '],
-    label: 'Space',
     description: 'play and pause',
-    run: (viewer) => {
-      viewer.isPlaying.value = !viewer.isPlaying.value
-    },
+    run: (viewer) => toggle(viewer.isPlaying),
   },
   {
     keys: ['l'],
-    label: 'L',
     description: 'toggle the light cones of the selected event',
-    run: (viewer) => {
-      viewer.display.showsCone.value = !viewer.display.showsCone.value
-    },
+    run: (viewer) => toggle(viewer.display.showsCone),
   },
   {
     keys: ['h'],
-    label: 'H',
     description: 'hide and show what is outside the light cones',
     run: (viewer) => {
-      viewer.display.hidesOutside.value = !viewer.display.hidesOutside.value
+      toggle(viewer.display.hidesOutside)
       if (viewer.display.hidesOutside.value) viewer.display.showsCone.value = true
     },
   },
   {
     keys: ['d'],
-    label: 'D',
     description: 'compare states with this moment, and stop comparing',
     run: (viewer) => {
       viewer.comparedTo.value = viewer.comparedTo.value === null ? viewer.cursor.value : null
@@ -165,69 +165,55 @@ export const keyBindings: readonly KeyBinding[] = [
   },
   {
     keys: ['+', '='],
-    label: '+',
     description: 'zoom in',
     run: (viewer) => viewer.viewport.zoomBy(2),
   },
   {
     keys: ['-'],
-    label: '−',
     description: 'zoom out',
     run: (viewer) => viewer.viewport.zoomBy(0.5),
   },
   {
     keys: ['0'],
-    label: '0',
     description: 'show the whole run',
     run: (viewer) => viewer.viewport.fit(),
   },
-  { keys: ['['], label: '[', description: 'move the view to the left', run: pan(-0.4) },
-  { keys: [']'], label: ']', description: 'move the view to the right', run: pan(0.4) },
+  { keys: ['['], description: 'move the view to the left', run: pan(-0.4) },
+  { keys: [']'], description: 'move the view to the right', run: pan(0.4) },
   {
     keys: ['t'],
-    label: 'T',
     description: 'move the lane of this event to the top',
     run: withCurrentLane((viewer, id) => moveLane(viewer, id, 0)),
   },
   {
     keys: [','],
-    label: ',',
     description: 'move its lane up',
     run: withCurrentLane((viewer, id) => shiftLane(viewer, id, -1)),
   },
   {
     keys: ['.'],
-    label: '.',
     description: 'move its lane down',
     run: withCurrentLane((viewer, id) => shiftLane(viewer, id, 1)),
   },
-  { keys: ['i'], label: 'I', description: 'hide its lane', run: withCurrentLane(hideLane) },
-  { keys: ['I'], label: 'Shift+I', description: 'show all lanes', run: showAllLanes },
+  { keys: ['i'], description: 'hide its lane', run: withCurrentLane(hideLane) },
+  { keys: ['I'], description: 'show all lanes', run: showAllLanes },
   {
     keys: ['b'],
-    label: 'B',
     description: 'large text, for a projector',
-    run: (viewer) => {
-      viewer.display.isLarge.value = !viewer.display.isLarge.value
-    },
+    run: (viewer) => toggle(viewer.display.isLarge),
   },
   {
     keys: ['k'],
-    label: 'K',
     description: 'show the legend',
-    run: (viewer) => {
-      viewer.display.showsLegend.value = !viewer.display.showsLegend.value
-    },
+    run: (viewer) => toggle(viewer.display.showsLegend),
   },
   {
     keys: ['o'],
-    label: 'O',
     description: 'time to scale, or event by event',
     run: (viewer) => viewer.viewport.switchAxis(),
   },
   ...panels.map((panel, index) => ({
     keys: [String(index + 1)],
-    label: String(index + 1),
     description: `the panel “${panelTitles[panel]}”`,
     run: (viewer: Viewer) => {
       viewer.display.panel.value = panel
@@ -235,13 +221,11 @@ export const keyBindings: readonly KeyBinding[] = [
   })),
   {
     keys: ['Enter', 'e'],
-    label: 'Enter or E',
     description: 'what else could have happened at the chosen event',
     run: openMenuAtCursor,
   },
   {
     keys: ['/'],
-    label: '/',
     description:
       'search the events; Enter or ↓ goes to the next match, Shift+Enter or ↑ to the previous one',
     run: (viewer) => {
@@ -251,21 +235,17 @@ export const keyBindings: readonly KeyBinding[] = [
   },
   {
     keys: ['Escape'],
-    label: 'Escape',
     description: 'close the menu; end the search',
     run: (viewer) => {
       if (viewer.menuAnchor.value === null) viewer.query.value = ''
       viewer.menuAnchor.value = null
     },
   },
-  { keys: ['y'], label: 'Y', description: 'copy a link to this view', run: copyLink },
+  { keys: ['y'], description: 'copy a link to this view', run: copyLink },
   {
     keys: ['?'],
-    label: '?',
     description: 'this list',
-    run: (viewer) => {
-      viewer.display.helpIsOpen.value = !viewer.display.helpIsOpen.value
-    },
+    run: (viewer) => toggle(viewer.display.helpIsOpen),
   },
 ]
 

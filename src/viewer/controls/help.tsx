@@ -1,5 +1,5 @@
 import { useEffect, useRef } from 'preact/hooks'
-import { keyBindings } from '../key-bindings.ts'
+import { formatKey, keyBindings } from '../key-bindings.ts'
 import { useViewer } from '../viewer-context.ts'
 
 /** The dialog that lists keyboard shortcuts. */
@@ -21,10 +21,10 @@ export function Help() {
     >
       <h2>Keys</h2>
       <dl>
-        {keyBindings.map(({ label, description }) => (
-          <div key={label}>
+        {keyBindings.map(({ keys, description }) => (
+          <div key={description}>
             <dt>
-              <kbd>{label}</kbd>
+              <kbd>{keys.map(formatKey).join(' or ')}</kbd>
             </dt>
             <dd>{description}</dd>
           </div>

@@ -2,16 +2,11 @@ import type { ExplainedFailure } from '../../explore/recording/report-origin.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { useViewer } from '../viewer-context.ts'
 
-/**
- * The shrunk failure: its fault script and causal trace, with each line linking to its event.
- * `script` lists the run's inputs, and `necessary` the ids of those that the failure needs. `plan`
- * is `null` if there is no separate shrunk run, and `minimal` says whether shrinking finished. All
- * are fields of the prop `told`, the explanation of the failure.
- */
+/** The explanation of a failure: the run's inputs and its causal trace. */
 export function FailureExplanation({
-  told: { plan, script, minimal, necessary, story },
+  failure: { plan, script, minimal, necessary, story },
 }: {
-  told: ExplainedFailure
+  failure: ExplainedFailure
 }) {
   const viewer = useViewer()
   const isShown = viewer.showsExplainedRun.value

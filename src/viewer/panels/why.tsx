@@ -19,7 +19,7 @@ export function Why() {
   return (
     <>
       <Properties />
-      {explanation && <FailureExplanation told={explanation} />}
+      {explanation && <FailureExplanation failure={explanation} />}
       <PlanScript />
       <section>
         <h3>Its causes</h3>

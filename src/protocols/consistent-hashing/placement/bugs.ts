@@ -1,5 +1,5 @@
 import type { PlantedBug } from '../../../problems/planted-bug.ts'
-import { createHashRingDefinition, type HashRingOptions, hashRing } from './hash-ring.ts'
+import { createHashRingDefinition, type HashRingOptions } from './hash-ring.ts'
 import { getMember } from './membership.ts'
 import { modulo } from './modulo.ts'
 import type { Member, Placement } from './placement.ts'
@@ -79,13 +79,4 @@ export const placementBugs: Readonly<Record<PlacementBug, PlacementMutant>> = {
     violates: 'bounded movement',
     plant: (members) => modulo(members),
   },
-}
-
-/** Creates a hash ring, or its faulty variant if `bug` is given. */
-export function createHashRingWithBug(
-  bug: PlacementBug | null,
-  members: readonly Member[],
-  options: HashRingOptions = {},
-): Placement {
-  return bug === null ? hashRing(members, options) : placementBugs[bug].plant(members, options)
 }

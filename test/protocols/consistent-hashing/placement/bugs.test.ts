@@ -1,7 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
-  createHashRingWithBug,
   type PlacementBug,
   placementBugs,
 } from '../../../../src/protocols/consistent-hashing/placement/bugs.ts'
@@ -15,6 +14,7 @@ import {
   replicationFactor,
   sameMembersSamePlacement,
 } from '../../../../src/protocols/consistent-hashing/placement/properties.ts'
+import { hashRing } from '../../../../src/protocols/consistent-hashing/placement/ring.ts'
 import { cases } from '../../../cases.ts'
 import { keys, memberships, nodes } from './memberships.ts'
 
@@ -38,7 +38,8 @@ const checks: Record<string, Check> = {
 const members = memberships(8, { weighted: false }).filter((list) => list.length >= 4)
 
 function build(bug: PlacementBug | null): PlacementFactory {
-  return (some) => createHashRingWithBug(bug, some, { virtualNodes: 32 })
+  const create = bug === null ? hashRing : placementBugs[bug].plant
+  return (some) => create(some, { virtualNodes: 32 })
 }
 
 describe.each(Object.keys(placementBugs) as PlacementBug[])('%s', (bug) => {
