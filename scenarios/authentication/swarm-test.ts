@@ -120,6 +120,7 @@ export default scenario(
     return {
       title:
         'Only authentic messages are accepted, once each, for random windows, keys and attacks',
+      unboundedOutages: true,
       swarm: {
         servers: [2, 3],
         windowSize: [1, 2, 4, 64],

@@ -187,6 +187,7 @@ export default scenario(
     return {
       title:
         'Caches keep no invalidated value, and readers catch up, for random layouts and faults',
+      unboundedOutages: true,
       swarm: {
         servers: [1, 2],
         capacity: [2, 3, 100],

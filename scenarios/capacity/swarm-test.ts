@@ -64,6 +64,7 @@ export default scenario(
     const needed = Math.max(min, Math.ceil((rate * 0.2) / 0.6))
     return {
       title: 'An autoscaler removes only drained servers, and finds the right size after faults',
+      unboundedOutages: true,
       swarm: {
         initialServers: [2, 6],
         balancers: [1, 2],

@@ -24,7 +24,7 @@ export default scenario({
     ...cluster(3, cassandraClient({ nodes, operations: 40, timeout: ms(500) }), 'client'),
     operator: nodetool({ commands: [{ after: seconds(3), node: 'n4', command: 'decommission' }] }),
   },
-  faults: [at(seconds(1), addNode('joiner')), chaos({ nodes })],
+  faults: [at(seconds(1), addNode('joiner')), chaos({ nodes, atMost: 2 })],
   healAt: seconds(6),
   until: seconds(12),
   holds: [

@@ -279,6 +279,7 @@ export default scenario(
     const lastFor = [ms(5), ms(1_500)] as const
     return {
       title: 'Cassandra keeps the guarantees of random levels while nodes fail, join and leave',
+      unboundedOutages: true,
       swarm: {
         level: [...Object.keys(levels), 'serial', 'serial', 'serial', 'quorum', 'quorum', 'quorum'],
         size: [3, 3, 4, 4, 5],

@@ -40,6 +40,7 @@ export default scenario(
     return {
       title:
         'Followers take checkpoints one at a time for random sizes and leases, under crashes, partitions and late messages',
+      unboundedOutages: true,
       swarm: {
         size: [2, 2, 3, 3, 3, 3, 4, 5],
         takesMs: [50, 300, 300],

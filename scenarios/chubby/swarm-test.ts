@@ -92,6 +92,7 @@ export default scenario(
     return {
       title:
         'Chubby keeps caches and locks consistent for random options, sizes and loads, under chaos, late messages and clock faults',
+      unboundedOutages: true,
       swarm: {
         size: [1, 1, 1, 1, 3, 3, 3, 3, 3, 5],
         busyFrom: [2, 4, 1_000, 1_000],

@@ -58,6 +58,7 @@ export default scenario(defaults, (parameters) => {
   return {
     title:
       'The store is correct for any quorums, size, placement and load, with late messages and lost disks',
+    unboundedOutages: true,
     swarm: {
       quorums: ['3/2/2', '3/1/3', '3/3/1', '2/1/2', '2/2/2', '4/2/3', '5/3/3'],
       extraMembers: [0, 1, 2],

@@ -148,6 +148,7 @@ export default scenario(
     }
     return {
       title: 'Every data type matches its specification and converges, under random faults',
+      unboundedOutages: true,
       swarm: {
         type: [...Object.keys(types), 'orSet', 'lwwRegister'],
         servers: [2, 3, 4],

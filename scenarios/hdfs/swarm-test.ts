@@ -141,7 +141,7 @@ export default scenario(
       ],
       failovers: [
         chaos({ nodes: masters, atMost: 2, every: seconds(1), lastFor: downFor, include }),
-        crashes({ nodes: nameNodes, every: seconds(3), downFor: [ms(10), seconds(3)] }),
+        crashes({ nodes: nameNodes, atMost: 2, every: seconds(3), downFor: [ms(10), seconds(3)] }),
         pauses({
           nodes: [...nameNodes, 'u1'],
           atMost: 2,
@@ -191,6 +191,7 @@ export default scenario(
     return {
       title:
         'HDFS keeps its guarantees for random layouts and loads while nodes, racks or one disk fail',
+      unboundedOutages: true,
       swarm: {
         standby: [true, true, false],
         layout: Object.keys(layouts),

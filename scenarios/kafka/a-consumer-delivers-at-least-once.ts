@@ -68,6 +68,7 @@ export default scenario({
     at(0, delayMessages({ type: 'recordsProcessed', duplicate: true, by: ms(700) })),
     crashes({
       nodes: ['member1', 'member2', 'app'],
+      atMost: 2,
       every: seconds(2),
       downFor: [ms(10), ms(500)],
     }),

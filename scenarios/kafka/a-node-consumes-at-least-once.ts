@@ -96,6 +96,7 @@ export default scenario({
     chaos({ lastFor: [ms(10), seconds(2)] }),
     crashes({
       nodes: ['biller1', 'biller2', 'auditor'],
+      atMost: 3,
       every: ms(800),
       downFor: [ms(10), ms(500)],
     }),

@@ -391,8 +391,8 @@ export default scenario(
       lateMessages({ every: every / 2, by: [ms(20), ms(1_500)] }),
       ...(parameters.clientFaults
         ? [
-            crashes({ nodes: victims, every: seconds(2), downFor: lastFor }),
-            pauses({ nodes: victims, every: ms(1_200), lastFor: [ms(700), ms(2_000)] }),
+            crashes({ nodes: victims, atMost: 2, every: seconds(2), downFor: lastFor }),
+            pauses({ nodes: victims, atMost: 2, every: ms(1_200), lastFor: [ms(700), ms(2_000)] }),
           ]
         : []),
     ]
@@ -408,6 +408,7 @@ export default scenario(
     return {
       title:
         'Kafka keeps its guarantees for random features, sizes and loads, if at most one broker loses data',
+      unboundedOutages: true,
       swarm: {
         feature: [
           ...Object.keys(features),

@@ -116,7 +116,7 @@ export default scenario({
   } as Record<string, NodeSpec>,
   network: { duplication: percent(5) },
   faults: [
-    crashes({ nodes: ['app', 'lb'], every: ms(200), downFor: [ms(1), ms(30)] }),
+    crashes({ nodes: ['app', 'lb'], atMost: 2, every: ms(200), downFor: [ms(1), ms(30)] }),
     ...['app', 'lb', 'n1'].map((node) => at(ms(500), crash(node, { lasts: ms(1) }))),
     lateMessages({ every: ms(50), by: [ms(10), ms(200)] }),
   ],

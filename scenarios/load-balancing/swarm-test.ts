@@ -188,6 +188,7 @@ export default scenario(
     }
     return {
       title: 'Balancers keep their limits for random policies and protections, and then recover',
+      unboundedOutages: true,
       swarm: {
         policy: policies,
         servers: [2, 3, 5],

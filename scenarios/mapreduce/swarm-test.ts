@@ -81,6 +81,7 @@ export default scenario(
   },
   ({ bug, workload, ...faults }) => ({
     title: 'Random jobs on random clusters match a sequential run while workers and HDFS fail',
+    unboundedOutages: true,
     swarm,
     ...createWorld(createCluster(workload, bug), faults),
     reaches: [sometimes('a worker is lost')],

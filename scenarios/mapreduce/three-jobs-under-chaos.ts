@@ -41,7 +41,12 @@ export default scenario({
   machines: hadoop.machines,
   faults: [
     chaos({ every: ms(700), lastFor: [ms(10), seconds(4)] }),
-    crashes({ nodes: hadoop.workers, every: seconds(2), downFor: [ms(100), seconds(1)] }),
+    crashes({
+      nodes: hadoop.workers,
+      atMost: 4,
+      every: seconds(2),
+      downFor: [ms(100), seconds(1)],
+    }),
   ],
   healAt: seconds(8),
   until: seconds(60),

@@ -40,6 +40,7 @@ export default scenario(
     return {
       title:
         'Single-decree Paxos is correct for random options and sizes, under chaos and late messages',
+      unboundedOutages: true,
       swarm: {
         size: [1, 2, 3, 3, 4, 5],
         proposers: [1, 2, 5],

@@ -108,6 +108,7 @@ export default scenario(
     return {
       title:
         'Multi-Paxos is correct for random options, sizes and loads, under chaos and late messages',
+      unboundedOutages: true,
       swarm: {
         size: [1, 2, 3, 3, 3, 3, 3, 3, 4, 5],
         quorumKind: ['majority', 'majority', 'majority', 'majority', 'flexible', 'weighted'],

@@ -103,6 +103,7 @@ export default scenario(
     const clockFaults = mode === 'lease' ? [] : (['clockJump', 'clockDrift'] as const)
     return {
       title: 'Raft is correct for random options, sizes and loads, under chaos and late messages',
+      unboundedOutages: true,
       swarm: {
         size: [1, 2, 3, 3, 3, 3, 4, 5],
         mode: ['plain', 'check-quorum', 'lease', 'lease'],

@@ -109,6 +109,7 @@ export default scenario(
     return {
       title:
         'Ranges stay linearizable for random options, sizes and loads, under chaos and late messages',
+      unboundedOutages: true,
       swarm: {
         size: [1, 2, 3, 4, 4, 5],
         replicas: [1, 1, 2, 3, 3, 3],

@@ -74,6 +74,7 @@ export default scenario(
     return {
       title:
         'Redlock has one holder at a time for random sizes and loads, under chaos, late messages and clock faults',
+      unboundedOutages: true,
       swarm: {
         size: [1, 1, 2, 3, 3, 4, 5],
         workers: [2, 3, 4],

@@ -26,7 +26,7 @@ export default scenario({
   },
   // No pauses or slowdowns, which would outlast a lease: see a-pause-outlives-the-lease.
   faults: [
-    crashes({ nodes: instances, every: seconds(1), downFor: [ms(10), seconds(1)] }),
+    crashes({ nodes: instances, atMost: 4, every: seconds(1), downFor: [ms(10), seconds(1)] }),
     partitions({ every: seconds(1), lastFor: [ms(100), seconds(1)] }),
   ],
   healAt: seconds(6),

@@ -85,6 +85,7 @@ export default scenario(
         : [chaos({ every: ms(100), lastFor, include: ['clockJump'] })]
     return {
       title: 'Results are correct for the shards that they cover, and complete once faults end',
+      unboundedOutages: true,
       swarm: {
         shards: [1, 2, 4],
         requests: ['single', 'hedged', 'hedged', 'tied', 'tied and hedged'],

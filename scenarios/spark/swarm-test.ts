@@ -115,6 +115,7 @@ export default scenario(
   },
   ({ bug, workload, ...faults }) => ({
     title: 'Random programs on random clusters match a local run while executors and HDFS fail',
+    unboundedOutages: true,
     swarm,
     ...createWorld(createCluster(workload, bug), faults),
     reaches: [sometimes('a worker is lost')],

@@ -47,6 +47,7 @@ export default scenario(defaults, (parameters) => {
   return {
     title:
       'Two-phase commit is correct for any size, timeouts and load, with late and replayed messages',
+    unboundedOutages: true,
     swarm: {
       coordinators: [1, 2],
       participants: [2, 3, 5],

@@ -95,6 +95,7 @@ export default scenario(
     return {
       title:
         'ZooKeeper keeps its guarantees for random options, sizes and loads, under chaos, late messages and clock faults',
+      unboundedOutages: true,
       swarm: {
         size: [1, 2, 3, 3, 3, 3, 4, 5],
         snapCount: [2, 8, 1_000],

@@ -134,6 +134,7 @@ export function defineSuite(problem: Problem, options: SuiteOptions): Scenario {
     return {
       title,
       seeds: problem.seeds,
+      unboundedOutages: true,
       // The parameter values from which each seed picks.
       swarm: { faults: profiles, servers: sizes },
       nodes,

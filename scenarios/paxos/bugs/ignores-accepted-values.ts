@@ -31,7 +31,7 @@ export default scenario({
     },
   },
   // Restarted learners have to learn the value again.
-  faults: [crashes({ every: ms(60), downFor: [ms(1), ms(20)], nodes: learners })],
+  faults: [crashes({ every: ms(60), downFor: [ms(1), ms(20)], nodes: learners, atMost: 2 })],
   until: seconds(3),
   holds: [learnersValidity(proposers)],
   violates: [learnersAgree, oneValueChosenByAcceptors(3)],

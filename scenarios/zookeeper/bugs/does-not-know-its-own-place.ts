@@ -23,7 +23,7 @@ export default scenario({
     store: guardedStore(),
   },
   network: { latency: constant(ms(30)) },
-  faults: [crashes({ nodes: ensemble, every: ms(300), downFor: [ms(10), ms(50)] })],
+  faults: [crashes({ nodes: ensemble, atMost: 3, every: ms(300), downFor: [ms(10), ms(50)] })],
   healAt: seconds(5),
   until: seconds(20),
   violates: [everyWorkerHasItsTurns()],

@@ -5,6 +5,7 @@ import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { hasOwnMessage } from '../../simulator/trace/violation-text.ts'
+import { describeFaultRate } from '../guided/fault-rate.ts'
 import { computeSavedPrefixHashes } from '../replay/failure-record.ts'
 import type { Trail } from '../replay/prefix-hashes.ts'
 import type { PlanSize } from '../shrink/plan-size.ts'
@@ -45,7 +46,7 @@ export interface Explanation {
   readonly evidence: readonly string[]
   /** One line for each of the most involved nodes: its state and pending timers at the failure. */
   readonly finalStates: readonly string[]
-  /** What was left undone for lack of time, as sentences. */
+  /** Caveats, such as what was left undone for lack of time, as sentences. */
   readonly notes: readonly string[]
   /** The states that the predicate read, if it returned `false` instead of a message. */
   readonly statesRead?: string
@@ -188,6 +189,7 @@ export function explain(
     ],
     finalStates: formatFinalStates(annotated.nodes, shownSteps, findings),
     notes: [
+      ...describeFaultRate(scenario, shrunk.plan),
       ...(slice === undefined && !findings.isLiveness
         ? ['The events were not minimized; they are chosen from the whole causal history.']
         : []),

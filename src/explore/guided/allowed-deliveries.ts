@@ -7,11 +7,25 @@ import { listCutPairs } from '../../simulator/network/partition.ts'
 import { resolveLocations } from '../../simulator/node/machine.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 
-/** What a guided run (one that observes the nodes and aims faults) may do to a link's messages. */
+/** Bounds an outage of a node or link. Times are in µs. */
+export interface OutageLimit {
+  readonly durationMax: Micros
+  /** The time without a disturbance that ends an outage. */
+  readonly recoveryTime: Micros
+}
+
+/** A fault that a generator drew, with the limit of that generator. */
+export interface SampledFault {
+  readonly fault: Fault
+  readonly limits: { readonly outage: OutageLimit }
+}
+
+/** What a guided run may do to a link's messages. */
 export interface LinkLimits {
-  readonly canLose: boolean
-  /** Whether a message may be delayed while later ones overtake it. */
-  readonly canDelay: boolean
+  /** For how long messages may be lost; `null` if they may not. */
+  readonly loss: OutageLimit | null
+  /** For how long messages may be delayed while later ones overtake them; `null` if they may not. */
+  readonly delay: OutageLimit | null
   readonly canDuplicate: boolean
   /** The longest time in µs from sending a message to the arrival of it or of a copy. */
   readonly delayMax: Micros
@@ -24,6 +38,7 @@ interface LinkEffect {
   /** `null` stands for all nodes. */
   readonly senders: ReadonlySet<string> | null
   readonly receivers: ReadonlySet<string> | null
+  readonly outage: OutageLimit
   readonly loses?: boolean
   readonly duplicates?: boolean
   /** A high percentile of the degraded latency. */
@@ -54,13 +69,13 @@ export class AllowedDeliveries {
   private readonly scenario: Scenario
   private readonly nodes: readonly string[]
   private readonly network: Network
-  private readonly faults: readonly Fault[]
+  private readonly faults: readonly SampledFault[]
   private readonly effects: readonly LinkEffect[]
-  /** The links that some partition cuts, as `from · nodeCount + to`. */
-  private cutLinks: Set<number> | null = null
+  /** The links that some partition cuts, by `from · nodeCount + to`. */
+  private cutLinks: Map<number, OutageLimit> | null = null
   private readonly limitsByLink = new Map<number, LinkLimits>()
 
-  constructor(scenario: Scenario, faults: readonly Fault[], limitsPartitions: boolean) {
+  constructor(scenario: Scenario, faults: readonly SampledFault[], limitsPartitions: boolean) {
     const { machines, network } = scenario
     const nodes = Object.keys(scenario.nodes)
     const locations =
@@ -74,7 +89,7 @@ export class AllowedDeliveries {
     this.effects = faults.flatMap(describeEffect)
     this.limitsPartitions = limitsPartitions
     this.canDisturbMessages = faults.some(
-      ({ type }) =>
+      ({ fault: { type } }) =>
         type === 'degrade' || type === 'delay' || (type === 'partition' && !limitsPartitions),
     )
     const isServer = (id: string) => !scenario.nodes[id]!.definition.client
@@ -116,12 +131,24 @@ export class AllowedDeliveries {
       effects.some(({ duplicates }) => duplicates)
     // A chosen arrival time overrides the link's own loss, and must not revive a dead link.
     const isDead = (linkOptions?.loss ?? network.loss ?? 0) >= 1_000_000
+    const findLimit = (allows: (effect: LinkEffect) => boolean | undefined) =>
+      effects.reduce<OutageLimit | null>(
+        (limit, effect) => (allows(effect) ? widen(limit, effect.outage) : limit),
+        null,
+      )
     return {
-      canLose:
-        isRemote &&
-        !this.limitsPartitions &&
-        (effects.some(({ loses }) => loses) || this.isEverCut(from, to)),
-      canDelay: !isDead && (isSlowed || effects.some(({ replays }) => replays === false)),
+      loss:
+        isRemote && !this.limitsPartitions
+          ? widen(
+              findLimit(({ loses }) => loses),
+              this.findCutLimit(from, to),
+            )
+          : null,
+      delay: isDead
+        ? null
+        : findLimit(
+            ({ latency, replays }) => (canReorder && latency !== undefined) || replays === false,
+          ),
       canDuplicate:
         !isDead && ((canReorder && isDuplicating) || effects.some(({ replays }) => replays)),
       // A message that was overtaken on a slow link may then be held back by a clog as well.
@@ -133,21 +160,29 @@ export class AllowedDeliveries {
     }
   }
 
-  private isEverCut(from: number, to: number): boolean {
+  private findCutLimit(from: number, to: number): OutageLimit | null {
     const { nodes } = this
     if (this.cutLinks === null) {
       const indexes = new Map(nodes.map((id, index) => [id, index]))
-      this.cutLinks = new Set()
-      for (const fault of this.faults)
-        for (const [a, b] of fault.type === 'partition' ? listCutPairs(fault.cut, nodes) : [])
-          this.cutLinks.add(indexes.get(a)! * nodes.length + indexes.get(b)!)
+      this.cutLinks = new Map()
+      for (const { fault, limits } of this.faults)
+        for (const [a, b] of fault.type === 'partition' ? listCutPairs(fault.cut, nodes) : []) {
+          const link = indexes.get(a)! * nodes.length + indexes.get(b)!
+          this.cutLinks.set(link, widen(this.cutLinks.get(link) ?? null, limits.outage)!)
+        }
     }
-    return this.cutLinks.has(from * nodes.length + to)
+    return this.cutLinks.get(from * nodes.length + to) ?? null
   }
 }
 
-function describeEffect(fault: Fault): LinkEffect | [] {
+/** Returns the limit that allows the longer outages. */
+function widen(a: OutageLimit | null, b: OutageLimit | null): OutageLimit | null {
+  return a === null || (b !== null && b.durationMax > a.durationMax) ? b : a
+}
+
+function describeEffect({ fault, limits: { outage } }: SampledFault): LinkEffect | [] {
   const links = ({ from, to }: { from?: readonly string[]; to?: readonly string[] }) => ({
+    outage,
     senders: from ? new Set(from) : null,
     receivers: to ? new Set(to) : null,
   })

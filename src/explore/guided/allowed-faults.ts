@@ -21,7 +21,8 @@ import {
   type Plan,
 } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { AllowedDeliveries } from './allowed-deliveries.ts'
+import { AllowedDeliveries, type OutageLimit } from './allowed-deliveries.ts'
+import type { OutageLimiter } from './outage-limiter.ts'
 
 /**
  * A fault that a guided run can aim at a node. An `isolation` is a partition into two sides, with
@@ -49,6 +50,7 @@ export interface FaultLimits {
   readonly generator: FaultGenerator
   /** The shortest and the longest duration in µs. */
   readonly durations: Span
+  readonly outage: OutageLimit
   /** The most faults of this type in one run; `Infinity` if only the budget limits them. */
   readonly countMax: number
   /** Whether even the densest sample hits its nodes only a few times each. */
@@ -60,6 +62,9 @@ const sampleCount = 24
 
 /** A generator that draws this many faults per node in one run leaves no time for repairs. */
 const frequentFaultsPerNode = 4
+
+/** A node or link gets this fraction of the declared interval between faults to recover. */
+const recoveryShare = 1 / 8
 
 /** Whether guided runs can do more than seeds, and no violation is expected (`violates`). */
 export function supportsGuidedSearch(scenario: Scenario): boolean {
@@ -90,6 +95,8 @@ export class AllowedFaults {
   /** What may happen to individual messages. */
   readonly deliveries: AllowedDeliveries
   private readonly scenario: Scenario
+  /** Every fault of the sampled schedules. */
+  readonly sampled: readonly FaultTemplate[]
   private readonly generators: readonly FaultGenerator[]
   /** By fault kind, then by the node that the fault is aimed at. */
   private readonly templates = new Map<AimedFaultKind, Map<string, FaultTemplate[]>>()
@@ -98,10 +105,10 @@ export class AllowedFaults {
     this.scenario = scenario
     this.context = getFaultContext(scenario)
     this.generators = scenario.faults.filter((source) => 'generate' in source)
-    const sampled = this.generators.flatMap((generator, index) => this.sample(generator, index))
+    this.sampled = this.generators.flatMap((generator, index) => this.sample(generator, index))
     this.deliveries = new AllowedDeliveries(
       scenario,
-      sampled,
+      this.sampled,
       this.generators.some((generator) => this.limitsPartitions(generator)),
     )
   }
@@ -124,15 +131,24 @@ export class AllowedFaults {
    * Returns the seed's plan (the inputs of a run) without the faults that a guided run injects
    * itself. Node.js programs get a random half of the faults that any healthy machine has, such as
    * reordered writes.
-   * @param keepsBackground Keeps the seed's network faults and slowdowns.
+   * @param outages If given, the seed's network faults and slowdowns are kept, as far as it allows.
    */
-  createBasePlan(seed: string, keepsBackground: boolean): Plan {
+  createBasePlan(seed: string, outages?: OutageLimiter): Plan {
     const omitted = this.generators.filter(
-      ({ kinds }) => !keepsBackground && kinds.every(isStandaloneKind),
+      ({ kinds }) => outages === undefined && kinds.every(isStandaloneKind),
     )
     const plan = createPlanWithout(omitted, this.scenario, seed)
-    const isKept = ({ fault }: TimedFault) =>
-      this.isExplicit(fault) || !isMovable(fault) || (keepsBackground && !stopsNode(fault))
+    const isKept = ({ at, fault }: TimedFault) => {
+      if (this.isExplicit(fault) || !isMovable(fault)) return true
+      if (outages === undefined || stopsNode(fault)) return false
+      const lasts = getDuration(fault)!
+      const limit = this.sampled.find(
+        ({ fault: { type }, limits }) => type === fault.type && lasts <= limits.outage.durationMax,
+      )?.limits.outage
+      if (limit === undefined || lasts > outages.getDurationMax(fault, at, limit)) return false
+      outages.addFault(fault, at, lasts, limit)
+      return true
+    }
     return { ...plan, faults: [...this.drawUnavoidableFaults(seed), ...plan.faults.filter(isKept)] }
   }
 
@@ -154,7 +170,7 @@ export class AllowedFaults {
   }
 
   /** Adds the templates of a generator, and returns all faults that it drew. */
-  private sample(generator: FaultGenerator, index: number): Fault[] {
+  private sample(generator: FaultGenerator, index: number): FaultTemplate[] {
     const { context } = this
     const schedules = Array.from({ length: sampleCount }, (_, number) =>
       generator
@@ -163,27 +179,32 @@ export class AllowedFaults {
     )
     const faults = schedules.flat().map(({ fault }) => fault)
     const limitsByKey = new Map<string, FaultLimits>()
-    for (const fault of faults) {
-      const declared = generator.ranges?.(fault, context).lasts
+    return faults.map((fault) => {
+      const { lasts: declared, every } = generator.ranges?.(fault, context) ?? {}
       // Without a declared range, the generator may treat each node differently.
       const getKey = (other: Fault) =>
         declared === undefined && 'node' in other ? `${other.type} ${other.node}` : other.type
       const key = getKey(fault)
-      const limits = limitsByKey.get(key) ?? {
-        generator,
-        durations:
+      let limits = limitsByKey.get(key)
+      if (limits === undefined) {
+        const durations =
           declared ??
           findDurationRange(
             schedules.flat().filter((timed) => getKey(timed.fault) === key),
             context.until,
-          ),
-        ...deriveFrequency(generator, fault, schedules),
+          )
+        const interval = every ?? (context.until * sampleCount) / faults.length
+        const outage = {
+          durationMax: durations[1],
+          recoveryTime: Math.ceil(interval * recoveryShare),
+        }
+        limits = { generator, durations, outage, ...deriveFrequency(generator, fault, schedules) }
+        limitsByKey.set(key, limits)
       }
-      limitsByKey.set(key, limits)
       for (const [kind, targets] of classifyFault(fault))
         for (const node of targets) this.addTemplate(kind, node, { fault, limits })
-    }
-    return faults
+      return { fault, limits }
+    })
   }
 
   private addTemplate(kind: AimedFaultKind, node: string, template: FaultTemplate): void {

@@ -54,19 +54,25 @@ export class FaultScheduler {
   }
 
   /**
-   * Injects a fault at time `at`, for `min` to `max` µs or else the nearest allowed duration.
+   * Injects a fault at the first idle time from `earliest` on, for `min` to `max` µs or else the nearest allowed duration.
    * Returns `null` if that is not possible.
    */
-  inject(template: FaultTemplate, at: Micros, [min, max]: Span): ScheduledFault | null {
-    const { simulation, random, end } = this.context
-    const { limits } = template
+  inject(template: FaultTemplate, earliest: Micros, [min, max]: Span): ScheduledFault | null {
+    const { simulation, outages, random, end } = this.context
+    const { fault, limits } = template
+    const at = simulation.findIdleTime(earliest)
     const [shortest, longest] = limits.durations
     const clamp = (duration: Micros) => Math.min(longest, Math.max(shortest, duration))
-    const lasts = Math.min(drawDuration(random, clamp(min), clamp(max)), end - at - 1)
-    const scheduled = { fault: template.fault, limits, at, lasts }
+    const lasts = Math.min(
+      drawDuration(random, clamp(min), clamp(max)),
+      end - at - 1,
+      outages.getDurationMax(fault, at, limits.outage),
+    )
+    const scheduled = { fault, limits, at, lasts }
     if (lasts < shortest || this.hasReachedCountMax(template) || !this.isWithinBudget(scheduled))
       return null
     if (!this.admitRareCrash(template)) return null
+    outages.addFault(fault, at, lasts, limits.outage)
     this.scheduled.push(scheduled)
     this.active.push(scheduled)
     // `strikeLater` injects a fault after a delay.

@@ -33,6 +33,7 @@ import { LossyPartition } from './lossy-partition.ts'
 import { MessageClassifier } from './message-classifier.ts'
 import { lost, MessageRules } from './message-rules.ts'
 import { Nemesis } from './nemesis.ts'
+import { OutageLimiter } from './outage-limiter.ts'
 import { RoleTracker } from './role-tracker.ts'
 import type { OutgoingMessage, RunContext } from './run-context.ts'
 import { StaleMessages } from './stale-messages.ts'
@@ -88,9 +89,17 @@ export class GuidedRun implements DeliveryPolicy {
     const strategy = drawStrategy(kind, random, allowedFaults, end)
     this.strategy = strategy
     this.timers = new AlignedTimers(random, end, isRecorded)
+    const outages = new OutageLimiter(
+      Object.keys(scenario.nodes),
+      allowedFaults.deliveries,
+      !scenario.unboundedOutages,
+    )
     const simulation = new Simulation(scenario, {
       ...options,
-      plan: allowedFaults.createBasePlan(seed, strategy.keepsBackgroundFaults),
+      plan: allowedFaults.createBasePlan(
+        seed,
+        strategy.keepsBackgroundFaults ? outages : undefined,
+      ),
       // The policy that decides how each message is delivered; see `next`.
       fates: this,
       timers: this.timers,
@@ -106,13 +115,13 @@ export class GuidedRun implements DeliveryPolicy {
     const context = {
       simulation,
       allowedFaults,
+      outages,
       random,
       nodes,
       isServer,
       fixedTarget,
       crashesOneNode,
       end,
-      selfSendTimes: nodes.map(() => -1),
     }
     this.context = context
     this.counts = new LinkMessageCounter(nodes.length)
@@ -174,12 +183,10 @@ export class GuidedRun implements DeliveryPolicy {
     if (now >= this.context.end) return null
     const messageClass = this.observeSend(from, to, message, now)
     // A message to the sender itself can trigger a fault, but is never lost or delayed.
-    if (from === to) {
-      this.context.selfSendTimes[from] = now
-      return null
-    }
+    if (from === to) return null
     const sent = { from, to, message, call, nth, messageClass, sentAt: now }
     const decision = this.decide(sent)
+    this.context.outages.addMessage(sent, decision?.arrivals)
     if (decision !== null) this.arrivals.decide(sent, decision.arrivals)
     return decision
   }
@@ -191,12 +198,11 @@ export class GuidedRun implements DeliveryPolicy {
   }
 
   private decide(sent: OutgoingMessage): DeliveryDecision | null {
-    const { from, to, sentAt } = sent
-    let byFault = this.lossyPartition?.loses(from, to, sentAt) ? lost : null
+    let byFault = this.lossyPartition?.loses(sent) ? lost : null
     for (const nemesis of this.nemeses) byFault ??= nemesis.decide(sent)
     const isCut = byFault === lost
     // The reply to a stale message may pass a cut.
-    if (this.staleMessages?.onSend(sent, isCut, this.roles.epochs[from]!) ?? isCut) return lost
+    if (this.staleMessages?.onSend(sent, isCut, this.roles.epochs[sent.from]!) ?? isCut) return lost
     return (isCut ? null : byFault) ?? this.rules?.decide(sent) ?? null
   }
 

@@ -1,4 +1,5 @@
 import type { Property } from '../../simulator/checkers/property.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { FaultCoveragePoint } from '../../simulator/simulation/faults/fault-coverage.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
@@ -33,8 +34,8 @@ const cachedVariantsMax = 512
 /**
  * Guided search. An ordinary seed draws its faults before the run. A guided run
  * instead observes the nodes, and aims faults at particular steps and messages. It has no protocol
- * knowledge, and uses only faults that the scenario's generators can produce. A violation counts
- * only if it recurs when the run's decisions are replayed as an ordinary plan (the inputs of a run,
+ * knowledge, and uses only faults that the scenario's generators can produce. A failure is
+ * reported as the replay of the run's decisions as an ordinary plan (the inputs of a run,
  * as data). A violation of liveness counts only if the faults end (`healAt`), and the run did not
  * crash more nodes than the system can be expected to recover from.
  */
@@ -56,6 +57,7 @@ export class GuidedSearch {
    * Executes one guided run, which is fully determined by its number.
    * @param options `vitals` are progress counters shared with a watchdog thread; `perils` enables
    *   fault coverage.
+   * @throws UsageError if a violation does not recur on replay.
    */
   run(runNumber: number, options: Omit<GuidedRunOptions, 'until'> = {}): GuidedRunResult {
     // The seed label of guided runs. It is stored in saved failures, so it cannot change.
@@ -76,12 +78,16 @@ export class GuidedSearch {
     const recorded = new GuidedRun(checked, allowedFaults, identity, { ...progress, until }, true)
     // A run that stops just short of the end skips the final checks that assume progress.
     const endsAt = checksLiveness ? run.endedAt : Math.min(run.endedAt, scenario.until - 1)
-    const plan = {
-      ...recorded.toPlan(recorded.execute()),
-      ...(endsAt < scenario.until && { until: endsAt }),
-    }
-    const replayed = simulate(scenario, { plan, ...progress })
-    return replayed.violations.some(isFinding) ? { ...result, failingRun: replayed } : result
+    const plan = recorded.toPlan(recorded.execute())
+    const replay = (until: Micros) =>
+      simulate(scenario, { plan: until < scenario.until ? { ...plan, until } : plan, ...progress })
+    const replayed = replay(endsAt)
+    if (replayed.violations.some(isFinding)) return { ...result, failingRun: replayed }
+    if (endsAt < run.endedAt && replay(run.endedAt).violations.some(isFinding)) return result
+    const { property, message } = run.violations.find(isFinding)!
+    throw new UsageError(
+      `Guided run ${runNumber} of '${scenario.title}' violates '${property}', but passes when it is replayed: ${message}\nCheck that handlers and properties keep no state outside the nodes, and change no message after sending it. If they do not, this is a bug in lightcone.`,
+    )
   }
 
   /** Profiles one variant for all, since a swarm may have as many variants as runs. */

@@ -1,6 +1,6 @@
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { listCutPairs, type PartitionShape } from '../../simulator/network/partition.ts'
-import { drawOneIn, type RunContext } from './run-context.ts'
+import { drawOneIn, type OutgoingMessage, type RunContext } from './run-context.ts'
 
 export interface LossyPartitionStrategy {
   /** One in this many of a partition's links stays intact; 0 for none. */
@@ -49,12 +49,13 @@ export class LossyPartition {
   }
 
   /** Whether a message sent now on this link is lost. */
-  loses(from: number, to: number, now: Micros): boolean {
+  loses(sent: OutgoingMessage): boolean {
+    const { from, to, sentAt: now } = sent
     if (now >= this.until) return false
-    const { nodes, allowedFaults } = this.context
+    const { nodes, outages } = this.context
     return (
       now >= (this.failureTimes.get(from * nodes.length + to) ?? this.until) &&
-      allowedFaults.deliveries.getLimits(from, to).canLose
+      outages.canLose(sent)
     )
   }
 }

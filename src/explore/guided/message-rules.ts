@@ -50,14 +50,14 @@ export class MessageRules {
 
   /** Returns `null` to leave the message to the network. */
   decide(sent: OutgoingMessage): DeliveryDecision | null {
-    const { random, isServer, allowedFaults, end } = this.context
+    const { random, isServer, allowedFaults, outages, end } = this.context
     const { from, to, sentAt } = sent
     if (!this.strategy.includesClients && !(isServer[from] && isServer[to])) return null
     const action = this.selectAction(sent)
     if (action === null) return null
     const limits = allowedFaults.deliveries.getLimits(from, to)
-    if (action === 'lose') return limits.canLose ? lost : null
-    if (!(action === 'duplicate' ? limits.canDuplicate : limits.canDelay)) return null
+    if (action === 'lose') return outages.canLose(sent) ? lost : null
+    if (!(action === 'duplicate' ? limits.canDuplicate : outages.canDelay(sent))) return null
     // A normal latency of the link, drawn from a random 32-bit word.
     const latency = limits.behaviour.latency(random.word())
     const extraDelay = action === 'hold' ? this.periodEnd - sentAt : this.drawDelay()

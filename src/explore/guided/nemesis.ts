@@ -100,14 +100,15 @@ export class Nemesis {
   }
 
   /** Decides the delivery of a message whose sender is about to be hit; `null` for any other. */
-  decide({ from, to, sentAt }: OutgoingMessage): DeliveryDecision | null {
+  decide(sent: OutgoingMessage): DeliveryDecision | null {
+    const { from, to, sentAt } = sent
     const { node, at, until } = this.interrupted
     if (at !== sentAt || node !== from) return null
-    const { random, allowedFaults, end } = this.context
-    const { canLose, canDelay, delayMax, behaviour } = allowedFaults.deliveries.getLimits(from, to)
+    const { random, allowedFaults, outages, end } = this.context
+    const { delayMax, behaviour } = allowedFaults.deliveries.getLimits(from, to)
     const delivery = random.pick(this.strategy.lastMessages)
-    if (delivery === 'lost' && canLose) return lost
-    if (delivery !== 'late' || !canDelay) return null
+    if (delivery === 'lost' && outages.canLose(sent)) return lost
+    if (delivery !== 'late' || !outages.canDelay(sent)) return null
     const wanted = until - sentAt + drawDuration(random, ...this.strategy.lateBy)
     const delay = Math.min(wanted, delayMax, end - sentAt)
     // A normal latency of the link, drawn from a random 32-bit word.
@@ -173,6 +174,7 @@ export class Nemesis {
       lossyPartition.begin(template.fault.cut, target, at, lasts)
     } else {
       if (isRolling && previous !== null) {
+        at = context.simulation.findIdleTime(at)
         const isActive = previous.fault.at + previous.fault.lasts > at
         if ((isActive && previous.target === target) || !scheduler.endBy(previous.fault, at))
           return false
@@ -181,6 +183,7 @@ export class Nemesis {
       const fault = scheduler.inject(template, at, durations)
       if (fault === null) return false
       this.previous = { target, fault }
+      at = fault.at
       lasts = fault.lasts
       this.followUp.until = at + lasts + 2 * allowedFaults.deliveries.typicalLatency
     }
@@ -193,9 +196,8 @@ export class Nemesis {
 
   /** Draws the time in µs until the fault. It may fall into a blocking call of the actor. */
   private drawDelay(actor: number, now: Micros): Micros {
-    const { random, simulation, selfSendTimes } = this.context
-    // A message that the actor has already sent itself would precede the fault, but not in a replay.
-    if (this.strategy.isImmediate && selfSendTimes[actor] !== now) return 1
+    const { random, simulation } = this.context
+    if (this.strategy.isImmediate) return 1
     const busyFor = simulation.hosts[actor]!.busyUntil - now
     if (busyFor > 1 && random.chance(1, 2)) return random.int(1, busyFor)
     return delayMin + random.int(0, this.strategy.delayMax)

@@ -4,11 +4,13 @@ import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Simulation } from '../../simulator/simulation/simulation.ts'
 import type { IndexedMessage } from '../../simulator/simulation/transport/pinned-network.ts'
 import type { AllowedFaults } from './allowed-faults.ts'
+import type { OutageLimiter } from './outage-limiter.ts'
 
 /** What the components of a guided run (one that observes the nodes and aims faults) share. */
 export interface RunContext {
   readonly simulation: Simulation
   readonly allowedFaults: AllowedFaults
+  readonly outages: OutageLimiter
   readonly random: Random
   /** The ids of all nodes, by node index. */
   readonly nodes: readonly string[]
@@ -20,8 +22,6 @@ export interface RunContext {
   readonly crashesOneNode: boolean
   /** The time in µs by which faults have ended and late messages have arrived. */
   readonly end: Micros
-  /** By node index: when it last sent a message to itself, in µs. */
-  readonly selfSendTimes: Micros[]
 }
 
 /** A message at the moment it is sent. */
@@ -36,10 +36,7 @@ export interface OutgoingMessage extends IndexedMessage {
   readonly sentAt: Micros
 }
 
-/**
- * The usual minimum time in µs from a node's step to the fault or late message that it triggers.
- * Events at the same time may replay in another order, and a node's message to itself takes 1 µs.
- */
+/** The usual minimum time in µs from a node's step to the fault or late message that it triggers. */
 export const delayMin: Micros = 5
 
 /** Returns `true` with probability 1/n; never for 0. */

@@ -116,13 +116,11 @@ export class StaleMessages {
    */
   onSend(sent: OutgoingMessage, isCut: boolean, epoch: number): boolean {
     const { strategy, archive } = this
-    const { random, allowedFaults, isServer, end } = this.context
+    const { random, allowedFaults, outages, isServer, end } = this.context
     const { from, to, messageClass, sentAt } = sent
     if (!isServer[from] || !isServer[to]) return isCut
-    const { canLose, canDelay, canDuplicate, delayMax } = allowedFaults.deliveries.getLimits(
-      from,
-      to,
-    )
+    const { delay, canDuplicate, delayMax } = allowedFaults.deliveries.getLimits(from, to)
+    const canLose = outages.canLose(sent)
     const isReplyToLate = this.lateArrivals[from]!.has(sentAt)
     let isLost = isReplyToLate ? canLose && drawOneIn(random, strategy.losesReplyOneIn) : isCut
     if (strategy.answersClassOneIn > 0 && this.deliverStaleReplies(sent))
@@ -131,7 +129,7 @@ export class StaleMessages {
     if (!this.isArchived[messageClass]) return isLost
     // A withheld message may never be sampled, so the link must allow its loss.
     isLost ||= canLose && drawOneIn(random, strategy.withholdsOneIn) && archive.isFirst(sent, epoch)
-    if (isLost ? canDelay : canDuplicate)
+    if (isLost ? delay !== null : canDuplicate)
       archive.add({
         sent,
         epoch,
@@ -219,7 +217,9 @@ export class StaleMessages {
     const { sent, expiresAt, wasDelivered } = archived
     const { canDuplicate, behaviour } = allowedFaults.deliveries.getLimits(sent.from, sent.to)
     // `behaviour.latency` maps a random 32-bit word to one of the link's normal latencies.
-    const arrival = Math.max(simulation.now + delay, sent.sentAt + behaviour.latency(random.word()))
+    const arrival = simulation.findIdleTime(
+      Math.max(simulation.now + delay, sent.sentAt + behaviour.latency(random.word())),
+    )
     if (arrival > expiresAt || (wasDelivered && !canDuplicate)) return false
     archived.wasDelivered = true
     quota.use()

@@ -46,6 +46,7 @@ export function runTrials(
   const limited: Scenario = {
     ...scenario,
     events: Math.min(scenario.events, events),
+    unboundedOutages: true,
     // Any violation fails an answer, even one that the scenario expects.
     ...(scenario.violates.length > 0 && {
       holds: [...scenario.holds, ...scenario.violates],

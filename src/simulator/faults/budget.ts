@@ -1,7 +1,11 @@
 import type { Micros } from '../kernel/time.ts'
 import { listCutPairs } from '../network/partition.ts'
 import type { Fault, TimedFault } from './fault.ts'
-import { type FaultOutlook as GeneratorContext, sortByTime } from './generator.ts'
+import {
+  type FaultGenerator,
+  type FaultOutlook as GeneratorContext,
+  sortByTime,
+} from './generator.ts'
 import { defaultLocation, expandOutage, type Locate, type LocationKind } from './outage.ts'
 
 /** Limits how many nodes faults may take down at once. */
@@ -40,42 +44,67 @@ export function minority(count: number): number {
  * Returns the faults of a schedule that stay within the budget, sorted by time. Faults with no
  * effect, such as crashing a crashed node, are dropped too. A node counts as down at the instant it
  * recovers, because a fault at that instant is applied first.
+ * @param counted The only nodes that count against the budget.
  */
 export function filterByBudget(
   schedule: readonly TimedFault[],
   nodes: readonly string[],
   budget: Budget,
   locate: Locate = defaultLocation,
+  counted?: readonly string[],
 ): TimedFault[] {
-  const tracker = new DownNodeTracker(nodes, budget, locate)
+  const tracker = new DownNodeTracker(nodes, budget, locate, counted)
   return sortByTime(schedule).filter(({ at, fault }) => tracker.tryApply(at, fault))
 }
+
+type BudgetFilter = (schedule: readonly TimedFault[], context: GeneratorContext) => TimedFault[]
+
+/** The nodes that a generator names. By default, a majority of them keeps running too. */
+interface NamedNodes extends LocationScope {
+  readonly nodes?: readonly string[] | undefined
+}
+
+const namedNodesByFilter = new WeakMap<BudgetFilter, readonly NamedNodes[]>()
 
 /**
  * Creates a generator's budget filter. The default budget is a minority of the nodes or, with `by`,
  * of the locations.
+ * @param parts The generators that it combines.
  */
 export function createBudgetFilter(
-  budget: Partial<Budget> & LocationScope,
-): (schedule: readonly TimedFault[], context: GeneratorContext) => TimedFault[] {
-  return (schedule, { nodes, locate = defaultLocation }) => {
-    const { by, countPartitions = false } = budget
-    const defaultMax =
-      by === undefined ? minority(nodes.length) : countNodesInMinority(nodes, by, locate)
-    return filterByBudget(
-      schedule,
-      nodes,
-      { atMost: budget.atMost ?? defaultMax, countPartitions },
-      locate,
+  budget: Partial<Budget> & NamedNodes,
+  parts: readonly FaultGenerator[] = [],
+): BudgetFilter {
+  const { atMost, by, countPartitions = false } = budget
+  const inherited = parts.flatMap(({ within }) => (within && namedNodesByFilter.get(within)) ?? [])
+  const groups = atMost === undefined ? [budget, ...inherited].filter(({ nodes }) => nodes) : []
+  const filter: BudgetFilter = (schedule, { nodes, locate = defaultLocation }) =>
+    groups.reduce(
+      (faults, group) => {
+        const limit = { atMost: countMinority(group.nodes!, group.by, locate), countPartitions }
+        return filterByBudget(faults, nodes, limit, locate, group.nodes)
+      },
+      filterByBudget(
+        schedule,
+        nodes,
+        { atMost: atMost ?? countMinority(nodes, by, locate), countPartitions },
+        locate,
+      ),
     )
-  }
+  namedNodesByFilter.set(filter, groups)
+  return filter
 }
 
 /**
- * Counts the nodes that are down if a minority of the locations fails, taking the largest
- * locations.
+ * Counts the nodes in a minority of the nodes or, with `by`, in a minority of the locations, taking
+ * the largest ones.
  */
-function countNodesInMinority(nodes: readonly string[], by: LocationKind, locate: Locate): number {
+export function countMinority(
+  nodes: readonly string[],
+  by?: LocationKind,
+  locate: Locate = defaultLocation,
+): number {
+  if (by === undefined) return minority(nodes.length)
   const counts = new Map<string | null, number>()
   for (const node of nodes) counts.set(locate(node)[by], (counts.get(locate(node)[by]) ?? 0) + 1)
   const largest = [...counts.values()].sort((a, b) => b - a).slice(0, minority(counts.size))
@@ -98,8 +127,15 @@ class DownNodeTracker {
   private readonly nodes: readonly string[]
   private readonly budget: Budget
   private readonly locate: Locate
+  private readonly counted: readonly string[] | undefined
 
-  constructor(nodes: readonly string[], budget: Budget, locate: Locate) {
+  constructor(
+    nodes: readonly string[],
+    budget: Budget,
+    locate: Locate,
+    counted?: readonly string[],
+  ) {
+    this.counted = counted
     this.nodes = nodes
     this.budget = budget
     this.locate = locate
@@ -241,7 +277,8 @@ class DownNodeTracker {
       ...this.failingDisks.keys(),
     ])
     const isolatedCount = this.linkCuts.length === 0 ? 0 : this.countWithoutMajority(down)
-    return down.size + isolatedCount <= this.budget.atMost
+    const downCount = this.counted?.filter((node) => down.has(node)).length ?? down.size
+    return downCount + isolatedCount <= this.budget.atMost
   }
 
   /** Counts running nodes that lack two-way links to a running majority (including themselves). */
@@ -249,9 +286,10 @@ class DownNodeTracker {
     const cut = new Set(
       this.linkCuts.flatMap(({ pairs }) => pairs.map(([from, to]) => `${from}>${to}`)),
     )
-    const running = this.nodes.filter((node) => !down.has(node))
+    const members = this.counted ?? this.nodes
+    const running = members.filter((node) => !down.has(node))
     const countReachable = (node: string) =>
       running.filter((peer) => !cut.has(`${node}>${peer}`) && !cut.has(`${peer}>${node}`)).length
-    return running.filter((node) => countReachable(node) * 2 <= this.nodes.length).length
+    return running.filter((node) => countReachable(node) * 2 <= members.length).length
   }
 }

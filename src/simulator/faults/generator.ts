@@ -44,12 +44,12 @@ export interface FaultGenerator {
   /**
    * The ranges in µs from which a fault's duration (`lasts`) and extra delay (`by`) are drawn.
    * Minimizing a failure keeps each value within its range, and leaves a value without a range
-   * unchanged.
+   * unchanged. `every` is the typical interval between such faults.
    */
   readonly ranges?: (
     fault: Fault,
     context: FaultOutlook,
-  ) => { readonly lasts?: Span; readonly by?: Span }
+  ) => { readonly lasts?: Span; readonly by?: Span; readonly every?: Micros }
 }
 
 export function listPossibleKinds(

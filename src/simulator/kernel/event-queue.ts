@@ -118,6 +118,22 @@ export class EventQueue {
     } else this.pushSlowPath(time, entry)
   }
 
+  /** Whether an entry is pending for exactly this time. */
+  has(time: Micros): boolean {
+    const { words } = this
+    const offset = time - this.base
+    if (offset < this.cursor || offset >= this.wheelRange)
+      return this.listPending().some((pending) => pending.time === time)
+    const level = (31 - Math.clz32((offset ^ this.cursor) | 1)) >> 3
+    const bucketIndex = (level << digitBits) | ((offset >> (level << 3)) & digitMask)
+    const bucket = firstBucketOffset + (bucketIndex << 1)
+    for (let current = bucket; current !== words[bucket + 1]; ) {
+      current = words[current]!
+      if (words[current + 1] === offset) return true
+    }
+    return false
+  }
+
   /** Dequeues the next entry due by `limit` µs and sets `time`. Returns −1 if there is none. */
   pop(limit: Micros = Number.POSITIVE_INFINITY): number {
     const { list, words, groupMask } = this

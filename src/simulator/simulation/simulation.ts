@@ -272,6 +272,15 @@ export class Simulation {
     this.components.eventList.schedule(this.now + delay, entryKinds.fault, -1, fault)
   }
 
+  /**
+   * Returns the first time from `time` on at which no event is pending. An event that is added
+   * there comes first at its time, as it would if the plan had scheduled it earlier.
+   */
+  findIdleTime(time: Micros): Micros {
+    while (this.components.eventList.queue.has(time)) time++
+    return time
+  }
+
   /** Delivers a copy of a previously sent message after `delay` µs. */
   deliverLater(delay: Micros, sent: IndexedMessage): void {
     this.components.transmission.redeliver(this.now + delay, sent)

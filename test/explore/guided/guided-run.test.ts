@@ -15,19 +15,20 @@ import { AllowedFaults } from '../../../src/explore/guided/allowed-faults.ts'
 import { GuidedRun } from '../../../src/explore/guided/guided-run.ts'
 import { listTurns } from '../../../src/explore/guided/strategy/strategy.ts'
 import { filterByBudget } from '../../../src/simulator/faults/budget.ts'
+import { cases } from '../../cases.ts'
 import { plainRaft } from './scenarios.ts'
 
 const healAt = seconds(1.5)
 const servers = ['n1', 'n2', 'n3']
 
 /** Executes guided runs of a short Raft scenario, and returns each with its plan. */
-function record(faults: Scenario['faults'], count: number) {
+function record(faults: Scenario['faults'], count: number, options = {}) {
   const scenario = { ...plainRaft(undefined, faults), healAt, until: seconds(2), holds: [] }
   const allowedFaults = new AllowedFaults(scenario)
   const turns = listTurns(allowedFaults, { hasDatagrams: true, settlesEarly: false })
   return Array.from({ length: count }, (_, number) => {
     const identity = { seed: `game ${number}`, kind: turns[number % turns.length] }
-    const guided = new GuidedRun(scenario, allowedFaults, identity, {}, true)
+    const guided = new GuidedRun(scenario, allowedFaults, identity, options, true)
     const run = guided.execute()
     return { scenario, run, plan: guided.toPlan(run) }
   })
@@ -48,9 +49,19 @@ it('ends all faults and delivers all late messages by healAt', { tags: 'long' },
   }
 })
 
-it('lists its decisions in a plan that gives the same client history', { tags: 'long' }, () => {
-  for (const { scenario, run, plan } of record([chaos()], 20))
-    expect(simulate(scenario, { plan }).history).toEqual(run.history)
+it('lists its decisions in a plan that gives the same steps, also within a microsecond', {
+  tags: 'long',
+}, () => {
+  const listSteps = ({ trace }) =>
+    [...trace.events]
+      .filter(({ kind }) => ['deliver', 'timeout', 'boot', 'crash'].includes(kind))
+      .map(({ at, kind, node, peer }) => `${at} ${kind} ${node} ${peer}`)
+      .join('\n')
+  for (const { scenario, run, plan } of record([chaos()], cases(600, 60), { record: true })) {
+    const replayed = simulate(scenario, { plan, record: true })
+    expect(listSteps(replayed)).toBe(listSteps(run))
+    expect(replayed.history).toEqual(run.history)
+  }
 })
 
 it("keeps to each generator's nodes, durations and budget, and keeps explicit faults", () => {

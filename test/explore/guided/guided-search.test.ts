@@ -10,6 +10,7 @@ import {
   seconds,
   simulate,
 } from 'lightcone'
+import { raft } from 'lightcone/raft'
 import { expect, it } from 'vitest'
 import { GuidedSearch } from '../../../src/explore/guided/guided-search.ts'
 import { plainRaft } from './scenarios.ts'
@@ -125,4 +126,19 @@ it('lets rare crashes hit more nodes than the budget only in search of safety vi
   findFirstFailure(build(always), 40)
   const search = build(eventually)
   for (let number = 1; number <= 40; number++) expect(search.run(number).failingRun).toBeNull()
+})
+
+it('reports a violation that does not recur on replay', () => {
+  let checks = 0
+  const { nodes, faults } = plainRaft()
+  const search = new GuidedSearch(
+    scenario({
+      title: 'A property with state of its own',
+      nodes,
+      faults,
+      until: ms(100),
+      holds: [always('only the first check fails', raft, () => checks++ > 0)],
+    }),
+  )
+  expect(() => search.run(1)).toThrow(/violates 'only the first check fails', but passes/)
 })

@@ -1,4 +1,5 @@
 import fc from 'fast-check'
+import { chaos, crashes, pauses, Random, together } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { type Budget, filterByBudget, minority } from '../../../src/simulator/faults/budget.ts'
 import {
@@ -270,3 +271,20 @@ function getNode({ fault }: TimedFault): string | null {
 function getEnd({ at: start, fault }: TimedFault): number {
   return start + (('lasts' in fault ? fault.lasts : 0) ?? 0)
 }
+
+describe('generators that name their nodes', () => {
+  const named = ['n1', 'n2', 'n3']
+  const timing = { nodes: named, every: 200, lastFor: [50, 400] }
+  const crashing = crashes({ nodes: named, every: 200, downFor: [50, 400] })
+  const context = { nodes: [...named, 'p1', 'p2'], until: 5_000 }
+
+  it.each([crashing, pauses(timing), chaos(timing), together([crashing, pauses(timing)])])(
+    '$name keeps a majority of them running',
+    (generator) => {
+      for (let seed = 1; seed <= 20; seed++) {
+        const faults = generator.generate(new Random(`${seed}`), context)
+        expect(filterByBudget(faults, context.nodes, { atMost: 1 })).toEqual(faults)
+      }
+    },
+  )
+})

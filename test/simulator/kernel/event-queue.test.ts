@@ -64,6 +64,7 @@ function compare(queue: NumberedEntries, operations: readonly Operation[]): void
     look?: string
   }[]) {
     if (push !== undefined) {
+      expect(queue.has(now + push)).toBe(model.entries.some(({ time }) => time === now + push))
       queue.push(now + push, numbers)
       model.push(now + push, numbers++)
     } else if (span !== undefined) popWithin(span)

@@ -21,6 +21,10 @@ export class NumberedEntries {
     this.queue.push(time, entry)
   }
 
+  has(time: number): boolean {
+    return this.queue.has(time)
+  }
+
   nextTime(): number {
     // A pop with nothing due peeks ahead, and may cascade the wheel.
     this.queue.pop(-1)

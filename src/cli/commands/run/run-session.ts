@@ -8,6 +8,7 @@ import {
 import { formatCommand } from '../../../corpus/shell-command.ts'
 import { type Batch, evaluateBatch, type Failure } from '../../../explore/batch.ts'
 import { describeCause } from '../../../explore/explain/states-read.ts'
+import { describeFaultRate } from '../../../explore/guided/fault-rate.ts'
 import { checkReproducible } from '../../../runner/campaign/failure-recheck.ts'
 import type { ScenarioOutcome } from '../../../runner/campaign/parallel-campaign.ts'
 import { replaySavedFailures, saveFailures } from '../../../runner/campaign/saved-failures.ts'
@@ -198,13 +199,16 @@ export class RunSession {
       const canRerun = !interrupted.aborted && outcome.trouble === null && warning === null
       const describe = (failure: Failure) => {
         // `hasOwnMessage` is false if the predicate only returned `false`, with no description.
-        if (!canRerun || hasOwnMessage(failure)) return getMessage(failure)
-        const plan = failure.plan ?? planOf(outcome.scenario, failure.seed)
-        return describeCause(
-          outcome.scenario,
-          { ...plan, ...(until !== undefined && { until }) },
-          failure,
-        )
+        if (!canRerun) return getMessage(failure)
+        const { scenario } = outcome
+        const plan = {
+          ...(failure.plan ?? planOf(scenario, failure.seed)),
+          ...(until !== undefined && { until }),
+        }
+        const cause = hasOwnMessage(failure)
+          ? getMessage(failure)
+          : describeCause(scenario, plan, failure)
+        return [cause, ...describeFaultRate(scenario, plan)].join('\n')
       }
       return [...formatFailureReport(outcome, warning, describe), ...saved]
     })

@@ -29,7 +29,7 @@ export function profileTraffic(
     { ...scenario, holds: [] },
     {
       ...options,
-      plan: allowedFaults.createBasePlan(profileSeed, false),
+      plan: allowedFaults.createBasePlan(profileSeed),
       messages: 'trusted',
       // A delivery policy that only observes.
       fates: {

@@ -3,7 +3,7 @@ import { type Micros, ms, seconds } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
 import { invalid } from '../../options/messages.ts'
 import { type DiskFaultKind, diskFaultKinds } from '../../storage/disk.ts'
-import { type Budget, createBudgetFilter } from '../budget.ts'
+import { type Budget, countMinority, createBudgetFilter } from '../budget.ts'
 import type { TimedFault } from '../fault.ts'
 import {
   deriveSubstream,
@@ -135,7 +135,10 @@ export function chaos(options: ChaosOptions = {}): FaultGenerator {
     // Filters a schedule so that it respects the limit on nodes down at once.
     within: applyBudget,
     // The range within which a fault's duration stays when a failure is minimized.
-    ranges: (_fault, { until }) => ({ lasts: resolveTiming(options, until).lastFor }),
+    ranges(_fault, { until }) {
+      const { lastFor, every } = resolveTiming(options, until)
+      return { lasts: lastFor, every }
+    },
     generate(random, context) {
       const nodes = resolveTargets('chaos', options, context)
       if (nodes.length === 0) return []
@@ -158,7 +161,10 @@ export function chaos(options: ChaosOptions = {}): FaultGenerator {
           degradations: changes,
           targetNodes: { nodes: targetNodes },
         }
-        return createGenerator(kind, options, profile).generate(stream, context)
+        // The seed's subset of the targets needs no majority of its own.
+        const by = kind === 'crash' || kind === 'wipe' ? options.by : undefined
+        const atMost = options.atMost ?? countMinority(context.nodes, by, context.locate)
+        return createGenerator(kind, { ...options, atMost }, profile).generate(stream, context)
       })
       const schedule = clusterInTime(
         deriveSubstream(random, 'together'),

@@ -32,7 +32,7 @@ export function clogs(options: ClogOptions): FaultGenerator {
     // The kinds that can occur in this cluster.
     possible: ({ nodes }) => ((options.nodes ?? nodes).length < 2 ? [] : ['clog']),
     // The range within which a fault's duration stays when a failure is minimized.
-    ranges: () => ({ lasts: options.lastFor }),
+    ranges: () => ({ lasts: options.lastFor, every: options.every }),
     generate(random, context) {
       const nodes = resolveTargets('clogs', options, context)
       if (nodes.length < 2) return []

@@ -73,7 +73,7 @@ export function crashes(options: CrashOptions): FaultGenerator {
     // Filters a schedule so that it respects the limit on nodes down at once.
     within: applyBudget,
     // The range within which a fault's duration stays when a failure is minimized.
-    ranges: () => ({ lasts: options.downFor }),
+    ranges: () => ({ lasts: options.downFor, every: options.every }),
     generate(random, context) {
       const nodes = resolveTargets('crashes', options, context)
       const targets = by === undefined ? nodes : listLocations('crashes', by, nodes, context)

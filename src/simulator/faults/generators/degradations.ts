@@ -65,7 +65,7 @@ export function degradations(options: DegradationOptions): FaultGenerator {
     name: 'degradations',
     kinds: ['degrade'],
     // The range within which a fault's duration stays when a failure is minimized.
-    ranges: () => ({ lasts: options.lastFor }),
+    ranges: () => ({ lasts: options.lastFor, every: options.every }),
     generate(random, context) {
       const nodes = resolveTargets('degradations', options, context)
       if (nodes.length === 0) return []

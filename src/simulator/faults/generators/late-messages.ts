@@ -38,7 +38,7 @@ export function lateMessages(options: LateMessageOptions = {}): FaultGenerator {
     name: 'lateMessages',
     kinds: ['delay'],
     // The ranges within which a fault's duration and delay stay when a failure is minimized.
-    ranges: () => ({ lasts: lastFor, by }),
+    ranges: () => ({ lasts: lastFor, by, every }),
     generate(random, context) {
       const nodes = resolveTargets('lateMessages', options, context)
       if (nodes.length === 0) return []

@@ -84,7 +84,7 @@ export function partitions(options: PartitionOptions): FaultGenerator {
     possible: (context) =>
       toLabels(listFeasibleShapes(listPartitionTargets(options.nodes ?? context.nodes, context))),
     // The range within which a fault's duration stays when a failure is minimized.
-    ranges: () => ({ lasts: options.lastFor }),
+    ranges: () => ({ lasts: options.lastFor, every: options.every }),
     generate(random, context) {
       const nodes = resolveTargets('partitions', options, context)
       const targets = listPartitionTargets(nodes, context)

@@ -42,7 +42,7 @@ export function pauses(options: PauseOptions): FaultGenerator {
     // Filters a schedule so that it respects the limit on nodes down at once.
     within: applyBudget,
     // The range within which a fault's duration stays when a failure is minimized.
-    ranges: () => ({ lasts: options.lastFor }),
+    ranges: () => ({ lasts: options.lastFor, every: options.every }),
     generate(random, context) {
       const nodes = resolveTargets('pauses', options, context)
       const drawn = drawNodeWindows(random, options, nodes, context.until).map(

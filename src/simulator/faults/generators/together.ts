@@ -22,7 +22,7 @@ export function together(
 ): FaultGenerator {
   is.list(checkGenerator)(generators, 'generators of together(…)')
   is.options<Partial<Budget>>(budgetShape)(budget, 'together()')
-  const applySharedBudget = createBudgetFilter(budget)
+  const applySharedBudget = createBudgetFilter(budget, generators)
   return {
     name: 'together',
     kinds: [...new Set(generators.flatMap(({ kinds }) => kinds))],

@@ -109,6 +109,7 @@ function buildScenario<const N extends Nodes>(
     verify,
     variable,
     ...(swarm && { swarm }),
+    ...(parts.unboundedOutages && { unboundedOutages: true }),
     ...(guidedSwarm && { guidedSwarm }),
     ...(parts.seeds !== undefined && { seeds: parts.seeds }),
   })

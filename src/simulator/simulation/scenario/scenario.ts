@@ -116,6 +116,12 @@ export interface ScenarioParts<N extends Nodes> {
    * @defaultValue 100
    */
   readonly seeds?: number
+  /**
+   * Lets guided runs chain faults and lost messages into outages that are longer than `faults`
+   * declares. For protocols that assume no bound.
+   * @defaultValue false
+   */
+  readonly unboundedOutages?: boolean
 }
 
 /** A validated scenario with defaults filled in. {@link ScenarioParts} documents the fields. */
@@ -133,6 +139,7 @@ export interface Scenario {
   readonly faults: readonly FaultSource[]
   readonly versions: Nodes
   readonly healAt: Micros | null
+  readonly unboundedOutages?: boolean
   readonly until: Micros
   readonly events: number
   readonly abstract: ((states: States) => string) | null

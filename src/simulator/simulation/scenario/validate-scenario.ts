@@ -103,6 +103,7 @@ function checkFields(value: unknown, where: string): Definition {
       swarm: object,
       guidedSwarm: object,
       seeds: is.integer(),
+      unboundedOutages: is.boolean(),
     },
     ['title', 'nodes', 'until'],
     // Names that other tools use, each with the option to suggest instead.

@@ -1,0 +1,56 @@
+import { faultLabel } from '../../simulator/faults/label.ts'
+import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
+import { getFaultContext, type Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
+import { simulate } from '../../simulator/simulation/simulate.ts'
+import { AllowedFaults } from './allowed-faults.ts'
+import { parseGuidedRunNumber } from './run-name.ts'
+
+/**
+ * Returns a line if the plan of a guided run has faults that come faster than the scenario declares,
+ * since the protocol may assume that rate. The messages that it loses
+ * count as the fewest partitions or degradations that could have lost them.
+ */
+export function describeFaultRate(scenario: Scenario, plan: Plan): string[] {
+  if (parseGuidedRunNumber(plan.seed) === null) return []
+  const variant = selectVariant(scenario, plan)
+  const context = getFaultContext(variant)
+  const allowedFaults = new AllowedFaults(variant)
+  const lossTimes = listLossTimes(scenario, plan)
+  for (const generator of new Set(allowedFaults.sampled.map(({ limits }) => limits.generator))) {
+    const samples = allowedFaults.sampled.filter(({ limits }) => limits.generator === generator)
+    for (const [type, { fault, limits }] of new Map(samples.map((one) => [one.fault.type, one]))) {
+      const every = generator.ranges?.(fault, context).every ?? 0
+      const starts = plan.faults
+        .filter(
+          (timed) =>
+            timed.fault.type === type &&
+            generator.kinds.includes(faultLabel(timed.fault)) &&
+            !allowedFaults.isExplicit(timed.fault),
+        )
+        .map(({ at }) => at)
+      if (type === 'partition' || type === 'degrade')
+        for (const time of lossTimes)
+          if (!starts.some((start) => start <= time && time <= start + limits.durations[1]))
+            starts.push(time)
+      starts.sort((a, b) => a - b)
+      const gap = Math.min(...starts.slice(1).map((start, index) => start - starts[index]!))
+      if (gap < every / 2)
+        return [
+          `This guided run has faults ${formatTime(gap)} apart, faster than ${generator.name}() declares (about every ${formatTime(every)}).`,
+        ]
+    }
+  }
+  return []
+}
+
+function listLossTimes(scenario: Scenario, plan: Plan): Micros[] {
+  const formatKey = ({ from, to, nth }: { from: string; to: string; nth: number }) =>
+    `${from}>${to}>${nth}`
+  const pins = [...(plan.pins ?? []), ...(plan.network?.pins ?? [])]
+  const lost = new Set(pins.filter(({ arrivals }) => arrivals.length === 0).map(formatKey))
+  if (lost.size === 0) return []
+  const { sent = [] } = simulate(scenario, { plan, recordSent: true })
+  return sent.filter((message) => lost.has(formatKey(message))).map(({ at }) => at)
+}

@@ -1,0 +1,129 @@
+/**
+ * Keeps the outages of a guided run within the durations that the scenario declares, because a
+ * protocol may assume those bounds. A node has an outage while it is crashed or paused, and a link
+ * while it is cut or clogged, or its messages are lost or delayed.
+ *
+ * Disturbances count as one outage if less than a recovery time separates them, since a node that
+ * runs for a microsecond between two crashes has not come back. Likewise, messages of one type
+ * that are disturbed in a row on one link count as one outage, however far apart they are.
+ */
+import type { Fault } from '../../simulator/faults/fault.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import { listCutPairs } from '../../simulator/network/partition.ts'
+import type { AllowedDeliveries, OutageLimit } from './allowed-deliveries.ts'
+
+/** A message that is being sent. Its endpoints are node indexes. */
+interface Transmission {
+  readonly from: number
+  readonly to: number
+  readonly messageClass: number
+  readonly sentAt: Micros
+}
+
+interface Outage {
+  start: Micros
+  end: Micros
+}
+
+export class OutageLimiter {
+  private readonly nodes: readonly string[]
+  private readonly deliveries: AllowedDeliveries
+  private readonly isEnabled: boolean
+  /** In time order, by `from · nodeCount + to`. A node's own are those of its link to itself. */
+  private readonly outages: (Outage[] | undefined)[] = []
+  /** By message class and link: when the first of the latest consecutive disturbances was. */
+  private readonly disturbedSince = new Map<number, Micros>()
+
+  constructor(nodes: readonly string[], deliveries: AllowedDeliveries, isEnabled: boolean) {
+    this.nodes = nodes
+    this.deliveries = deliveries
+    this.isEnabled = isEnabled
+  }
+
+  /** Returns how long a fault that starts at `at` may last, in µs. Negative if it must not start. */
+  getDurationMax(fault: Fault, at: Micros, limit: OutageLimit): Micros {
+    const ends = this.listAffectedLinks(fault).map((link) => this.findLatestEnd(link, at, limit))
+    return ends.reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY) - at
+  }
+
+  addFault(fault: Fault, at: Micros, lasts: Micros, limit: OutageLimit): void {
+    for (const link of this.listAffectedLinks(fault)) this.add(link, at, at + lasts, limit)
+  }
+
+  canLose(sent: Transmission): boolean {
+    return this.canDisturb(sent, this.deliveries.getLimits(sent.from, sent.to).loss)
+  }
+
+  canDelay(sent: Transmission): boolean {
+    return this.canDisturb(sent, this.deliveries.getLimits(sent.from, sent.to).delay)
+  }
+
+  /** Records a message, with the delays of its copies; `undefined` if the network decides. */
+  addMessage(sent: Transmission, arrivals: readonly Micros[] | undefined): void {
+    if (!this.isEnabled) return
+    const { from, to, sentAt } = sent
+    const key = this.getClassKey(sent)
+    // The first copy of a duplicated message is on time.
+    if (arrivals === undefined || arrivals.length > 1) {
+      this.disturbedSince.delete(key)
+      return
+    }
+    if (!this.disturbedSince.has(key)) this.disturbedSince.set(key, sentAt)
+    const { loss, delay } = this.deliveries.getLimits(from, to)
+    this.add(this.getLink(from, to), sentAt, sentAt, (arrivals.length === 0 ? loss : delay)!)
+  }
+
+  private canDisturb(sent: Transmission, limit: OutageLimit | null): boolean {
+    if (limit === null || !this.isEnabled) return limit !== null
+    const { from, to, sentAt } = sent
+    return (
+      sentAt - (this.disturbedSince.get(this.getClassKey(sent)) ?? sentAt) < limit.durationMax &&
+      sentAt < this.findLatestEnd(this.getLink(from, to), sentAt, limit)
+    )
+  }
+
+  private findLatestEnd(link: number, at: Micros, limit: OutageLimit): Micros {
+    const { durationMax, recoveryTime } = limit
+    let latest = at + durationMax
+    for (const { start, end } of this.outages[link] ?? []) {
+      if (end + recoveryTime <= at) continue
+      if (start - recoveryTime >= latest) break
+      latest = Math.min(latest, start + durationMax)
+      if (end > latest) return start - recoveryTime
+    }
+    return latest
+  }
+
+  private add(link: number, start: Micros, end: Micros, { recoveryTime }: OutageLimit): void {
+    const outages = (this.outages[link] ??= [])
+    const first = outages.findLastIndex((other) => other.end + recoveryTime <= start) + 1
+    let next = first
+    for (; next < outages.length && outages[next]!.start - recoveryTime < end; next++) {
+      start = Math.min(start, outages[next]!.start)
+      end = Math.max(end, outages[next]!.end)
+    }
+    outages.splice(first, next - first, { start, end })
+  }
+
+  private listAffectedLinks(fault: Fault): number[] {
+    if (!this.isEnabled || fault.type === 'slow') return []
+    const { nodes } = this
+    const toLink = (from: string, to: string) =>
+      this.getLink(nodes.indexOf(from), nodes.indexOf(to))
+    if ('node' in fault) return [toLink(fault.node, fault.node)]
+    if (fault.type === 'partition')
+      return listCutPairs(fault.cut, nodes).map(([from, to]) => toLink(from, to))
+    if (fault.type !== 'clog' && fault.type !== 'degrade' && fault.type !== 'delay') return []
+    return (fault.from ?? nodes).flatMap((from) =>
+      (fault.to ?? nodes).flatMap((to) => (from === to ? [] : toLink(from, to))),
+    )
+  }
+
+  private getLink(from: number, to: number): number {
+    return from * this.nodes.length + to
+  }
+
+  private getClassKey({ from, to, messageClass }: Transmission): number {
+    return messageClass * this.nodes.length * this.nodes.length + this.getLink(from, to)
+  }
+}
