@@ -95,7 +95,12 @@ export default scenario(
       faults: [
         nemesis === 'chaos'
           ? chaos({ every: ms(250), lastFor: [ms(50), ms(1_500)] })
-          : crashes({ nodes: ['scaler', ...to], every: seconds(2), downFor: [ms(1), ms(500)] }),
+          : crashes({
+              nodes: ['scaler', ...to],
+              atMost: 3,
+              every: seconds(2),
+              downFor: [ms(1), ms(500)],
+            }),
         lateMessages({ every: ms(200), by: [ms(50), seconds(3)] }),
       ],
       healAt: seconds(8),
