@@ -117,7 +117,13 @@ export type WatchedNodes = readonly (NodeView & NodeKind<unknown>)[]
  *   pending forever, even if crashed nodes never restart.
  */
 export type Rule =
-  | { readonly type: 'state'; readonly mustStay?: true; begin(nodes: WatchedNodes): () => Answer }
+  | {
+      readonly type: 'state'
+      readonly mustStay?: true
+      begin(nodes: WatchedNodes): () => Answer
+      /** For a property of nested protocols, binds the predicate to each of their groups. */
+      beginGroups?(nodes: WatchedNodes): GroupPredicate
+    }
   | {
       readonly type: 'step'
       view(state: unknown): unknown
@@ -133,6 +139,16 @@ export type Rule =
     }
   | { readonly type: 'note' }
   | { readonly type: 'progress'; begin(nodes: WatchedNodes): () => Answer }
+
+/** A predicate on each group of parts (see `parts/groups.ts`) in the nodes' current state. */
+export interface GroupPredicate {
+  /** Lists the groups that have a member. */
+  listPresent(): readonly string[]
+  /** Returns the violation message for a group that has been present, or `null`. */
+  check(group: string): string | null
+  /** The same for a run in which no group ever exists. */
+  checkWithoutGroups(): string | null
+}
 
 /**
  * The definition of a property with a memory: a history variable (as in TLA+) that records facts

@@ -29,13 +29,15 @@ export function findLivenessViolations(
   // Liveness is not checked if the search was cut short for another reason, such as a violation.
   const isBounded = exhausted === 'depth' || exhausted === 'states' || exhausted === 'walks'
   const getAction = (step: number) => graph.actionsById[graph.actions.items[step]!]!
-  for (const { property, type, lasso, blockingBound } of isComplete || isBounded
+  for (const { property, type, check, lasso, blockingBound } of isComplete || isBounded
     ? checkLiveness(graph, (scenario.healAt ?? 0) > 0, heartbeat)
     : []) {
+    if (counterexamples.some((found) => found.property === property.name)) continue
     if (lasso === null) {
       if (blockingBound !== null) unsettled[property.name] = blockingBound
       continue
     }
+    delete unsettled[property.name]
     const path = reconstructLasso(
       model,
       search.traceToState(lasso.initialState),
@@ -44,8 +46,8 @@ export function findLivenessViolations(
     )
     // `check` takes an encoded state (a vector) and returns `null` if the goal holds in it.
     // -1 tells `check` that any node may have changed.
-    const reason = property.check(path.vector, -1) ?? ''
-    const hasHeld = path.vectors.some((vector) => property.check(vector, -1) === null)
+    const reason = check(path.vector) ?? ''
+    const hasHeld = path.vectors.some((vector) => check(vector) === null)
     // A `stay` goal must hold forever from some moment on, and a `progress` goal infinitely often.
     const summary =
       type === 'stay'

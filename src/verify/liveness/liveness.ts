@@ -1,11 +1,12 @@
 import type { Goal } from '../states/properties/state-properties.ts'
 import { type BlockingBound, FairComponents } from './fair-components.ts'
+import { type Obligation, splitByGroup } from './group-goals.ts'
 import { findShortestLasso, type Lasso } from './lasso.ts'
 import { StemPaths } from './stem-paths.ts'
 import type { StepGraph } from './step-graph.ts'
 
-/** The result of checking one liveness property on the state graph. */
-export interface LivenessResult extends Goal {
+/** The result of checking one liveness property, or one group's part of it, on the state graph. */
+export interface LivenessResult extends Goal, Pick<Obligation, 'check'> {
   /** A counterexample, or `null` if the explored graph has none. */
   readonly lasso: Lasso | null
   /** A bound that cut off some run before it reached the goal. */
@@ -33,15 +34,22 @@ export function checkLiveness(
     stay: 'stable',
     progress: 'progress',
   } as const
-  // `holds` is the set of states that satisfy the goal; stems are the paths to candidate cycles.
-  return graph.goals.map(({ property, type, holds }) => {
-    const stems = new StemPaths(graph, holds, requirements[type])
-    const components = new FairComponents(graph, stems, heartbeat)
-    return {
-      property,
-      type,
-      lasso: findShortestLasso(graph, stems, components, heartbeat),
-      blockingBound: components.blockingBound,
-    }
+  return graph.goals.flatMap(({ property, type, holds, beginGroups }) => {
+    const obligations: Obligation[] =
+      beginGroups === undefined
+        ? [
+            {
+              requirement: requirements[type],
+              holds,
+              check: (vector) => property.check(vector, -1),
+            },
+          ]
+        : splitByGroup(graph, property.name, beginGroups, requirements[type], heartbeat)
+    return obligations.map(({ requirement, holds: goalStates, starts, check }) => {
+      const stems = new StemPaths(graph, goalStates, requirement, starts)
+      const components = new FairComponents(graph, stems, heartbeat)
+      const lasso = findShortestLasso(graph, stems, components, heartbeat)
+      return { property, type, check, lasso, blockingBound: components.blockingBound }
+    })
   })
 }

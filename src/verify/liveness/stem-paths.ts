@@ -1,4 +1,3 @@
-import type { BitSet } from '../order/bit-set.ts'
 import { actions as kinds } from '../states/action.ts'
 import type { StepGraph } from './step-graph.ts'
 
@@ -12,6 +11,11 @@ import type { StepGraph } from './step-graph.ts'
  */
 export type LivenessRequirement = 'once' | 'recurring' | 'progress' | 'stable'
 
+/** A set of states, by id. */
+export interface StateSet {
+  has(state: number): boolean
+}
+
 /**
  * The shortest paths to the states in which a counterexample's cycle can begin; the goal is false
  * in all of them. A path has two phases: a prefix in which the goal may hold, and a suffix in which
@@ -22,19 +26,28 @@ export class StemPaths {
   readonly states: number[] = []
 
   private readonly graph: StepGraph
-  private readonly goalStates: BitSet
+  private readonly goalStates: StateSet
+  private readonly startStates: StateSet | undefined
   private readonly requirement: LivenessRequirement
   /** Per vertex: its distance (-1 if unreached), the step into it, and its parent. */
   private readonly distance: Int32Array
   private readonly parentStep: Int32Array
   private readonly parentVertex: Int32Array
 
-  constructor(graph: StepGraph, goalStates: BitSet, requirement: LivenessRequirement) {
+  /** @param startStates if set, the goal applies from a path's first state among these */
+  constructor(
+    graph: StepGraph,
+    goalStates: StateSet,
+    requirement: LivenessRequirement,
+    startStates?: StateSet,
+  ) {
+    this.startStates = startStates
     this.graph = graph
     this.goalStates = goalStates
     this.requirement = requirement
-    // Vertex `state` is in the suffix phase, and `size + state` in the prefix phase.
-    const vertexCount = 2 * graph.size
+    // Vertex `state` is in the suffix phase, `size + state` in the prefix phase, and
+    // `2 * size + state` before the goal applies.
+    const vertexCount = (startStates === undefined ? 2 : 3) * graph.size
     this.distance = new Int32Array(vertexCount).fill(-1)
     this.parentStep = new Int32Array(vertexCount).fill(-1)
     this.parentVertex = new Int32Array(vertexCount).fill(-1)
@@ -106,7 +119,11 @@ export class StemPaths {
       if (isPrefix && (requirement !== 'once' || goalStates.has(state)))
         enter(size + state, from, step)
     }
-    for (let state = 0; state < graph.initialCount; state++) reach(state, -1, -1, true)
+    const approach = (state: number, from: number, step: number) => {
+      if (this.startStates?.has(state) === false) enter(2 * size + state, from, step)
+      else reach(state, from, step, true)
+    }
+    for (let state = 0; state < graph.initialCount; state++) approach(state, -1, -1)
     for (const vertex of queue) {
       const state = vertex % size
       for (
@@ -115,7 +132,9 @@ export class StemPaths {
         step++
       ) {
         const target = targets.items[step]!
-        if (target >= 0) reach(target, vertex, step, vertex >= size)
+        if (target < 0) continue
+        if (vertex >= 2 * size) approach(target, vertex, step)
+        else reach(target, vertex, step, vertex >= size)
       }
     }
   }

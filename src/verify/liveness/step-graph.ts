@@ -30,7 +30,9 @@ export class StepGraph {
   private readonly stepEnds = new GrowingInts()
   /** The number of initial states, which have the lowest ids. */
   initialCount = 0
-  private readonly system: TransitionSystem
+  readonly system: TransitionSystem
+  /** The nodes' entries of each state; kept only for goals of nested protocols. */
+  private readonly vectors = new GrowingInts()
   private readonly nodeCount: number
   private readonly isSynchronous: boolean
 
@@ -48,8 +50,11 @@ export class StepGraph {
 
   /** Memory use in bytes. */
   get bytes(): number {
-    const { targets, actions: stepActions, stepStarts, stepEnds } = this
-    return [targets, stepActions, stepStarts, stepEnds].reduce((sum, { bytes }) => sum + bytes, 0)
+    const { targets, actions: stepActions, stepStarts, stepEnds, vectors } = this
+    return [targets, stepActions, stepStarts, stepEnds, vectors].reduce(
+      (sum, { bytes }) => sum + bytes,
+      0,
+    )
   }
 
   /** Adds a state, encoded as a vector of integers, and records which goals hold in it. */
@@ -60,6 +65,12 @@ export class StepGraph {
     // -1 tells `check` that any node may have changed.
     for (const { property, holds } of this.goals)
       if (property.check(vector, -1) === null) holds.add(id)
+    if (this.goals.some(({ beginGroups }) => beginGroups !== undefined))
+      for (let node = 0; node < this.nodeCount; node++) this.vectors.push(vector[node]!)
+  }
+
+  getVector(state: number): Int32Array {
+    return this.vectors.items.subarray(state * this.nodeCount, (state + 1) * this.nodeCount)
   }
 
   /** Starts recording the steps of a state. */

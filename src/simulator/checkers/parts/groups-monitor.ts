@@ -1,10 +1,17 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { Output, Send, SendWithOrigin } from '../../node/effects.ts'
-import type { NodeView, Property, WatchedNodes } from '../property.ts'
+import {
+  type Ending,
+  type NodeView,
+  type Property,
+  undecided,
+  type WatchedNodes,
+} from '../property.ts'
 import type { TraceMonitor } from '../trace-property.ts'
 import { CombinedMonitor, InnerMonitor } from './combined-monitor.ts'
-import { mainGroup, PartGroups, type PropertyScope } from './groups.ts'
+import { createGroupPredicate } from './group-predicate.ts'
+import { type Member, mainGroup, PartGroups, type PropertyScope } from './groups.ts'
 import type { PartPath } from './part-path.ts'
 
 /** The member that sent a message or emitted an output. */
@@ -25,6 +32,8 @@ export class GroupsMonitor extends CombinedMonitor implements TraceMonitor {
   private readonly groups: PartGroups
   private readonly nodes: WatchedNodes
   private readonly innerByGroup = new Map<string, InnerMonitor>()
+  /** Why a liveness goal is violated in a run that created no group. */
+  private unmetGoal: string | null = null
 
   constructor(property: Property, scope: PropertyScope, nodes: WatchedNodes) {
     super()
@@ -41,16 +50,49 @@ export class GroupsMonitor extends CombinedMonitor implements TraceMonitor {
   }
 
   changed(node: NodeView, now: Micros): string | null {
-    for (const { group, view } of this.groups.listMembers(node)) {
+    const members = this.groups.listMembers(node)
+    const removed = this.groups.takeRemoved(node)
+    // Incremental predicates must know of all changes before any of them is checked.
+    for (const { group, view } of removed) this.innerByGroup.get(group)?.monitor.missed?.(view)
+    for (const { group, view } of members) {
       const message = this.getOrStartMonitor(group).checkChange(view, now)
+      if (message !== null) return message
+    }
+    for (const member of removed) {
+      const message = this.checkRemoval(member, now)
       if (message !== null) return message
     }
     return null
   }
 
+  /**
+   * Removing a part changes the state of its group, but is not a step of the part; a later one of
+   * that id starts afresh. Only a liveness goal outlives its group's last member.
+   */
+  private checkRemoval({ group, view }: Member, now: Micros): string | null {
+    const inner = this.innerByGroup.get(group)
+    const { rule, type } = this.property
+    if (rule?.type === 'step') return inner?.monitor.regrouped?.(view, now) ?? null
+    if (rule?.type !== 'state') return null
+    const isChecked = type === 'eventually' || this.groups.listPresent().includes(group)
+    return isChecked ? (inner?.checkChange(view, now) ?? null) : null
+  }
+
+  override ended(ending: Ending): string | null | typeof undecided {
+    const { rule, type } = this.property
+    if (this.inner.length > 0 || type !== 'eventually' || rule?.type !== 'state')
+      return super.ended(ending)
+    this.unmetGoal = createGroupPredicate(rule, this.groups).checkWithoutGroups()
+    return this.unmetGoal !== null && this.healedAt === null ? undecided : this.unmetGoal
+  }
+
+  override explained(): string {
+    return this.unmetGoal ?? super.explained()
+  }
+
   /** Called for a change that is not checked now, because it is not yet durable. */
   missed(node: NodeView): void {
-    for (const { group, view } of this.groups.listMembers(node))
+    for (const { group, view } of this.groups.listKnown(node))
       this.innerByGroup.get(group)?.monitor.missed?.(view)
   }
 
@@ -115,7 +157,11 @@ export class GroupsMonitor extends CombinedMonitor implements TraceMonitor {
   private getOrStartMonitor(group: string): InnerMonitor {
     let inner = this.innerByGroup.get(group)
     if (inner === undefined) {
-      inner = this.addMonitor(group)
+      // The step that has created the group starts from the initial state, like any other.
+      inner =
+        this.property.rule?.type === 'step'
+          ? this.groups.withInitialStates(group, () => this.addMonitor(group))
+          : this.addMonitor(group)
       inner.monitor.started?.()
       if (this.healedAt !== null) inner.monitor.healed?.(this.healedAt)
     }

@@ -68,7 +68,12 @@ interface Group {
 /** What one node contributes to the groups. It is looked up on every event. */
 interface NodeEntry {
   readonly isStandalone: boolean
-  readonly paths: readonly { readonly path: PartPath; readonly membersById: Map<string, Member> }[]
+  readonly paths: readonly {
+    readonly path: PartPath
+    readonly membersById: Map<string, Member>
+    /** How many of those existed when they were last listed. */
+    presentCount: number
+  }[]
 }
 
 /** The groups of one run. They are created on first use. */
@@ -86,7 +91,7 @@ export class PartGroups {
     this.nodes = nodes
     this.entries = nodes.map(({ id }) => ({
       isStandalone: scope.isStandalone(id),
-      paths: scope.listPaths(id).map((path) => ({ path, membersById: new Map() })),
+      paths: scope.listPaths(id).map((path) => ({ path, membersById: new Map(), presentCount: 0 })),
     }))
     this.isMainGroupShared =
       scope.hasSeveralKinds &&
@@ -100,6 +105,27 @@ export class PartGroups {
     return members.flatMap(({ group, view }) =>
       this.listIncluding(group).map((name) => ({ group: name, view })),
     )
+  }
+
+  /** Like `listMembers`, with the parts that `takeRemoved` has yet to return. */
+  listKnown(node: NodeView): Member[] {
+    const members = this.listMembers(node)
+    for (const { membersById, presentCount } of this.entries[node.index]!.paths)
+      if (membersById.size > presentCount) members.push(...membersById.values())
+    return members
+  }
+
+  /** Returns the parts that a node has lost since the last call. Call `listMembers` first. */
+  takeRemoved(node: NodeView): Member[] {
+    const removed: Member[] = []
+    for (const { path, membersById, presentCount } of this.entries[node.index]!.paths)
+      if (membersById.size > presentCount)
+        for (const [id, member] of membersById)
+          if (path.find(node.state, path.splitId(id)) === undefined) {
+            membersById.delete(id)
+            removed.push(member)
+          }
+    return removed
   }
 
   /** Lists the groups that contain a group's members, starting with itself. */
@@ -118,6 +144,17 @@ export class PartGroups {
   /** Returns the nodes that a group's monitor is created with. */
   getNodes(group: string): WatchedNodes {
     return this.getGroup(group).nodes
+  }
+
+  /** Calls `action` while a group's parts show their initial states. */
+  withInitialStates<Result>(group: string, action: () => Result): Result {
+    const { parts } = this.getGroup(group)
+    for (const part of parts) part.showsInitialState = true
+    try {
+      return action()
+    } finally {
+      for (const part of parts) part.showsInitialState = false
+    }
   }
 
   /** Whether a node is a member of a group, or may contain one. */
@@ -157,8 +194,11 @@ export class PartGroups {
   private listOwnMembers(node: NodeView): Member[] {
     const { isStandalone, paths } = this.entries[node.index]!
     const members: Member[] = isStandalone ? [{ group: mainGroup, view: node }] : []
-    for (const { path, membersById } of paths)
-      for (const id of path.listIds(node.state)) {
+    for (const entry of paths) {
+      const { path, membersById } = entry
+      const ids = path.listIds(node.state)
+      entry.presentCount = ids.length
+      for (const id of ids) {
         let member = membersById.get(id)
         if (member === undefined) {
           const group = this.openGroup(node, path, id)
@@ -169,6 +209,7 @@ export class PartGroups {
         }
         members.push(member)
       }
+    }
     return members
   }
 
@@ -211,6 +252,7 @@ class PartView implements NodeView {
   readonly index: number
   readonly kind: string
   readonly path: PartPath
+  showsInitialState = false
   private readonly node: NodeView
   private readonly nodeOptions: unknown
   private readonly instanceIds: readonly string[]
@@ -241,6 +283,7 @@ class PartView implements NodeView {
   }
 
   get state(): unknown {
+    if (this.showsInitialState) return this.initialState
     return this.path.find(this.node.state, this.instanceIds)?.state ?? this.initialState
   }
 

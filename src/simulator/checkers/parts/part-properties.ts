@@ -12,6 +12,7 @@ import {
 } from '../property.ts'
 import type { TraceMonitor } from '../trace-property.ts'
 import { CombinedMonitor, InnerMonitor, prefixWithGroup } from './combined-monitor.ts'
+import { createGroupPredicate } from './group-predicate.ts'
 import { PartGroups, PropertyScope } from './groups.ts'
 import { GroupsMonitor } from './groups-monitor.ts'
 
@@ -130,30 +131,34 @@ function liftToParts(property: RestrictedProperty, specs: PropertyScope['specs']
     ...otherFields,
     kinds: [...new Set([...kinds, ...enclosingNodes.map((id) => specs[id]!.kind)])],
     monitor: (nodes) => new GroupsMonitor(property, scope, nodes),
-    ...(rule && { rule: liftRule(rule, scope) }),
+    ...(rule && { rule: liftRule(rule, property.type, scope) }),
   }
 }
 
 /** Extends the model checker's form of a property in the same way as its monitor. */
-function liftRule(rule: Rule, scope: PropertyScope): Rule {
+function liftRule(rule: Rule, type: Property['type'], scope: PropertyScope): Rule {
   switch (rule.type) {
     case 'state':
-    case 'progress':
+    case 'progress': {
+      const beginGroups = (nodes: WatchedNodes) =>
+        createGroupPredicate(rule, new PartGroups(scope, nodes))
       return {
         ...rule,
+        ...(rule.type === 'state' && { beginGroups }),
         begin(nodes) {
-          const groups = new PartGroups(scope, nodes)
-          const evaluators = new Map<string, () => Answer>()
+          const { listPresent, check } = beginGroups(nodes)
+          if (type === 'sometimes')
+            return () => listPresent().some((group) => check(group) === null)
           return () => {
-            for (const group of groups.listPresent()) {
-              if (!evaluators.has(group)) evaluators.set(group, rule.begin(groups.getNodes(group)))
-              const message = prefixWithGroup(group, toViolationMessage(evaluators.get(group)!()))
+            for (const group of listPresent()) {
+              const message = check(group)
               if (message !== null) return message
             }
             return true
           }
         },
       }
+    }
     case 'step':
       return {
         type: 'step',
@@ -165,10 +170,16 @@ function liftRule(rule: Rule, scope: PropertyScope): Rule {
           for (const path of scope.listPaths(node.id))
             for (const id of path.listIds(after)) {
               const ids = path.splitId(id)
-              const previous = path.find(before, ids)
               const { state } = path.find(after, ids)!
-              if (previous === undefined || previous.state === state) continue
-              const result = rule.holds(rule.view(previous.state), rule.view(state), {
+              // A part that the step creates starts from its initial state.
+              const previous =
+                path.find(before, ids)?.state ??
+                path.definition.initial(
+                  path.resolveOptions(scope.specs[node.id]!.options, ids, node),
+                  node.id,
+                )
+              if (previous === state) continue
+              const result = rule.holds(rule.view(previous), rule.view(state), {
                 ...node,
                 state,
               })

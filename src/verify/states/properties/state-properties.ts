@@ -1,7 +1,9 @@
 import {
   type Answer,
+  type GroupPredicate,
   type Property,
   toViolationMessage,
+  type WatchedNodes,
 } from '../../../simulator/checkers/property.ts'
 import type { Call, CallLog } from '../../audit/calls.ts'
 import { FingerprintSet } from '../../order/fingerprints.ts'
@@ -131,6 +133,8 @@ export interface Goal {
    * - `progress`: it must hold infinitely often, even if crashed nodes never restart.
    */
   readonly type: 'reach' | 'stay' | 'progress'
+  /** Set if it reads nested protocols, each of whose groups must meet it separately. */
+  readonly beginGroups?: ((nodes: WatchedNodes) => GroupPredicate) | undefined
 }
 
 /** Compiles the liveness properties among `properties`. */
@@ -146,9 +150,8 @@ export function compileGoals(
     const property = new StateProperty(name, readKinds, configurations, ({ nodes }) =>
       rule.begin(nodes),
     )
-    return [
-      { property, type: rule.type === 'progress' ? 'progress' : rule.mustStay ? 'stay' : 'reach' },
-    ]
+    if (rule.type === 'progress') return [{ property, type: 'progress' }]
+    return [{ property, type: rule.mustStay ? 'stay' : 'reach', beginGroups: rule.beginGroups }]
   })
 }
 

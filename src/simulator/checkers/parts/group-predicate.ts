@@ -1,0 +1,31 @@
+import {
+  type Answer,
+  type GroupPredicate,
+  toViolationMessage,
+  type WatchedNodes,
+} from '../property.ts'
+import { prefixWithGroup } from './combined-monitor.ts'
+import type { PartGroups } from './groups.ts'
+
+/** Binds the predicate of a rule to each group on first use. */
+export function createGroupPredicate(
+  rule: { begin(nodes: WatchedNodes): () => Answer },
+  groups: PartGroups,
+): GroupPredicate {
+  const evaluators = new Map<string, () => Answer>()
+  return {
+    listPresent: () => groups.listPresent(),
+    check(group) {
+      if (!evaluators.has(group)) evaluators.set(group, rule.begin(groups.getNodes(group)))
+      return prefixWithGroup(group, toViolationMessage(evaluators.get(group)!()))
+    },
+    checkWithoutGroups() {
+      try {
+        if (rule.begin([])() === true) return null
+      } catch {
+        // The predicate needs a member, so it is not met.
+      }
+      return 'no part that it reads was ever created'
+    },
+  }
+}
