@@ -13,6 +13,11 @@ const examplesMax = 3
 export function checkConvergence(history: History): HistoryVerdict {
   const firstReads = new Map<string, { readonly index: number; readonly state: string }>()
   const differences: string[] = []
+  // Ids do not repeat, so an array of counts with several zeros is a version vector.
+  const hasArrayVectors = history.some(({ output }) => {
+    const updates = (output as { readonly updates?: unknown } | null | undefined)?.updates
+    return Array.isArray(updates) && updates.indexOf(0) !== updates.lastIndexOf(0)
+  })
   let compared = 0
   let different = 0
   for (const [index, { input, outcome, output, process }] of history.entries()) {
@@ -26,7 +31,7 @@ export function checkConvergence(history: History): HistoryVerdict {
       throw new UsageError(
         `Expected ${describeOperation()} to return the updates that the replica had applied, and its state, { updates: ['a1', 'b1'], state: 2 }, got ${formatValue(output)}.`,
       )
-    const updates = fingerprintUpdates(read.updates, describeOperation)
+    const updates = fingerprintUpdates(read.updates, hasArrayVectors, describeOperation)
     const state = fingerprintState(read.state, describeOperation)
     const first = firstReads.get(updates)
     if (first === undefined) {

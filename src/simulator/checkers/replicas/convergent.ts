@@ -1,14 +1,16 @@
+import { UsageError } from '../../kernel/errors.ts'
 import type { NodeKind } from '../../node/context.ts'
 import * as is from '../../options/checks.ts'
 import { validateProperty } from '../arguments.ts'
 import { createMemoryProperty, type Property } from '../property.ts'
-import { fingerprintState, fingerprintUpdates } from './replica-fingerprints.ts'
+import { fingerprintState, fingerprintUpdates, isNewArrayVector } from './replica-fingerprints.ts'
 
 /** Selects the data that `convergent` compares. */
 export interface Replicated<State> {
   /**
    * The updates that the replica has applied: a list of update ids in any order or, more compactly,
-   * a version vector (a record of counts by origin).
+   * a version vector (counts by origin, in a record, a `Map` or an array of fixed length). An entry
+   * of 0 equals an absent one.
    */
   readonly updates: (state: State) => unknown
   /** The state that must then be equal: plain data, with lists in a canonical order. */
@@ -38,7 +40,12 @@ export function convergent<State>(
       () =>
       (memory, replica, { id }) => {
         const describeSource = () => `what '${name}' reads of ${id}`
-        const updateSet = fingerprintUpdates(updates(replica as State), describeSource)
+        const applied = updates(replica as State)
+        const updateSet = fingerprintUpdates(
+          applied,
+          isArrayVector(memory, applied, describeSource),
+          describeSource,
+        )
         const text = fingerprintState(state(replica as State), describeSource)
         const first = memory[updateSet]
         if (first === undefined) {
@@ -49,6 +56,25 @@ export function convergent<State>(
         return `after the same updates, ${updateSet || 'none'}, ${first.by} had ${first.state}, and ${id} has ${text}`
       },
   })
+}
+
+/** The memory's key for the length of an array that is a version vector. No fingerprint equals it. */
+const vectorLengthKey = 'vector length'
+
+/** Decides at the first observation whether an array is a version vector or a list of ids. */
+function isArrayVector(
+  memory: Record<string, unknown>,
+  updates: unknown,
+  describeSource: () => string,
+): boolean {
+  if (isNewArrayVector(updates) && Object.keys(memory).length === 0)
+    memory[vectorLengthKey] = updates.length
+  const length = memory[vectorLengthKey]
+  if (length === undefined || !Array.isArray(updates)) return false
+  if (updates.length === length) return true
+  throw new UsageError(
+    `Expected ${describeSource()} to keep its length of ${length}, as it began like a version vector, got ${updates.length}; return a version vector as a record, { ...vector }, and ids as a Set.`,
+  )
 }
 
 /** The first replica seen with a given set of updates, and its state. */

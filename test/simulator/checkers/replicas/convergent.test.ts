@@ -5,6 +5,7 @@ import { uniform } from '../../../../src/simulator/network/latency.ts'
 import { cluster, defineNode } from '../../../../src/simulator/node/define-node.ts'
 import { scenario } from '../../../../src/simulator/simulation/scenario/define-scenario.ts'
 import { simulate } from '../../../../src/simulator/simulation/simulate.ts'
+import { verify } from '../../../../src/verify/verify.ts'
 
 interface Add {
   readonly type: 'add'
@@ -56,4 +57,60 @@ it("non-commuting updates are reported with both replicas' states", () => {
   expect(runReplicas(true).violations[0]?.message).toMatch(
     /^after the same updates, [\d,]+, n\d had \d+, and n\d has \d+$/,
   )
+})
+
+/** Returns the verdicts of a run and a search in which two replicas show these views. */
+function compareViews(...views) {
+  const numbered = defineNode('numbered', {
+    initial: (_options, self) => ({ replica: Number(self.slice(1)) - 1 }),
+  })
+  const view = ({ replica: index }) => views[index]
+  const subject = scenario({
+    title: 'Two views',
+    nodes: cluster(2, numbered()),
+    until: seconds(1),
+    verify: {},
+    holds: [
+      convergent('same', numbered, {
+        updates: (all) => view(all)[0],
+        state: (all) => view(all)[1],
+      }),
+    ],
+  })
+  return [simulate(subject, { seed: 1 }).verdict, verify(subject).verdict]
+}
+
+it.each([
+  [{ a: 1, b: 0 }, { a: 1 }],
+  [
+    { up: { a: 0 }, down: { a: 1 } },
+    { up: {}, down: { a: 1 } },
+  ],
+  [
+    new Map([
+      ['a', 1],
+      ['b', 2],
+      ['c', 0],
+    ]),
+    new Map([
+      ['b', 2],
+      ['a', 1],
+    ]),
+  ],
+  [new Set([1, 2]), new Set([2, 1])],
+  [
+    [1, 2],
+    [2, 1],
+  ],
+  [
+    [1, 0],
+    [1, 0],
+  ],
+])('%o and %o are the same updates', (first, second) => {
+  expect(compareViews([first, 'x'], [second, 'y'])).toEqual(['violated', 'violated'])
+})
+
+it('compares an array of counts by position, and refuses one that changes its length', () => {
+  expect(compareViews([[1, 0], 'x'], [[0, 1], 'y'])).toEqual(['passed', 'verified'])
+  expect(() => compareViews([[1, 0], 'x'], [[0, 1, 2], 'y'])).toThrow('version vector')
 })
