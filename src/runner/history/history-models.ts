@@ -9,7 +9,10 @@ import {
   type ConsistencyModel,
   parseConsistencyModel,
 } from '../../simulator/checkers/isolation/consistency-model.ts'
-import type { IsolationResult } from '../../simulator/checkers/isolation/findings.ts'
+import {
+  assumedValuesPrefix,
+  type IsolationResult,
+} from '../../simulator/checkers/isolation/findings.ts'
 import { checkListAppend } from '../../simulator/checkers/isolation/lists/list-append.ts'
 import {
   checkReadWriteRegister,
@@ -18,7 +21,10 @@ import {
 import { checkBank } from '../../simulator/checkers/jepsen/bank.ts'
 import { checkSetFull } from '../../simulator/checkers/jepsen/set-full.ts'
 import { checkLinearizability } from '../../simulator/checkers/linearizability/check.ts'
-import type { Model } from '../../simulator/checkers/linearizability/model.ts'
+import {
+  countCheckedOperations,
+  type Model,
+} from '../../simulator/checkers/linearizability/model.ts'
 import { casRegister } from '../../simulator/checkers/models/cas-register.ts'
 import { counter } from '../../simulator/checkers/models/counter.ts'
 import { keyValue } from '../../simulator/checkers/models/key-value.ts'
@@ -27,6 +33,8 @@ import { mutex } from '../../simulator/checkers/models/mutex.ts'
 import { queue } from '../../simulator/checkers/models/queue.ts'
 import { register } from '../../simulator/checkers/models/register.ts'
 import { set } from '../../simulator/checkers/models/set.ts'
+import { equal } from '../../simulator/data/equal.ts'
+import { formatValue } from '../../simulator/data/format.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { didYouMean } from '../../simulator/kernel/nearest.ts'
 import type { CheckerHooks, HistoryChecker } from './history-checker.ts'
@@ -156,16 +164,16 @@ export function createHistoryChecker(checkOptions: HistoryCheckOptions): History
     )
   const isolation = isolationModels[name]
   if (isolation !== undefined) {
-    if (initial !== undefined)
-      throw new UsageError(
-        `Expected no --initial with --model ${name}, which infers the initial values from the reads.`,
-      )
     const level = parseConsistencyModel(consistency ?? isolation.level)
     const assumed = (assume?.split(',') ?? []).map(
       (item) =>
         assumptions[parseChoice('--assume', item.trim(), Object.keys(assumptions) as never[])],
     )
-    const options: RegisterOptions = Object.assign({ level }, ...assumed)
+    const options: RegisterOptions = Object.assign(
+      { level },
+      initialOption(parseInitial(initial)),
+      ...assumed,
+    )
     return (history, hooks) => {
       const transactions = normalizeHistory(name, isolation, history)
       let isComplete = true
@@ -197,21 +205,32 @@ export function createHistoryChecker(checkOptions: HistoryCheckOptions): History
       `Expected --consistency with --model ${name} to be linearizable, got '${consistency}'; isolation levels go with --model ${Object.keys(isolationModels).join(' or ')}.`,
     )
   if (name === 'set-full') {
-    const linearizable = consistency !== undefined
+    const elements = initial === undefined ? undefined : (parseInitial(initial) ?? [])
+    if (elements !== undefined && !Array.isArray(elements))
+      throw new UsageError(`Expected --initial with --model set-full to be a list, got ${initial}.`)
+    const options = { linearizable: consistency !== undefined, initial: elements }
     return (history) =>
-      checkSetFull(normalizeHistory(name, { functions: ['add', 'read'] }, history), {
-        linearizable,
-      })
+      checkSetFull(normalizeHistory(name, { functions: ['add', 'read'] }, history), options)
   }
   const { createModel, ...vocabulary } = models[name]!
+  const startsEmpty = ['queue', 'set', 'mutex'].includes(name)
+  if (startsEmpty && !equal(parseInitial(initial) || [], []))
+    throw new UsageError(
+      `Expected no --initial with --model ${name}, which starts empty; put the operations that fill it at the start of the history.`,
+    )
   const model = createModel(parseInitial(initial), failures)
+  const assumption =
+    initial === undefined && !startsEmpty
+      ? `\nThis assumes the initial value ${formatValue(model.initial())}; --initial sets another.`
+      : ''
   return (history, hooks) => {
     const operations = normalizeHistory(name, vocabulary, history)
     // The models without transactions separate the keys themselves.
-    if (vocabulary.microOperations === undefined) return checkLinearizable(operations, model, hooks)
+    if (vocabulary.microOperations === undefined)
+      return checkLinearizable(operations, model, assumption, hooks)
     return checkEachKey(operations, hooks, (transactions, keyHooks) => ({
-      ...checkLinearizable(transactions, model, keyHooks),
-      isVacuous: !transactions.some(({ outcome }) => outcome === 'ok'),
+      ...checkLinearizable(transactions, model, assumption, keyHooks),
+      isVacuous: countCheckedOperations(transactions as History<never, never>, model) === 0,
     }))
   }
 }
@@ -233,9 +252,11 @@ function createContractChecker(
   })
 }
 
+/** @param assumption added to the explanation if one operation alone contradicts the model */
 function checkLinearizable(
   history: History<ParsedInput, unknown>,
   model: Model<never, never, never>,
+  assumption: string,
   { stop, onEarlyVerdict }: CheckerHooks,
 ): HistoryVerdict {
   const unexplained: HistoryVerdict = {
@@ -251,12 +272,12 @@ function checkLinearizable(
   const { steps } = result
   switch (result.verdict) {
     case 'linearizable':
-      if (history.some(({ outcome }) => outcome === 'ok'))
+      if (countCheckedOperations(history as History<never, never>, model) > 0)
         return { verdict: 'valid', explanation: 'The history is linearizable.', details: { steps } }
       return {
         verdict: 'unknown',
         explanation:
-          'No operation returned anything, so this history could not have shown a violation.',
+          'No operation returned anything that depends on the state, so this history could not have shown a violation.',
         details: { steps },
       }
     case 'not-linearizable': {
@@ -264,7 +285,11 @@ function checkLinearizable(
       // `stuck` is the operation that cannot be linearized; `minimal` is a minimal failing
       // subhistory.
       const { stuck, minimal, explanation } = result.violation
-      return { verdict: 'invalid', explanation, details: { steps, stuck, minimal, explanation } }
+      return {
+        verdict: 'invalid',
+        explanation: minimal.length === 1 ? explanation + assumption : explanation,
+        details: { steps, stuck, minimal, explanation },
+      }
     }
     case 'unknown': {
       const undecided = result.undecided.map((key) => key ?? null)
@@ -299,7 +324,13 @@ function summarizeIsolationResult(result: IsolationResult): KeyVerdict {
     strongestLeft,
     anomalies: explanations,
   }
-  return { verdict, explanation, details, isVacuous: reason === noDependenciesReason }
+  return {
+    verdict,
+    explanation,
+    details,
+    isVacuous: reason === noDependenciesReason,
+    hasAssumption: reason.includes(assumedValuesPrefix),
+  }
 }
 
 /** Parses Clojure's `nil` or JSON. Anything else is treated as a string. */

@@ -3,7 +3,7 @@ import type { History, Operation } from './history.ts'
 import type { DrawnLinearization, HistoryPicture } from './history-diagram.ts'
 import { checkBudget, checkLinearizability, checkModel } from './linearizability/check.ts'
 import { describeOperation, describeState, describeViolation } from './linearizability/format.ts'
-import type { Key, Model } from './linearizability/model.ts'
+import { countCheckedOperations, type Key, type Model } from './linearizability/model.ts'
 import { type Property, undecided } from './property.ts'
 
 interface LinearizableOptions {
@@ -62,7 +62,7 @@ export function linearizable<State, Input, Output>(
       return {
         ended({ history }) {
           finalHistory = history
-          checkedOperationCount = history.filter(({ outcome }) => outcome === 'ok').length
+          checkedOperationCount = countCheckedOperations(history as History<Input, Output>, model)
           return check(history)
         },
         // Builds the detailed violation message, on demand.

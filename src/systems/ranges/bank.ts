@@ -144,6 +144,7 @@ export function bankModel(accounts: Readonly<Balances>): Model<Balances, BankInp
       const expected = machine.apply(next, input)
       return output === undefined || equal(output, expected) ? next : impossible
     },
+    isObservation: ({ f }, output) => f === 'read' || output !== undefined,
     isRead: ({ f }) => f === 'read',
   }
 }

@@ -199,3 +199,51 @@ it.each([
 ])('%s refuses %s with the value %s', (model, f, value, message) => {
   expect(() => checkHistory(model, operation(f, value))).toThrow(message)
 })
+
+describe('a value that nobody wrote', () => {
+  const transactions = (...lists) => lists.flatMap((list) => operation('txn', list))
+  const registers = transactions('[[:w :x 1]]', '[[:r :x 1]]', '[[:r :x 99]]')
+  const lists = transactions('[[:append :y 6]]', '[[:r :y [5 6]]]')
+  const elements = [...operation('add', '6'), ...operation('read', 'nil', '[5 6]')]
+
+  it.each([
+    ['rw-register', registers, '99', '99', 'nil'],
+    ['rw-register', registers, '99', '{"x": 99}', '{"y": 99}'],
+    ['list-append', lists, '[5]', '{"y": [5]}', '[]'],
+    ['list-append', lists, '[5]', '[5]', '[4]'],
+    ['set-full', elements, '[5]', '[5]', '[]'],
+  ])(
+    'is named as an assumption in %s, unless --initial decides',
+    (model, lines, value, right, wrong) => {
+      const level = model === 'set-full' ? {} : { consistency: 'serializable' }
+      const check = (initial) => checkHistory(model, lines, { ...level, initial })
+      expect(check(undefined).explanation).toMatch(/assumes.*--initial/)
+      expect(check(undefined).explanation).toContain(value)
+      expect(check(right)).toMatchObject({
+        verdict: 'valid',
+        explanation: expect.not.stringContaining('assumes'),
+      })
+      expect(check(wrong).verdict).toBe('invalid')
+    },
+  )
+
+  it('is not null if --initial states another', () => {
+    const lines = transactions('[[:r :x nil]]', '[[:w :x 1]]')
+    expect(checkHistory('rw-register', lines, { initial: '0' }).verdict).toBe('invalid')
+  })
+
+  it('is garbage if only some reads of a list start with it', () => {
+    const lines = transactions('[[:r :y [4]]]', '[[:append :y 6]]', '[[:r :y [4 5 6]]]')
+    expect(checkHistory('list-append', lines).explanation).toContain('garbage-read')
+  })
+
+  it('makes a register history invalid, with a hint at --initial', () => {
+    expect(checkHistory('register', operation('read', 'nil', '0')).explanation).toContain(
+      '--initial',
+    )
+  })
+
+  it.each(['queue', 'set', 'mutex'])('cannot be given to a %s, which starts empty', (model) => {
+    expect(() => checkHistory(model, [], { initial: '[1]' })).toThrow('starts empty')
+  })
+})

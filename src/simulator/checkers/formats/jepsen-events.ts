@@ -50,7 +50,7 @@ export function* toJepsenEvents(history: History): Generator<JepsenEvent> {
     hasKeys && !operations.some(({ input }) => input.f === 'read' && input.value == null)
   const events = operations.flatMap((operation) => [
     { position: operation.invoked, operation, isCompletion: false },
-    ...(isUnresolved(operation)
+    ...(operation.returned === null
       ? []
       : [{ position: operation.returned!, operation, isCompletion: true }]),
   ])
@@ -80,19 +80,11 @@ export function* toJepsenEvents(history: History): Generator<JepsenEvent> {
     const time = isCompletion ? operation.returnedAt : operation.invokedAt
     // Converts µs to ns.
     yield time === undefined ? untimedEvent : { ...untimedEvent, time: time * 1000 }
-    if (!isUnresolved(operation)) continue
+    if (operation.returned !== null) continue
     processNumbers.delete(client)
     unresolved.push({ ...untimedEvent, type: 'info' })
   }
   yield* unresolved
-}
-
-/** A read that completed without an output is treated like a timeout, not like a read of nil. */
-function isUnresolved({ input, returned, outcome, output }: Operation<Input>): boolean {
-  return (
-    returned === null ||
-    (outcome === 'ok' && output === undefined && ['read', 'dequeue', 'contains'].includes(input.f))
-  )
 }
 
 function splitInput({ f, key: _key, value, ...extraFields }: Input): {
@@ -114,9 +106,13 @@ function describeCompletion(
 ): Pick<JepsenEvent, 'type' | 'value'> {
   if (outcome !== 'ok') return { type: 'fail', value: argument }
   if (!needsArgument(f) && !isLockFunction(f))
-    return { type: 'ok', value: output === undefined ? argument : output }
+    return {
+      type: 'ok',
+      value: output === undefined || f === 'txn' ? (output ?? argument) : output,
+    }
   const type = output === false && refusableFunctions.includes(f) ? 'fail' : 'ok'
-  return { type, value: argument, ...(output != null && { [outputField]: output }) }
+  const result = f === 'contains' ? (output ?? false) : output
+  return { type, value: argument, ...(result != null && { [outputField]: result }) }
 }
 
 function requireExportable({ input, output, process }: Operation, index: number): void {

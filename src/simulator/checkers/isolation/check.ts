@@ -26,6 +26,12 @@ export interface IsolationOptions {
    */
   readonly level?: string
   /**
+   * The value of every key before the first write, or a record of values by key, in which other
+   * keys are `null` (an empty list).
+   * @defaultValue what the reads show and no transaction wrote; `reason` then names it
+   */
+  readonly initial?: unknown
+  /**
    * How many anomalies of each name to explain. All are counted.
    * @defaultValue 10
    */
@@ -41,6 +47,7 @@ export interface IsolationOptions {
 /** Validators for `IsolationOptions`. `resolveSettings` validates the name of the level. */
 export const isolationChecks = {
   level: is.name(),
+  initial: is.anything,
   examples: is.integer({ min: 0 }),
   effort: is.satisfying<number>(
     'a number, 0 or more',

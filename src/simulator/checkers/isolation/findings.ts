@@ -79,6 +79,8 @@ export class Findings {
   private readonly examplesMax: number
   private readonly examplesByName = new Map<AnomalyName, Finding[]>()
   private readonly counts = new Map<AnomalyName, number>()
+  /** The initial values that were inferred from reads, as `key = value`. */
+  readonly assumedValues: string[] = []
 
   constructor(examples: number) {
     this.examplesMax = examples
@@ -115,7 +117,8 @@ export class Findings {
     const reason =
       verdict === 'invalid'
         ? `${level} forbids ${forbidden.map((name) => `${name} (${this.counts.get(name)})`).join(', ')}.`
-        : (unknown ?? `No anomaly that ${level} forbids was found.`)
+        : (unknown ??
+          `No anomaly that ${level} forbids was found.${describeAssumedValues(this.assumedValues)}`)
     return {
       verdict,
       level,
@@ -137,4 +140,16 @@ export class Findings {
       judged,
     }
   }
+}
+
+/** The start of the sentence in a `reason` that names the inferred initial values. */
+export const assumedValuesPrefix = ' This assumes initial values that no transaction wrote'
+
+const assumedValuesShownMax = 3
+
+function describeAssumedValues(values: readonly string[]): string {
+  if (values.length === 0) return ''
+  const shown = values.slice(0, assumedValuesShownMax).join(', ')
+  const rest = values.length > assumedValuesShownMax ? ', …' : ''
+  return `${assumedValuesPrefix} (${shown}${rest}); state them with the option initial (--initial).`
 }

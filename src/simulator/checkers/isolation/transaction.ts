@@ -1,5 +1,6 @@
 import { fingerprint } from '../../data/fingerprint.ts'
 import { formatValue } from '../../data/format.ts'
+import { classify, type Fields, getField, isObject } from '../../data/kind.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { History, Operation } from '../history.ts'
 
@@ -48,6 +49,12 @@ export function toIdentity(value: unknown): Identity {
     return value
   if (value === null || value === undefined) return null
   return `\0${fingerprint(value)}`
+}
+
+/** Returns a key's value under the option `initial`. */
+export function getInitialValue(initial: unknown, key: unknown): unknown {
+  const isByKey = isObject(initial) && classify(initial) === 'record'
+  return (isByKey ? getField(initial as Fields, String(key)) : initial) ?? null
 }
 
 /** The kinds of micro-operation. */

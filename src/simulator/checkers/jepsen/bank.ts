@@ -71,8 +71,13 @@ export function checkBank(
     return createUnknownVerdict(
       'A single read has no total to compare with; give an initial value.',
     )
-  if (errors.length === 0)
-    return { verdict: 'valid', explanation: `Every read shows ${total} in all.`, details }
+  if (errors.length === 0) {
+    const assumed =
+      initial === undefined
+        ? ' This assumes that it is the initial total; --initial states it.'
+        : ''
+    return { verdict: 'valid', explanation: `Every read shows ${total} in all.${assumed}`, details }
+  }
   const examples = errors
     .slice(0, 3)
     .map(

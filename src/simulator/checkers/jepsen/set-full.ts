@@ -25,11 +25,15 @@ const NEVER = -1
 /**
  * Jepsen's `set-full` checker. An element is lost if it was known to be present and is missing from
  * the final reads. It is stale if it was missing only temporarily, which is an error only for a
- * linearizable set. Elements that were never added are assumed to be initial contents.
+ * linearizable set. Unless `initial` lists the initial contents, elements that were never added are
+ * assumed to be those.
  */
 export function checkSetFull(
   history: History<ParsedInput, unknown>,
-  { linearizable = false }: { readonly linearizable?: boolean } = {},
+  {
+    linearizable = false,
+    initial,
+  }: { readonly linearizable?: boolean; readonly initial?: readonly unknown[] | undefined } = {},
 ): HistoryVerdict {
   const readsBySet = new Map<string, Reads>()
   const getReads = ({ key }: ParsedInput): Reads => {
@@ -54,6 +58,8 @@ export function checkSetFull(
     })
   }
   const duplicated = new Set<unknown>()
+  const initialIds = new Set(initial?.map((value) => fingerprint(value)))
+  const neverAdded = new Map<string, unknown>()
   for (const [readIndex, operationIndex] of [...readsBySet.values()].flatMap((reads) => [
     ...reads.entries(),
   ])) {
@@ -64,7 +70,10 @@ export function checkSetFull(
       if (seen.has(id)) duplicated.add(value)
       seen.add(id)
       const element = elements.get(id)
-      if (element === undefined) continue
+      if (element === undefined) {
+        if (!initialIds.has(fingerprint(value))) neverAdded.set(id, value)
+        continue
+      }
       if (element.known === undefined || returned! < element.known.returnPosition)
         element.known = { operationIndex, returnPosition: returned! }
       if (element.lastPresent < readIndex - 1) element.lastAbsent = readIndex - 1
@@ -115,6 +124,9 @@ export function checkSetFull(
       ? [`Duplicated within one read: ${formatValue([...duplicated].slice(0, 3))}.`]
       : []),
   ]
+  const neverAddedText = formatValue([...neverAdded.values()].slice(0, 3))
+  if (neverAdded.size > 0 && initial !== undefined)
+    errors.push(`Read, but never added: ${neverAddedText}.`)
   if (errors.length > 0) return { verdict: 'invalid', explanation: errors.join('\n'), details }
   if (stable.length === 0)
     return {
@@ -124,5 +136,9 @@ export function checkSetFull(
       details,
     }
   const explanation = `No element was lost; ${stable.length} of ${elements.size} were read to the end${stale.length > 0 ? `, ${stale.length} of them with delay` : ''}.`
-  return { verdict: 'valid', explanation, details }
+  const assumed =
+    neverAdded.size > 0
+      ? ` This assumes initial elements that no one added (${neverAddedText}); --initial states them.`
+      : ''
+  return { verdict: 'valid', explanation: explanation + assumed, details }
 }

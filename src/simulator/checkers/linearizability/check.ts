@@ -109,7 +109,7 @@ export function checkLinearizability<State, Input, Output>(
   checkOptions(options, 'checkLinearizability()')
   const { budget = DEFAULT_BUDGET, stop, explain = true, witness = false } = options
   // One timeline per independent object: its operations, in invocation order.
-  const timelines = splitIntoTimelines(history, model)
+  const timelines = splitIntoTimelines(fillEmptyOutputs(history, model), model)
   const linearizations: Linearization<Input, Output>[] = []
   let steps = 0
   const decideWithLimit = (timeline: Timeline<Input, Output>, stepsMax: number): Decision => {
@@ -147,4 +147,15 @@ export function checkLinearizability<State, Input, Output>(
   if (undecided.length > 0)
     return { verdict: 'unknown', steps, undecided: undecided.map(({ key }) => key) }
   return { verdict: 'linearizable', steps, ...(witness && { linearizations }) }
+}
+
+/** Gives `null` to each observation that completed without an output; see `Model.isObservation`. */
+function fillEmptyOutputs<State, Input, Output>(
+  history: History<Input, Output>,
+  model: Model<State, Input, Output>,
+): History<Input, Output> {
+  const isEmpty = ({ input, output, outcome }: Operation<Input, Output>) =>
+    output === undefined && outcome === 'ok' && model.isObservation?.(input, undefined)
+  if (!history.some(isEmpty)) return history
+  return history.map((each) => (isEmpty(each) ? { ...each, output: null as Output } : each))
 }

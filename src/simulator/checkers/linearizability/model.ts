@@ -80,6 +80,13 @@ export interface Model<State, Input, Output> {
   isRead?(input: Input, output: Output | undefined): boolean
 
   /**
+   * Whether a completed operation reports what it found in the state. If such an operation completes
+   * without an output, it found nothing, and the model receives `null`; `undefined` then always means
+   * indeterminate. A history without such an operation checks nothing.
+   */
+  isObservation?(input: Input, output: Output | undefined): boolean
+
+  /**
    * Whether the operation is a blind write: possible in every state, with the same resulting state.
    */
   overwrites?(input: Input, output: Output | undefined): boolean
@@ -110,4 +117,17 @@ export interface Model<State, Input, Output> {
 
   /** Formats a state briefly. The default is JSON. */
   describeState?(state: State): string
+}
+
+/** Counts the completed operations, or returns 0 if the model could have rejected none of them. */
+export function countCheckedOperations<Input, Output>(
+  history: readonly Operation<Input, Output>[],
+  model: Model<unknown, Input, Output>,
+): number {
+  const canFail = history.some(
+    ({ input, output, outcome }) =>
+      (outcome === 'ok' || (outcome === 'failed' && model.mayFail !== undefined)) &&
+      (model.isObservation?.(input, output) ?? true),
+  )
+  return canFail ? history.filter(({ outcome }) => outcome === 'ok').length : 0
 }

@@ -41,9 +41,9 @@ export function casRegister(
         case 'read':
           return output === undefined || equal(output, value) ? value : impossible
         case 'write':
-          return input.value
+          return input.value ?? null
         case 'cas': {
-          const [from, to] = input.value
+          const [from = null, to = null] = input.value
           if (output === false) return equal(from, value) ? impossible : value
           return equal(from, value) ? to : impossible
         }
@@ -51,8 +51,9 @@ export function casRegister(
     },
     ...(failures === 'observed' && {
       // Whether an operation with the outcome `failed` could have failed in this state.
-      mayFail: (value, input) => input.f !== 'cas' || !equal(input.value[0], value),
+      mayFail: (value, input) => input.f !== 'cas' || !equal(input.value[0] ?? null, value),
     }),
+    isObservation: ({ f }) => f !== 'write',
     key: (input) => input.key ?? '',
     isRead: (input, output) => input.f === 'read' || (input.f === 'cas' && output === false),
     // Marks blind writes, whose result does not depend on the state.
@@ -60,11 +61,10 @@ export function casRegister(
     // The value that an operation reads or writes, for the linear-time register algorithm.
     access(input, output) {
       if (input.f === 'read') return { read: output }
-      if (input.f === 'write') return { write: input.value }
+      if (input.f === 'write') return { write: input.value ?? null }
+      const [from = null, to = null] = input.value
       // A refused `cas` shows only that the register held a value `other` than the expected one.
-      return output === false
-        ? { other: input.value[0] }
-        : { read: input.value[0], write: input.value[1] }
+      return output === false ? { other: from } : { read: from, write: to }
     },
     describeOperation(input, output) {
       if (input.f === 'write') return `write ${formatValue(input.value)}`

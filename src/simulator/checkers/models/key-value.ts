@@ -45,10 +45,11 @@ export function keyValue(
     name: 'key-value',
     initial: () => initial,
     step(value, input, output) {
-      if (input.f === 'write') return input.value
+      if (input.f === 'write') return input.value ?? initial
       if (input.f === 'append') return appendTo(value, input.value)
       return output === undefined || equal(output ?? initial, value) ? value : impossible
     },
+    isObservation: ({ f }) => f === 'read',
     key: (input) => input.key ?? '',
     isRead: (input) => input.f === 'read',
     // Marks blind writes, whose result does not depend on the state.

@@ -52,6 +52,7 @@ export function multiRegister(
       }
       return after
     },
+    isObservation: ({ value }) => value.some(([f]) => f === 'r'),
     key: (input) => [...new Set(input.value.map(([, key]) => key))],
     isRead: (input) => input.value.every(([f]) => f === 'r'),
     describeOperation: (input, output) =>
@@ -59,7 +60,7 @@ export function multiRegister(
         .map(([f, key, value]) =>
           f === 'w'
             ? `${key} := ${formatValue(value)}`
-            : `${key} = ${output ? formatValue(value) : '?'}`,
+            : `${key} = ${output === undefined ? '?' : formatValue(output && value)}`,
         )
         .join(', '),
   }

@@ -36,6 +36,7 @@ export function queue(options: QueueOptions = {}): QueueModel<readonly unknown[]
       // Whether an operation with the outcome `failed` could have failed in this state.
       mayFail: (queued, input) => input.f === 'enqueue' || queued.length === 0,
     }),
+    isObservation: ({ f }) => f === 'dequeue',
     key: (input) => input.key ?? '',
     isRead: (input, output) => input.f === 'dequeue' && output === null,
     // Decides most histories without a search.

@@ -11,7 +11,7 @@ export type RegisterInput =
   | { readonly f: 'read'; readonly key?: Key }
   | { readonly f: 'write'; readonly key?: Key; readonly value: unknown }
 
-/** A read returns the value. The output of a write is ignored. */
+/** A read returns the value; `undefined` is the same as `null`. The output of a write is ignored. */
 export type RegisterOutput = unknown
 
 export interface RegisterOptions {
@@ -35,15 +35,17 @@ export function register(
     name: 'register',
     initial: () => initial,
     step(value, input, output) {
-      if (input.f === 'write') return input.value
+      if (input.f === 'write') return input.value ?? null
       return output === undefined || equal(output, value) ? value : impossible
     },
+    isObservation: ({ f }) => f === 'read',
     key: (input) => input.key ?? '',
     isRead: (input) => input.f === 'read',
     // Marks blind writes, whose result does not depend on the state.
     overwrites: (input) => input.f === 'write',
     // The value that an operation reads or writes, for the linear-time register algorithm.
-    access: (input, output) => (input.f === 'write' ? { write: input.value } : { read: output }),
+    access: (input, output) =>
+      input.f === 'write' ? { write: input.value ?? null } : { read: output },
     describeOperation: (input, output) =>
       input.f === 'write'
         ? `write ${formatValue(input.value)}`

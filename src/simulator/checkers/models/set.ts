@@ -11,7 +11,8 @@ export type SetInput =
 
 /**
  * `contains` returns whether the element is present. `add` and `remove` return whether they changed
- * the set, or null if that is unknown. `read` returns the elements in any order.
+ * the set, or null if that is unknown. `read` returns the elements in any order. From `read` and
+ * `contains`, null means that nothing was found.
  */
 export type SetOutput = boolean | readonly unknown[] | null
 
@@ -30,12 +31,11 @@ export function set(): SetModel<SetState> {
     initial: () => [],
     step(elements, input, output) {
       if (input.f === 'read') {
-        if (output === undefined || output === null) return elements
-        if (!Array.isArray(output)) return impossible
+        if (output === undefined) return elements
+        const found = output ?? []
+        if (!Array.isArray(found)) return impossible
         const members = elements.filter((element) => element.startsWith(encodeSetPrefix(input)))
-        const read = [
-          ...new Set(output.map((value) => encodeSetPrefix(input) + fingerprint(value))),
-        ]
+        const read = [...new Set(found.map((value) => encodeSetPrefix(input) + fingerprint(value)))]
         return read.length === members.length && read.every((element) => members.includes(element))
           ? elements
           : impossible
@@ -48,12 +48,16 @@ export function set(): SetModel<SetState> {
         ? elements.filter((other) => other !== element)
         : elements
     },
+    isObservation: ({ f }, output) => f === 'read' || f === 'contains' || (output ?? null) !== null,
     key: (input) => (input.f === 'read' ? undefined : encodeElement(input)),
     isRead,
     // Specializes the model to one history, which speeds up the search.
     fit: specialize,
     describeOperation(input, output) {
-      const returned = output === undefined || output === null ? '' : ` → ${formatValue(output)}`
+      const returned =
+        output === undefined || (output === null && !isRead(input, output))
+          ? ''
+          : ` → ${formatValue(output)}`
       return `${input.f}${input.f === 'read' ? '' : ` ${formatValue(input.value)}`}${returned}`
     },
   }
@@ -75,7 +79,8 @@ function isOutputValid(
   isPresent: boolean,
   output: SetOutput | undefined,
 ): boolean {
-  if (output === undefined || output === null) return true
+  if (output === undefined) return true
+  if (output === null) return f !== 'contains' || !isPresent
   return output === (f === 'add' ? !isPresent : isPresent)
 }
 
@@ -112,9 +117,10 @@ function specialize(operations: readonly Operation<SetInput, SetOutput>[]): SetM
     initial: () => 0n,
     step(elements, input, output) {
       if (input.f === 'read') {
-        if (output === undefined || output === null) return elements
+        if (output === undefined) return elements
         const set = encodeSetPrefix(input)
-        return (elements & (setMasks.get(set) ?? 0n)) === reads.get(set)?.get(output)
+        return (elements & (setMasks.get(set) ?? 0n)) ===
+          (output === null ? 0n : reads.get(set)?.get(output))
           ? elements
           : impossible
       }

@@ -131,7 +131,7 @@ it.each([
     /:value \[\[:send "l" \[0 1\]\]\]/,
   ],
   [{ f: 'poll', value: [['poll']] }, [['poll', { l: [] }]], /:value \[\[:poll {"l" \[\]}\]\]/],
-  [{ f: 'read' }, undefined, /:type :info/],
+  [{ f: 'read' }, undefined, /:type :ok.*:value nil/],
 ])("%j that returned %j completes by Jepsen's conventions", (input, output, completion) => {
   expect([...ednLinesOf(inSequence([input, output]))][1]).toMatch(completion)
 })
@@ -177,7 +177,7 @@ it.each<[string, Model<unknown, never, never>, Operation[], string]>([
     'a read without a result',
     casRegister(),
     inSequence([{ f: 'write', value: 1 }], [{ f: 'read' }]),
-    'linearizable',
+    'not-linearizable',
   ],
 ] as never)('an export keeps %s', (_what, model, original, verdict) => {
   const exports = [ednLinesOf, jsonLinesOf].map((format) =>

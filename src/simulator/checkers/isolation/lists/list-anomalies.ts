@@ -1,7 +1,8 @@
+import { UsageError } from '../../../kernel/errors.ts'
 import { describeTransaction, formatItem } from '../explanations.ts'
 import type { Findings } from '../findings.ts'
 import { findLostUpdates } from '../lost-update.ts'
-import { READ, type Transactions, toIdentity } from '../transaction.ts'
+import { getInitialValue, READ, type Transactions, toIdentity } from '../transaction.ts'
 import { NO_TRANSACTION, type WriteRegistry } from '../write-registry.ts'
 import type { ListRead, ListVersions } from './list-versions.ts'
 
@@ -10,9 +11,14 @@ export function findListAnomalies(
   transactions: Transactions,
   registry: WriteRegistry,
   versions: ListVersions,
+  initial: unknown,
   findings: Findings,
 ): void {
-  findInvalidReads(transactions, registry, versions, findings)
+  const initialLengths =
+    initial === undefined
+      ? inferInitialLengths(transactions, registry, versions, findings)
+      : checkInitialLists(transactions, versions, initial, findings)
+  findInvalidReads(transactions, registry, versions, initialLengths, findings)
   findIncompatibleOrders(transactions, versions, findings)
   findDirtyUpdates(transactions, registry, versions, findings)
   findInternalAnomalies(transactions, findings)
@@ -21,33 +27,73 @@ export function findListAnomalies(
   findLostUpdates(transactions, 'append', findings, versions.reads.map(toVersionId))
 }
 
+/** Whether no transaction appended an element. */
+function isGarbage(registry: WriteRegistry, element: number): boolean {
+  return (
+    registry.writer(element) === NO_TRANSACTION && registry.failedWriter(element) === NO_TRANSACTION
+  )
+}
+
+/** Leading elements without a writer count as initial contents, if every read shows them. */
+function inferInitialLengths(
+  { keys }: Transactions,
+  registry: WriteRegistry,
+  { reads, orders }: ListVersions,
+  findings: Findings,
+): number[] {
+  const lengths = orders.map(({ elements }) => {
+    const first = elements.findIndex((element) => !isGarbage(registry, element))
+    return first === -1 ? elements.length : first
+  })
+  for (const { key, list } of reads) lengths[key] = Math.min(lengths[key]!, list.length)
+  for (const [key, length] of lengths.entries()) {
+    const list = orders[key]!.longest?.list.slice(0, length)
+    if (length > 0) findings.assumedValues.push(`${formatItem(keys[key])} = ${formatItem(list)}`)
+  }
+  return lengths
+}
+
+/** Finds reads that do not start with the stated initial contents, and returns their lengths. */
+function checkInitialLists(
+  transactions: Transactions,
+  { reads }: ListVersions,
+  initial: unknown,
+  findings: Findings,
+): number[] {
+  const lists = transactions.keys.map((key): readonly unknown[] => {
+    const list = getInitialValue(initial, key) ?? []
+    if (Array.isArray(list)) return list
+    throw new UsageError(
+      `Expected the initial value of ${formatItem(key)} to be a list, such as [], got ${formatItem(list)}.`,
+    )
+  })
+  for (const { transaction, key, list } of reads)
+    if (!areListsEqual(lists[key]!, list.slice(0, lists[key]!.length)))
+      findings.add('incompatible-order', () => ({
+        transactions: [transaction],
+        explanation: `incompatible-order: a read does not start with the initial list.\nT1 is ${describeTransaction(transactions, transaction)}.\n${formatItem(transactions.keys[key])} was initially ${formatItem(lists[key])}.`,
+      }))
+  return lists.map(({ length }) => length)
+}
+
 /** Finds aborted reads (G1a), intermediate reads (G1b), garbage reads and duplicate elements. */
 function findInvalidReads(
   transactions: Transactions,
   registry: WriteRegistry,
   { reads, orders, indexOf }: ListVersions,
+  initialLengths: readonly number[],
   findings: Findings,
 ): void {
   const { keys } = transactions
   const describe = (transaction: number) => describeTransaction(transactions, transaction)
   const isAborted = (element: number) =>
     registry.writer(element) === NO_TRANSACTION && registry.failedWriter(element) !== NO_TRANSACTION
-  // Garbage is an element that no transaction appended.
-  const isGarbage = (element: number) =>
-    registry.writer(element) === NO_TRANSACTION && registry.failedWriter(element) === NO_TRANSACTION
-
-  const keysReadEmpty = new Set(reads.filter(({ list }) => list.length === 0).map(({ key }) => key))
-  // Leading elements without a writer may be initial contents, unless a read saw the list empty.
-  const initialLengths = orders.map(({ elements }, key) => {
-    const first = elements.findIndex((element) => !isGarbage(element))
-    return keysReadEmpty.has(key) ? 0 : first === -1 ? elements.length : first
-  })
   const firstAborted = orders.map(({ elements }) => elements.findIndex(isAborted))
   const hasDuplicates = orders.map(
     ({ longest, elements }) => (longest?.list.length ?? elements.length) > elements.length,
   )
   const firstGarbage = orders.map(({ elements }, key) =>
-    elements.findIndex((element, i) => i >= initialLengths[key]! && isGarbage(element)),
+    elements.findIndex((element, i) => i >= initialLengths[key]! && isGarbage(registry, element)),
   )
   const reportedGarbage = new Set<number>()
 
@@ -93,7 +139,8 @@ function findInvalidReads(
       garbage = list.findIndex((item) => {
         const element = registry.find(key, item)
         return (
-          element === undefined || (isGarbage(element) && indexOf(element) >= initialLengths[key]!)
+          element === undefined ||
+          (isGarbage(registry, element) && indexOf(element) >= initialLengths[key]!)
         )
       })
     }

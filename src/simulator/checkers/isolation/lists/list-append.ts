@@ -30,7 +30,7 @@ export function checkListAppend(history: History, options: IsolationOptions = {}
   if (registry.duplicateWrite !== null)
     return createUncheckableResult(history, settings, registry.duplicateWrite)
   const versions = inferListVersions(transactions, registry)
-  findListAnomalies(transactions, registry, versions, settings.findings)
+  findListAnomalies(transactions, registry, versions, options.initial, settings.findings)
   const graph = buildListGraph(history.length, registry, versions)
   return checkCycles(
     transactions,

@@ -30,7 +30,11 @@ import { NO_TRANSACTION, registerWrites, type WriteRegistry } from '../write-reg
 import { checkCommitOrder } from './commit-order.ts'
 import { collectKeyVersions, type VersionOrders } from './key-versions.ts'
 import { Observations } from './observations.ts'
-import { findNullWrite, findRegisterAnomalies, inferInitialVersions } from './register-anomalies.ts'
+import {
+  findAmbiguousWrite,
+  findRegisterAnomalies,
+  inferInitialVersions,
+} from './register-anomalies.ts'
 import {
   type Assumption,
   groupAccessesByKey,
@@ -86,7 +90,8 @@ export function checkReadWriteRegister(
   // Writes are micro-operations named 'w', where list histories have 'append'.
   const transactions = parseTransactions(history, 'w')
   const registry = registerWrites(transactions)
-  const uncheckableReason = registry.duplicateWrite ?? findNullWrite(transactions)
+  const uncheckableReason =
+    registry.duplicateWrite ?? findAmbiguousWrite(transactions, options.initial)
   if (uncheckableReason !== null)
     return createUncheckableResult(history, settings, uncheckableReason)
   const { writesFollowReads, sequentialKeys, linearizableKeys } = options
@@ -96,7 +101,12 @@ export function checkReadWriteRegister(
   if (sequentialKeys) assumptions.push('sequential-keys')
   if (linearizableKeys) assumptions.push('linearizable-keys')
 
-  const initialVersions = inferInitialVersions(transactions, registry)
+  const initialVersions = inferInitialVersions(
+    transactions,
+    registry,
+    options.initial,
+    settings.findings,
+  )
   const accessesByKey = groupAccessesByKey(transactions, registry)
   findRegisterAnomalies(transactions, registry, initialVersions, settings.findings)
   const { budget, findings } = settings

@@ -1,18 +1,22 @@
 import { describeTransaction, formatItem } from '../explanations.ts'
 import type { Findings } from '../findings.ts'
 import { findLostUpdates } from '../lost-update.ts'
-import { READ, type Transactions, toIdentity } from '../transaction.ts'
+import { getInitialValue, READ, type Transactions, toIdentity } from '../transaction.ts'
 import { NO_TRANSACTION, type WriteRegistry } from '../write-registry.ts'
 
 /**
- * Infers each register's initial version. It is `null`, unless reads show exactly one value that no
- * transaction wrote and never show `null`; then it is that value.
+ * Returns each register's initial version. If `initial` does not state it, it is `null`, unless reads
+ * show exactly one value that no transaction wrote and never show `null`; then it is that value.
  */
 export function inferInitialVersions(
   transactions: Transactions,
   registry: WriteRegistry,
+  initial: unknown,
+  findings: Findings,
 ): readonly number[] {
   const { operations, start, f, key, value, keys } = transactions
+  if (initial !== undefined)
+    return keys.map((name, keyIndex) => registry.intern(keyIndex, getInitialValue(initial, name)))
   const nullVersions = keys.map((_, keyIndex) => registry.intern(keyIndex, null))
   const unwrittenVersions: Set<number>[] = keys.map(() => new Set())
   for (const [transaction, { outcome }] of operations.entries()) {
@@ -26,9 +30,14 @@ export function inferInitialVersions(
       if (!isWritten) unwrittenVersions[key[row]!]!.add(version)
     }
   }
-  return unwrittenVersions.map((found, keyIndex) =>
-    found.size === 1 ? [...found][0]! : nullVersions[keyIndex]!,
-  )
+  return unwrittenVersions.map((found, keyIndex) => {
+    const version = found.size === 1 ? [...found][0]! : nullVersions[keyIndex]!
+    if (version !== nullVersions[keyIndex])
+      findings.assumedValues.push(
+        `${formatItem(keys[keyIndex])} = ${formatItem(registry.values[version])}`,
+      )
+    return version
+  })
 }
 
 /** Finds the non-cycle anomalies of a register history. */
@@ -92,7 +101,6 @@ export function findRegisterAnomalies(
         }))
       } else if (
         writer === NO_TRANSACTION &&
-        value[row] !== null &&
         version !== initialVersions[keyIndex] &&
         !reportedGarbage.has(version)
       ) {
@@ -109,21 +117,20 @@ export function findRegisterAnomalies(
 }
 
 /**
- * Returns a message about the first write of `null`, which is indistinguishable from the initial
- * value, or `null` if there is none.
+ * Returns a message about the first write of `null` or of the stated initial value, which a read
+ * cannot tell from no write, or `null` if there is none.
  */
-export function findNullWrite({
-  operations,
-  start,
-  f,
-  key,
-  value,
-  keys,
-}: Transactions): string | null {
+export function findAmbiguousWrite(
+  { operations, start, f, key, value, keys }: Transactions,
+  initial: unknown,
+): string | null {
+  const initialIds = keys.map((name) => toIdentity(getInitialValue(initial, name)))
   for (const transaction of operations.keys()) {
     for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
-      if (f[row] === READ || toIdentity(value[row]) !== null) continue
-      return `Operation ${transaction} wrote null to key ${formatItem(keys[key[row]!])}: that is indistinguishable from the initial value, so the workload must write other values.`
+      if (f[row] === READ) continue
+      const written = toIdentity(value[row])
+      if (written !== null && written !== initialIds[key[row]!]) continue
+      return `Operation ${transaction} wrote ${formatItem(value[row])} to key ${formatItem(keys[key[row]!])}: that is indistinguishable from the initial value, so the workload must write other values.`
     }
   }
   return null
