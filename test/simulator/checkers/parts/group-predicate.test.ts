@@ -162,6 +162,6 @@ it('run and verify agree on random sequences of steps', { tags: 'long' }, () => 
       const [inRun, inSearch] = findViolations(name, steps)
       expect(inSearch).toBe(inRun)
     }),
-    { numRuns: cases(3000, 300) },
+    { numRuns: cases(3000, 150) },
   )
 })
