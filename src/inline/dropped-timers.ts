@@ -5,7 +5,7 @@
 
 import { UsageError } from '../simulator/kernel/errors.ts'
 import type { Incarnation } from './incarnation.ts'
-import { runAsOwner } from './ownership.ts'
+import { cancelLeakedTimers, runAsOwner } from './ownership.ts'
 import type { TestRun } from './test-run.ts'
 
 /** Code that polls sets a new timer in each callback. */
@@ -31,6 +31,7 @@ export function releaseRun({ state: run, allIncarnations }: TestRun): void {
   run.isOver = true
   for (const node of allIncarnations) runDroppedTimers(node, 'setImmediate')
   for (const cleanup of run.cleanups.splice(0)) cleanup()
+  cancelLeakedTimers()
   if (recentRuns.push(allIncarnations) > recentRunsMax) recentRuns.shift()
 }
 

@@ -19,7 +19,7 @@ export const importOrderAdvice =
   "Import lightcone/inline before that code, or add setupFiles: ['lightcone/inline'] to the test options in vitest's config."
 
 export const realWorldAdvice =
-  'Do real work before simulated(), pass data with node.send, node.call, node.save and node.load, or run the code with program() from lightcone/host, which simulates sockets and files.'
+  'Do real work before simulated(), pass data with node.send, node.call, node.save and node.load, or run the code with program() from lightcone/host, which simulates files and UDP.'
 
 interface PendingTimer {
   readonly name: string

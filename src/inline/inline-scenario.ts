@@ -8,6 +8,7 @@ import { equal } from '../simulator/data/equal.ts'
 import type { Fault } from '../simulator/faults/fault.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { formatTime, type Micros } from '../simulator/kernel/time.ts'
+import { sizeInJson } from '../simulator/network/link.ts'
 import type { AnyMessage } from '../simulator/node/context.ts'
 import { defineNode } from '../simulator/node/define-node.ts'
 import type { NodeDefinition, NodeSpec } from '../simulator/node/definition.ts'
@@ -16,6 +17,7 @@ import type { SimulatedEnvironment } from '../simulator/simulation/loop/simulate
 import { scenario } from '../simulator/simulation/scenario/define-scenario.ts'
 import type { Nodes, Scenario, ScenarioParts } from '../simulator/simulation/scenario/scenario.ts'
 import { Simulation } from '../simulator/simulation/simulation.ts'
+import { shareProgramsBetweenRuns } from './body-programs.ts'
 import { trackContinuations } from './continuations.ts'
 import { refuseSharedQueue, releaseRun } from './dropped-timers.ts'
 import { IdleFaults } from './idle-faults.ts'
@@ -26,6 +28,7 @@ import { cleanups, runAsOwner } from './ownership.ts'
 import { identifyAwait, listPendingAwaits, type PendingAwait } from './pending-awaits.ts'
 import { RunState } from './run-state.ts'
 import { receiveMessage } from './sim-node.ts'
+import { receivePacket } from './sockets/node-network.ts'
 import { formatFrame } from './stack-frames.ts'
 import { type NodeDeclaration, type TestBody, TestRun, testNodeName } from './test-run.ts'
 import { summarizeValue } from './value-summary.ts'
@@ -67,6 +70,7 @@ export class InlineScenario {
     this.body = body
     cleanups.push(trackContinuations(), () => this.releaseLatestRun())
     this.runsToEndTime = holds.some(({ type }) => type === 'eventually' || type === 'distribution')
+    const compilePrograms = shareProgramsBetweenRuns()
     const nodes: Record<string, NodeSpec> = { [testNodeName]: this.createSpec(true) }
     const discovery = scenario({ title, nodes: { ...nodes }, until })
     // Boots the test node without handling any event.
@@ -74,6 +78,7 @@ export class InlineScenario {
     const { state, declarations } = this.latestRun
     // A refusal is a usage error, such as real I/O.
     if (state.refusal !== null) throw state.refusal
+    compilePrograms()
     this.discovered = declarations
     const asyncSpec = this.createSpec(false)
     for (const [name, declaration] of declarations)
@@ -86,11 +91,14 @@ export class InlineScenario {
     const base = defineNode<{ saved: object }, AnyMessage>(kind, {
       initial: () => ({ saved: {} }),
       persistent: ['saved'],
+      sizes: { DATA: getDataSize },
       // Fault generators leave clients alone.
       client: isTest,
     })
     const onMessage = (_: unknown, message: AnyMessage, { instance }: InstanceHolder) =>
-      this.handleEvent(instance, false, (node) => receiveMessage(node, message))
+      this.handleEvent(instance, false, (node) => {
+        if (!receivePacket(node, message)) receiveMessage(node, message)
+      })
     const createTimerHandler =
       (name: string) =>
       (_: unknown, { instance }: InstanceHolder, key: string) =>
@@ -210,6 +218,11 @@ export class InlineScenario {
       }),
     }
   }
+}
+
+/** A socket's packet has the size of its bytes. A user's message may have the same type. */
+function getDataSize(message: AnyMessage & { readonly bytes?: unknown }): number {
+  return typeof message.bytes === 'string' ? message.bytes.length : sizeInJson(message)
 }
 
 /** Refuses a run whose nodes differ from those that the scenario was built from. */

@@ -6,6 +6,7 @@
 
 import { AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks'
 import { clearImmediate, clearTimeout } from 'node:timers'
+import { withoutDeterminismGuard } from '../simulator/simulation/determinism-guard.ts'
 import { drainMicrotasks } from './microtasks.ts'
 
 /** The owner of running code: a node between one start and the next crash. */
@@ -18,6 +19,15 @@ export interface Owner {
   onResume(activeOwner: this): void
 }
 
+/** The async resources that involve no real event. Node's HTTP parser has the last two. */
+const synchronousTypes = new Set([
+  'PROMISE',
+  'TickObject',
+  'BLOBREADER',
+  'HTTPINCOMINGMESSAGE',
+  'HTTPCLIENTREQUEST',
+])
+
 const ownerKey = Symbol('lightcone.owner')
 type Resource = { [ownerKey]?: Owner }
 
@@ -27,7 +37,9 @@ let currentOwner: Owner | null = null
 let activeOwner: Owner | null = null
 let areLeaksIgnored = false
 const outerOwners: (Owner | null)[] = []
-/** Run when tracking ends, such as to cancel the real timers that nodes have leaked. */
+/** Cancel the real timers that nodes have set. */
+const leakedTimers: (() => void)[] = []
+/** Run when tracking ends. */
 export const cleanups: (() => void)[] = []
 
 export const getCurrentOwner = (): Owner | null => currentOwner
@@ -41,9 +53,9 @@ const hook = createHook({
   init(_id, type, _triggerId, resource) {
     if (currentOwner === null) return
     ;(resource as Resource)[ownerKey] = currentOwner
-    if (type === 'PROMISE' || type === 'TickObject' || resource instanceof AsyncResource) return
-    if (type === 'Timeout') cleanups.push(() => clearTimeout(resource as NodeJS.Timeout))
-    if (type === 'Immediate') cleanups.push(() => clearImmediate(resource as NodeJS.Immediate))
+    if (synchronousTypes.has(type) || resource instanceof AsyncResource) return
+    if (type === 'Timeout') leakedTimers.push(() => clearTimeout(resource as NodeJS.Timeout))
+    if (type === 'Immediate') leakedTimers.push(() => clearImmediate(resource as NodeJS.Immediate))
     if (!areLeaksIgnored) currentOwner.onLeak(type)
   },
   before() {
@@ -76,6 +88,21 @@ export function runAsOwner(owner: Owner, callback: () => void): void {
   }
 }
 
+/** Runs the simulator's own synchronous work in the middle of a node's code. */
+export function runOutsideNodes<Result>(work: () => Result): Result {
+  const owners = [currentOwner, activeOwner] as const
+  currentOwner = activeOwner = null
+  try {
+    return withoutDeterminismGuard(work)
+  } finally {
+    ;[currentOwner, activeOwner] = owners
+  }
+}
+
+export function cancelLeakedTimers(): void {
+  for (const cancel of leakedTimers.splice(0)) cancel()
+}
+
 /** Runs synchronous work that is deterministic, although it creates a native async resource. */
 export function ignoreLeaks<Result>(work: () => Result): Result {
   const wereIgnored = areLeaksIgnored
@@ -102,6 +129,7 @@ export function trackOwners<Result>(work: () => Result): Result {
   } finally {
     for (const cleanup of cleanups) cleanup()
     cleanups.length = 0
+    cancelLeakedTimers()
     hook.disable()
     outerOwners.length = 0
     process.off('unhandledRejection', onUnhandled).off('rejectionHandled', onHandledLate)

@@ -24,6 +24,8 @@ export class RunState {
   refusal: UsageError | null = null
   /** Whether the test body has returned. */
   isFinished = false
+  /** Whether the run only discovers which nodes the body declares, and so has no network. */
+  isDiscovery = false
   /** Whether the run has ended. Code that still runs then has no effect on it. */
   isOver = false
   /** How often code of a run that is over has woken living code of this one. */

@@ -15,6 +15,7 @@ import { checkMicrotaskDrain } from './microtasks.ts'
 import { trackOwners } from './ownership.ts'
 import type { Sim } from './sim-interface.ts'
 import { checkSimulatedOptions, type SimulatedOptions } from './simulated-options.ts'
+import { waitForFetchParser } from './sockets/http.ts'
 import { forgetAsyncAssertions, nameCurrentCall } from './vitest-state.ts'
 
 /** Unaffected by fake timers that a test installs later. */
@@ -72,7 +73,7 @@ export function simulated(
   }
   // Microtasks cannot be drained from within one, so start a new macrotask.
   return new Promise((resolve, reject) => {
-    realSetImmediate(() => {
+    const start = () => {
       try {
         checkMicrotaskDrain()
         installGlobals()
@@ -82,6 +83,7 @@ export function simulated(
       } catch (error) {
         reject(error)
       }
-    })
+    }
+    waitForFetchParser().then(() => realSetImmediate(start), reject)
   })
 }

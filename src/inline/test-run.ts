@@ -16,7 +16,7 @@ import * as is from '../simulator/options/checks.ts'
 import type { DriverControl } from '../simulator/simulation/loop/driver-control.ts'
 import { getNodeLocations } from '../simulator/simulation/scenario/node-locations.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
-import { findCurrentNode, Incarnation } from './incarnation.ts'
+import { findCurrentNode, Incarnation, wakeUpTimer } from './incarnation.ts'
 import { getOwner, ignoreLeaks, runAsOwner } from './ownership.ts'
 import type { RunState } from './run-state.ts'
 import type { NodeHandle, Sim, SimNode } from './sim-interface.ts'
@@ -62,6 +62,7 @@ export class TestRun {
     this.state = state
     this.control = control
     this.scenario = scenario
+    state.isDiscovery = scenario === null
     control.onStateChange(() => this.evaluateWatchers())
   }
 
@@ -114,9 +115,15 @@ export class TestRun {
     this.rejectPendingWaits()
     if (test.continuations!.size === 0) onFinished()
     else {
+      let hasDeadline = false
       // Evaluated from the end of this event on, when the rejections have been handled.
       const check = () => {
-        if (hasWork() && test.eventCount < lastEvent) return false
+        const timeLeft = this.scenario!.until - 1 - test.instance.environment.now
+        if (hasWork() && test.eventCount < lastEvent && timeLeft > 0) {
+          if (!hasDeadline) test.setTimer(wakeUpTimer, timeLeft, () => {})
+          hasDeadline = true
+          return false
+        }
         if (!hasWork() && this.rejectPendingWaits()) test.wake(onFinished)
         else onFinished()
         return true

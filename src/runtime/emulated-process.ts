@@ -202,6 +202,11 @@ export class EmulatedProcess implements JobOwner {
     )
   }
 
+  setSystemTimer(delay: Micros, run: () => void): () => void {
+    const task = this.schedule('system', delay, run)
+    return () => this.tasks.cancel(task)
+  }
+
   /**
    * Like {@link schedule}, but keeps the process alive until the task has run.
    * @param kind The timer name under which the task appears in the trace.

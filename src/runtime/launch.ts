@@ -8,6 +8,7 @@ import type { NodeId } from '../simulator/node/context.ts'
 import type { Outlook } from '../simulator/node/definition.ts'
 import * as is from '../simulator/options/checks.ts'
 import { ProjectImage, precompile, type SourceFile } from './loader/project-image.ts'
+import type { ScheduleCompilation } from './program-hooks.ts'
 
 /** Options for starting a Node.js program on a node. */
 export interface ProgramOptions<State extends object = Record<string, unknown>> {
@@ -127,6 +128,7 @@ export function createLaunchConfig(
   file: string | URL,
   options: ProgramOptions<object>,
   apiFunction: (...args: never[]) => unknown,
+  schedule: ScheduleCompilation = (compile) => compile(),
 ): LaunchConfig {
   if (typeof file !== 'string' && !(file instanceof URL))
     throw new UsageError(
@@ -143,7 +145,7 @@ export function createLaunchConfig(
       image.source(findFile(folder, replacement, `the replacement of ${specifier}`)),
     ]),
   )
-  for (const source of [entry, ...replacements.values()]) precompile(source)
+  for (const source of [entry, ...replacements.values()]) schedule(() => precompile(source))
   const { kind = basename(path).replace(/\.\w+$/, ''), diskLatency = [ms(1), ms(5)] } = options
   return { ...options, kind, diskLatency, image, entry, replacements }
 }

@@ -16,7 +16,7 @@ import { hashProgram } from './loader/program-hash.ts'
 import { taskKinds } from './loop/task-queue.ts'
 import { getProbeReports } from './probe-reports.ts'
 import { type Packet, packetSizes, packetTypes } from './sockets/packets.ts'
-import { getPorts } from './sockets/ports.ts'
+import { getPorts } from './sockets/process-ports.ts'
 
 /**
  * Node.js programs run only in the simulator, where every context is backed by a `NodeInstance`.

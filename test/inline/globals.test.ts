@@ -101,7 +101,6 @@ describe('inside a node', { tags: 'long' }, () => {
       /fs.promises.readFile at globals.test/,
     ],
     ['a synchronous read', () => readFileSync('package.json'), /fs.readFileSync at globals.test/],
-    ['fetch', () => fetch('data:,'), /called fetch/],
     [
       'work on a thread',
       () => crypto.subtle.digest('SHA-256', new Uint8Array(1)),

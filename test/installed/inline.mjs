@@ -2,7 +2,9 @@
 
 import assert from 'node:assert/strict'
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
+import http from 'node:http'
 import { Readable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 
@@ -42,6 +44,13 @@ const failures = [
   [async () => await new Promise(() => {}), /test waits at inline.mjs/],
 ]
 for (const [body, message] of failures) await assert.rejects(simulated(options, body), { message })
+
+await simulated({ seeds: 2 }, async (sim) => {
+  sim.node('web', () => http.createServer((_, response) => response.end('a')).listen(80))
+  assert.equal(await (await fetch('https://web')).text(), 'a')
+  const [response] = await once(http.get('http://web'), 'response')
+  assert.equal(`${await response.toArray()}`, 'a')
+})
 
 await simulated(options, () => process.on('SIGHUP', () => {}))
 assert.equal(process.listenerCount('SIGHUP'), 0)

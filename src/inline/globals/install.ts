@@ -1,5 +1,7 @@
 import { syncBuiltinESMExports } from 'node:module'
 import { wrapRaces } from '../continuations.ts'
+import { wrapHttp } from '../sockets/http.ts'
+import { wrapNet } from '../sockets/net.ts'
 import { wrapAssertions } from './assertions.ts'
 import { wrapClocks } from './clocks.ts'
 import { wrapOutput } from './output.ts'
@@ -16,6 +18,8 @@ export function installGlobals(): void {
   wrapTimers()
   wrapClocks()
   wrapRandomness()
+  wrapNet()
+  wrapHttp()
   wrapRealIo()
   wrapOutput()
   wrapProcessListeners()

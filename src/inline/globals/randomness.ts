@@ -3,6 +3,7 @@
 
 import nodeCrypto from 'node:crypto'
 import type { Incarnation } from '../incarnation.ts'
+import { captureStack } from '../stack-frames.ts'
 import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
 
 type Bytes = ArrayBufferView | ArrayBuffer
@@ -39,6 +40,23 @@ function allowCallback(draw: (node: Incarnation, args: never) => unknown): Virtu
 }
 
 const randomFillSync = (node: Incarnation, args: [Bytes, number?, number?]) => fill(node, ...args)
+
+/** The size of the smallest known pool of masks, that of `ws`. */
+const maskPoolSizeMin = 8_192
+
+/**
+ * WebSocket clients mask frames with bytes from a pool in their module, which outlives a run. Such
+ * a pool gets zeros, so that every run sends the same bytes.
+ */
+function fillUnlessMaskPool(node: Incarnation, args: [Bytes, number?, number?]): Bytes {
+  const [target] = args
+  const isMaskPool =
+    Buffer.isBuffer(target) &&
+    target.length >= maskPoolSizeMin &&
+    /\b(frame|generateMask) \(/.test(captureStack().stack ?? '')
+  return isMaskPool ? target.fill(0) : fill(node, ...args)
+}
+
 const randomBytes = allowCallback((node, [size]: [number]) => fill(node, Buffer.alloc(size)))
 
 function randomInt(node: Incarnation, [first, second]: [number, number?]): number {
@@ -55,7 +73,7 @@ export function wrapRandomness(): void {
   wrapFunctions(nodeCrypto, 'crypto.', {
     randomUUID,
     randomBytes,
-    randomFillSync,
+    randomFillSync: fillUnlessMaskPool,
     randomFill: allowCallback(randomFillSync),
     randomInt: allowCallback(randomInt),
   })

@@ -5,6 +5,7 @@
 import childProcess from 'node:child_process'
 import crypto from 'node:crypto'
 import dgram from 'node:dgram'
+import dns from 'node:dns'
 import fs from 'node:fs'
 import net from 'node:net'
 import zlib from 'node:zlib'
@@ -53,10 +54,23 @@ export function wrapRealIo(): void {
   refuseCalls(fs, 'fs.')
   refuseCalls(fs.promises, 'fs.promises.')
   refuseCalls(childProcess, 'child_process.')
-  refuseCalls(globalThis, '', ['fetch'])
-  refuseCalls(net.Socket.prototype, 'socket.', ['connect'])
-  refuseCalls(net.Server.prototype, 'server.', ['listen'])
   refuseCalls(dgram, 'dgram.', ['createSocket'])
+  refuseCalls(dgram.Socket.prototype, 'dgram.Socket.', ['bind', 'connect', 'send'])
+  for (const owner of [dns, dns.promises, dns.Resolver.prototype, dns.promises.Resolver.prototype])
+    refuseCalls(
+      owner,
+      'dns.',
+      Object.getOwnPropertyNames(owner).filter((name) => /^(resolve|reverse|lookupS)/.test(name)),
+    )
+  // Simulated sockets do not use these two.
+  const refuseRealSocket: VirtualFunction = (node, _, callOriginal, socket: net.Socket) => {
+    if (Reflect.get(socket, '_handle') === null) return callOriginal()
+    throw node.refuse('used a socket from outside the run', 'Create clients inside a node.')
+  }
+  wrapFunctions(net.Socket.prototype, 'socket.', {
+    _writeGeneric: refuseRealSocket,
+    _final: refuseRealSocket,
+  })
   allowCalls(
     zlib,
     'zlib.',

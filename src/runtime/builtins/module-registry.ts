@@ -14,6 +14,7 @@ import { fsPromises } from '../files/fs-promises.ts'
 import type { Volume } from '../files/volume.ts'
 import { Agent, getHttpModule } from '../http/agent.ts'
 import { ClientRequest } from '../http/client-request.ts'
+import { getHttpsModule, HttpsAgent, HttpsServer, requestSecurely } from '../http/https.ts'
 import { IncomingMessage } from '../http/incoming-message.ts'
 import { OutgoingMessage } from '../http/outgoing-message.ts'
 import { HttpServer } from '../http/server.ts'
@@ -29,6 +30,7 @@ import { DatagramSocket } from '../sockets/datagram-socket.ts'
 import { dns, dnsPromises } from '../sockets/dns.ts'
 import { Server } from '../sockets/server.ts'
 import { connect, Socket } from '../sockets/socket.ts'
+import { connectSecurely } from '../sockets/tls.ts'
 import { Blob, File } from '../web/blob.ts'
 import { messageChannels, receiveMessageOnPort } from '../web/message-channels.ts'
 import { installStreamAdapters } from '../web/stream-adapters.ts'
@@ -143,7 +145,15 @@ const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
     pure: /^validate/,
   },
   http2: { advice: USE_PLAINTEXT_ADVICE },
-  https: { overrides: () => ({ Agent }), advice: USE_PLAINTEXT_ADVICE },
+  https: {
+    overrides: () => ({
+      Agent: makeCallable(HttpsAgent),
+      Server: makeCallable(HttpsServer),
+      createServer: createFactory(HttpsServer),
+      request: requestSecurely,
+      get: (...args: unknown[]) => requestSecurely(...args).end(),
+    }),
+  },
   module: {
     overrides: () => ({
       createRequire: (file: string | URL) => getModules().createRequire(String(file)),
@@ -188,7 +198,11 @@ const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
   'timers/promises': { overrides: () => timerPromises },
   tls: {
     // Servers with optional TLS create a context at startup, whether or not they ever use it.
-    overrides: () => ({ TLSSocket, createSecureContext: () => ({ context: {} }) }),
+    overrides: () => ({
+      TLSSocket,
+      connect: (...args: unknown[]) => connectSecurely(connect, args),
+      createSecureContext: () => ({ context: {} }),
+    }),
     advice: USE_PLAINTEXT_ADVICE,
   },
   tty: { overrides: () => ({ isatty: () => false }), advice: 'there is no terminal' },
@@ -326,6 +340,7 @@ const CUSTOM_BUILTINS: Record<string, (name: string) => unknown> = {
   events: () => EventEmitter,
   fs: withPromises,
   http: (name) => Object.assign(getHttpModule(), instantiate(name, { METHODS: [...METHODS] })),
+  https: (name) => Object.assign(getHttpsModule(), instantiate(name)),
   'lightcone/probe': () => ({ ...probe }),
   module(name) {
     const { Module: _, ...members } = instantiate(name)

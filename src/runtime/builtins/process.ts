@@ -205,6 +205,10 @@ export const os = {
   userInfo: () => ({ uid: UID, gid: UID, username: 'node', homedir: home, shell: null }),
   networkInterfaces: () => ({
     lo: describeInterface(loopback, '255.0.0.0', 8),
-    eth0: describeInterface(getNodeAddress(currentProcess().host.id), '255.255.0.0', 16),
+    eth0: describeInterface(
+      getNodeAddress(currentProcess().host, currentProcess().host.id),
+      '255.255.0.0',
+      16,
+    ),
   }),
 }

@@ -57,7 +57,8 @@ export class Agent extends EventEmitter {
   maxFreeSockets: number
   scheduling: 'fifo' | 'lifo'
   totalSocketCount = 0
-  declare defaultPort: number
+  defaultPort = 80
+  protocol = 'http:'
   readonly #pools = new Map<string, Pool>()
 
   constructor(options?: AgentOptions) {
@@ -69,7 +70,6 @@ export class Agent extends EventEmitter {
     this.maxTotalSockets = options?.maxTotalSockets || Number.POSITIVE_INFINITY
     this.maxFreeSockets = options?.maxFreeSockets || 256
     this.scheduling = options?.scheduling ?? 'lifo'
-    Object.assign(this, { defaultPort: 80, protocol: 'http:' })
   }
 
   get sockets(): object {

@@ -24,6 +24,8 @@ interface RequestOptions extends Destination {
   readonly headers?: HeadersInput
   readonly auth?: string
   readonly agent?: Agent | false
+  /** Set by `https`. */
+  readonly _defaultAgent?: Agent | undefined
   readonly setHost?: boolean
   readonly createConnection?: (options: Destination, callback: SocketCallback) => Socket | undefined
 }
@@ -40,7 +42,7 @@ const normalizeMethod = memoize((method) => {
   )
 })
 
-function normalizeOptions(first: unknown, second: unknown): RequestOptions {
+export function normalizeOptions(first: unknown, second: unknown): RequestOptions {
   if (typeof first === 'string') return Object.assign({}, parseUrlOptions(first) as object, second)
   return first instanceof URL
     ? Object.assign(urlToHttpOptions(first) as object, second)
@@ -57,7 +59,7 @@ const socketUnsubscribers = new WeakMap<Socket, () => void>()
 export class ClientRequest extends OutgoingMessage {
   readonly method: string
   readonly host: string
-  readonly protocol = 'http:'
+  readonly protocol: string
   readonly agent: Agent | undefined
   path: string
   res: IncomingMessage | null = null
@@ -74,10 +76,12 @@ export class ClientRequest extends OutgoingMessage {
     super()
     const options = normalizeOptions(first, second)
     const { protocol, agent, signal, createConnection } = options
-    if (protocol && protocol !== 'http:')
+    const defaultAgent = options._defaultAgent ?? getHttpModule().globalAgent
+    this.protocol = options._defaultAgent ? 'https:' : 'http:'
+    if (protocol && protocol !== this.protocol && protocol !== (agent || undefined)?.protocol)
       throw createCodedError(
         'ERR_INVALID_PROTOCOL',
-        `Protocol "${protocol}" not supported. Expected "http:"`,
+        `Protocol "${protocol}" not supported. Expected "${this.protocol}"`,
         TypeError,
       )
     const callback = third ?? second ?? first
@@ -96,8 +100,8 @@ export class ClientRequest extends OutgoingMessage {
     this.#parser = new HttpParser(this.method, options.maxHeaderSize)
     this.agent =
       agent === false
-        ? new Agent()
-        : (agent ?? (createConnection ? undefined : getHttpModule().globalAgent))
+        ? new (options._defaultAgent ? (defaultAgent.constructor as typeof Agent) : Agent)()
+        : (agent ?? (createConnection ? undefined : defaultAgent))
     this.shouldKeepAlive =
       this.agent !== undefined && (this.agent.keepAlive || Number.isFinite(this.agent.maxSockets))
     const defaultPort = options.defaultPort || this.agent?.defaultPort || 80

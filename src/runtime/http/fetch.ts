@@ -24,12 +24,13 @@ import {
   Response,
   takeContent,
 } from './fetch-messages.ts'
+import { HttpsAgent } from './https.ts'
 import type { IncomingMessage } from './incoming-message.ts'
 import { hasNoBody } from './parser.ts'
 
-const getFetchAgent = perProcess(
-  () => new Agent({ keepAlive: true, keepAliveMsecs: 60_000, timeout: 4_000 }),
-)
+const agentOptions = { keepAlive: true, keepAliveMsecs: 60_000, timeout: 4_000 }
+const getFetchAgent = perProcess(() => new Agent(agentOptions))
+const getSecureFetchAgent = perProcess(() => new HttpsAgent(agentOptions))
 const MAX_REDIRECTS = 20
 const REDIRECT_STATUSES = new Set([301, 302, 303, 307, 308])
 
@@ -147,14 +148,14 @@ function sendRequest(
   { onResponse, onError }: ResponseListener,
 ): void {
   const { url, signal } = getRequestInternals(request)
-  if (url.protocol !== 'http:')
+  if (!/^https?:$/.test(url.protocol))
     currentProcess().abortUnsupported(`fetch('${url}')`, 'send the request to a node over http://')
   const outgoing = new ClientRequest({
     host: url.hostname,
     port: url.port,
     path: url.pathname + url.search,
     method: request.method,
-    agent: getFetchAgent(),
+    agent: url.protocol === 'https:' ? getSecureFetchAgent() : getFetchAgent(),
     timeout: HEADERS_TIMEOUT_MS,
   })
   for (const [name, value] of getHeaderPairs(request))

@@ -2,25 +2,23 @@
 
 import { isIP } from 'node:net'
 import type { NodeId } from '../../simulator/node/context.ts'
-import { currentProcess } from '../emulated-process.ts'
+import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
 import { createCodedError } from '../system-error.ts'
 
 export const loopback = '127.0.0.1'
 
 /** Returns a node's IP address. Nodes are numbered from 10.0.0.1 in the run's order. */
-export function getNodeAddress(node: NodeId): string {
-  const number = currentProcess().host.environment.nodes.indexOf(node) + 1
+export function getNodeAddress({ environment }: NodeInstance, node: NodeId): string {
+  const number = environment.nodes.indexOf(node) + 1
   return `10.0.${number >> 8}.${number & 255}`
 }
 
 /** Resolves a host name to an address; `null` if it is unknown. */
-export function resolveHostname(name: string): string | null {
+export function resolveHostname(host: NodeInstance, name: string): string | null {
   if (name === 'localhost' || name === '') return loopback
   // URLs lower-case their host names.
-  const node = currentProcess().host.environment.nodes.find(
-    (id) => id.toLowerCase() === name.toLowerCase(),
-  )
-  if (node !== undefined) return getNodeAddress(node)
+  const node = host.environment.nodes.find((id) => id.toLowerCase() === name.toLowerCase())
+  if (node !== undefined) return getNodeAddress(host, node)
   return isIP(name) === 0 ? null : name
 }
 
@@ -28,8 +26,8 @@ export function isLoopback(address: string): boolean {
   return address.startsWith('127.') || address === '::1'
 }
 
-export function findNodeByAddress(address: string): NodeId | undefined {
-  const { id, environment } = currentProcess().host
+export function findNodeByAddress(host: NodeInstance, address: string): NodeId | undefined {
+  const { id, environment } = host
   if (isLoopback(address) || address === '0.0.0.0' || address === '::') return id
   const [, high, low] = /^10\.0\.(\d+)\.(\d+)$/.exec(address) ?? []
   return environment.nodes[Number(high) * 256 + Number(low) - 1]

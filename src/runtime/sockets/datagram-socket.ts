@@ -4,7 +4,8 @@ import { nextTick } from '../loop/jobs.ts'
 import { createCodedError, createSocketError } from '../system-error.ts'
 import { findNodeByAddress, parsePort, resolveHostname } from './addresses.ts'
 import { toBuffer } from './packets.ts'
-import { getPorts, type SocketAddress } from './ports.ts'
+import type { SocketAddress } from './ports.ts'
+import { getPorts } from './process-ports.ts'
 import { parseSocketArgs } from './socket-options.ts'
 
 type Data = string | Uint8Array
@@ -47,7 +48,9 @@ export class DatagramSocket extends EventEmitter {
         const remote = this.#remote
         if (
           remote === null ||
-          (remote.port === port && findNodeByAddress(remote.address) === findNodeByAddress(address))
+          (remote.port === port &&
+            findNodeByAddress(currentProcess().host, remote.address) ===
+              findNodeByAddress(currentProcess().host, address))
         )
           this.emit('message', bytes, { address, family: 'IPv4', port, size: bytes.length })
       },
@@ -64,7 +67,10 @@ export class DatagramSocket extends EventEmitter {
     if (this.#remote !== null)
       throw createCodedError('ERR_SOCKET_DGRAM_IS_CONNECTED', 'Already connected')
     if (this.#localAddress === null) this.bind()
-    this.#remote = { address: resolveHostname(host) ?? host, port: parsePort(port) }
+    this.#remote = {
+      address: resolveHostname(currentProcess().host, host) ?? host,
+      port: parsePort(port),
+    }
     if (callback) this.once('connect', callback)
     nextTick(() => this.emit('connect'))
   }
@@ -133,7 +139,7 @@ export class DatagramSocket extends EventEmitter {
 
   #transmit(bytes: Buffer, port: number, hostname: string): Error | null {
     if (this.#localAddress === null) this.bind()
-    const address = resolveHostname(hostname)
+    const address = resolveHostname(currentProcess().host, hostname)
     if (address === null) return createSocketError('ENOTFOUND', 'getaddrinfo', { hostname })
     if (bytes.length > MAX_DATAGRAM_BYTES)
       return createSocketError('EMSGSIZE', 'send', { address, port })
@@ -145,7 +151,7 @@ export class DatagramSocket extends EventEmitter {
     } as const
     for (const node of address.endsWith('.255.255')
       ? currentProcess().host.environment.nodes
-      : [findNodeByAddress(address)])
+      : [findNodeByAddress(currentProcess().host, address)])
       if (node !== undefined) getPorts().sendDatagram(node, packet)
     return null
   }

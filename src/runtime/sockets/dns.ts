@@ -17,7 +17,7 @@ function defineQuery(
 ) {
   return (hostname: string, ...rest: unknown[]): void => {
     const callback = rest.pop() as Callback
-    const address = resolveHostname(hostname)
+    const address = resolveHostname(currentProcess().host, hostname)
     const found = address === null ? null : getRecord(address, Object(rest[0]))
     // A request is pending I/O: it keeps the process alive, and completes after a delay in µs.
     currentProcess().scheduleRequest('system', QUERY_LATENCY, () =>
@@ -38,9 +38,10 @@ const queries = {
   resolve: (hostname: string, ...rest: unknown[]) =>
     rest.length > 1 && rest[0] !== 'A' ? rejectUnsupportedRecord() : resolve4(hostname, ...rest),
   resolve6: defineQuery('queryAaaa', () => null),
-  reverse: defineQuery('getHostByAddr', (address) =>
-    findNodeByAddress(address) === undefined ? null : [findNodeByAddress(address)],
-  ),
+  reverse: defineQuery('getHostByAddr', (address) => {
+    const node = findNodeByAddress(currentProcess().host, address)
+    return node === undefined ? null : [node]
+  }),
 }
 
 const rejectUnsupportedRecord = unsupported(

@@ -1,8 +1,8 @@
+import type { Random } from '../../simulator/kernel/random.ts'
 import { type Micros, seconds } from '../../simulator/kernel/time.ts'
-import { currentProcess, HandleRef, perProcess } from '../emulated-process.ts'
-import type { Task } from '../loop/task-queue.ts'
 import { createSocketError, type ErrorCode } from '../system-error.ts'
 import { type Packet, segmentSize, windowSize } from './packets.ts'
+import type { SocketHost } from './socket-host.ts'
 
 /** Delivers packets to the peer exactly once and in order. */
 export interface Wire {
@@ -19,31 +19,39 @@ export interface EndpointListener {
   failed(code: ErrorCode): void
 }
 
+/** Linux's default keep-alive time. */
+export const defaultKeepAlive = seconds(7_200)
+
 const CONNECT_PROBE_INTERVAL = seconds(1)
 
 /** Under the fault `rechunked-tcp`, one read in this many returns only a part of the data. */
 const SPLIT_READ_ONE_IN = 3
 
+const splitRandoms = new WeakMap<SocketHost, Random>()
+
 /** A separate random stream, so that the fault does not shift the program's own random numbers. */
-const getSplitRandom = perProcess(({ host, pid }) =>
-  host.environment.random(`tcp/${host.id}/${pid}`),
-)
+function getSplitRandom(owner: SocketHost): Random {
+  const { host, pid } = owner
+  if (!splitRandoms.has(owner))
+    splitRandoms.set(owner, host.environment.random(`tcp/${host.id}/${pid}`))
+  return splitRandoms.get(owner)!
+}
 
 /** The kernel's side of one end of a TCP connection: flow control, keep-alive and half-close. */
 export class Endpoint {
   listener!: EndpointListener
   isEstablished = false
-  private readonly owner = currentProcess()
+  private readonly owner: SocketHost
   /** The async context in which the connection was opened. Its callbacks run in it. */
-  readonly context = this.owner.jobs.context
+  readonly context: SocketHost['jobs']['context']
   private readonly wire: Wire
   private outbox = ''
   /** The remaining send window, in bytes. */
   private credit = windowSize
   /** Called once all written data has fitted into the peer's window. */
   private onWritten: ((error?: Error) => void) | null = null
-  /** Keeps the process alive while a write waits for the window. */
-  private readonly writeHandleRef = new HandleRef()
+  /** A write that waits for the window keeps the process alive. */
+  private isWriteBlocked = false
   /** Received chunks that are not yet read; `null` marks the end of the stream. */
   private readonly inbox: (string | null)[] = []
   private isReading = true
@@ -55,11 +63,13 @@ export class Endpoint {
   /** Becomes `reset` after the first write to a closed peer, which would respond with RST. */
   private peer: 'open' | 'closed' | 'reset' = 'open'
   private isClosed = false
-  private keepAliveTask: Task | null = null
+  private cancelKeepAlive: (() => void) | null = null
   private keepAliveInterval: Micros | null = null
   private hasSentKeepAlive = false
 
-  constructor(wire: Wire) {
+  constructor(owner: SocketHost, wire: Wire) {
+    this.owner = owner
+    this.context = owner.jobs.context
     this.wire = wire
   }
 
@@ -98,7 +108,7 @@ export class Endpoint {
     else {
       this.enqueue(bytes)
       this.onWritten = done
-      this.writeHandleRef.setActive(true)
+      this.setWriteBlocked(true)
     }
   }
 
@@ -138,11 +148,11 @@ export class Endpoint {
   /** Sets the keep-alive interval in µs; `null` disables it. */
   keepAlive(interval: Micros | null): void {
     this.keepAliveInterval = interval
-    this.owner.tasks.cancel(this.keepAliveTask)
+    this.cancelKeepAlive?.()
     // A connecting endpoint always probes, because the peer may have given up sending its ACCEPT.
     const delay = this.isEstablished ? interval : CONNECT_PROBE_INTERVAL
     if (delay === null || this.peer !== 'open' || this.isClosed) return
-    this.keepAliveTask = this.owner.schedule('system', delay, () => {
+    this.cancelKeepAlive = this.owner.setSystemTimer(delay, () => {
       this.hasSentKeepAlive = true
       this.wire.send({ type: 'KEEPALIVE' })
       this.keepAlive(interval)
@@ -154,15 +164,21 @@ export class Endpoint {
     if (this.isClosed) return
     this.flush()
     this.isClosed = true
-    this.writeHandleRef.setActive(false)
+    this.setWriteBlocked(false)
     this.keepAlive(null)
     if (sendsReset && this.peer === 'open') this.wire.send({ type: 'RST' })
     this.wire.close()
     if (!this.owner.hasExited) this.onWritten?.(createSocketError('ECANCELED', 'write'))
   }
 
+  private setWriteBlocked(isBlocked: boolean): void {
+    this.owner.refCount += Number(isBlocked) - Number(this.isWriteBlocked)
+    this.isWriteBlocked = isBlocked
+  }
+
   private enqueue(bytes: string): void {
-    const { pendingFlushes, describer } = currentProcess()
+    const { pendingFlushes, describer, hasExited } = this.owner
+    if (hasExited) return
     describer?.sockets.noteWrite(this.wire.connection)
     if (this.outbox === '') pendingFlushes.push(this)
     this.outbox += bytes
@@ -174,7 +190,7 @@ export class Endpoint {
     const { onWritten } = this
     if (this.outbox !== '') return
     this.onWritten = null
-    this.writeHandleRef.setActive(false)
+    this.setWriteBlocked(false)
     onWritten?.()
   }
 

@@ -6,7 +6,12 @@ import type { Sizes } from '../../simulator/node/sizes.ts'
  * source port, and `read` the number of bytes consumed, by which the sender's window grows.
  */
 export type Packet =
-  | { readonly type: 'SYN'; readonly port: number | string; readonly from: number }
+  | {
+      readonly type: 'SYN'
+      readonly port: number | string
+      readonly from: number
+      readonly isSecure?: boolean
+    }
   | { readonly type: 'ACCEPT' }
   | { readonly type: 'DATA'; readonly bytes: string }
   | { readonly type: 'WINDOW'; readonly read: number }

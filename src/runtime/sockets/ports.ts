@@ -1,5 +1,4 @@
 import type { Connection, NodeId } from '../../simulator/node/context.ts'
-import { currentProcess, type EmulatedProcess, perProcess } from '../emulated-process.ts'
 import { createSocketError } from '../system-error.ts'
 import {
   findNodeByAddress,
@@ -10,6 +9,7 @@ import {
 } from './addresses.ts'
 import { Endpoint, type Wire } from './endpoint.ts'
 import { fromLatin1, type Packet } from './packets.ts'
+import type { SocketHost } from './socket-host.ts'
 
 /** A socket's address. For a Unix socket, `port` is its path. */
 export interface SocketAddress {
@@ -26,7 +26,12 @@ class Bindings<Incoming> {
     SocketAddress['port'],
     { address: string; handler(incoming: Incoming, from: SocketAddress): void }
   >()
+  private readonly owner: SocketHost
   private ephemeralCount = 0
+
+  constructor(owner: SocketHost) {
+    this.owner = owner
+  }
 
   /** Returns a free port from Linux's ephemeral range. */
   allocatePort(): number {
@@ -40,13 +45,13 @@ class Bindings<Incoming> {
     requestedPort: SocketAddress['port'],
     handler: (incoming: Incoming, from: SocketAddress) => void,
   ): SocketAddress | Error {
-    const address = resolveHostname(name)
+    const address = resolveHostname(this.owner.host, name)
     if (address === null) return createSocketError('ENOTFOUND', 'getaddrinfo', { hostname: name })
     const socketAddress = {
       address,
       port: requestedPort === 0 ? this.allocatePort() : requestedPort,
     }
-    if (findNodeByAddress(address) !== currentProcess().host.id)
+    if (findNodeByAddress(this.owner.host, address) !== this.owner.host.id)
       return createSocketError('EADDRNOTAVAIL', syscall, socketAddress)
     if (this.bound.has(socketAddress.port))
       return createSocketError('EADDRINUSE', syscall, socketAddress)
@@ -71,22 +76,24 @@ class Bindings<Incoming> {
 }
 
 /** Maps a process's sockets onto its node's connections and messages. */
-class Ports {
-  readonly tcp = new Bindings<Endpoint>()
-  readonly udp = new Bindings<Buffer>()
+export class Ports {
+  readonly tcp: Bindings<Endpoint>
+  readonly udp: Bindings<Buffer>
   private readonly endpoints = new Map<Connection, Endpoint>()
-  private readonly owner: EmulatedProcess
+  private readonly owner: SocketHost
   private loopbackCount = 0
 
-  constructor(owner: EmulatedProcess) {
+  constructor(owner: SocketHost) {
+    this.tcp = new Bindings(owner)
+    this.udp = new Bindings(owner)
     this.owner = owner
   }
 
-  connect(node: NodeId, port: SocketAddress['port'], from: number): Endpoint {
+  connect(node: NodeId, port: SocketAddress['port'], from: number, isSecure = false): Endpoint {
     const { ctx, id } = this.owner.host
     const connection = node === id ? `${++this.loopbackCount}` : ctx.connect(node)
     const wire = this.createWire(node, connection)
-    wire.send({ type: 'SYN', port, from })
+    wire.send({ type: 'SYN', port, from, ...(isSecure && { isSecure }) })
     return this.open(connection, wire)
   }
 
@@ -112,22 +119,25 @@ class Ports {
       return
     }
     const from = {
-      address: node === this.owner.host.id ? loopback : getNodeAddress(node),
+      address: node === this.owner.host.id ? loopback : getNodeAddress(this.owner.host, node),
       port: packet.from,
     }
     if (packet.type === 'UDP')
       this.udp.findHandler(packet.port, from)?.(fromLatin1(packet.bytes), from)
     else if (endpoint === undefined && connection !== '')
-      this.accept(this.createWire(node, connection), connection, packet.port, from)
+      this.accept(this.createWire(node, connection), connection, packet, from)
   }
 
   private accept(
     wire: Wire,
     connection: Connection,
-    port: SocketAddress['port'],
+    { port, isSecure }: Packet & { readonly type: 'SYN' },
     from: SocketAddress,
   ): void {
-    const handler = this.tcp.findHandler(port, from)
+    // As behind a proxy that terminates TLS, `https://name` also reaches a server on port 80.
+    const handler =
+      this.tcp.findHandler(port, from) ??
+      (isSecure && port === 443 ? this.tcp.findHandler(80, from) : undefined)
     if (handler === undefined) {
       this.owner.describer?.sockets.noteRefused(connection)
       wire.close()
@@ -140,7 +150,7 @@ class Ports {
   }
 
   private open(connection: Connection, wire: Wire): Endpoint {
-    const endpoint = new Endpoint(wire)
+    const endpoint = new Endpoint(this.owner, wire)
     this.endpoints.set(connection, endpoint)
     return endpoint
   }
@@ -167,5 +177,3 @@ class Ports {
     return { connection, send, close }
   }
 }
-
-export const getPorts = perProcess((owner) => new Ports(owner))

@@ -15,6 +15,8 @@ export interface SocketOptions extends DuplexOptions {
   readonly localPort?: number | undefined
   readonly lookup?: LookupFunction | undefined
   readonly onread?: OnRead
+  /** Set by `tls.connect`. */
+  readonly isSecure?: boolean
   readonly timeout?: number | undefined
   readonly keepAlive?: boolean | undefined
   readonly keepAliveInitialDelay?: number | undefined

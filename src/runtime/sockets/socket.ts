@@ -13,17 +13,16 @@ import {
   parsePort,
   resolveHostname,
 } from './addresses.ts'
-import type { Endpoint } from './endpoint.ts'
+import { defaultKeepAlive, type Endpoint } from './endpoint.ts'
 import { fromLatin1, toLatin1 } from './packets.ts'
-import { getPorts, type SocketAddress } from './ports.ts'
+import type { SocketAddress } from './ports.ts'
+import { getPorts } from './process-ports.ts'
 import { parseSocketArgs, readIntoBuffer, type SocketOptions } from './socket-options.ts'
 
 type Done = (error?: Error | null) => void
 
 type WritableState = Readonly<Record<'length' | 'corked' | 'highWaterMark', number>>
 
-/** Linux's default keep-alive time. */
-const DEFAULT_KEEP_ALIVE_MS = 7_200_000
 /** Virtual time until an unknown host or unusable address is reported, in µs. */
 const CONNECT_FAILURE_LATENCY = 1_000
 
@@ -130,7 +129,7 @@ export class Socket extends stream.Duplex {
       if (error) this.destroy(error)
       else if (this.connecting) this.#dial({ address: first, port }, options)
     }
-    const address = resolveHostname(hostname)
+    const address = resolveHostname(currentProcess().host, hostname)
     if (options.path || isIP(hostname) !== 0) this.#dial({ address: address!, port }, options)
     else if (options.lookup) options.lookup(hostname, { all: true }, onLookup)
     else if (address !== null) jobs.ticks.push(() => onLookup(null, address), undefined)
@@ -153,9 +152,7 @@ export class Socket extends stream.Duplex {
 
   setKeepAlive(isOn = false, delay = 0): this {
     // The operating system rounds the delay down to whole seconds.
-    this.#keepAlive = isOn
-      ? (Math.floor(delay / 1_000) * 1_000 || DEFAULT_KEEP_ALIVE_MS) * 1_000
-      : null
+    this.#keepAlive = isOn ? Math.floor(delay / 1_000) * 1_000_000 || defaultKeepAlive : null
     this.#endpoint?.keepAlive(this.#keepAlive)
     return this
   }
@@ -230,18 +227,21 @@ export class Socket extends stream.Duplex {
     timers.setImmediate(() => this.emit('close', Boolean(error)))
   }
 
-  #dial(remote: SocketAddress, { localPort, localAddress }: SocketOptions): void {
+  #dial(remote: SocketAddress, { localPort, localAddress, isSecure }: SocketOptions): void {
     const owner = this.#owner
-    const node = findNodeByAddress(remote.address)
+    const node = findNodeByAddress(currentProcess().host, remote.address)
     // A request is pending I/O: it keeps the process alive, and completes after a delay in µs.
     const fail = (error: Error) =>
       owner.scheduleRequest('system', CONNECT_FAILURE_LATENCY, () => this.destroy(error))
     if (node === undefined) fail(createSocketError('EHOSTUNREACH', 'connect', { ...remote }))
-    else if (localAddress && findNodeByAddress(localAddress) !== owner.host.id)
+    else if (
+      localAddress &&
+      findNodeByAddress(currentProcess().host, localAddress) !== owner.host.id
+    )
       fail(createSocketError('EADDRNOTAVAIL', 'bind', { address: localAddress }))
     else {
       const from = localPort || getPorts().tcp.allocatePort()
-      this.#attach(getPorts().connect(node, remote.port, from), from, remote)
+      this.#attach(getPorts().connect(node, remote.port, from, isSecure), from, remote)
     }
   }
 
@@ -286,7 +286,7 @@ export class Socket extends stream.Duplex {
     this.#handleRef.setActive(true)
     this.localAddress = isLoopback(remote.address)
       ? loopback
-      : getNodeAddress(currentProcess().host.id)
+      : getNodeAddress(currentProcess().host, currentProcess().host.id)
     this.localPort = port
     this.localFamily = 'IPv4'
     endpoint.keepAlive(this.#keepAlive)

@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto'
 import { randomBytes } from '../crypto/random.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { ClientRequest } from '../http/client-request.ts'
+import { HttpsAgent } from '../http/https.ts'
 import type { IncomingMessage } from '../http/incoming-message.ts'
 import { toBuffer } from '../sockets/packets.ts'
 import type { Socket } from '../sockets/socket.ts'
@@ -84,8 +85,6 @@ export class WebSocket extends EventTarget {
     if (!URL.canParse(String(address)) || !/^(ws|http)s?:/i.test(String(address)))
       throw new DOMException(`Expected a ws: or wss: URL, got ${address}`, 'SyntaxError')
     const url = new URL(String(address).replace(/^http/i, 'ws'))
-    if (url.protocol === 'wss:')
-      currentProcess().abortUnsupported(`WebSocket('${url}')`, 'connect to a node over ws://')
     this.url = url.href
     const { protocols = [], headers = {} } =
       typeof options === 'string' || Array.isArray(options) ? { protocols: options } : options
@@ -94,7 +93,7 @@ export class WebSocket extends EventTarget {
       host: url.hostname,
       port: url.port,
       path: url.pathname + url.search,
-      agent: false,
+      agent: url.protocol === 'wss:' && new HttpsAgent(),
       headers: {
         ...headers,
         connection: 'upgrade',

@@ -1,0 +1,136 @@
+// Keeps the module state of Node's own `http` and `fetch` from joining nodes and runs.
+
+import type { Agent, OutgoingMessage } from 'node:http'
+import { Duplex } from 'node:stream'
+import { libraryRequire } from '../../compiler/files.ts'
+import { type VirtualFunction, wrapFunctions, wrapGetter } from '../globals/wrappers.ts'
+import type { Incarnation } from '../incarnation.ts'
+import { readPrivateField } from './node-network.ts'
+
+/** An `import` would also evaluate the module's lazy exports, and so load `fetch`. */
+const http = libraryRequire('node:http') as typeof import('node:http')
+
+/** Node.js caches the Date header, from the real clock and with an internal timer. */
+const storeHeader: VirtualFunction = (
+  _node,
+  _args,
+  callOriginal,
+  message: OutgoingMessage & { _header: string },
+) => {
+  const { sendDate } = message
+  message.sendDate = false
+  callOriginal()
+  message.sendDate = sendDate
+  if (sendDate && !/\r\ndate:/i.test(message._header))
+    message._header = message._header.replace('\r\n', `\r\nDate: ${new Date().toUTCString()}\r\n`)
+}
+
+const poolTags = new WeakMap<Incarnation, { readonly tag: string; readonly agents: Set<Agent> }>()
+let poolTagCount = 0
+
+/** A shared agent, such as `http.globalAgent`, gets separate pools for each incarnation. */
+const getPoolName: VirtualFunction = (node, _args, callOriginal, agent: Agent) => {
+  if (!poolTags.has(node)) poolTags.set(node, { tag: `<${++poolTagCount}>`, agents: new Set() })
+  const { tag, agents } = poolTags.get(node)!
+  if (!agents.has(agent)) node.run.cleanups.push(() => removePools(agent, tag))
+  agents.add(agent)
+  return `${callOriginal()}${tag}`
+}
+
+function removePools(agent: Agent & { totalSocketCount?: number }, tag: string): void {
+  for (const pools of [agent.sockets, agent.freeSockets, agent.requests])
+    for (const name of Object.keys(pools).filter((it) => it.includes(tag))) {
+      if (pools !== agent.requests) agent.totalSocketCount! -= pools[name]!.length
+      Reflect.deleteProperty(pools, name)
+    }
+}
+
+/** The connection pool behind `fetch` and `WebSocket`, from the `undici` inside Node.js. */
+interface Dispatcher {
+  readonly constructor: new (options: object) => Dispatcher
+  dispatch(...args: unknown[]): unknown
+}
+
+const dispatchers = new WeakMap<Incarnation, Map<Dispatcher, Dispatcher>>()
+
+/** These timeouts share one timer among all nodes and runs. */
+const noTimeouts = { headersTimeout: 0, bodyTimeout: 0, connectTimeout: 0 }
+
+const dispatch: VirtualFunction = (node, args: unknown[], _, shared: Dispatcher) => {
+  const own = dispatchers.get(node) ?? new Map<Dispatcher, Dispatcher>()
+  dispatchers.set(node, own)
+  const options = readPrivateField(shared, 'options') as object
+  if (!own.has(shared)) own.set(shared, new shared.constructor({ ...options, ...noTimeouts }))
+  // When this buffer is full, Node.js sets a real timer.
+  performance.clearResourceTimings()
+  performance.setResourceTimingBufferSize(1_000_000)
+  return own.get(shared)!.dispatch(...args)
+}
+
+/** Empty until something has loaded `fetch`. Mocks and proxies are left as they are. */
+function listGlobalDispatchers(): Dispatcher[] {
+  return [1, 2]
+    .map((version) => Reflect.get(globalThis, Symbol.for(`undici.globalDispatcher.${version}`)))
+    .filter((dispatcher) => dispatcher?.constructor.name === 'Agent')
+}
+
+function wrapDispatchers(): void {
+  for (const shared of listGlobalDispatchers()) wrapFunctions(shared, 'dispatcher.', { dispatch })
+}
+
+let isParserReady = false
+
+/**
+ * `fetch` compiles its parser in the background, which cannot finish during a run. If that has
+ * begun, waits for it with a request on a stream in memory.
+ */
+export async function waitForFetchParser(): Promise<void> {
+  const [shared] = listGlobalDispatchers()
+  if (shared === undefined || isParserReady) return
+  await new Promise((resolve) => {
+    const stream = new Duplex({ read() {}, write: resolve })
+    const connect = (_: unknown, done: (error: null, socket: Duplex) => void) =>
+      Promise.resolve().then(() => done(null, stream))
+    const dispatcher = new shared.constructor({ ...noTimeouts, connect })
+    const request = { origin: 'http://memory.invalid', path: '/', method: 'GET' }
+    ;(dispatcher as Dispatcher & { request(options: object): Promise<unknown> })
+      .request(request)
+      .catch(resolve)
+  })
+  isParserReady = true
+}
+
+/** Compiles WebAssembly, such as the parser of `fetch`, without another thread. */
+function wrapWebAssembly(): void {
+  const { WebAssembly: wasm } = globalThis as unknown as {
+    WebAssembly?: Record<'Module' | 'Instance', new (...args: unknown[]) => object>
+  }
+  if (wasm === undefined) return
+  wrapFunctions(wasm, 'WebAssembly.', {
+    compile: async (_, [bytes]: unknown[]) => new wasm.Module(bytes),
+    async instantiate(_, [source, imports]: unknown[]) {
+      if (source instanceof wasm.Module) return new wasm.Instance(source, imports)
+      const module = new wasm.Module(source)
+      return { module, instance: new wasm.Instance(module, imports) }
+    },
+  })
+}
+
+export function wrapHttp(): void {
+  wrapFunctions(http.OutgoingMessage.prototype, 'message.', { _storeHeader: storeHeader })
+  wrapFunctions(http.Agent.prototype, 'agent.', { getName: getPoolName })
+  wrapWebAssembly()
+  wrapDispatchers()
+  // The first use of either loads `undici`, and creates its dispatcher.
+  wrapGetter(globalThis, 'WebSocket', (_, original) => {
+    wrapDispatchers()
+    return original
+  })
+  wrapFunctions(globalThis, '', {
+    fetch(_node, _args, callOriginal) {
+      Reflect.get(globalThis, 'Response')
+      wrapDispatchers()
+      return callOriginal()
+    },
+  })
+}

@@ -1,0 +1,172 @@
+// Connects Node's own `net`, `tls` and `dns` to the simulated network. A host is a node's name.
+
+import dns from 'node:dns'
+import net, { type Server, type Socket } from 'node:net'
+import { libraryRequire } from '../../compiler/files.ts'
+import { findNodeByAddress, parsePort, resolveHostname } from '../../runtime/sockets/addresses.ts'
+import type { Endpoint } from '../../runtime/sockets/endpoint.ts'
+import type { SocketAddress } from '../../runtime/sockets/ports.ts'
+import { parseSocketArgs, readIntoBuffer } from '../../runtime/sockets/socket-options.ts'
+import { connectSecurely, markSecure } from '../../runtime/sockets/tls.ts'
+import { createCodedError, createSocketError } from '../../runtime/system-error.ts'
+import { ms } from '../../simulator/kernel/time.ts'
+import { type VirtualFunction, wrapFunctions } from '../globals/wrappers.ts'
+import { type Incarnation, importOrderAdvice } from '../incarnation.ts'
+import { ignoreLeaks } from '../ownership.ts'
+import { getPorts } from './node-network.ts'
+import { createAddressGetter, idleTimers, SocketHandle } from './socket-handle.ts'
+
+/** An `import` would also evaluate the module's lazy exports. */
+const tls = libraryRequire('node:tls') as typeof import('node:tls')
+
+/** Virtual time until a name is resolved, or an unusable address is reported. */
+const lookupLatency = ms(1)
+
+type LookupCallback = (error: Error | null, ...results: unknown[]) => void
+
+function lookUp(node: Incarnation, hostname: string, options: unknown, done: LookupCallback): void {
+  if (node.run.isDiscovery) return
+  const address = resolveHostname(node.instance, hostname)
+  const found = { address, family: net.isIP(address ?? '') }
+  node.setTimer('socket', lookupLatency, () => {
+    if (address === null) done(createSocketError('ENOTFOUND', 'getaddrinfo', { hostname }))
+    else if (Object(options).all) done(null, [found])
+    else done(null, address, found.family)
+  })
+}
+
+const connect: VirtualFunction = (node, args: unknown[], _, socket: Socket) => {
+  // `net.connect` passes its normalized arguments as one array.
+  const [options, callback] = parseSocketArgs(args.flat())
+  const { instance, run } = node
+  const port = options.path || parsePort(options.port)
+  const hostname = (!options.path && options.host) || 'localhost'
+  if (socket instanceof tls.TLSSocket)
+    throw node.refuse('opened a real TLS socket', `Use tls.connect. ${importOrderAdvice}`)
+  if (socket.destroyed) {
+    Reflect.deleteProperty(socket, 'write')
+    Object.assign(socket as Socket & { _undestroy(): void }, { _peername: null })._undestroy()
+  }
+  const handle = new SocketHandle(node, socket)
+  if (options.onread) readIntoBuffer(socket, options.onread)
+  if (callback) socket.once('connect', callback)
+  Object.assign(socket, { connecting: true })
+  const dial = (error: Error | null, address: unknown) => {
+    if (!socket.connecting || !node.isAlive) return
+    const remote = { address: String(address), port }
+    const peer = findNodeByAddress(instance, remote.address)
+    if (error || peer === undefined) {
+      const cause = error ?? createSocketError('EHOSTUNREACH', 'connect', remote)
+      node.setTimer('socket', lookupLatency, () => socket.destroy(cause))
+      return
+    }
+    const ports = getPorts(node)
+    const from = options.localPort || ports.tcp.allocatePort()
+    handle.attach(ports.connect(peer, port, from, options.isSecure), from, remote)
+  }
+  if (run.isDiscovery) return socket
+  const address = resolveHostname(instance, hostname)
+  if (options.lookup && net.isIP(hostname) === 0) options.lookup(hostname, {}, dial)
+  else dial(address ? null : createSocketError('ENOTFOUND', 'getaddrinfo', { hostname }), address)
+  return socket
+}
+
+/** Node's version uses an internal timer. */
+const setIdleTimeout: VirtualFunction = (
+  _node,
+  [delay, callback]: [number, (() => void)?],
+  _,
+  socket: Socket,
+) => {
+  if (socket.destroyed) return socket
+  idleTimers.get(socket)?.close()
+  if (delay > 0) idleTimers.set(socket, setTimeout(() => socket.emit('timeout'), delay).unref())
+  if (callback) socket[delay > 0 ? 'once' : 'off']('timeout', callback)
+  return Object.assign(socket, { timeout: delay })
+}
+
+/** The undocumented fields of a server. */
+interface ServerFields {
+  _connections: number
+  readonly allowHalfOpen: boolean
+  readonly pauseOnConnect: boolean
+  readonly keepAlive: boolean
+  /** In seconds. */
+  readonly keepAliveInitialDelay: number
+}
+
+function accept(
+  node: Incarnation,
+  server: Server & ServerFields,
+  endpoint: Endpoint,
+  port: SocketAddress['port'],
+  from: SocketAddress,
+): void {
+  if (server._connections >= server.maxConnections) {
+    endpoint.close()
+    server.emit('drop', { remoteAddress: from.address, remotePort: from.port })
+    return
+  }
+  const socket = new net.Socket({ allowHalfOpen: server.allowHalfOpen })
+  const handle = new SocketHandle(node, Object.assign(socket, { server, _server: server }))
+  handle.setKeepAlive(server.keepAlive, server.keepAliveInitialDelay)
+  handle.attach(endpoint, port, from)
+  server._connections++
+  if (server.pauseOnConnect) socket.pause()
+  if (server instanceof tls.Server) server.emit('secureConnection', markSecure(socket))
+  else server.emit('connection', socket)
+}
+
+const listen: VirtualFunction = (node, args: unknown[], _, server: Server & ServerFields) => {
+  const [{ port, host, path, signal }, callback] = parseSocketArgs(args)
+  if (server.listening)
+    throw serverOwners.get(server) === node
+      ? createCodedError('ERR_SERVER_ALREADY_LISTEN', 'The server is already listening.')
+      : node.refuse(
+          'listened with a server that it did not create',
+          "Create it in the node's function.",
+        )
+  const { tcp } = getPorts(node)
+  const bound: SocketAddress | Error = tcp.bind(
+    'listen',
+    host || '0.0.0.0',
+    path ?? parsePort(port ?? 0),
+    (endpoint, from) => accept(node, server, endpoint, (bound as SocketAddress).port, from),
+  )
+  if (callback) server.once('listening', callback)
+  if (bound instanceof Error) {
+    process.nextTick(() => server.emit('error', bound))
+    return server
+  }
+  serverOwners.set(server, node)
+  const getsockname = path === undefined && createAddressGetter(bound)
+  const handle = { getsockname, close: () => tcp.release(bound), ref() {}, unref() {} }
+  signal?.addEventListener('abort', () => server.close())
+  // An HTTP server sets a real interval here, to compare its connections with the real clock.
+  const track = server.listeners('listening').find((it) => it.name === 'setupConnectionsTracking')
+  if (track) ignoreLeaks(() => track.call(server.off('listening', track as () => void)))
+  process.nextTick(() => server.listening && server.emit('listening'))
+  return Object.assign(server, { _handle: handle, _pipeName: path })
+}
+
+const serverOwners = new WeakMap<Server, Incarnation>()
+
+export function wrapNet(): void {
+  wrapFunctions(net.Socket.prototype, 'socket.', { connect, setTimeout: setIdleTimeout })
+  wrapFunctions(net.Server.prototype, 'server.', { listen })
+  wrapFunctions(tls, 'tls.', {
+    connect: (_, args: unknown[]) => connectSecurely(net.connect as () => Socket, args),
+  })
+  wrapFunctions(dns, 'dns.', {
+    lookup: (node, [hostname, ...rest]: [string, ...unknown[]]) =>
+      lookUp(node, hostname, rest[0], rest.at(-1) as LookupCallback),
+  })
+  wrapFunctions(dns.promises, 'dns.promises.', {
+    lookup: (node, [hostname, options]: [string, unknown]) =>
+      new Promise((resolve, reject) =>
+        lookUp(node, hostname, options, (error, address, family) =>
+          error ? reject(error) : resolve(family === undefined ? address : { address, family }),
+        ),
+      ),
+  })
+}

@@ -1,0 +1,76 @@
+import { type Action, EventNotes } from '../../runtime/describe/event-notes.ts'
+import { SocketActivity } from '../../runtime/describe/socket-activity.ts'
+import { type Packet, packetTypes } from '../../runtime/sockets/packets.ts'
+import { Ports } from '../../runtime/sockets/ports.ts'
+import type { SocketHost } from '../../runtime/sockets/socket-host.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { AnyMessage } from '../../simulator/node/context.ts'
+import type { RuntimeFaultKind } from '../../simulator/node/runtime-fault-kinds.ts'
+import type { Incarnation } from '../incarnation.ts'
+
+const networks = new WeakMap<Incarnation, NodeNetwork>()
+
+/** Gives an async node the ports and TCP endpoints that programs have. */
+class NodeNetwork implements SocketHost {
+  readonly host
+  readonly pid
+  readonly describer
+  readonly launch = {}
+  readonly jobs = { context: null, run: (callback: () => void) => callback() }
+  readonly pendingFlushes = {
+    push: (buffer: { flush(): void }) => process.nextTick(() => buffer.flush()),
+  }
+  readonly ports = new Ports(this)
+  readonly hasExited = false
+  refCount = 0
+  private readonly node: Incarnation
+
+  constructor(node: Incarnation) {
+    this.node = node
+    this.host = node.instance
+    this.pid = node.instance.incarnation
+    this.describer = node.describer ? { sockets: describeSockets(node) } : null
+  }
+
+  hasFault(kind: RuntimeFaultKind): boolean {
+    return this.host.runtimeFaults?.includes(kind) === true
+  }
+
+  scheduleRequest(_kind: 'system', delay: Micros, run: () => void): void {
+    this.setSystemTimer(delay, run)
+  }
+
+  setSystemTimer(delay: Micros, run: () => void): () => void {
+    return this.node.setTimer('socket', delay, run)
+  }
+}
+
+function describeSockets({ name, describer }: Incarnation): SocketActivity {
+  const notes = Object.assign(new EventNotes(), {
+    addCause: ({ text }: Action) => describer!.setEventCause(`${name} ${text}`, null),
+    addEffect: ({ text }: Action) => describer!.addEffect(text),
+  })
+  return new SocketActivity(notes)
+}
+
+export function getPorts(node: Incarnation): Ports {
+  if (!networks.has(node)) networks.set(node, new NodeNetwork(node))
+  return networks.get(node)!.ports
+}
+
+/** Passes a packet to the node's sockets. Returns false for any other message. */
+export function receivePacket(node: Incarnation, message: AnyMessage): boolean {
+  const { connection, from } = node.instance.ctx
+  const packet = message as Packet
+  const isPacket =
+    connection !== '' &&
+    (networks.has(node) ? packetTypes.includes(packet.type) : packet.type === 'SYN')
+  if (isPacket) getPorts(node).receive(packet, from, connection)
+  return isPacket
+}
+
+/** Reads a field that Node.js keeps under a private symbol. */
+export function readPrivateField(owner: object, name: string): unknown {
+  const key = Object.getOwnPropertySymbols(owner).find(({ description }) => description === name)
+  return key && Reflect.get(owner, key)
+}

@@ -1,0 +1,35 @@
+import { perProcess } from '../emulated-process.ts'
+import { connect, type Socket } from '../sockets/socket.ts'
+import type { SocketOptions } from '../sockets/socket-options.ts'
+import { connectSecurely, markSecure } from '../sockets/tls.ts'
+import { Agent } from './agent.ts'
+import { ClientRequest, normalizeOptions } from './client-request.ts'
+import { HttpServer } from './server.ts'
+
+export class HttpsAgent extends Agent {
+  override defaultPort = 443
+  override protocol = 'https:'
+
+  override createConnection(options: SocketOptions): Socket {
+    return connectSecurely(connect, [options])
+  }
+}
+
+export class HttpsServer extends HttpServer {
+  constructor(...args: ConstructorParameters<typeof HttpServer>) {
+    super(...args)
+    this.prependListener('connection', markSecure)
+  }
+}
+
+/** The per-process `https` object. It holds `globalAgent`, which programs may replace. */
+export const getHttpsModule = perProcess(() => ({
+  globalAgent: new HttpsAgent({ keepAlive: true, timeout: 5_000 }),
+}))
+
+/** `https.request`. */
+export function requestSecurely(...args: unknown[]): ClientRequest {
+  const { globalAgent: _defaultAgent } = getHttpsModule()
+  const options = { defaultPort: 443, ...normalizeOptions(args[0], args[1]), _defaultAgent }
+  return new ClientRequest(options, args.findLast(Boolean))
+}
