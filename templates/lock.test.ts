@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import lock from './lock.ts'
 
 it('the lock is never lent twice', () => {
-  expect(lock).toUphold('mutual exclusion', { seeds: 200, save: true })
+  expect(lock).toUphold({ seeds: 200, save: true })
 })
 
 it('the server really crashes', () => {

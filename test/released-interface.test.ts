@@ -1,10 +1,9 @@
 import { spawnSync } from 'node:child_process'
-import { cpSync, readFileSync } from 'node:fs'
+import { cpSync, existsSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { planOf } from 'lightcone'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { recordRun } from '../src/explore/recording/recording.ts'
-import { readShardResults } from '../src/runner/distributed/shard-file.ts'
 import { BuiltCommand } from './cli/built-command.ts'
 import { builtPackage } from './cli/built-package.ts'
 import type { ApiReport } from './released/api-report.ts'
@@ -14,7 +13,6 @@ import lock from './released/lock.ts'
 // The files in released/<commit> describe that release or were written by it. Never change them:
 // a failure here means that a user's program or stored file has stopped working.
 
-const folder = 'test/released/5c2a81a'
 const read = (name: string, release = '5c2a81a') =>
   readFileSync(`test/released/${release}/${name}`, 'utf8')
 const splitLines = (text: string) => text.trim().split('\n')
@@ -68,6 +66,20 @@ describe.each(['5c2a81a', '522248f'])('the interface of %s', (release) => {
     expect(findMissing(released, current)).toEqual([])
   })
 
+  test('merges its shard files, and runs nothing for them', async () => {
+    const merge = (...args: string[]) => command.run(['merge', 'part-1.jsonl', ...args])
+    const { code, out } = await merge('part-2.jsonl', '--json', '--corpus', 'new')
+    expect(code).toBe(1)
+    expect(parseLines(out)).toMatchObject(parseLines(read('merged.jsonl', '522248f')))
+    expect(existsSync(resolve(command.folder, 'new'))).toBe(false)
+    expect((await merge('part-2.jsonl', '--report', 'run.html')).code).toBe(64)
+    command.write(
+      'other.jsonl',
+      read('part-2.jsonl', release === '522248f' ? '5c2a81a' : '522248f'),
+    )
+    expect((await merge('other.jsonl')).err).toContain('Expected parts of one run')
+  })
+
   test('keeps every exercise', async () => {
     const { out } = await command.run(['learn', '--list'])
     const names = splitLines(read('exercises.txt', release))
@@ -93,6 +105,12 @@ describe('the stored files of 522248f', () => {
     const args = ['verify', '--resume', 'election.checkpoint', '--states', '9999', '--json']
     const { out } = await command.run([...args, '--budget', '0s'])
     expect(JSON.parse(out)).toMatchObject({ verdict: 'violated', states: 1_096 })
+  })
+
+  test('a saved inline failure gets its vitest command', async () => {
+    const path =
+      '__failures__/inline.test.ts/a-counter-keeps-its-increments-9d3619/no-crash-cd6a5d92.json'
+    expect((await command.run(['replay', path])).err).toContain('npx vitest run inline.test.ts')
   })
 
   test('a saved inline failure is replayed before any seed', { tags: 'long' }, () => {
@@ -145,19 +163,6 @@ describe('the command line of 5c2a81a', () => {
 })
 
 describe('other files of 5c2a81a', () => {
-  // `merge` itself accepts only the parts of its own build, since it runs scenarios again.
-  test('the result files of a sharded run can be read', async () => {
-    const { run, results } = await readShardResults([
-      `${folder}/part-1.jsonl`,
-      `${folder}/part-2.jsonl`,
-    ])
-    expect(run).toMatchObject({ shards: 2, seeds: { first: 1, last: 20 }, strategy: 'adversary' })
-    expect([...results.values()].map(({ seeds }) => seeds?.batch)).toMatchObject([
-      { seeds: 20, failed: 20, hash: '5605e6beb0621641' },
-      { seeds: 20, failed: 0 },
-    ])
-  })
-
   test('a recording keeps its format', () => {
     const { violations: _prose, ...released } = JSON.parse(read('recording.json'))
     const recording = JSON.parse(JSON.stringify(recordRun(lock, planOf(lock, 1))))

@@ -49,13 +49,20 @@ export function readCorpus(folder: string): Corpus {
   for (const name of names.sort()) {
     const path = join(folder, name)
     try {
-      saved.push({ path, failure: parseFailure(readTextFile(path), path) })
+      saved.push({ path, failure: readFailure(path) })
     } catch (error) {
       if (!(error instanceof UsageError)) throw error
       unreadable.push({ path, reason: error.message })
     }
   }
   return { saved, unreadable }
+}
+
+/** @throws UsageError unless the file is a saved failure. */
+export function readFailure(path: string): FailureRecord {
+  if (!isFile(path))
+    throw new UsageError(`Expected a saved failure at '${path}', got no such file.`)
+  return parseFailure(readTextFile(path), path)
 }
 
 /** Returns a failure's path in the corpus, derived from its scenario, property and trace hash. */

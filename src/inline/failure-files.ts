@@ -1,14 +1,19 @@
-// The files of an inline test (a `simulated()` call): its saved failures and its HTML report. Saved
-// failures live beside the test file, like snapshots, because the command line cannot load a test's
+// The files of an inline test (a `simulated()` call): its saved failures. They
+// live beside the test file, like snapshots, because the command line cannot load a test's
 // closure and would prune them from the project's corpus.
 
-import { createHash } from 'node:crypto'
-import { mkdirSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, relative } from 'node:path'
-import { corpusSubfolder, readCorpus, type SavedFailure, saveFailure } from '../corpus/corpus.ts'
-import { projectFolder } from '../corpus/project.ts'
+import {
+  corpusSubfolder,
+  readCorpus,
+  readFailure,
+  type SavedFailure,
+  saveFailure,
+} from '../corpus/corpus.ts'
+import { replayVariable } from '../corpus/inline-failure.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
+import { digest } from '../testing/viewer-link.ts'
 
 const slugLengthMax = 60
 
@@ -18,9 +23,17 @@ export class FailureFiles {
   /** The folder of saved failures; `null` if failures are neither replayed nor saved. */
   private readonly corpus: string | null
   readonly testFile: string
+  /** The name by which vitest selects the test. */
+  private readonly testName: string | undefined
 
   /** @param corpus The user's `corpus` option. */
-  constructor(testFile: string, title: string, corpus: string | false | undefined) {
+  constructor(
+    testFile: string,
+    title: string,
+    corpus: string | false | undefined,
+    testName?: string,
+  ) {
+    this.testName = testName
     const slug = title
       .toLowerCase()
       .replace(/[^a-z0-9]+/g, '-')
@@ -43,21 +56,17 @@ export class FailureFiles {
     )
   }
 
-  /** Returns the path of the saved file; `null` if there is no corpus. */
-  save(failure: FailureRecord): string | null {
-    return this.corpus === null ? null : saveFailure(this.corpus, failure).path
+  /** Returns the one failure that the `replay` option or the environment selects, if any. */
+  readSelected(replay: string | undefined): SavedFailure | null {
+    const path = replay ?? process.env[replayVariable]
+    if (!path) return null
+    const failure = readFailure(path)
+    return replay !== undefined || failure.scenario === this.name ? { path, failure } : null
   }
 
-  /** Writes the report, replacing the test's previous one, and returns its absolute path. */
-  writeReport(html: string): string {
-    const folder = join(projectFolder(), 'node_modules/.cache/lightcone-reports')
-    const path = join(folder, `${basename(this.name)}-${digest(this.testFile)}.html`)
-    mkdirSync(folder, { recursive: true })
-    writeFileSync(path, html)
-    return path
+  /** Returns the saved failure; `null` if there is no corpus. */
+  save(record: FailureRecord): SavedFailure | null {
+    const failure = { ...record, ...(this.testName !== undefined && { test: this.testName }) }
+    return this.corpus === null ? null : { path: saveFailure(this.corpus, failure).path, failure }
   }
-}
-
-function digest(text: string): string {
-  return createHash('sha256').update(text).digest('hex').slice(0, 6)
 }

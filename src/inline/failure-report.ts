@@ -1,21 +1,25 @@
 // Shrinks, explains and saves the failure of an inline test (a `simulated()` call), and builds the
 // error that it rejects with.
 
-import { pathToFileURL } from 'node:url'
 import { format, types } from 'node:util'
+import { formatVitestCommand } from '../corpus/inline-failure.ts'
 import { version } from '../corpus/version.ts'
-import { explain } from '../explore/explain/explain.ts'
+import type { Explanation } from '../explore/explain/explain.ts'
 import { explanationText } from '../explore/explain/explanation-text.ts'
 import { recordRun } from '../explore/recording/recording.ts'
 import { createRecordFromExplanation } from '../explore/replay/create-failure-record.ts'
 import { restrictToProperty } from '../explore/shrink/trial-runner.ts'
-import { renderReportHtml } from '../runner/reports/report-page.ts'
-import { toViewerExplanation } from '../runner/reports/viewer-explanation.ts'
+import {
+  explainWithinBudget,
+  formatExplanationHints,
+} from '../runner/reports/budgeted-explanation.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
-import { formatTime, type Micros } from '../simulator/kernel/time.ts'
+import { formatTime } from '../simulator/kernel/time.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import { simulate } from '../simulator/simulation/simulate.ts'
 import type { Run } from '../simulator/simulation/simulation.ts'
+import type { ReportOptions } from '../testing/failure-options.ts'
+import { linkToViewer } from '../testing/viewer-link.ts'
 import type { FailureFiles } from './failure-files.ts'
 import { type InlineScenario, terminationName } from './inline-scenario.ts'
 import {
@@ -35,15 +39,8 @@ export interface FoundFailure {
   readonly origin: string
   /** Whether to save it in the corpus. */
   readonly shouldSave: boolean
-  /** The time limit for shrinking, in µs of real time. */
-  readonly budget: Micros
+  readonly options: ReportOptions
 }
-
-/** The share of the budget for shrinking. The rest is for selecting the events to show. */
-const shrinkingShare = 0.7
-
-/** Unaffected by fake timers that a test installs later. */
-const readRealClock = performance.now.bind(performance)
 
 /**
  * Returns the error for a failing run. If the user's code threw, it is that error, so that the test
@@ -69,7 +66,8 @@ export function reportFailure(
 }
 
 function createError(inline: InlineScenario, files: FailureFiles, found: FoundFailure): Error {
-  const { run, origin, shouldSave, budget } = found
+  const { run, origin, shouldSave, options } = found
+  const { budget, full = false } = options
   const { property } = run.violations[0]!
   const scenario = restrictToProperty(inline.scenario, property)
   if (property === terminationName) {
@@ -84,12 +82,7 @@ function createError(inline: InlineScenario, files: FailureFiles, found: FoundFa
       .filter(({ node, since }) => node === testNodeName || since < run.endedAt / 2)
       .map(identifyAwait)
   }
-  const startedAt = readRealClock()
-  const hasSpent = (share: number) => readRealClock() - startedAt > (share * budget) / 1_000
-  const explanation = explain(scenario, run.plan, property, {
-    stop: () => hasSpent(shrinkingShare),
-    stopAnalysis: () => hasSpent(1),
-  })
+  const explanation = explainWithinBudget(scenario, run.plan, property, { budget })
   inline.keepsOutput = true
   const recording = recordRun(scenario, explanation.plan)
   const { state } = inline.latestRun
@@ -97,30 +90,19 @@ function createError(inline: InlineScenario, files: FailureFiles, found: FoundFa
   if (state.refusal !== null) return state.refusal
   printOutput(state.output)
 
-  const source = { engine: version, scenario: files.name }
   const notes = [
-    tryFileOperation('The failure was not saved', () => {
-      const path = shouldSave ? files.save(createRecordFromExplanation(explanation, source)) : null
-      return path === null ? '' : `Saved as ${path}, which is replayed first from now on.`
-    }),
-    tryFileOperation('No report was written', () => {
-      const html = renderReportHtml(
-        recording,
-        {
-          ...source,
-          commands: [],
-          // Why the report lacks the scenario's code; `told` is the failure's explanation.
-          notLive: 'an inline test runs only in its test runner',
-          told: toViewerExplanation(explanation, recording, [files.testFile]),
-        },
-        null,
-      )
-      return `Trace viewer: ${pathToFileURL(files.writeReport(html))}`
+    ...formatExplanationHints(explanation, options, 'options'),
+    ...(shouldSave ? saveExplained(files, explanation) : []),
+    linkToViewer(explanation, recording, {
+      scenario: files.name,
+      key: files.testFile,
+      userFiles: [files.testFile],
+      notLive: 'An inline test runs only in its test runner.',
     }),
   ]
   const thrown = property === noCrash.name ? state.failure : null
   const { violation } = explanation
-  const text = explanationText(explanation)
+  const text = explanationText(explanation, { full })
   // The opening paragraph describes the violation. An error or a hang has a message of its own.
   const [opening, ...details] = text.trimEnd().split(/\n\n(?=\S)/)
   const error =
@@ -133,7 +115,7 @@ function createError(inline: InlineScenario, files: FailureFiles, found: FoundFa
     property === terminationName
       ? listPendingAwaits(state).map(({ frame }) => frame)
       : listUserAndPackageFrames(error)
-  const message = [error.message, origin, ...details, notes.filter(Boolean).join('\n')].join('\n\n')
+  const message = [error.message, origin, ...details, notes.join('\n')].join('\n\n')
   const stack = [`${error.name}: ${message}`, ...frames].join('\n')
   return Object.assign(error, { message, stack, seed: run.plan.seed, hash: run.hash })
 }
@@ -156,12 +138,19 @@ function toError(thrown: unknown): Error {
   return copy
 }
 
-/** A file that cannot be written must not hide the test's failure. */
-function tryFileOperation(problem: string, operation: () => string): string {
+function saveExplained(files: FailureFiles, explanation: Explanation): string[] {
   try {
-    return operation()
+    const source = { engine: version, scenario: files.name }
+    const saved = files.save(createRecordFromExplanation(explanation, source))
+    if (saved === null) return []
+    const command = saved.failure.test && formatVitestCommand(saved.failure, saved.path)
+    return [
+      `Saved as ${saved.path}, which is replayed first from now on.`,
+      ...(command ? [`To run it alone:\n  ${command}`] : []),
+    ]
   } catch (error) {
-    return `${problem}: ${(error as Error).message}`
+    // A file that cannot be written must not hide the test's failure.
+    return [`The failure was not saved: ${(error as Error).message}`]
   }
 }
 

@@ -3,13 +3,14 @@
 // modules with all other runs, so the first run is repeated before and after the others, and a
 // failing run before it is reported. A plan is all inputs of a run: seed, faults and workload.
 
+import type { SavedFailure } from '../corpus/corpus.ts'
 import type { Batch } from '../explore/batch.ts'
 import { Campaign, formatSeedCount, listSeeds, listUnmetExpectations } from '../explore/campaign.ts'
 import { hasAimableFaults } from '../explore/guided/allowed-faults.ts'
+import { findGuidedFailure } from '../explore/guided/guided-search.ts'
 import { formatRunName } from '../explore/guided/run-name.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
-import { seconds } from '../simulator/kernel/time.ts'
-import { planOf, validatePlan } from '../simulator/simulation/scenario/plan.ts'
+import { type Plan, planOf, validatePlan } from '../simulator/simulation/scenario/plan.ts'
 import { type Run, Simulation, type SimulationOptions } from '../simulator/simulation/simulation.ts'
 import { requireSameRun } from './determinism-check.ts'
 import type { FailureFiles } from './failure-files.ts'
@@ -37,10 +38,12 @@ export class InlineCampaign {
   run(): Run[] {
     const { inline } = this
     const { scenario } = inline
-    const { seed, plan, seeds = 100 } = this.options
+    const { seed, seeds = 100 } = this.options
     const [firstSeed, lastSeed] = typeof seeds === 'number' ? [1, seeds] : seeds
+    const selected = this.files.readSelected(this.options.replay)
+    const plan = selected?.failure.plan ?? this.options.plan ?? this.findGuidedPlan()
     const isSingleRun = seed !== undefined || plan !== undefined
-    if (!isSingleRun) this.replaySavedFailures()
+    this.replaySavedFailures(selected ? [selected] : isSingleRun ? [] : this.files.readSaved())
 
     const runs: Run[] = []
     let first: Run | undefined
@@ -51,7 +54,10 @@ export class InlineCampaign {
       const run = this.execute({ ...runOptions, record: isFirst })
       inline.keepsOutput = false
       if (isFirst) output = inline.latestRun.state.output
-      this.requirePass(run, plan === undefined ? describeSeed(run) : 'The given plan fails.')
+      this.requirePass(
+        run,
+        plan === undefined || seed !== undefined ? describeSeed(run) : 'The given plan fails.',
+      )
       if (isFirst) this.requireRepeatable(run)
       first ??= run
       const { trace: _, ...withoutTrace } = run
@@ -93,7 +99,7 @@ export class InlineCampaign {
 
   /** @param origin A sentence that says which run this is, for the report. */
   private requirePass(run: Run, origin: string, isSaved = false): void {
-    const { save = true, budget = seconds(5) } = this.options
+    const { options } = this
     // A shrunk plan may end at the time of its failure, which leaves liveness unchecked.
     const endsEarly = run.endedAt === run.plan.until && run.plan.until < this.inline.scenario.until
     if (run.verdict === 'passed' || (run.verdict === 'undecided' && endsEarly)) return
@@ -102,12 +108,12 @@ export class InlineCampaign {
         `The run of ${formatRunName(run.plan.seed)} could not be decided: it reached the limit on events, or a checker ran out of budget or time.`,
       )
     this.requireRepeatable(run)
-    const shouldSave = save && !isSaved
-    throw reportFailure(this.inline, this.files, { run, origin, shouldSave, budget })
+    const shouldSave = options.save !== false && !isSaved
+    throw reportFailure(this.inline, this.files, { run, origin, shouldSave, options })
   }
 
-  private replaySavedFailures(): void {
-    for (const { path, failure } of this.files.readSaved()) {
+  private replaySavedFailures(saved: readonly SavedFailure[]): void {
+    for (const { path, failure } of saved) {
       const { plan } = failure
       try {
         validatePlan(this.inline.scenario, plan)
@@ -119,6 +125,15 @@ export class InlineCampaign {
       }
       this.requirePass(this.execute({ plan }), `The saved failure ${path} still fails.`, true)
     }
+  }
+
+  /** The `seed` of an error is the label of a guided run, if that found it. */
+  private findGuidedPlan(): Plan | undefined {
+    const { inline, options } = this
+    inline.exposesValues = true
+    const failing = findGuidedFailure(inline.scenario, options.seed ?? '')
+    inline.exposesValues = false
+    return failing?.plan
   }
 
   private runGuided(campaign: Campaign, firstNumber: number): void {

@@ -2,31 +2,32 @@ import type { Micros } from '../simulator/kernel/time.ts'
 import * as is from '../simulator/options/checks.ts'
 import type { Plan, Seed } from '../simulator/simulation/scenario/plan.ts'
 import type { Nodes, ScenarioParts } from '../simulator/simulation/scenario/scenario.ts'
-import { corpusChecks, explanationChecks } from '../testing/failure-options.ts'
+import { corpusChecks, type ReportOptions, reportChecks } from '../testing/failure-options.ts'
 
 /** The options of `simulated`. Those that it shares with `scenario` have the same meaning. */
 export interface SimulatedOptions
-  extends Pick<
-    ScenarioParts<Nodes>,
-    | 'network'
-    | 'faults'
-    // The time at which all faults end.
-    | 'healAt'
-    // Properties that every run must satisfy.
-    | 'holds'
-    // `sometimes` properties that at least one run must satisfy.
-    | 'reaches'
-    | 'clocks'
-    | 'storage'
-    // Processing time per event.
-    | 'handling'
-    | 'machines'
-    | 'hardware'
-    // Other implementations of nodes, which `upgrade` faults switch to.
-    | 'versions'
-    // The most events that a run may handle.
-    | 'events'
-  > {
+  extends ReportOptions,
+    Pick<
+      ScenarioParts<Nodes>,
+      | 'network'
+      | 'faults'
+      // The time at which all faults end.
+      | 'healAt'
+      // Properties that every run must satisfy.
+      | 'holds'
+      // `sometimes` properties that at least one run must satisfy.
+      | 'reaches'
+      | 'clocks'
+      | 'storage'
+      // Processing time per event.
+      | 'handling'
+      | 'machines'
+      | 'hardware'
+      // Other implementations of nodes, which `upgrade` faults switch to.
+      | 'versions'
+      // The most events that a run may handle.
+      | 'events'
+    > {
   /**
    * The number of seeds, starting at 1, or the first and the last seed.
    * @defaultValue 100
@@ -36,6 +37,11 @@ export interface SimulatedOptions
   readonly seed?: Seed
   /** Runs only these inputs (seed and faults), such as the `plan` of a run or a saved failure. */
   readonly plan?: Plan
+  /**
+   * Runs only the saved failure in this file.
+   * @defaultValue the environment variable `LIGHTCONE_REPLAY`, if it names a failure of this test
+   */
+  readonly replay?: string
   /**
    * The virtual time in µs by which the body must have returned. Fault generators spread their
    * faults up to this time, or up to `healAt`, when all faults end.
@@ -57,11 +63,6 @@ export interface SimulatedOptions
    * @defaultValue true
    */
   readonly save?: boolean
-  /**
-   * How long to shrink a failure, in µs of real time.
-   * @defaultValue 5 s
-   */
-  readonly budget?: Micros
   /**
    * Whether hashes, and so the determinism check, cover the contents of messages and saved values.
    * Turn it off for libraries that take ids from a counter or a pool in their module.
@@ -94,10 +95,11 @@ const checkFields = is.options<SimulatedOptions>(
     ),
     seed: is.either((seed) => typeof seed === 'string', is.name(), is.signedInteger()),
     plan: is.satisfying('a plan', is.isObject),
+    replay: is.name(),
     until: is.time(),
     title: is.name(),
     ...corpusChecks,
-    budget: explanationChecks.budget,
+    ...reportChecks,
     deepHash: is.boolean(),
   },
   [],
@@ -107,10 +109,10 @@ const checkFields = is.options<SimulatedOptions>(
 
 /** @throws UsageError for an unknown option, an invalid value or a conflict. */
 export function checkSimulatedOptions(options: SimulatedOptions): void {
-  const { seed, plan, corpus, save } = checkFields(options, 'simulated()')
+  const { seed, plan, replay, corpus, save } = checkFields(options, 'simulated()')
   is.ensure(
-    seed === undefined || plan === undefined,
-    'simulated() got both a seed and a plan. Pass only one.',
+    [seed, plan, replay].filter((option) => option !== undefined).length <= 1,
+    'simulated() got more than one of seed, plan and replay. Pass only one.',
   )
   is.ensure(corpus !== false || save !== true, 'simulated() got save: true with corpus: false.')
 }

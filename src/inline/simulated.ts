@@ -52,7 +52,8 @@ export function simulated(
   )
   const caller = findCurrentNode()
   if (caller !== null) throw caller.run.refuse(new UsageError('simulated() cannot be nested.'))
-  const { seeds, seed, plan, corpus, save, budget, deepHash, ...scenarioOptions } = options
+  const { seeds, seed, plan, replay, corpus, save, budget, full, deepHash, ...scenarioOptions } =
+    options
   const call = nameCurrentCall()
   const knownTitle = options.title ?? call?.title
   const file = call?.file ?? findCallerFile()
@@ -62,7 +63,7 @@ export function simulated(
     "simulated() cannot tell which test called it, and so cannot save failures. Add the option title: '…'.",
   )
   const title = knownTitle ?? 'An inline test'
-  const files = new FailureFiles(file ?? 'test', title, canSave ? corpus : false)
+  const files = new FailureFiles(file ?? 'test', title, canSave ? corpus : false, call?.name)
   const runAllSeeds = () => {
     const inline = new InlineScenario(body, {
       ...scenarioOptions,

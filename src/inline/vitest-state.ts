@@ -54,7 +54,11 @@ const callCounts = new WeakMap<Task, Map<string, number>>()
  * call in a test on. Returns `null` outside vitest and in concurrent tests, where the current test
  * is unknown.
  */
-export function nameCurrentCall(): { readonly file: string; readonly title: string } | null {
+export function nameCurrentCall(): {
+  readonly file: string
+  readonly name: string
+  readonly title: string
+} | null {
   const test = getCurrentTask()
   if (test?.type !== 'test' || test.concurrent || test.file === undefined) return null
   const names: string[] = []
@@ -64,7 +68,11 @@ export function nameCurrentCall(): { readonly file: string; readonly title: stri
   const attempt = `${test.result?.retryCount} ${test.result?.repeatCount}`
   const count = (counts.get(attempt) ?? 0) + 1
   callCounts.set(test, counts.set(attempt, count))
-  return { file: test.file.filepath, title: names.join(' > ') + (count > 1 ? ` (${count})` : '') }
+  return {
+    file: test.file.filepath,
+    name: test.name,
+    title: names.join(' > ') + (count > 1 ? ` (${count})` : ''),
+  }
 }
 
 /** The tests to which vitest may attribute the assertions of the current `simulated` call. */

@@ -1,15 +1,21 @@
 import { formatCommand } from '../corpus/shell-command.ts'
 import { version } from '../corpus/version.ts'
-import { explain } from '../explore/explain/explain.ts'
 import { explanationText } from '../explore/explain/explanation-text.ts'
+import { recordRun } from '../explore/recording/recording.ts'
 import { createRecordFromExplanation } from '../explore/replay/create-failure-record.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import { encodeToken } from '../explore/replay/token.ts'
-import type { ShrinkOptions } from '../explore/shrink/shrink-session.ts'
-import { type Micros, seconds } from '../simulator/kernel/time.ts'
+import { restrictToProperty } from '../explore/shrink/trial-runner.ts'
+import {
+  explainWithinBudget,
+  formatExplanationHints,
+} from '../runner/reports/budgeted-explanation.ts'
 import type { Plan } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { listLoadedFiles } from './exported-scenarios.ts'
+import type { ReportOptions } from './failure-options.ts'
 import { type Palette, plainPalette } from './palette.ts'
+import { linkToViewer } from './viewer-link.ts'
 
 /**
  * A plan (a run's inputs: faults, operations and seed) that violates a property of its scenario,
@@ -23,8 +29,8 @@ export interface FailingPlan {
   readonly found?: string
   /** Whether the plan's seed alone reproduces it. */
   readonly isOfSeed?: boolean
-  /** Finds further failures. The one that shrinks best is reported. */
-  readonly others?: ShrinkOptions['others']
+  /** Further failures, or none to search for some. The one that shrinks best is reported. */
+  readonly others?: readonly Plan[]
   /** Whether the scenario itself declares the property. */
   readonly isDeclared: boolean
   /** The name by which the command line finds the scenario; `null` when it has none. */
@@ -54,20 +60,13 @@ export interface ExplainedFailure {
 /** A token encodes a failure as one string. For longer ones the report gives the seed instead. */
 const tokenLengthMax = 4_000
 
-/**
- * Shrinks a failing plan and explains it.
- * @param budget time limit for shrinking, in µs of real time; 5 s by default.
- */
 export function explainFailure(
   failing: FailingPlan,
-  budget: Micros = seconds(5),
+  options: ReportOptions = {},
 ): ExplainedFailure {
   const { scenario, plan, property, found, file, others } = failing
-  const startedAt = Date.now()
-  const explanation = explain(scenario, plan, property, {
-    stop: () => Date.now() - startedAt > budget / 1000,
-    ...(others && { others }),
-  })
+  const { budget, full = false } = options
+  const explanation = explainWithinBudget(scenario, plan, property, { budget, others })
   const record = createRecordFromExplanation(explanation, {
     engine: version,
     scenario: file ?? placeholderFileName,
@@ -75,11 +74,15 @@ export function explainFailure(
   return {
     record,
     text(palette = plainPalette, saved) {
-      const [headline, ...rest] = explanationText(explanation).trimEnd().split('\n\n')
-      if (!explanation.minimal)
-        rest.push(
-          `With more time it may get smaller: { budget: seconds(${Math.max(30, 3 * Math.ceil(budget / seconds(1)))}) }.`,
-        )
+      const [headline, ...rest] = explanationText(explanation, { full }).split(/\n\n(?=\S)/)
+      const recording = recordRun(restrictToProperty(scenario, property), record.plan)
+      const link = linkToViewer(explanation, recording, {
+        scenario: record.scenario,
+        key: `${scenario.title} ${property} ${record.hash}`,
+        userFiles: listLoadedFiles(),
+        notLive: 'A test wrote it. For a page with the code, run its replay command with --report.',
+      })
+      rest.push(...formatExplanationHints(explanation, options, 'options'), link)
       if (saved?.isNew) rest.push(`Saved as ${saved.path}, which is replayed first from now on.`)
       const replayHints = saved
         ? [
@@ -98,13 +101,11 @@ export function explainFailure(
 }
 
 function formatReplayHints(
-  { isOfSeed, isDeclared, file }: FailingPlan,
+  { isOfSeed, isDeclared, file, plan: { seed } }: FailingPlan,
   record: FailureRecord,
 ): string[] {
-  const { property, plan } = record
+  const { property } = record
   const token = encodeToken(record)
-  // Strip the `~` suffix that shrinking may have added to the original seed.
-  const seed = plan.seed.replace(/~.*$/, '')
   const bySeed = isOfSeed && token.length > tokenLengthMax
   const command = bySeed
     ? [file ?? placeholderFileName, '--seed', seed]

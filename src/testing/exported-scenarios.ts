@@ -17,13 +17,24 @@ interface VitestWorker {
  * module runner, so aliases and re-exports are already resolved. Empty under other test runners.
  */
 export function findExportedScenarios(): Map<string, Scenario> {
-  const { __vitest_worker__: worker } = globalThis as { __vitest_worker__?: VitestWorker }
   const scenarios = new Map<string, Scenario>()
-  for (const { file, exports } of worker?.evaluatedModules?.idToModuleMap.values() ?? []) {
+  for (const { file, exports } of listModules()) {
     const scenario = readDefaultScenario(exports)
     if (scenario !== null && isFile(file)) scenarios.set(realpathSync(file), scenario)
   }
   return scenarios
+}
+
+/** The paths of the user's modules that vitest has loaded. */
+export function listLoadedFiles(): string[] {
+  return listModules()
+    .map(({ file }) => file)
+    .filter((file) => !file.includes('node_modules') && isFile(file))
+}
+
+function listModules() {
+  const { __vitest_worker__: worker } = globalThis as { __vitest_worker__?: VitestWorker }
+  return [...(worker?.evaluatedModules?.idToModuleMap.values() ?? [])]
 }
 
 function readDefaultScenario(exports: { readonly default?: unknown } | undefined): Scenario | null {

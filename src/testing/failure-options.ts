@@ -1,10 +1,23 @@
+import type { Micros } from '../simulator/kernel/time.ts'
 import * as is from '../simulator/options/checks.ts'
 
-/**
- * Validators for the options that control how a failure is explained: `budget` is the time limit
- * for shrinking in µs, and `file` the scenario's file.
- */
-export const explanationChecks = { budget: is.time({ min: 0 }), file: is.name() }
+/** How a test's failure is explained. */
+export interface ReportOptions {
+  /**
+   * A limit for shrinking and explaining a failure, in µs of real time.
+   * @defaultValue a fixed amount of work, which gives the same result on any machine
+   */
+  readonly budget?: Micros
+  /**
+   * Whether to show the whole timeline, as `lightcone explain --full` does.
+   * @defaultValue false
+   */
+  readonly full?: boolean
+}
+
+export const reportChecks = { budget: is.time({ min: 0 }), full: is.boolean() }
+
+export const explanationChecks = { ...reportChecks, file: is.name() }
 
 /**
  * Validators for the options that control the folder of saved failures (`corpus`), and whether new

@@ -13,13 +13,12 @@ import {
 } from '../explore/campaign.ts'
 import { formatRunName } from '../explore/guided/run-name.ts'
 import { createFailureRecord } from '../explore/replay/create-failure-record.ts'
-import { findOtherFailures } from '../explore/shrink/other-failures.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
-import type { Micros } from '../simulator/kernel/time.ts'
 import { identifyFailure } from '../simulator/simulation/properties/failure-identity.ts'
 import type { Plan } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { explainFailure } from './explained-failure.ts'
+import type { ReportOptions } from './failure-options.ts'
 import type { Palette } from './palette.ts'
 import { findFailingSavedFailure, type ReplayedPlan } from './saved-plans.ts'
 import type { ScenarioLocation } from './scenario-file.ts'
@@ -30,8 +29,7 @@ export interface ScenarioTest {
   readonly location: ScenarioLocation
   /** Whether the user's scenario lists those properties, so that the command line can check them. */
   readonly isDeclared: boolean
-  readonly options: {
-    readonly budget?: Micros
+  readonly options: ReportOptions & {
     readonly corpus?: string | false
     readonly save?: boolean
   }
@@ -85,7 +83,7 @@ export function testSavedFailures(
   const plan = { scenario, plan: failure.plan, property, found, isDeclared, file: location.name }
   return {
     verdict: 'violated',
-    text: (palette) => explainFailure(plan, options.budget).text(palette, saved),
+    text: (palette) => explainFailure(plan, options).text(palette, saved),
   }
 }
 
@@ -95,7 +93,7 @@ function reportFailures(
   { failuresMax, savesFailures = true }: TestPolicy,
 ): TestOutcome {
   const [{ runs, violation, isGuided }, ...unexplained] = failures as [DistinctFailure]
-  const [plan, ...otherPlans] = runs.map((run) => run.plan) as [Plan]
+  const [plan, ...others] = runs.map((run) => run.plan) as [Plan]
   const { property } = violation
   const [seeds, runName] = [formatSeedCount(batch.seeds), formatRunName(plan.seed)]
   const found = isGuided
@@ -103,10 +101,8 @@ function reportFailures(
     : failuresMax === 1
       ? `The first run that fails is that of ${runName}.`
       : `${batch.failed} of ${seeds} ${batch.failed === 1 ? 'fails' : 'fail'}; the shortest run is that of ${runName}.${unexplained.map(formatOtherFailure).join('')}`
-  const others = (stop: () => boolean) =>
-    otherPlans.length > 0 ? otherPlans : findOtherFailures(scenario, plan, property, { stop })
   const failing = { scenario, plan, property, found, isOfSeed: !isGuided, isDeclared, others }
-  const explain = () => explainFailure({ ...failing, file: location.name }, options.budget)
+  const explain = () => explainFailure({ ...failing, file: location.name }, options)
   const { corpus = defaultCorpusFolder(), save = false } = options
   if (!save || !savesFailures || corpus === false)
     return { verdict: 'violated', text: (palette) => explain().text(palette) }

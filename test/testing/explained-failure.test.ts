@@ -23,15 +23,15 @@ const palette = { violated: code(31), heading: code(1), faint: code(2) }
 it('colours highlight headings, times and violations without changing the text', {
   tags: 'long',
 }, async () => {
-  const coloured = explainFailure(failing, seconds(60)).text(palette)
+  const coloured = explainFailure(failing).text(palette)
   await expect(withoutTokens(coloured)).toMatchFileSnapshot('lock-in-colours.txt')
-  expect(stripVTControlCharacters(coloured)).toBe(explainFailure(failing, seconds(60)).text())
+  expect(stripVTControlCharacters(coloured)).toBe(explainFailure(failing).text())
 })
 
 it('a plan that is too long for a token is identified by its seed', () => {
   const seed = planOf({ ...lock, until: seconds(60) }, 7)
   const long = { ...failing, scenario: { ...lock, until: seconds(60) }, plan: seed, isOfSeed: true }
-  const text = explainFailure(long, 0).text()
+  const text = explainFailure(long, { budget: 0 }).text()
   expect(text).toContain('npx lightcone replay lock --seed 7\n')
   expect(text).toContain("expect(scenario).toUphold('mutual exclusion', { seeds: [7, 7] })")
 })
@@ -40,8 +40,11 @@ it('a long script is truncated to fit a screen, and a long trace keeps its last 
   const many = Array.from({ length: 50 }, (_, index) =>
     at(ms(80 + index), crash('server', { lasts: 500 })),
   )
-  const text = explainFailure({ ...failing, plan: { ...planOf(lock, 4), faults: many } }, 0).text()
-  expect(text).toContain('\n\nWith more time it may get smaller: { budget: seconds(30) }.\n\n')
+  const text = explainFailure(
+    { ...failing, plan: { ...planOf(lock, 4), faults: many } },
+    { budget: 0 },
+  ).text()
+  expect(text).toContain('\nWith more time it may get smaller: { budget: seconds(60) }.\n\n')
   expect(text).toMatch(/\n {4}fault#\d+: at [^\n]*\n {4}… 47 faults more\n/)
   expect(text).toMatch(/\nWhat happens \(\d+ of \d+ events/)
   expect(text).toMatch(/ms {2}✗ mutual exclusion\n/)

@@ -28,8 +28,6 @@ export interface DemoCommandOptions {
 const DEMO_SCENARIO = 'raft/old-leader-answers-reads'
 /** The watchdog timeout, in wall-clock ms. */
 const STALL_TIMEOUT_MS = 60_000
-/** In ms of CPU time. */
-const SHRINK_BUDGET_MS = 30_000
 
 /** `lightcone demo`: finds, shrinks and explains a planted Raft bug, step by step. */
 export async function demoCommand(
@@ -69,8 +67,6 @@ export async function demoCommand(
     property: null,
     also: [],
     alone: true,
-    budget: SHRINK_BUDGET_MS,
-    isCpuBudget: true,
   }
   const explanation = await runInWorker<ExplainTask, ShrinkProgress, Explanation>(
     'explain-worker',

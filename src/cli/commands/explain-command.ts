@@ -9,6 +9,7 @@ import {
   createRecordFromExplanation,
 } from '../../explore/replay/create-failure-record.ts'
 import { encodeToken } from '../../explore/replay/token.ts'
+import { formatExplanationHints } from '../../runner/reports/budgeted-explanation.ts'
 import { runInWorker } from '../../runner/threads/thread-task.ts'
 import type { ExplainTask, ShrinkProgress } from '../../runner/workers/explain-worker.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -20,6 +21,7 @@ import { getSeedArgs } from '../options/parameters.ts'
 import { selectRun } from '../options/run-selection.ts'
 import { wrapIndented } from '../output/columns.ts'
 import { console } from '../output/console.ts'
+import { describeShrunkSeed } from '../output/explained-run.ts'
 import { pluralize } from '../output/number-format.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 import { requireReportName, writeReport } from '../pages/html-report.ts'
@@ -44,8 +46,6 @@ export interface ExplainCommandOptions {
   readonly corpus: string | false
 }
 
-const defaultCpuBudgetMs = 8_000
-
 /**
  * `lightcone explain`: shrinks a failing seed or saved failure and explains the result. Ctrl-C
  * stops shrinking and uses the smallest counterexample so far.
@@ -55,8 +55,7 @@ export async function explainCommand(
   args: readonly string[],
   options: ExplainCommandOptions,
 ): Promise<ExitCode> {
-  const budgetMs =
-    options.budget === undefined ? defaultCpuBudgetMs : parseTime(options.budget) / 1000
+  const budget = options.budget === undefined ? undefined : parseTime(options.budget)
   if (options.report !== undefined) requireReportName(options.report)
   const { scenario, file, seed, failure } = await selectRun(name, args, options)
   const interrupt = new AbortController()
@@ -69,8 +68,7 @@ export async function explainCommand(
     property: options.property ?? null,
     also: parseSeedList(options.also),
     alone: options.alone,
-    budget: budgetMs,
-    isCpuBudget: options.budget === undefined,
+    budget,
   }
   const explanation = await runInWorker<ExplainTask, ShrinkProgress, Explanation | null>(
     'explain-worker',
@@ -93,7 +91,9 @@ export async function explainCommand(
     console.log(
       failure
         ? `'${failure.property}' holds now: the failure of ${file.name} is gone.`
-        : `Seed ${seed} of ${file.name} violates nothing.`,
+        : [`Seed ${seed} of ${file.name} violates nothing.`, ...describeShrunkSeed(seed)].join(
+            '\n',
+          ),
     )
     return exitCodes.ok
   }
@@ -101,10 +101,9 @@ export async function explainCommand(
   const record = createRecordFromExplanation(explanation, origin)
   const { plan, property } = record
   const command = formatCommand('replay', encodeToken(record))
-  const budgetHint = explanation.minimal
-    ? ''
-    : `\n\nWith more time it may get smaller: --budget ${Math.max(60, 3 * Math.ceil(budgetMs / 1000))}s.`
-  const text = explanationText(explanation, { full: options.full === true }) + budgetHint
+  const full = options.full === true
+  const hints = formatExplanationHints(explanation, { budget, full }, 'flags')
+  const text = [explanationText(explanation, { full }), ...hints].join('\n\n')
   const width = process.stdout.isTTY ? process.stdout.columns : Number.POSITIVE_INFINITY
   console.log(`${wrapIndented(text, width)}\n\nTo see it again:\n  ${command}`)
   // `instead` names the seed that was explained in place of this one, if any.

@@ -9,10 +9,12 @@ import {
   type ScenarioOutcome,
 } from '../../runner/campaign/parallel-campaign.ts'
 import { countSeeds } from '../../runner/campaign/seed-range.ts'
-import { findMatchingFiles } from '../../runner/distributed/code-version.ts'
+import { findMatchingFiles, isEarlierBuild } from '../../runner/distributed/code-version.ts'
 import { readShardResults, sliceKey } from '../../runner/distributed/shard-file.ts'
 import { type AssignedGeneration, assignGenerations } from '../../runner/distributed/shards.ts'
 import { findScenarioFiles, listProjectFiles } from '../../runner/loader/scenario-files.ts'
+import type { LoadedScenario } from '../../runner/loader/scenario-loader.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { parseOptionalJobs } from '../options/jobs.ts'
@@ -33,14 +35,28 @@ export async function mergeCommand(
 ): Promise<ExitCode> {
   // `run` holds the options and code version that all the shards ran with.
   const { run, results } = await readShardResults(args.flatMap(findResultFiles))
-  const session = new RunSession({ ...options, ...(run.strict && { strict: true }) })
+  const runsNothing = isEarlierBuild(run)
+  if (runsNothing && (options.report ?? options.export) !== undefined)
+    throw new UsageError(
+      `--report and --export repeat a run, but these parts are from lightcone ${run.engine}; merge them with that release, or leave the option out.`,
+    )
+  const session = new RunSession({
+    ...options,
+    ...(run.strict && { strict: true }),
+    ...(runsNothing && { runsNothing, corpus: false }),
+  })
   const workers = new LocalWorkers(parseOptionalJobs(options.jobs), run.seeds)
   const localFiles = listProjectFiles()
-  const files = await findMatchingFiles(run, (name) => [
+  const findCandidates = (name: string) => [
     ...localFiles.filter((file) => file.name === name),
     ...findScenarioFiles([name]),
-  ])
+  ]
+  const files = await findMatchingFiles(run, findCandidates, !runsNothing)
   const scenarios = await loadFoundFiles(files.map((file) => ({ ...file, isNamed: true })))
+  if (runsNothing)
+    session.warn(
+      `These are the results of lightcone ${run.engine}. Nothing is run for them: no saved failures, and no guided runs that the shards left to merge.`,
+    )
   const shardingPlan = { ...run, scenarios: scenarios.length }
   // `stall` is the watchdog timeout in ms.
   const { signal, stall } = session
@@ -49,21 +65,26 @@ export async function mergeCommand(
     runs: scenarios.length * countSeeds(run.seeds),
   })
   async function* outcomes(): AsyncGenerator<ScenarioOutcome> {
-    for (const [scenarioIndex, loaded] of scenarios.entries()) {
+    for (const [scenarioIndex, current] of scenarios.entries()) {
       if (signal.aborted) return
+      const getSlice = (firstSeed: number) => results.get(sliceKey(scenarioIndex, firstSeed))
+      const loaded = runsNothing
+        ? withStoredProperties(current, getSlice(run.seeds.first))
+        : current
       const campaign = new ParallelCampaign(loaded, dispatcher, {
         ...run,
         signal,
         stall,
         progress,
+        runsNothing,
         // Do not stop early when coverage saturates.
         untilQuiet: null,
       })
       for (const generation of assignGenerations(shardingPlan, scenarioIndex)) {
         if (campaign.isFinished || signal.aborted) break
-        const result = await assembleGeneration(campaign, generation, (firstSeed) =>
-          results.get(sliceKey(scenarioIndex, firstSeed)),
-        )
+        const result = runsNothing
+          ? readGeneration(loaded, generation, getSlice)
+          : await assembleGeneration(campaign, generation, getSlice)
         campaign.add(result)
         progress(result.seeds.batch, loaded.file)
       }
@@ -99,6 +120,28 @@ async function assembleGeneration(
       getShardResult(generation.seeds.first)?.games ??
       (await campaign.runGuided(generation, seeds)),
   }
+}
+
+function readGeneration(
+  { scenario }: LoadedScenario,
+  { seeds, slices }: AssignedGeneration,
+  getSlice: (firstSeed: number) => GenerationResult | undefined,
+): GenerationResult {
+  const stored = slices.flatMap((slice) => getSlice(slice.seeds.first)?.seeds ?? [])
+  return { seeds: concatFindings(scenario, stored), games: getSlice(seeds.first)?.games ?? null }
+}
+
+/** Leaves out the properties that lightcone's protocols and suites have gained since the run. */
+function withStoredProperties(loaded: LoadedScenario, stored?: GenerationResult): LoadedScenario {
+  const { holds, violates, reaches } = loaded.scenario
+  const isStored = ({ name }: Property) =>
+    stored === undefined || name in stored.seeds.batch.properties
+  const lists = {
+    holds: holds.filter(isStored),
+    violates: violates.filter(isStored),
+    reaches: reaches.filter(isStored),
+  }
+  return { ...loaded, scenario: { ...loaded.scenario, ...lists } }
 }
 
 function findResultFiles(path: string): string[] {

@@ -16,7 +16,12 @@ import type { ReplayTarget } from '../options/run-selection.ts'
 import { selectRun } from '../options/run-selection.ts'
 import { colorize } from '../output/colors.ts'
 import { console } from '../output/console.ts'
-import { abbreviateScript, describeViolation, formatRunSummary } from '../output/explained-run.ts'
+import {
+  abbreviateScript,
+  describeShrunkSeed,
+  describeViolation,
+  formatRunSummary,
+} from '../output/explained-run.ts'
 import { describeIgnoredMessages } from '../output/ignored-messages.ts'
 import { requireReportName, writeReport } from '../pages/html-report.ts'
 import { parseWhatIf, runWhatIf, type WhatIfOptions } from './what-if-command.ts'
@@ -92,10 +97,11 @@ async function replay(
     )
   // The script is the plan as text; `dueFaults` counts the faults scheduled before the end.
   console.log(`\nThe script:\n${abbreviateScript(run.script, run.dueFaults).replace(/^/gm, '  ')}`)
+  for (const note of describeShrunkSeed(seed)) console.log(`\n${note}`)
   const violated = run.violations[0]?.property
   if (violated !== undefined && until === null)
     console.log(
-      `\nTo explain it:\n  ${formatCommand('explain', ...getExplainArgs(name, failure, file, seed, violated))}`,
+      `\nTo explain it:\n  ${formatCommand('explain', ...getExplainArgs(name, file, seed, violated))}`,
     )
   if (exportTo !== null) console.log(`\n${formatExportMessage('the run', run.lines, exportTo)}`)
   if (report !== undefined)
@@ -166,19 +172,18 @@ async function writeReplayReport(
     plan,
     property: failure?.property ?? null,
     explanation: null,
-    commands: [formatCommand('replay', ...(failure ? [name] : getSeedArgs(file, `${seed}`)))],
+    commands: [formatCommand('replay', ...(seed === null ? [name] : getSeedArgs(file, seed)))],
   }
   console.log(`\n${await writeReport(task, report, { scenario, stall })}`)
 }
 
 function getExplainArgs(
   name: string,
-  failure: FailureRecord | null,
   file: ScenarioFile,
   seed: string | null,
   property: string,
 ): string[] {
-  return failure ? [name] : [...getSeedArgs(file, `${seed}`), '--property', property]
+  return seed === null ? [name] : [...getSeedArgs(file, seed), '--property', property]
 }
 
 /** Explains that a replay differs from the saved run. `drift` gives the details, if known. */

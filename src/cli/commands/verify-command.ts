@@ -48,7 +48,7 @@ export interface VerifyCommandOptions {
   readonly memory?: string
   readonly time?: string
   /** Time limit for shrinking a counterexample. */
-  readonly budget: string
+  readonly budget?: string
   readonly json?: true
   /** Choose each transition interactively instead of searching. */
   readonly step?: true
@@ -109,7 +109,7 @@ export async function verifyCommand(
       reductions,
       forceParallel: options.jobs !== undefined,
       time: options.time === undefined ? null : parseTime(options.time) / 1000,
-      budget: parseTime(options.budget) / 1000,
+      budget: options.budget === undefined ? undefined : parseTime(options.budget),
       checkpoint:
         options.checkpoint === undefined ? null : { path: options.checkpoint, identity: identity! },
       resume:

@@ -71,7 +71,10 @@ export function addDebugCommands(program: Command): void {
       'other failing seeds, such as 12,40; the smallest counterexample is explained',
     )
     .option('--alone', 'explain this failure even if another seed shrinks further', false)
-    .option('--budget <time>', 'time limit for shrinking and analysis (default: 8 s of CPU time)')
+    .option(
+      '--budget <time>',
+      'time limit for shrinking and analysis (default: a fixed amount of work)',
+    )
     .option('--full', 'also print the whole causal trace and script', false)
     .option('--report <file>', 'write the shrunk run as an HTML report')
     .option(...STALL_OPTION)
@@ -124,7 +127,7 @@ export function addDebugCommands(program: Command): void {
       'save the search every minute, on Ctrl-C and when a bound is reached',
     )
     .option('--resume <file>', 'resume from a checkpoint, optionally with larger bounds')
-    .option('--budget <time>', 'time limit for shrinking a counterexample', '10s')
+    .option('--budget <time>', 'as for explain')
     .option('--step', 'explore interactively: choose each step, see its effects, and undo it')
     .option('--json', 'print one JSON object per line')
     .option(...STALL_OPTION)

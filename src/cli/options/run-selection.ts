@@ -1,10 +1,18 @@
 import { existsSync, statSync } from 'node:fs'
 import { extname } from 'node:path'
-import { readTextFile } from '../../corpus/text-file.ts'
-import { type FailureRecord, parseFailure } from '../../explore/replay/failure-record.ts'
+import { readFailure } from '../../corpus/corpus.ts'
+import { formatVitestCommand } from '../../corpus/inline-failure.ts'
+import { version } from '../../corpus/version.ts'
+import { parseGuidedRunNumber } from '../../explore/guided/run-name.ts'
+import { createFailureRecord } from '../../explore/replay/create-failure-record.ts'
+import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { isToken, parseToken } from '../../explore/replay/token.ts'
 import { findScenarioFiles, type ScenarioFile } from '../../runner/loader/scenario-files.ts'
-import { loadScenario, loadSingleScenario } from '../../runner/loader/scenario-loader.ts'
+import {
+  type LoadedScenario,
+  loadScenario,
+  loadSingleScenario,
+} from '../../runner/loader/scenario-loader.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { applyParamOptions } from './parameters.ts'
@@ -13,13 +21,18 @@ import { requireSeed } from './seeds.ts'
 /**
  * Parses an argument that is a replay token or a failure file. Returns `null` if it names a
  * scenario instead.
- * @throws UsageError if the token or file is corrupt or from a newer version.
+ * @throws UsageError if the token or file is corrupt, from a newer version or an inline test's.
  */
 export function parseSavedFailure(argument: string): FailureRecord | null {
   if (isToken(argument)) return parseToken(argument)
   const isFile = existsSync(argument) && statSync(argument).isFile()
   if (!isFile || /^\.m?[jt]s$/.test(extname(argument))) return null
-  return parseFailure(readTextFile(argument), argument)
+  const failure = readFailure(argument)
+  const command = formatVitestCommand(failure, argument)
+  if (command === null) return failure
+  throw new UsageError(
+    `${argument} is a failure of an inline test, which only its test runner can load. To replay and explain it:\n  ${command}`,
+  )
 }
 
 /** The run to replay or explain: a scenario's seed, or a saved failure. */
@@ -28,7 +41,7 @@ export interface SelectedRun {
   readonly scenario: Scenario
   /** `null` for a saved failure. */
   readonly seed: string | null
-  /** `null` for a seed. */
+  /** `null` for a seed, unless that is the label of a guided run. */
   readonly failure: FailureRecord | null
 }
 
@@ -55,11 +68,8 @@ export async function selectRun(
       throw new UsageError(
         `Expected one scenario with --seed, got '${name}' and ${args.join(', ')}.`,
       )
-    return {
-      ...applyParamOptions(await loadSingleScenario(name), param),
-      seed: requiredSeed,
-      failure,
-    }
+    const loaded = applyParamOptions(await loadSingleScenario(name), param)
+    return { ...loaded, seed: requiredSeed, failure: await recordGuidedRun(loaded, requiredSeed) }
   }
   if (seed !== undefined)
     throw new UsageError(
@@ -70,6 +80,22 @@ export async function selectRun(
       'Expected a saved failure or --param, got both; a saved failure contains its parameters.',
     )
   return { ...(await findFailureScenario(failure, args)), seed: null, failure }
+}
+
+/**
+ * Returns the failure of the guided run that a seed label names; `null` for an ordinary seed.
+ * @throws UsageError if the guided run does not fail, because only then does it have a plan.
+ */
+async function recordGuidedRun({ file, scenario }: LoadedScenario, seed: string) {
+  if (parseGuidedRunNumber(seed) === null) return null
+  const { findGuidedFailure } = await import('../../explore/guided/guided-search.ts')
+  const run = findGuidedFailure(scenario, seed)
+  if (run === null)
+    throw new UsageError(
+      `Expected a guided run that fails, but '${seed}' of ${file.name} violates nothing.`,
+    )
+  const source = { engine: version, scenario: file.name }
+  return createFailureRecord(scenario, run.plan, run.violations[0]!.property, source)
 }
 
 /**

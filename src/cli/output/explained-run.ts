@@ -1,3 +1,4 @@
+import { getOriginalSeed } from '../../explore/guided/run-name.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { getMessage } from '../../simulator/trace/violation-text.ts'
@@ -42,6 +43,15 @@ export function formatRunSummary(
   const { added = 0, removed = 0 } = stats.nodes ?? {}
   const nodes = added + removed > 0 ? `; nodes: ${added} added, ${removed} removed` : ''
   return `${verdict === 'undecided' && stoppedEarly ? 'ended early' : verdict} after ${formatTime(endedAt)}: ${pluralize(events, 'event')}, ${pluralize(sent, 'message')} sent, ${formatCount(delivered)} delivered; faults: ${faults.join(', ') || 'none'}${nodes}; hash ${hash}`
+}
+
+/** Warns that the seed of a shrunk plan, such as `51~1`, is only one of its inputs. */
+export function describeShrunkSeed(seed: string | null): string[] {
+  return seed === null || getOriginalSeed(seed) === seed
+    ? []
+    : [
+        `The seed ${seed} comes from shrinking, and alone does not reproduce a failure. Use the token or the saved file, or --seed ${getOriginalSeed(seed)} for the run before shrinking.`,
+      ]
 }
 
 const MAX_OPERATIONS_SHOWN = 20

@@ -7,6 +7,7 @@ import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import type { TimerPin } from '../../simulator/simulation/scenario/timer-pins.ts'
 import type { Pin } from '../../simulator/simulation/transport/pinned-network.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
+import { getOriginalSeed } from '../guided/run-name.ts'
 
 /**
  * The removable entries of a plan (the inputs of a run). A plan's script is its human-readable
@@ -57,6 +58,8 @@ export function formatScript(scenario: Scenario, plan: Plan): string[] {
     lines.push(
       `every message takes ${formatTime(network.latency)}${network.keepsLinks ? ", or the median of its link's own latency" : ''}`,
     )
+  else if (getOriginalSeed(plan.seed) !== plan.seed)
+    lines.push("the scenario's random network, with new draws")
   else lines.push(`the scenario's random network, with seed ${plan.seed}`)
   // `chances` lists the times at which the random streams are reseeded.
   for (const { at, seed } of plan.chances ?? [])

@@ -9,6 +9,7 @@ import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { AllowedFaults, hasAimableFaults } from './allowed-faults.ts'
 import { GuidedRun, type GuidedRunOptions } from './guided-run.ts'
+import { parseGuidedRunNumber } from './run-name.ts'
 import { listTurns, type StrategyKind } from './strategy/strategy.ts'
 import { profileSeed, profileTraffic } from './strategy/traffic-profile.ts'
 
@@ -114,6 +115,12 @@ export class GuidedSearch {
     }
     return variant
   }
+}
+
+/** Executes the guided run that a seed label names, if any, and returns it if it fails. */
+export function findGuidedFailure(scenario: Scenario, seed: string | number): Run | null {
+  const runNumber = parseGuidedRunNumber(seed)
+  return runNumber === null ? null : new GuidedSearch(scenario).run(runNumber).failingRun
 }
 
 function hasEndlessFaults(scenario: Scenario): boolean {

@@ -1,3 +1,5 @@
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+
 /**
  * Names a run for display: `seed 17`, or `guided run 3` for the seed label `game 3`. The label
  * itself cannot change, because it seeds the run and is stored in saved failures.
@@ -5,6 +7,24 @@
 export function formatRunName(seed: string | number): string {
   const runNumber = parseGuidedRunNumber(seed)
   return runNumber === null ? `seed ${seed}` : `guided run ${runNumber}`
+}
+
+/** Shrinking redraws a plan's random choices by adding a suffix to its seed, as in `51~1`. */
+export function getOriginalSeed(seed: string): string {
+  return seed.replace(/~\d+$/, '')
+}
+
+/** Names a recorded run. A seed is shown as such only if it gives that run. */
+export function formatPlanOrigin({
+  plan,
+  isModified,
+}: {
+  readonly plan: Plan
+  readonly isModified?: true
+}): string {
+  return isModified
+    ? `derived from ${formatRunName(getOriginalSeed(plan.seed))}`
+    : `seed ${plan.seed}`
 }
 
 /**

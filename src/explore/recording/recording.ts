@@ -1,11 +1,12 @@
 import type { History } from '../../simulator/checkers/history.ts'
 import type { HistoryPicture } from '../../simulator/checkers/history-diagram.ts'
+import { equal } from '../../simulator/data/equal.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { RunCharts } from '../../simulator/metrics/run-charts.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import type { PropertyReport } from '../../simulator/simulation/properties/property-checker.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
-import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type Run, Simulation } from '../../simulator/simulation/simulation.ts'
 import type { SentMessage } from '../../simulator/simulation/transport/pinned-network.ts'
@@ -32,6 +33,8 @@ export interface Recording {
   readonly nodes: readonly RecordedNode[]
   /** The run's inputs: its seed, faults and operations. */
   readonly plan: Plan
+  /** Set if its seed alone gives another plan, as after shrinking. */
+  readonly isModified?: true
   readonly verdict: Run['verdict']
   readonly violations: readonly Violation[]
   readonly properties: readonly PropertyReport[]
@@ -96,6 +99,7 @@ export function recordRun(
   buildCharts?: (run: Run) => RunCharts | null,
 ): Recording {
   const simulation = new Simulation(scenario, { plan, record: true, recordSent: true })
+  const isModified = !equal(plan, planOf(scenario, plan.seed))
   scenario = simulation.scenario
   const journal = simulation.journal!
   const steps = sampleEachStep(simulation, () => journal.length)
@@ -114,6 +118,7 @@ export function recordRun(
       return { id, kind, client, ...(comes && { comes }), ...(lane && { lane }) }
     }),
     plan,
+    ...(isModified && { isModified }),
     verdict: run.verdict,
     violations: run.violations,
     properties: run.properties,

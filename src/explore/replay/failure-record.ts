@@ -16,6 +16,8 @@ export interface FailureRecord {
   readonly engine: string
   /** The scenario's name, as `lightcone list` prints it. */
   readonly scenario: string
+  /** For an inline test, its name in vitest. */
+  readonly test?: string
   readonly property: string
   /** The run's inputs: its seed, faults, operations and fixed delays. */
   readonly plan: Plan

@@ -1,3 +1,4 @@
+import { formatRunName } from '../../explore/guided/run-name.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { Answer, Grading, Verdict } from './exercise.ts'
@@ -96,7 +97,7 @@ export function describeFailure(
     const { plan, property } = failing
     const { run, reason } = explainFailure(namedScenario, plan, property, grading)
     const count = runs === 1 ? '' : `It failed in ${failures} of ${runs} runs. `
-    const found = `${reason}\n${count}Minimal counterexample, from seed ${plan.seed}:`
+    const found = `${reason}\n${count}Minimal counterexample, from ${formatRunName(plan.seed)}:`
     return { passed: false, found, run }
   }
   if (missed.length === 0) return null

@@ -38,6 +38,8 @@ export interface CampaignOptions {
   readonly checkDeterminism: boolean
   /** Watchdog timeout: how long a worker may make no progress, in wall-clock ms. */
   readonly stall: number
+  /** The results are stored ones of another build, whose runs this one may not reproduce. */
+  readonly runsNothing?: boolean
   /** Stops the campaign. Completed work is still reported. */
   readonly signal: AbortSignal
   /** Called as each task completes, in any order. */
@@ -207,8 +209,7 @@ export class ParallelCampaign {
       ...loaded,
       batch: mergeBatches(emptyBatch(loaded.scenario), ...this.partialSums),
       ...(this.slowProperty !== null && { slowProperty: this.slowProperty }),
-      trouble:
-        trouble === null ? null : await describeRunError(trouble, loaded, this.options.stall),
+      trouble: trouble === null ? null : await describeRunError(trouble, loaded, this.options),
       complete: this.isSaturated || this.seeds >= requestedSeeds,
       novelty,
     }
@@ -218,7 +219,7 @@ export class ParallelCampaign {
 async function describeRunError(
   runError: RunError,
   { file, scenario }: LoadedScenario,
-  stall: number,
+  { stall, runsNothing }: CampaignOptions,
 ): Promise<RunErrorReport> {
   // `stuck` is a hang. The other type is nondeterminism, which a worker diagnoses.
   if (runError.type === 'stuck') {
@@ -226,6 +227,7 @@ async function describeRunError(
     return { type, seed: isGuided ? `game ${seed}` : seed, sentence }
   }
   const { type, seed, plan } = runError
+  if (runsNothing) return { type, seed, sentence: 'two runs of it differed.' }
   const sentence = await runInWorker<DifferenceTask, never, string>(
     'determinism-worker',
     { file, plan },

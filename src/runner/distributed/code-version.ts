@@ -22,6 +22,12 @@ export async function computeCodeVersion(files: readonly ScenarioFile[]): Promis
   return { engine: getEngineVersion(), scenarios }
 }
 
+/** Whether results come from another build of lightcone whose version is not a later one. */
+export function isEarlierBuild({ engine }: CodeVersion): boolean {
+  const order = engine.split('+')[0]!.localeCompare(version, 'en', { numeric: true })
+  return order <= 0 && engine !== getEngineVersion()
+}
+
 /**
  * Returns the local files whose hashes match a code version, in its order.
  * @param findCandidates returns the files that a name may refer to; throws if there are none
@@ -30,8 +36,9 @@ export async function computeCodeVersion(files: readonly ScenarioFile[]): Promis
 export async function findMatchingFiles(
   { engine, scenarios }: CodeVersion,
   findCandidates: (name: string) => readonly ScenarioFile[],
+  needsSameBuild = true,
 ): Promise<ScenarioFile[]> {
-  if (engine !== getEngineVersion())
+  if (needsSameBuild && engine !== getEngineVersion())
     throw new UsageError(
       `Expected lightcone ${engine}, which the run uses, got ${getEngineVersion()}; install from the same lockfile everywhere.`,
     )

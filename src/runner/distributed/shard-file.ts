@@ -127,7 +127,7 @@ async function readResultFile(path: string): Promise<ShardResult[]> {
     const { data } = line
     if ('run' in data) shardResults.push({ ...data, path, results: new Map() })
     else if (shardResults.length > 0)
-      shardResults.at(-1)!.results.set(sliceKey(data.scenario, data.first), data.harvest)
+      shardResults.at(-1)!.results.set(sliceKey(data.scenario, data.first), upgrade(data.harvest))
     else
       throw new UsageError(
         `${location}: expected the first line of a part, got a later one; ${advice}.`,
@@ -141,6 +141,13 @@ async function readResultFile(path: string): Promise<ShardResult[]> {
         `${path}: expected ${slices + 1} lines of shard ${shard}, got ${results.size + 1}; ${advice}.`,
       )
   return shardResults
+}
+
+/** Earlier releases stored `isGuided` as `areGames`. It is true exactly in the guided results. */
+function upgrade({ seeds, games }: GenerationResult): GenerationResult {
+  return games?.trouble?.type === 'stuck'
+    ? { seeds, games: { ...games, trouble: { ...games.trouble, isGuided: true } } }
+    : { seeds, games }
 }
 
 function requireSameRun(a: ShardResult, b: ShardResult): void {

@@ -183,7 +183,15 @@ async function shrinkFailure(
   const { failure, budget, stall, nodes } = request
   const { engine, scenario, property } = failure
   // `also: []` and `alone`: shrink this failure only, without trying other seeds.
-  const task = { file, seed: null, failure, property, also: [], alone: true, budget }
+  const task = {
+    file,
+    seed: null,
+    failure,
+    property,
+    also: [],
+    alone: true,
+    budget: 1_000 * budget,
+  }
   try {
     const explanation = await runInWorker<ExplainTask, ShrinkProgress, Explanation>(
       'explain-worker',

@@ -1,18 +1,20 @@
 import { Session } from 'node:inspector'
+import { SourceMap } from 'node:module'
 import { fileURLToPath } from 'node:url'
+import type { Position } from '../../compiler/source-map.ts'
 import { SourceMapper } from './source-locations.ts'
 import { findSourcePosition } from './stack-traces.ts'
 
 /** Finds the source location of a function. V8 exposes it only through the inspector. */
 export class SourceLocator {
   private readonly session = new Session()
-  private readonly scripts = new Map<string, string>()
+  private readonly scripts = new Map<string, { url: string; sourceMapURL?: string | undefined }>()
   private readonly sourceMapper = new SourceMapper()
 
   constructor() {
     this.session.connect()
     this.session.on('Debugger.scriptParsed', ({ params }) => {
-      this.scripts.set(params.scriptId, params.url)
+      this.scripts.set(params.scriptId, params)
     })
     this.session.post('Debugger.enable')
   }
@@ -37,13 +39,12 @@ export class SourceLocator {
             ({ name }) => name === '[[FunctionLocation]]',
           )
           const found = location?.value?.value as Location | undefined
-          const url = found && this.scripts.get(found.scriptId)
-          if (!url) return
+          const { url, sourceMapURL } = this.scripts.get(found?.scriptId ?? '') ?? {}
+          if (!found || !url) return
           const path = url.startsWith('file:') ? fileURLToPath(url) : url
-          const { line, column } = findSourcePosition(path, {
-            line: found.lineNumber + 1,
-            column: found.columnNumber + 1,
-          })
+          const generated = { line: found.lineNumber + 1, column: found.columnNumber + 1 }
+          const { line, column } =
+            applyInlineMap(sourceMapURL, generated) ?? findSourcePosition(path, generated)
           result = this.sourceMapper.formatLocation(path, line - 1, column - 1)
         },
       )
@@ -55,6 +56,16 @@ export class SourceLocator {
   close(): void {
     this.session.disconnect()
   }
+}
+
+/** Test runners compile the user's files, and embed the source map as a data URL. */
+function applyInlineMap(url: string | undefined, { line, column }: Position): Position | null {
+  if (!url?.startsWith('data:')) return null
+  const json = Buffer.from(url.slice(url.indexOf(',') + 1), 'base64').toString()
+  const entry = new SourceMap(JSON.parse(json)).findEntry(line - 1, column - 1)
+  return 'originalLine' in entry
+    ? { line: entry.originalLine + 1, column: entry.originalColumn + 1 }
+    : null
 }
 
 interface Location {

@@ -1,14 +1,15 @@
 import { version } from '../../corpus/version.ts'
-import { type Explanation, explain } from '../../explore/explain/explain.ts'
+import type { Explanation } from '../../explore/explain/explain.ts'
 import { type Recording, recordRun } from '../../explore/recording/recording.ts'
 import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import { createRunCharts } from '../../simulator/metrics/run-charts.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
-import { SourceLocator } from '../loader/function-locations.ts'
 import { findImportedFiles } from '../loader/imported-files.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
+import { explainWithinBudget } from './budgeted-explanation.ts'
 import { renderReportHtml } from './report-page.ts'
 import { bundleScenario } from './scenario-bundle.ts'
 import { toViewerExplanation } from './viewer-explanation.ts'
@@ -29,8 +30,8 @@ export interface RenderTask {
 export interface RenderOptions {
   /** Progress counters read by the watchdog. */
   readonly vitals: Int32Array
-  /** Time for shrinking and explaining a failure, in wall-clock ms. */
-  readonly budget: number
+  /** A limit for explaining a failure, in µs of real time, instead of the default. */
+  readonly budget?: Micros
   /** Whether the report may connect to its server for live reload. */
   readonly isServed?: boolean
 }
@@ -42,7 +43,7 @@ export interface RenderOptions {
 export async function runAndRenderReport(
   scenario: Scenario,
   task: RenderTask,
-  { vitals: progressCounters, budget: budgetMs, isServed = false }: RenderOptions,
+  { vitals, budget, isServed = false }: RenderOptions,
 ): Promise<{ readonly html: string; readonly problem: string | null }> {
   const { file, plan, property, commands } = task
   const checkedScenario = property === null ? scenario : restrictToProperty(scenario, property)
@@ -52,7 +53,7 @@ export async function runAndRenderReport(
   const explanation =
     task.explanation ??
     (recording.verdict === 'violated' && violated !== undefined
-      ? explainWithinBudget(budgetMs, scenario, plan, violated, progressCounters)
+      ? explainWithinBudget(scenario, plan, violated, { budget, vitals })
       : null)
   const failure =
     explanation && toViewerExplanation(explanation, recording, await findImportedFiles(file.path))
@@ -72,33 +73,6 @@ export async function runAndRenderReport(
     told: failure,
   }
   return { html: renderReportHtml(recording, origin, code, { shrunk, isServed }), problem }
-}
-
-/**
- * The fraction of the budget for shrinking. The rest is for finding the necessary faults and the
- * relevant steps.
- */
-const shrinkingShare = 0.6
-
-function explainWithinBudget(
-  budgetMs: number,
-  scenario: Scenario,
-  plan: Plan,
-  property: string,
-  vitals: Int32Array,
-): Explanation {
-  const startTime = Date.now()
-  const locator = new SourceLocator()
-  try {
-    return explain(scenario, plan, property, {
-      vitals,
-      sourceOf: (handler) => locator.locate(handler),
-      stop: () => Date.now() - startTime > budgetMs * shrinkingShare,
-      stopAnalysis: () => Date.now() - startTime > budgetMs,
-    })
-  } finally {
-    locator.close()
-  }
 }
 
 function recordWithCharts(scenario: Scenario, plan: Plan): Recording {

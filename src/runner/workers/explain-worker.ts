@@ -1,15 +1,14 @@
-import { type Explanation, explain } from '../../explore/explain/explain.ts'
+import type { Explanation } from '../../explore/explain/explain.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { restrictToFailure } from '../../explore/replay/replay.ts'
-import { findOtherFailures } from '../../explore/shrink/other-failures.ts'
 import { measurePlan, type PlanSize } from '../../explore/shrink/plan-size.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
-import { SourceLocator } from '../loader/function-locations.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { loadScenario } from '../loader/scenario-loader.ts'
-import { readSourceLine } from '../loader/source-locations.ts'
+import { explainWithinBudget } from '../reports/budgeted-explanation.ts'
 import { defineWorker, type ThreadTask } from '../threads/thread-task.ts'
 import { watchdogLayout } from '../threads/watchdog.ts'
 
@@ -24,13 +23,8 @@ export interface ExplainTask {
   readonly also: readonly string[]
   /** Explain this failure even if another one shrinks further. */
   readonly alone: boolean
-  /** The time limit for shrinking and analysis together, in ms. */
-  readonly budget: number
-  /**
-   * Count only the time in which the process runs, so that a busy machine gives the same result as
-   * an idle one. By default, the budget is wall-clock time.
-   */
-  readonly isCpuBudget?: boolean
+  /** A limit in µs of real time, instead of the default amount of work. */
+  readonly budget?: Micros | undefined
 }
 
 export interface ShrinkProgress {
@@ -42,18 +36,12 @@ export interface ShrinkProgress {
   readonly isAnalysing: boolean
 }
 
-/** The fractions of the budget at which shrinking and analysis end. The rest is for a last run. */
-const shrinkingShare = 0.5
-const analysisShare = 0.75
-
 /**
  * Shrinks and explains a failure. Returns `null` if no property (for a saved failure, its property)
  * is violated.
  */
 export default defineWorker(async (task: ExplainTask & ThreadTask): Promise<Explanation | null> => {
   const { file, seed, failure, also, alone, budget, watchdogBuffer, port } = task
-  const startTime = Date.now()
-  const getTimeSpent = startStopwatch(task.isCpuBudget === true)
   const scenario = await loadScenario(file)
   const progressCounters = new Int32Array(watchdogBuffer)
   const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
@@ -68,7 +56,7 @@ export default defineWorker(async (task: ExplainTask & ThreadTask): Promise<Expl
     throw new UsageError(
       `Expected --property to be one that ${failure ? 'the failure' : `seed ${seed}`} of ${file.name} violates (${violated.join(', ') || 'none'}), got '${property}'.`,
     )
-  let lastReportTime = startTime
+  let lastReportTime = Date.now()
   let latest: ShrinkProgress = {
     size: measurePlan(scenario, plan, 0),
     trials: 0,
@@ -79,45 +67,21 @@ export default defineWorker(async (task: ExplainTask & ThreadTask): Promise<Expl
     lastReportTime = Date.now()
     port.postMessage(progress)
   }
-  const locator = new SourceLocator()
-  const stop = () =>
-    getTimeSpent() > budget * shrinkingShare ||
-    Atomics.load(progressCounters, watchdogLayout.stopOffset) === 1
   const fails = (other: Plan) =>
     simulate(checkedScenario, { plan: other, vitals: progressCounters }).violations.some(
       (violation) => violation.property === property,
     )
-  const findOtherFailingPlans = () =>
-    also.length === 0
-      ? findOtherFailures(scenario, plan, property, { stop, vitals: progressCounters })
-      : also.map((other) => planOf(scenario, other)).filter(fails)
-  return explain(scenario, plan, property, {
-    sourceOf: (handler) => locator.locate(handler),
-    readLine: readSourceLine,
+  // A plan with its own fixed `network` is already shrunk, so the user wants exactly this failure.
+  const isAlone = alone || plan.network !== undefined
+  return explainWithinBudget(scenario, plan, property, {
+    budget,
     vitals: progressCounters,
-    stop,
-    stopAnalysis: () => {
-      report({ ...latest, isAnalysing: true })
-      return getTimeSpent() > budget * analysisShare
-    },
-    // `others` supplies failures that may shrink further. A plan with its own fixed `network` is
-    // already shrunk, so the user wants exactly this failure.
-    ...(!alone && !plan.network && { others: findOtherFailingPlans }),
+    others: isAlone ? undefined : also.map((other) => planOf(scenario, other)).filter(fails),
+    isInterrupted: () => Atomics.load(progressCounters, watchdogLayout.stopOffset) === 1,
+    onAnalysisStep: () => report({ ...latest, isAnalysing: true }),
     progress: (size, trials) => {
       latest = { size, trials, isAnalysing: false }
       report(latest)
     },
   })
 })
-
-/** Returns a function that gives the ms spent since this call. */
-function startStopwatch(countsCpuTime: boolean): () => number {
-  const [startTime, startUsage] = [Date.now(), process.cpuUsage()]
-  return () => {
-    const elapsed = Date.now() - startTime
-    if (!countsCpuTime) return elapsed
-    const { user, system } = process.cpuUsage(startUsage)
-    // With the compiler's and the garbage collector's threads, CPU time can exceed elapsed time.
-    return Math.min(elapsed, (user + system) / 1000)
-  }
-}

@@ -12,16 +12,12 @@ export interface ReportTask extends RenderTask {
 /** The reason why the scenario's code could not be embedded, or `null` if it was. */
 export type ReportResult = string | null
 
-/** Time for shrinking and explaining a report's failure, in wall-clock ms. */
-const EXPLAIN_BUDGET_MS = 8_000
-
 /** Executes a run and writes its HTML report. `vitals` receives the watchdog's counters. */
 export default defineWorker(async (task: ReportTask & ThreadTask): Promise<ReportResult> => {
   const { file, target, watchdogBuffer } = task
   const progressCounters = new Int32Array(watchdogBuffer)
   const { html, problem } = await runAndRenderReport(await loadScenario(file), task, {
     vitals: progressCounters,
-    budget: EXPLAIN_BUDGET_MS,
   })
   try {
     writeFileSync(target, html)

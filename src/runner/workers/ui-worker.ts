@@ -24,8 +24,8 @@ export interface UiResult {
   readonly isThreadReusable: boolean
 }
 
-/** Shrinking budget, in wall-clock ms. It is short because the user is waiting. */
-const SHRINK_BUDGET_MS = 2_000
+/** Shrinking budget, in µs of real time. It is short because the user is waiting. */
+const SHRINK_BUDGET = 2_000_000
 
 /**
  * Runs seeds until one fails and renders its report. The `vitals` options receive the watchdog's
@@ -48,7 +48,7 @@ export default defineWorker(async (task: UiTask & ThreadTask): Promise<UiResult>
       explanation: null,
       commands,
     },
-    { vitals: progressCounters, budget: SHRINK_BUDGET_MS, isServed: true },
+    { vitals: progressCounters, budget: SHRINK_BUDGET, isServed: true },
   )
   const count = seeds.last - seeds.first + 1
   const summary = failing

@@ -1,5 +1,5 @@
 import type { MessagePort } from 'node:worker_threads'
-import { type Explanation, explain } from '../../explore/explain/explain.ts'
+import type { Explanation } from '../../explore/explain/explain.ts'
 import { activities, runAsActivity } from '../../simulator/kernel/activity.ts'
 import type { VerifyBounds } from '../../simulator/simulation/scenario/verify-bounds.ts'
 import type { OrderName } from '../../verify/order/order-names.ts'
@@ -8,6 +8,7 @@ import type { Reductions } from '../../verify/states/transition-system.ts'
 import type { Verification } from '../../verify/verification.ts'
 import { isShardable, verify } from '../../verify/verify.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
+import { explainWithinBudget } from '../reports/budgeted-explanation.ts'
 import { defineScenarioWorker, type ThreadTask } from '../threads/thread-task.ts'
 import { watchdogLayout } from '../threads/watchdog.ts'
 import { readCheckpoint, type SearchIdentity, writeCheckpoint } from '../verify/checkpoint-file.ts'
@@ -26,8 +27,8 @@ export interface VerifyTask {
   readonly reductions: Reductions
   /** Search time limit, in wall-clock ms; `null` for none. */
   readonly time: number | null
-  /** Shrinking budget, in wall-clock ms. */
-  readonly budget: number
+  /** A limit for explaining a counterexample, in µs of real time, instead of the default. */
+  readonly budget?: number | undefined
   /** Where to write periodic checkpoints, and the identity to store in them; `null` for none. */
   readonly checkpoint: { readonly path: string; readonly identity: SearchIdentity } | null
   /** The checkpoint to resume from, and the search time already spent in wall-clock ms. */
@@ -126,13 +127,13 @@ export default defineScenarioWorker(
         ({ replays, cycle }) => replays && cycle === undefined,
       )
       const toExplain = replayable.find(({ property }) => !expected.has(property)) ?? replayable[0]
-      const shrinkStartTime = Date.now()
       const explanation =
         toExplain === undefined
           ? null
-          : explain(scenario, toExplain.plan, toExplain.property, {
+          : explainWithinBudget(scenario, toExplain.plan, toExplain.property, {
               vitals: progressCounters,
-              stop: () => isStopped() || Date.now() - shrinkStartTime > budget,
+              budget,
+              isInterrupted: isStopped,
             })
       return { verification, explanation, took, isSaved }
     }

@@ -53,6 +53,8 @@ export interface Run {
   readonly measures: Measures
   /** The history of client invocations and responses. */
   readonly history: History
+  /** The state of each node at the end, by name. */
+  readonly states: States
   /**
    * The run's inputs: faults, client operations and seed. Together with the scenario, it reproduces
    * the run.
@@ -418,6 +420,7 @@ export class Simulation {
       ]),
       measures: recorder.measures,
       history,
+      states: Object.fromEntries(this.hosts.map(({ id, state }) => [id, state])),
       plan,
       ...(controls && { triggered: controls.injected.filter(({ at }) => at <= this.now) }),
       ...(sent && { sent: sent.all }),

@@ -7,11 +7,10 @@ import { formatScript } from '../../explore/explain/script.ts'
 import { formatRunName } from '../../explore/guided/run-name.ts'
 import { type FailureRecord, failureFormat } from '../../explore/replay/failure-record.ts'
 import { encodeToken } from '../../explore/replay/token.ts'
-import { findOtherFailures } from '../../explore/shrink/other-failures.ts'
 import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
+import { createDefaultLimit } from '../../runner/reports/budgeted-explanation.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import { type Micros, seconds } from '../../simulator/kernel/time.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { formatValue } from '../../simulator/options/messages.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
@@ -21,7 +20,7 @@ import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { findCallerFile } from '../caller-file.ts'
 import { explainFailure, formatReplayCommand, placeholderFileName } from '../explained-failure.ts'
-import { corpusChecks, explanationChecks } from '../failure-options.ts'
+import { corpusChecks, explanationChecks, type ReportOptions } from '../failure-options.ts'
 import { plainPalette } from '../palette.ts'
 import {
   declaresProperty,
@@ -39,7 +38,7 @@ import { plans } from './plans.ts'
  * Which plans (a run's inputs: faults, operations and seed) to run, what to assert about them, and
  * what happens to a failure.
  */
-export interface CheckOptions {
+export interface CheckOptions extends ReportOptions {
   /**
    * The number of plans to run.
    * @defaultValue `numRuns` of `fc.configureGlobal`, or 100
@@ -61,11 +60,6 @@ export interface CheckOptions {
   readonly seed?: number
   /** fast-check's counterexample path, as printed with a failure. The run starts from that plan. */
   readonly path?: string
-  /**
-   * How long to shrink a failure, in µs of real time.
-   * @defaultValue 5 s
-   */
-  readonly budget?: Micros
   /** The file that exports the scenario by default. Found automatically under vitest. */
   readonly file?: string
   /**
@@ -222,10 +216,12 @@ type PlanResults = fc.RunDetails<[Plan]>
 function runPlans(
   { scenario, passes, campaign, options }: CheckContext,
   parameters: fc.Parameters<[Plan]>,
+  execute = (plan: Plan): Run | null => campaign.run(plan),
 ): PlanResults {
   const { runs, plan = plans(scenario), seed } = options
   const property = fc.property(plan, (generated) => {
-    if (!passes(campaign.run(generated))) throw new ReturnedFalse('it returned false.')
+    const run = execute(generated)
+    if (run !== null && !passes(run)) throw new ReturnedFalse('it returned false.')
   })
   return fc.check(property, { numRuns: runs, ...(seed !== undefined && { seed }), ...parameters })
 }
@@ -270,12 +266,9 @@ function explainViolation(
     isDeclared: context.isDeclared,
     file: context.location.name,
     // With custom plans or a custom assertion, failures from other plans would be irrelevant.
-    ...(options.plan === undefined &&
-      typeof options.assert !== 'function' && {
-        others: (stop: () => boolean) => findOtherFailures(scenario, plan, property, { stop }),
-      }),
+    ...(options.plan === undefined && typeof options.assert !== 'function' && { others: [] }),
   }
-  const { record, text } = explainFailure(failing, options.budget)
+  const { record, text } = explainFailure(failing, options)
   if (!fails(context, record.plan)) return null
   const { corpus = defaultCorpusFolder(), save = false } = options
   const saved = save && corpus !== false ? saveFailure(corpus, record) : undefined
@@ -304,13 +297,25 @@ function fails({ scenario, passes }: CheckContext, plan: Plan): boolean {
  */
 function explainAssertionFailure(context: CheckContext, results: PlanResults): Error {
   const { scenario, options } = context
-  const { budget = seconds(5) } = options
+  const { budget } = options
   const { seed, counterexamplePath: path } = results
-  const shrunk = runPlans(context, {
-    seed,
-    path: path ?? '',
-    interruptAfterTimeLimit: budget / 1000,
-  })
+  let events = 0
+  const isOver = budget === undefined ? createDefaultLimit(scenario) : () => false
+  // fast-check has no limit on work, so pass the plans that come after it has been spent.
+  const shrunk = runPlans(
+    context,
+    {
+      seed,
+      path: path ?? '',
+      ...(budget !== undefined && { interruptAfterTimeLimit: budget / 1000 }),
+    },
+    (plan) => {
+      if (isOver(events)) return null
+      const run = simulate(scenario, { plan })
+      events = run.events
+      return run
+    },
+  )
   const best = shrunk.counterexample === null ? results : shrunk
   const plan = best.counterexample![0]
   const cause = best.errorInstance

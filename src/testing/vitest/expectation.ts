@@ -30,20 +30,23 @@ export function toMatcherResult(
   if (isMet) return { pass: !isNot, message: () => '' }
   if (assertion === undefined) return { pass: isNot, message: text }
   const error = new Error('An expectation is not met.')
-  // Start the stack at the user's call. Capture it now, because doing so later would evaluate the
-  // lazy message.
+  // Start the stack at the user's call, and format it now. Otherwise the message would be built
+  // inside `Error.prepareStackTrace`, where the stack traces that real programs need do not work.
   Error.captureStackTrace(error, matcher)
+  const frames = error.stack?.replace(/^.*/, '') ?? ''
   /** The user's custom message: `expect(run, 'after the upgrade')`. */
   const customMessage: unknown = chai.util.flag(assertion, 'message')
-  Object.defineProperty(error, 'message', {
-    configurable: true,
-    get() {
-      const value = typeof customMessage === 'string' ? `${customMessage}: ${text()}` : text()
-      Object.defineProperty(error, 'message', { value, writable: true, configurable: true })
-      return value
-    },
-  })
+  defineLazily(error, 'message', () =>
+    typeof customMessage === 'string' ? `${customMessage}: ${text()}` : text(),
+  )
+  defineLazily(error, 'stack', () => `Error: ${error.message}${frames}`)
   throw error
+}
+
+function defineLazily(error: Error, key: 'message' | 'stack', compute: () => string): void {
+  const set = (value: string) =>
+    Object.defineProperty(error, key, { value, writable: true, configurable: true })[key]
+  Object.defineProperty(error, key, { configurable: true, get: () => set(compute()), set })
 }
 
 /** The colours of the test runner. */

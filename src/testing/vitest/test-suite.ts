@@ -3,13 +3,13 @@ import { listSeeds } from '../../explore/campaign.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { pinParameters } from '../../simulator/simulation/scenario/parameters.ts'
 import { isScenario, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { corpusChecks } from '../failure-options.ts'
+import { corpusChecks, type ReportOptions, reportChecks } from '../failure-options.ts'
 import { plainPalette } from '../palette.ts'
 import { locateScenario } from '../scenario-file.ts'
 import { testScenario } from '../scenario-test.ts'
 
 /** The options of {@link testSuite}. */
-export interface TestSuiteOptions {
+export interface TestSuiteOptions extends ReportOptions {
   /**
    * The number of seeds, which are divided among the tests.
    * @defaultValue the scenario's `seeds`, or else 100
@@ -23,6 +23,7 @@ export interface TestSuiteOptions {
 }
 
 const checkOptions = is.options<TestSuiteOptions>({
+  ...reportChecks,
   seeds: is.integer(),
   corpus: corpusChecks.corpus,
 })

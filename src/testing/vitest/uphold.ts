@@ -1,15 +1,16 @@
 import type { MatcherState } from 'vitest'
+import { readFailure } from '../../corpus/corpus.ts'
 import { formatSeedCount, listSeeds } from '../../explore/campaign.ts'
+import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { parseToken } from '../../explore/replay/token.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import type { Micros } from '../../simulator/kernel/time.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { isScenario, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { type ExplainedFailure, explainFailure, type FailingPlan } from '../explained-failure.ts'
-import { corpusChecks, explanationChecks } from '../failure-options.ts'
+import { corpusChecks, explanationChecks, type ReportOptions } from '../failure-options.ts'
 import {
   declaresProperty,
   findUnexpectedViolation,
@@ -23,12 +24,7 @@ import { type Expectation, getPalette, type MatcherResult, toMatcherResult } fro
 import { getReplayableScenario, getReplayOptions, isRun } from './received.ts'
 
 /** How a failure is explained. */
-export interface ExplainedOptions {
-  /**
-   * How long to shrink a failure, in µs of real time.
-   * @defaultValue 5 s
-   */
-  readonly budget?: Micros
+export interface ExplainedOptions extends ReportOptions {
   /** The file that exports the scenario by default. Found automatically under vitest. */
   readonly file?: string
 }
@@ -42,6 +38,8 @@ export interface UpholdOptions extends ExplainedOptions {
   readonly seeds?: number | readonly [first: number, last: number]
   /** For a scenario: a failure, encoded as the string in its report, to run instead of seeds. */
   readonly token?: string
+  /** For a scenario: the file of one saved failure, to run instead of seeds. */
+  readonly replay?: string
   /**
    * The folder of saved failures, which are replayed before any seed; `false` for none.
    * @defaultValue `corpus` in the project
@@ -64,6 +62,7 @@ const checkUpholdOptions = is.options<UpholdOptions>(
       is.integer(),
     ),
     token: is.name(),
+    replay: is.name(),
   },
   [],
   // Names that other tools use, with the option to suggest for each.
@@ -86,11 +85,17 @@ export function toUphold(
     )
   const scenario = isRun(received) ? getReplayableScenario(received) : received
   const property = namesProperty ? resolveProperty(scenario, propertyOrName!) : null
+  const { token, replay } = options
+  is.ensure(
+    token === undefined || replay === undefined,
+    'toUphold() got both a token and a file to replay. Pass only one.',
+  )
+  const saved = token ?? replay
   const expectation = isRun(received)
     ? checkRun(this, received, property, options)
-    : options.token === undefined
+    : saved === undefined
       ? checkScenario(this, scenario, property, options)
-      : checkToken(this, scenario, property, options)
+      : checkSaved(this, scenario, property, (token ? parseToken : readFailure)(saved), options)
   return toMatcherResult(this, toUphold, expectation)
 }
 
@@ -111,8 +116,8 @@ function checkRun(
       `Expected a property that one run can uphold, got the distribution '${property.name}', which needs many runs; write expect(scenario).toUphold('${property.name}').`,
     )
   is.ensure(
-    options.seeds === undefined && options.token === undefined,
-    'toUphold() got seeds or a token for a single run. Pass the scenario instead: expect(scenario).toUphold(…).',
+    (options.seeds ?? options.token ?? options.replay) === undefined,
+    'toUphold() got seeds or a saved failure for a single run. Pass the scenario instead: expect(scenario).toUphold(…).',
   )
   const checked = property === null ? scenario : withOnlyProperty(scenario, property)
   const wasChecked =
@@ -136,17 +141,17 @@ function checkRun(
   }
 }
 
-function checkToken(
+function checkSaved(
   state: MatcherState,
   scenario: Scenario,
   named: Property | null,
+  failure: FailureRecord,
   options: UpholdOptions,
 ): Expectation {
-  const failure = parseToken(options.token!)
   const property = named ?? resolveProperty(scenario, failure.property)
   if (failure.property !== property.name)
     throw new UsageError(
-      `Expected the token of a run that violated '${property.name}', got one of '${failure.property}'.`,
+      `Expected a saved run that violated '${property.name}', got one of '${failure.property}'.`,
     )
   const checked = withOnlyProperty(scenario, property)
   const { finding, run } = replaySavedFailure(checked, failure)
@@ -202,9 +207,9 @@ function checkScenario(
 /** Shrinks and explains a failing plan, locating its scenario's file from the current test. */
 export function explainInTest(
   state: MatcherState,
-  { budget, file }: ExplainedOptions,
+  options: ExplainedOptions,
   failing: Omit<FailingPlan, 'file'>,
 ): ExplainedFailure {
-  const { name } = locateScenario(failing.scenario, { file, test: state.testPath })
-  return explainFailure({ ...failing, file: name }, budget)
+  const { name } = locateScenario(failing.scenario, { file: options.file, test: state.testPath })
+  return explainFailure({ ...failing, file: name }, options)
 }

@@ -1,4 +1,5 @@
 import { useSignalEffect } from '@preact/signals'
+import { formatPlanOrigin } from '../../explore/guided/run-name.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { copyLink } from '../clipboard.ts'
 import { formatCount } from '../format-count.ts'
@@ -41,9 +42,7 @@ export function TopBar() {
         <p>
           <span class={`verdict ${recording.verdict}`}>{verdict}</span>
           <span>{origin.scenario}</span>
-          <span>
-            seed <b>{recording.plan.seed}</b>
-          </span>
+          <span>{formatPlanOrigin(recording)}</span>
           <span>
             {formatCount(timeline.length)} events in {formatTime(recording.endedAt)}
           </span>

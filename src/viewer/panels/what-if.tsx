@@ -1,4 +1,5 @@
 import { useSignal } from '@preact/signals'
+import { getOriginalSeed } from '../../explore/guided/run-name.ts'
 import type { RecordedNode } from '../../explore/recording/recording.ts'
 import { describeTimedFault } from '../../simulator/faults/describe.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
@@ -165,7 +166,7 @@ export function WhatIf() {
         >
           <input
             aria-label="Seed"
-            placeholder={recording.plan.seed}
+            placeholder={getOriginalSeed(recording.plan.seed)}
             value={seed.value}
             onInput={(event) => {
               seed.value = event.currentTarget.value

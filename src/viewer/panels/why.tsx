@@ -1,3 +1,4 @@
+import { formatPlanOrigin } from '../../explore/guided/run-name.ts'
 import { describeTimedFault } from '../../simulator/faults/describe.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { formatQuantity } from '../../simulator/metrics/format-quantity.ts'
@@ -98,13 +99,13 @@ function listCausalChain(entry: number, causes: Int32Array): number[] {
 function PlanScript() {
   const viewer = useViewer()
   const { recording, timeline } = viewer.run.value
-  const { seed, faults } = recording.plan
+  const { faults } = recording.plan
   const lines = faults.map((timed) => ({ line: describeTimedFault(timed), at: timed.at }))
   return (
     <section>
       <h3>Its plan</h3>
       <ol class="script">
-        <li>seed {seed}</li>
+        <li>{formatPlanOrigin(recording)}</li>
         {lines.map(({ line, at }) => (
           <li key={line}>
             <button type="button" onClick={() => viewer.select(timeline.lastAt(at))}>

@@ -13,7 +13,9 @@ export function messageOf(expectation: () => void): string {
   throw new Error('The expectation is met.')
 }
 
-/** Replaces all tokens with a placeholder, because they change between versions of lightcone. */
+/** Replaces tokens and the viewer's link, which depend on the version and on the machine. */
 export function withoutTokens(text: string): string {
-  return text.replace(/lc1_[\w-]+/g, 'lc1_…')
+  return text
+    .replace(/lc1_[\w-]+/g, 'lc1_…')
+    .replace(/^(?:Trace viewer|No report was written): .*/m, 'Trace viewer: …')
 }

@@ -86,6 +86,23 @@ describe('a scenario', () => {
     )
   })
 
+  it('is checked as a whole if no property is named', () => {
+    const quiet = { ...persistentLock, faults: [], seeds: 2 }
+    const nobody = always('nobody holds', client, (clients) => clients.every(({ holds }) => !holds))
+    const broken = { ...quiet, holds: [mutualExclusion, nobody] }
+    expect(quiet).toUphold()
+    expect(broken).not.toUphold()
+    expect(simulate(quiet, { seed: 1 })).toUphold()
+    expect(simulate(broken, { seed: 1 })).not.toUphold()
+    expect({ ...quiet, violates: [nobody] }).toUphold()
+    const unshown = { ...quiet, holds: [], violates: [mutualExclusion] }
+    expect(messageOf(() => expect(unshown).toUphold())).toMatch(
+      /under violates, but held in 2 seeds/,
+    )
+    expect(messageOf(() => expect({ ...quiet, until: ms(5) }).toUphold())).toMatch(/not reached/)
+    expect(() => expect(quiet).toUphold(undefined as never, {})).toThrow('Expected a property')
+  })
+
   it('whose handler throws does not uphold anything', () => {
     const faulty = defineNode<{ on: boolean }, { type: 'x' }, Record<never, never>, 'wake'>(
       'faulty',
@@ -112,6 +129,12 @@ describe('a run', () => {
     const run = simulate(lock, { seed: 1 })
     const text = messageOf(() => expect(run).toUphold(mutualExclusion, { budget: seconds(60) }))
     await expect(withoutTokens(text)).toMatchFileSnapshot('lock-run.txt')
+  })
+
+  it('has the final states of its nodes', () => {
+    const { states } = simulate(lock, { seed: 1, until: ms(30) })
+    expect(Object.keys(states)).toEqual(['server', 'c1', 'c2'])
+    expect(states[(states.server as { holder: string }).holder]).toEqual({ holds: true })
   })
 
   it('that upholds a property passes, and fails with .not', () => {
@@ -177,7 +200,7 @@ describe('a saved failure', () => {
   it('applies to one property only', () => {
     const other = always('other', client, () => true)
     expect(messageOf(() => expect(lock).toUphold(other, { token }))).toBe(
-      "Expected the token of a run that violated 'other', got one of 'mutual exclusion'.",
+      "Expected a saved run that violated 'other', got one of 'mutual exclusion'.",
     )
   })
 })
@@ -217,6 +240,12 @@ describe('the corpus', () => {
   it('applies to one property only', () => {
     const other = always('other', client, () => true)
     expect(lock).toUphold(other, { seeds: 1, corpus, file })
+  })
+
+  it('has failures that can be replayed alone', () => {
+    expect(lock).not.toUphold({ replay: path() })
+    expect(persistentLock).toUphold({ replay: path() })
+    expect(() => expect(lock).toUphold({ replay: 'none.json' })).toThrow('no such file')
   })
 
   it('never skips a saved failure silently', () => {

@@ -53,6 +53,8 @@ export interface ReportingOptions extends ReporterOptions {
   readonly stall: string
   /** The folder of saved failures; false for none. */
   readonly corpus: string | false
+  /** The results are stored ones of another build, so failures are not run again. */
+  readonly runsNothing?: boolean
 }
 
 /** The amount of work that was requested. */
@@ -185,9 +187,8 @@ export class RunSession {
       if (options.json) printJson(outcome, replayed)
     }
     this.progressLine.clear()
-    const replayWarnings = interrupted.aborted
-      ? []
-      : await checkFailuresReproduce(outcomes, { until, stall })
+    const mayRun = !interrupted.aborted && !options.runsNothing
+    const replayWarnings = mayRun ? await checkFailuresReproduce(outcomes, { until, stall }) : []
     const failures = outcomes.map((outcome, index) => {
       const saved =
         options.corpus === false
@@ -196,7 +197,7 @@ export class RunSession {
       const warning = replayWarnings[index] ?? null
       // Describing the cause reruns the plan (the run's inputs) without a watchdog. That is safe
       // only if the failure reproduces and no run hung or was nondeterministic (`trouble`).
-      const canRerun = !interrupted.aborted && outcome.trouble === null && warning === null
+      const canRerun = mayRun && outcome.trouble === null && warning === null
       const describe = (failure: Failure) => {
         // `hasOwnMessage` is false if the predicate only returned `false`, with no description.
         if (!canRerun) return getMessage(failure)

@@ -1,0 +1,120 @@
+// Shrinks and explains a failure within a budget. The default budget is an amount of work, counted
+// in runs and events, so a busy machine takes longer and gives the same counterexample.
+
+import { performance } from 'node:perf_hooks'
+import { type ExplainOptions, type Explanation, explain } from '../../explore/explain/explain.ts'
+import { listPrograms } from '../../explore/guided/allowed-faults.ts'
+import { findOtherFailures } from '../../explore/shrink/other-failures.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { SourceLocator } from '../loader/function-locations.ts'
+import { readSourceLine } from '../loader/source-locations.ts'
+import { watchdogLayout } from '../threads/watchdog.ts'
+
+export interface BudgetOptions extends Pick<ExplainOptions, 'vitals' | 'progress'> {
+  /** A limit in µs of real time, for shrinking and analysis together, instead of the default. */
+  readonly budget?: Micros | undefined
+  /**
+   * Plans with the same failure, one of which may shrink further. If it is empty, some are searched
+   * for. Without it, the given plan itself is explained.
+   */
+  readonly others?: readonly Plan[] | undefined
+  /** Ends shrinking, but not the analysis that follows. */
+  readonly isInterrupted?: () => boolean
+  readonly onAnalysisStep?: () => void
+}
+
+interface Phase {
+  /** The fraction of a time limit at which it ends. */
+  readonly endsAt: number
+  /** Its default budget, in events of plain handlers. */
+  readonly work: number
+  /** So many runs are allowed even if they are long, up to `overdraft` times the work. */
+  readonly runsMin: number
+}
+
+const shrinking: Phase = { endsAt: 0.6, work: 4_000_000, runsMin: 300 }
+const analysis: Phase = { endsAt: 0.85, work: 2_000_000, runsMin: 60 }
+const overdraft = 10
+/** The cost of starting a run, in events. */
+const runOverhead = 1_000
+/** How much more a run costs if its nodes are Node.js programs or async code. */
+const programWeight = 5
+
+/** Unaffected by fake timers that a test installs later. */
+const readClockMs = performance.now.bind(performance)
+
+export function explainWithinBudget(
+  scenario: Scenario,
+  plan: Plan,
+  property: string,
+  options: BudgetOptions,
+): Explanation {
+  const { budget, others, progress, vitals = new Int32Array(2) } = options
+  const startedAt = readClockMs()
+  const createLimit = (phase: Phase) => {
+    if (budget !== undefined)
+      return () => 1_000 * (readClockMs() - startedAt) >= phase.endsAt * budget
+    const isOver = createDefaultLimit(scenario, phase)
+    // Each run leaves its event count in `vitals`.
+    return () => isOver(Atomics.exchange(vitals, watchdogLayout.eventsOffset, 0))
+  }
+  const [isShrinkingOver, isAnalysisOver] = [createLimit(shrinking), createLimit(analysis)]
+  let locator: SourceLocator | undefined
+  try {
+    return explain(scenario, plan, property, {
+      vitals,
+      sourceOf: (handler) => {
+        locator ??= new SourceLocator()
+        return locator.locate(handler)
+      },
+      readLine: readSourceLine,
+      stop: () => isShrinkingOver() || options.isInterrupted?.() === true,
+      stopAnalysis: () => {
+        options.onAnalysisStep?.()
+        return isAnalysisOver()
+      },
+      ...(progress && { progress }),
+      ...(others && {
+        others: (stop) =>
+          others.length > 0
+            ? others
+            : findOtherFailures(scenario, plan, property, { stop, vitals }),
+      }),
+    })
+  } finally {
+    locator?.close()
+  }
+}
+
+/** Returns a function that is given the events of each run, and says whether the work is spent. */
+export function createDefaultLimit(scenario: Scenario, { work, runsMin } = shrinking) {
+  const weight = listPrograms(scenario).length > 0 ? programWeight : 1
+  let [runs, spent] = [0, 0]
+  return (events: number): boolean => {
+    if (events > 0) {
+      runs++
+      spent += weight * (runOverhead + events)
+    }
+    return spent >= (runs < runsMin ? overdraft : 1) * work
+  }
+}
+
+/** Says how to get more than the explanation shows, with flags or with a test's options. */
+export function formatExplanationHints(
+  { minimal }: Explanation,
+  { budget = 0, full }: { readonly budget?: Micros | undefined; readonly full?: boolean },
+  syntax: 'flags' | 'options',
+): string[] {
+  const seconds = Math.max(60, 3 * Math.ceil(budget / 1e6))
+  const [fullOption, budgetOption] =
+    syntax === 'flags'
+      ? ['--full', `--budget ${seconds}s`]
+      : ['{ full: true }', `{ budget: seconds(${seconds}) }`]
+  const hints = [
+    ...(full ? [] : [`To show the whole timeline: ${fullOption}.`]),
+    ...(minimal ? [] : [`With more time it may get smaller: ${budgetOption}.`]),
+  ]
+  return hints.length === 0 ? [] : [hints.join('\n')]
+}

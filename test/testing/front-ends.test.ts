@@ -1,0 +1,188 @@
+// Runs a table of scenarios through every front end, in a project with the built package, and reads
+// what vitest prints: an error's `message` can be right while the printed text is not.
+
+import { spawnSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { BuiltCommand } from '../cli/built-command.ts'
+import { builtPackage } from '../cli/built-package.ts'
+
+/** A node whose bug needs a crash within 10 µs of its write, which only a guided run hits. */
+const createScenario = (parts: string, atWrite = '') => `
+import { always, crashes, defineNode, linearizable, ms, registerModel, scenario } from 'lightcone'
+interface State {
+  isFresh: boolean
+  isLost: boolean
+}
+const node = defineNode<State>('node', {
+  initial: () => ({ isFresh: false, isLost: false }),
+  persistent: ['isFresh'],
+  boot(state, ctx) {
+    state.isLost = state.isFresh
+    ctx.after(ms(20), 'write')
+  },
+  timeout: {
+    write(state, ctx) {
+      state.isFresh = true
+      ctx.after(10, 'flush')
+      ${atWrite}
+    },
+    flush(state) {
+      state.isFresh = false
+    },
+  },
+})
+const kept = always('kept', node, (nodes) => nodes.every(({ isLost }) => !isLost))
+const faults = [crashes({ every: ms(40), downFor: [ms(1), ms(5)] })]
+export default scenario({
+  title: ${JSON.stringify(parts + atWrite)},
+  nodes: { a: node(), b: node(), c: node() },
+  until: ms(100),
+  ${parts}
+})`
+
+const program = `
+import { always, scenario, seconds } from 'lightcone'
+import { program } from 'lightcone/host'
+const flag = program('./flag.program.ts', { state: { ok: true } })
+const holds = [always('ok', flag, ([state]) => state.ok)]
+export default scenario({ title: 'A program', nodes: { p: flag }, until: seconds(1), holds })`
+
+const table = [
+  { name: 'passes', source: createScenario('holds: [kept]'), seeds: 3, code: 0 },
+  {
+    name: 'second',
+    source: createScenario(
+      "faults, holds: [always('true', node, () => true), kept]",
+      'state.isLost = true',
+    ),
+    seeds: 1,
+    code: 1,
+  },
+  { name: 'throws', source: createScenario('faults', "throw new Error('no')"), seeds: 1, code: 1 },
+  { name: 'guided', source: createScenario('faults, holds: [kept]'), seeds: 30, code: 1 },
+  { name: 'program', source: program, seeds: 1, code: 1 },
+  {
+    name: 'vacuous',
+    source: createScenario('holds: [linearizable(registerModel())]'),
+    seeds: 3,
+    code: 2,
+  },
+  { name: 'undecided', source: createScenario('holds: [kept], events: 4'), seeds: 3, code: 2 },
+]
+
+const testFile = `
+import { crashes, ms, planOf } from 'lightcone'
+import { check } from 'lightcone/fast-check'
+import { simulated } from 'lightcone/inline'
+import { testSuite } from 'lightcone/vitest'
+import * as fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+${table.map(({ name }) => `import ${name} from './${name}.ts'`).join('\n')}
+for (const [name, scenario, seeds] of [${table.map(({ name, seeds }) => `['${name}', ${name}, ${seeds}]`)}]) {
+  it('toUphold ' + name, () => expect(scenario).toUphold({ seeds }))
+  describe('testSuite ' + name, () => testSuite(scenario, { seeds }))
+  // With its own plans, check() makes no guided runs.
+  if (name !== 'guided')
+    it('check ' + name, () => check(scenario, { runs: 1, plan: fc.constant(planOf(scenario, 1)) }))
+}
+it('full', () => expect(second).toUphold({ seeds: 1, full: true }))
+it('inline (a+b)', () =>
+  simulated({ seeds: 5, faults: [crashes({ every: ms(50), downFor: [ms(5), ms(10)] })] }, async (sim) => {
+    let boots = 0
+    sim.node('server', () => void boots++)
+    await sim.sleep(ms(200))
+    expect(boots).toBe(1)
+  }))`
+
+describe('the front ends', { tags: 'long' }, () => {
+  let command: BuiltCommand
+  /** What vitest printed for each failed test. */
+  let failures: string[]
+  const findPrinted = (test: string) => failures.find((text) => text.includes(`> ${test}`))
+  const cli = (...args: string[]) => command.run([...args, '--no-corpus'])
+  /** The paragraphs up to the hints, without the one that says how the failure was found. */
+  const getExplanation = (text = '') =>
+    text
+      .slice(text.indexOf('✗'))
+      .split(/\n\nTo (?:show|see)|\n\nTrace viewer/)[0]!
+      .split('\n\n')
+      .filter((paragraph) => !/^(?:\d+ of \d+ seed|None of|The first run|Plan \d)/.test(paragraph))
+  const getToken = (text = '') => /lc1_[\w-]+/.exec(text)?.[0]
+
+  beforeAll(() => {
+    command = new BuiltCommand()
+    command.link('node_modules/lightcone', builtPackage())
+    for (const name of ['vitest', 'fast-check', '.bin/vitest'])
+      command.link(`node_modules/${name}`, `node_modules/${name}`)
+    command.write('package.json', '{ "type": "module" }')
+    command.write(
+      'flag.program.ts',
+      "import { expose } from 'lightcone/probe'\nsetTimeout(() => expose({ ok: false }), 10)",
+    )
+    for (const { name, source } of table) command.write(`${name}.ts`, source)
+    command.write('all.test.ts', testFile)
+    const printed = runInProject(process.execPath, [
+      resolve('node_modules/vitest/vitest.mjs'),
+      'run',
+    ])
+    // vitest prints equal errors once, under the names of all their tests.
+    failures = printed.split(/⎯+\[\d+\/\d+\]⎯/)
+  })
+
+  afterAll(() => command.remove())
+
+  function runInProject(program: string, args: string[]): string {
+    const env = { ...process.env, NO_COLOR: '1' }
+    return spawnSync(program, args, { cwd: command.folder, encoding: 'utf8', env }).stderr
+  }
+
+  it.each(table)(
+    'agree on the verdict and the counterexample: $name',
+    async ({ name, seeds, code }) => {
+      const run = await cli('run', name, '--seeds', `${seeds}`, '--strict', '--json', '--jobs', '1')
+      expect(run.code).toBe(code)
+      const frontEnds = ['toUphold', 'testSuite', ...(name === 'guided' ? [] : ['check'])]
+      const printed = frontEnds.map((frontEnd) => findPrinted(`${frontEnd} ${name}`))
+      expect(printed.map((text) => text === undefined)).toEqual(frontEnds.map(() => code === 0))
+      if (code !== 1) return
+      const { seed } = JSON.parse(run.out.split('\n')[1]!)
+      expect(`${seed}`).toMatch(name === 'guided' ? /^game \d+$/ : /^1$/)
+      const { out } = await cli('explain', name, '--seed', `${seed}`)
+      expect(out).toMatch(/What happens[\s\S]*\.ts:\d+\)/)
+      for (const text of printed) {
+        expect(getExplanation(text)).toEqual(getExplanation(out))
+        expect(getToken(text)).toBe(getToken(out))
+        expect(text).not.toContain('--full')
+        expect(existsSync(fileURLToPath(/file:\S+\.html/.exec(text!)![0]))).toBe(true)
+      }
+    },
+  )
+
+  it('print the same full timeline', async () => {
+    const { out } = await cli('explain', 'second', '--seed', '1', '--full')
+    expect(getExplanation(findPrinted('full'))).toEqual(getExplanation(out))
+  })
+
+  it('say that the seed of a shrunk plan does not reproduce it', async () => {
+    expect((await cli('explain', 'passes', '--seed', '51~1')).out).toContain('--seed 51 ')
+  })
+
+  it.skipIf(process.platform === 'win32')(
+    'give a command that replays an inline failure alone',
+    async () => {
+      const printed = findPrinted('inline')!
+      const path = /Saved as (\S+),/.exec(printed)![1]!
+      const vitestCommand = /LIGHTCONE_REPLAY=.*/.exec(printed)![0]
+      for (const name of ['replay', 'explain'])
+        expect((await command.run([name, path])).err).toContain(vitestCommand)
+      // The corpus would replay this one first.
+      command.write(join(path, '../a.json'), `${command.read(path)}`)
+      const replayed = runInProject('sh', ['-c', vitestCommand])
+      expect(replayed).toContain(`The saved failure ${path} still fails.`)
+      expect(replayed).toContain('Failed Tests 1 ')
+    },
+  )
+})
