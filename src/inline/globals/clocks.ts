@@ -3,6 +3,7 @@
 // clock, both in µs.
 
 import os from 'node:os'
+import { performance as realPerformance } from 'node:perf_hooks'
 import { type Micros, seconds } from '../../simulator/kernel/time.ts'
 import {
   enforceDeterminismGuard,
@@ -70,7 +71,7 @@ const eventTimes = new WeakMap<Event, number>()
 
 function wrapPerformance(): void {
   wrapGetter(
-    Object.getPrototypeOf(performance),
+    Object.getPrototypeOf(realPerformance),
     'timeOrigin',
     (node) => startUnixMs + (node.instance.localNow - readUptime(node)) / 1_000,
   )

@@ -46,7 +46,7 @@ const maskPoolSizeMin = 8_192
 
 /**
  * WebSocket clients mask frames with bytes from a pool in their module, which outlives a run. Such
- * a pool gets zeros, so that every run sends the same bytes.
+ * a pool gets zeros, because the run that refills it would otherwise shift its later draws.
  */
 function fillUnlessMaskPool(node: Incarnation, args: [Bytes, number?, number?]): Bytes {
   const [target] = args

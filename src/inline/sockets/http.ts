@@ -1,6 +1,7 @@
 // Keeps the module state of Node's own `http` and `fetch` from joining nodes and runs.
 
 import type { Agent, OutgoingMessage } from 'node:http'
+import { performance } from 'node:perf_hooks'
 import { Duplex } from 'node:stream'
 import { libraryRequire } from '../../compiler/files.ts'
 import { type VirtualFunction, wrapFunctions, wrapGetter } from '../globals/wrappers.ts'

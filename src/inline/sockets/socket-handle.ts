@@ -8,6 +8,7 @@ import { createSocketError, type ErrorCode } from '../../runtime/system-error.ts
 import { seconds } from '../../simulator/kernel/time.ts'
 import type { Incarnation } from '../incarnation.ts'
 import { getCurrentOwner } from '../ownership.ts'
+import { FrameUnmasker } from './frame-unmasker.ts'
 import { readPrivateField } from './node-network.ts'
 
 type Done = (error?: Error | null) => void
@@ -27,6 +28,7 @@ export class SocketHandle {
   readonly #socket: Socket
   #endpoint: Endpoint | null = null
   #keepAlive: number | null = null
+  #unmasker: FrameUnmasker | null = null
   #isCounted = false
   #isClosed = false
 
@@ -142,6 +144,8 @@ export class SocketHandle {
     const socket = this.#socket
     idleTimers.get(socket)?.refresh()
     this.bytesRead += bytes?.length ?? 0
+    if (bytes?.startsWith('HTTP/1.1 101') && /\r\nupgrade: *websocket/i.test(bytes))
+      this.#unmasker ??= new FrameUnmasker()
     if (bytes !== null) return socket.push(fromLatin1(bytes))
     socket.push(null)
     // Emits `end` even if nobody is reading.
@@ -154,7 +158,7 @@ export class SocketHandle {
       const bytes = chunks.map(({ chunk, encoding }) => toLatin1(chunk, encoding)).join('')
       this.bytesWritten += bytes.length
       idleTimers.get(this.#socket)?.refresh()
-      this.#endpoint!.write(bytes, done)
+      this.#endpoint!.write(this.#unmasker?.unmask(bytes) ?? bytes, done)
     }, done)
   }
 
