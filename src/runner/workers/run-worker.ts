@@ -28,6 +28,8 @@ import { watchdogLayout } from '../threads/watchdog.ts'
 export interface WorkItem {
   readonly file: ScenarioFile
   readonly seeds: SeedRange
+  /** The first seed of the range before it was split into items. It is checked for shared memory. */
+  readonly firstSeed?: number
   /** True if the range holds indices of guided runs rather than seeds. */
   readonly isGuided: boolean
   /** Record coverage for seeds divisible by this number; 0 disables it. */
@@ -168,7 +170,7 @@ class TaskRunner {
     const coverage = watchEvery > 0 && seed % watchEvery === 0 ? new CoverageCollector() : null
     const options = { ...requested, vitals }
     const run = this.simulateTimed({
-      messages: 'trusted',
+      messages: seed === this.task.firstSeed ? 'checked' : 'trusted',
       ...options,
       ...(coverage && { watch: coverage.watch(scenario) }),
       perils: true,

@@ -1,3 +1,4 @@
+import { RetainedValue } from '../data/retained-value.ts'
 import type { NodeKind } from '../node/context.ts'
 import { validateProperty } from './arguments.ts'
 import {
@@ -13,9 +14,8 @@ import {
 /**
  * A safety property of one node's state transitions. A crash counts as a transition.
  *
- * Handlers mutate state in place, so `view` must take a snapshot of the values to compare: a
- * primitive or a fresh object, never a reference into the state. The predicate returns an `Answer`:
- * `true`, `false` or a message that describes the violation.
+ * `view` selects what to compare, and is copied. The predicate returns an `Answer`: `true`, `false`
+ * or a message that describes the violation.
  *
  * @example
  * alwaysStep('terms never decrease', server, ({ term }) => term, (old, next) => next >= old)
@@ -36,21 +36,23 @@ export function alwaysStep<State, View>(
     // The model checker's form of the property, which receives only nodes of this kind.
     rule: { type: 'step', view, holds: check } as unknown as Rule,
     monitor(nodes) {
-      const before = new Map(filterByKind(nodes, kind).map((node) => [node.id, view(node.state)]))
+      const before = new Map(
+        filterByKind(nodes, kind).map((node) => [node.id, new RetainedValue(view(node.state))]),
+      )
       let checkCount = 0
       return {
         changed(changed) {
           const node = changed as NodeView<State>
           const after = view(node.state)
-          const result = predicate(before.get(node.id) as View, after, node)
-          before.set(node.id, after)
+          const result = predicate(before.get(node.id)?.read() as View, after, node)
+          before.set(node.id, new RetainedValue(after))
           checkCount++
           return toViolationMessage(requireAnswer(result, name))
         },
         // On a membership change. A node that joins (`isThere`) starts afresh, so it is not
         // compared with its old state.
         regrouped(node) {
-          if (node.isThere) before.set(node.id, view(node.state as State))
+          if (node.isThere) before.set(node.id, new RetainedValue(view(node.state as State)))
           return null
         },
         // The number of checks that could have failed.

@@ -16,7 +16,15 @@ import { unwrapProxy } from './tracked-proxy.ts'
  * Functions, and objects whose contents cannot be read, are not copied.
  */
 export function clone<Value>(value: Value): Value {
-  return isObject(value) ? (new Copier(new Map(), false).copy(value, undefined) as Value) : value
+  if (!isObject(value)) return value
+  return (copyIfFlat(value) ?? new Copier(new Map(), false).copy(value, undefined)) as Value
+}
+
+/** The fast path for a record of primitives. */
+function copyIfFlat(value: object): object | null {
+  if (Object.getPrototypeOf(value) !== Object.prototype) return null
+  for (const name in value) if (isObject((value as Fields)[name])) return null
+  return { ...value }
 }
 
 /**

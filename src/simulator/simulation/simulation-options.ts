@@ -2,7 +2,7 @@ import type { NodeView, WatchedNodes } from '../checkers/property.ts'
 import type { Micros } from '../kernel/time.ts'
 import * as is from '../options/checks.ts'
 import type { Interceptor } from './interceptor.ts'
-import type { MessageMode } from './properties/message-mutation.ts'
+import type { MessageMode } from './isolation/message-mutation.ts'
 import type { Plan, RandomSource, Seed } from './scenario/plan.ts'
 import type { TimerPolicy } from './scenario/timer-pins.ts'
 import type { DeliveryPolicy } from './transport/pinned-network.ts'
@@ -93,7 +93,7 @@ export const checkSimulationOptions = is.options<SimulationOptions>(
     plan: is.anything,
     record: is.boolean(),
     freeze: is.boolean(),
-    messages: is.oneOf<MessageMode>(['shared', 'trusted', 'copied', 'frozen']),
+    messages: is.oneOf<MessageMode>(['shared', 'checked', 'trusted', 'copied', 'frozen']),
     rewindable: is.boolean(),
     recordSent: is.boolean(),
     perils: is.boolean(),

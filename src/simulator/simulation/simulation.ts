@@ -14,10 +14,11 @@ import { assembleRun, type RunComponents } from './assemble.ts'
 import { Checkpoints } from './checkpoints.ts'
 import { withDeterminismGuard } from './determinism-guard.ts'
 import type { FaultCoveragePoint } from './faults/fault-coverage.ts'
+import { IsolationChecks } from './isolation/isolation-checks.ts'
+import { type Rerun, withMutationDiagnosis } from './isolation/message-mutation.ts'
 import { entryKinds } from './loop/event-list.ts'
 import { runEventLoop } from './loop/event-loop.ts'
 import { checkBacklog, eventsPerCheck, getBacklogMax } from './loop/message-storm.ts'
-import { type Rerun, withMutationDiagnosis } from './properties/message-mutation.ts'
 import { noCrash, PropertyChecker, type PropertyReport } from './properties/property-checker.ts'
 import type { Violation } from './properties/violation.ts'
 import type { Statistics } from './recording/statistics.ts'
@@ -111,6 +112,8 @@ export class Simulation {
   /** Saved states from which the run can be resumed; `null` unless it is recorded. */
   readonly checkpoints: Checkpoints<Simulation> | null
   private readonly components: RunComponents
+  /** `null` in a copy of the run. */
+  private readonly isolation: IsolationChecks | null
   private readonly until: Micros
   /**
    * If nodes share message objects, the options for a rerun that checks whether a violation was
@@ -143,7 +146,8 @@ export class Simulation {
     if (options.plan !== undefined) validatePlan(scenario, options.plan)
     const plan = withDeterminismGuard(() => options.plan ?? planOf(scenario, options.seed!))
     // Rebuild the scenario with the parameter values that the plan (the run's inputs) records.
-    scenario = selectVariant(scenario, plan)
+    const declared = scenario
+    scenario = selectVariant(declared, plan)
     this.scenario = scenario
     this.plan = plan
     this.nodes = plan.nodes ?? Object.keys(scenario.nodes)
@@ -156,12 +160,17 @@ export class Simulation {
     )
     const { messages = 'shared', freeze = false, deepHash = false, vitals } = options
     this.rerunOptions =
-      messages === 'shared' && !freeze ? { deepHash, ...(vitals && { vitals }) } : null
+      (messages === 'shared' || messages === 'checked') && !freeze
+        ? { deepHash, ...(vitals && { vitals }) }
+        : null
 
     // `scenario.events` is the limit on the number of events.
     this.eventsMax = scenario.events
     this.components = assembleRun(scenario, plan, this.nodes, options)
     this.hosts = this.components.instances
+    this.isolation = withDeterminismGuard(
+      () => new IsolationChecks(declared, scenario, this.hosts, this.components.recorder, options),
+    )
     this.statesView = this.components.states
     this.snapshots =
       options.states === 'immutable' ? createSnapshotsView(this.nodes, this.hosts) : null
@@ -214,7 +223,7 @@ export class Simulation {
 
   /** Handles up to `count` events, and returns how many it handled. */
   steps(count: number): number {
-    return withDeterminismGuard(() => {
+    return this.guard(() => {
       if (!this.start()) return 0
       let taken = 0
       for (; taken < count; taken++) {
@@ -231,7 +240,7 @@ export class Simulation {
   /** Handles all events up to and including `time` µs, and advances the clock to it. */
   runUntil(time: Micros): void {
     const limit = Math.min(time, this.until)
-    withDeterminismGuard(() => {
+    this.guard(() => {
       if (!this.start()) return
       this.advance(limit, this.eventsMax)
       if (!this.components.checker.stopped && this.events < this.eventsMax && limit > this.now)
@@ -258,7 +267,7 @@ export class Simulation {
       throw new UsageError(
         'Expected faults to be injected before the run is finished, got one after it.',
       )
-    withDeterminismGuard(() => {
+    this.guard(() => {
       this.start()
       this.isExhausted = false
       this.injected.push({ afterEvents: this.events, at: this.now, fault })
@@ -311,7 +320,13 @@ export class Simulation {
       replacements.set(object, object)
     const generators = hosts.map(({ generator }) => generator)
     const trackers = hosts.flatMap(({ dirtyTracker, tracking }) => [dirtyTracker, tracking])
-    for (const object of [checkpoints, ...recorder.sinks, ...generators, ...trackers])
+    for (const object of [
+      checkpoints,
+      this.isolation,
+      ...recorder.sinks,
+      ...generators,
+      ...trackers,
+    ])
       if (object !== null) replacements.set(object, null)
     const { copy, objects } = cloneGraph<Simulation>(this, replacements, earlier)
     copied.push(...copy.hosts)
@@ -320,7 +335,10 @@ export class Simulation {
     return { copy, objects }
   }
 
-  /** Ends the run at the current time, runs the final checks and returns the result. */
+  /**
+   * Ends the run at the current time, runs the final checks and returns the result.
+   * @throws UsageError if nodes shared memory, or started asynchronous work.
+   */
   finish(): Run {
     this.result ??= rememberScenario(
       withDeterminismGuard(() => runAsActivity(activities.finalChecks, () => this.computeResult())),
@@ -347,6 +365,24 @@ export class Simulation {
         getBacklogMax(this.scenario, this.nodes.length),
       )
     }
+  }
+
+  private guard<Result>(body: () => Result): Result {
+    const { isolation } = this
+    return withDeterminismGuard(isolation === null ? body : () => isolation.watch(body))
+  }
+
+  private checkIsolation(): void {
+    const { scenario, plan, now: until, violations } = this
+    const hasFailed = violations.some(
+      ({ property }) =>
+        property === noCrash.name || !scenario.violates.some(({ name }) => name === property),
+    )
+    const error = this.isolation?.findError(hasFailed, (messages) => {
+      const run = new Simulation(scenario, { plan, until, messages, deepHash: 'exact' }).run()
+      return [run.hash, run.verdict, run.history]
+    })
+    if (error) throw error
   }
 
   /** Boots the nodes on the first call. Returns false if the run is finished. */
@@ -386,8 +422,10 @@ export class Simulation {
       checker.isCompletedEarly || (recorder.events < this.eventsMax && this.now >= scenario.until)
     this.isFinished = true
     recorder.currentEntry = -1
+    recorder.history.restoreValues()
     const history = recorder.history.getHistory()
     observer.onEnd(history, isComplete)
+    this.checkIsolation()
     for (const instance of this.hosts) recorder.hashValue(instance.state)
     const hash = recorder.digest()
     const violations =

@@ -162,7 +162,9 @@ export class Intruder {
     if (!network.crossesMachines(from, to) || network.isBlocked(from, to)) return false
     if (isOnConnection && !connections.areConnected(from, to)) return false
     const type = recorder.types.find(message.type) ?? recorder.types.add(message.type)
-    const sent = recorder.transformsMessages ? recorder.prepareMessage(message, type.sent) : message
+    const sent = recorder.transformsMessages
+      ? recorder.prepareMessage(null, message, type.sent)
+      : message
     type.sent++
     if (isOnConnection)
       connections.injectMessage(from, to, {

@@ -10,8 +10,8 @@ import type { Output, Send } from '../../node/effects.ts'
 import type { News as DirtyTracker } from '../../node/instance/dirty-tracker.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { describeCrash } from '../../node/step.ts'
+import { isFrozenWriteError } from '../isolation/message-mutation.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { isFrozenWriteError } from './message-mutation.ts'
 import { type Violation, withLazyMessage } from './violation.ts'
 
 /**

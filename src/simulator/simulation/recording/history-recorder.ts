@@ -1,4 +1,6 @@
 import type { History, Outcome } from '../../checkers/history.ts'
+import { isObject } from '../../data/kind.ts'
+import { RetainedValue } from '../../data/retained-value.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 
@@ -32,6 +34,8 @@ export class HistoryRecorder {
   private position = 0
   private readonly clients = new Map<string, Client>()
   private readonly freezes: boolean
+  /** The inputs and outputs that are objects, which their client may go on to mutate. */
+  private readonly retained: (readonly [number, 'input' | 'output', RetainedValue<object>])[] = []
 
   /**
    * @param freezes Whether to freeze completed operations, so that cloning need not copy them.
@@ -69,6 +73,7 @@ export class HistoryRecorder {
       this.clients.set(id, { process: id, indeterminateCount: 0, latest: recorded })
     else client.latest = recorded
     this.operations.push(recorded)
+    if (isObject(input)) this.retained.push([operation, 'input', new RetainedValue(input)])
     return operation
   }
 
@@ -85,9 +90,20 @@ export class HistoryRecorder {
       )
     recorded.outcome = outcome
     if (output !== undefined) recorded.output = output
+    if (isObject(output)) this.retained.push([operation, 'output', new RetainedValue(output)])
     recorded.returned = this.position++
     recorded.returnedAt = now
     if (this.freezes) Object.freeze(recorded)
+  }
+
+  /** Restores the inputs and outputs that were mutated after they were recorded. */
+  restoreValues(): void {
+    const { operations } = this
+    for (const [index, field, retained] of this.retained) {
+      const value = retained.read()
+      if (value !== operations[index]![field])
+        operations[index] = { ...operations[index]!, [field]: value }
+    }
   }
 
   /** Returns the live history, not a copy. */

@@ -1,4 +1,4 @@
-import { cloneGraph } from '../../data/clone.ts'
+import { clone, cloneGraph } from '../../data/clone.ts'
 import { deepFreeze } from '../../data/freeze.ts'
 import { ValueHash } from '../../data/value-hash.ts'
 import { UsageError } from '../../kernel/errors.ts'
@@ -10,8 +10,9 @@ import type { Output } from '../../node/effects.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { type EventKind, eventKinds, Journal, kindNumbers } from '../../trace/journal.ts'
 import { abbreviateValue } from '../abbreviate-value.ts'
+import type { MessageMode } from '../isolation/message-mutation.ts'
+import type { SharingDetector } from '../isolation/sharing-detector.ts'
 import type { EventList } from '../loop/event-list.ts'
-import type { MessageMode } from '../properties/message-mutation.ts'
 import type { Violation } from '../properties/violation.ts'
 import { type MessageType, MessageTypes } from '../transport/message-types.ts'
 import { type Pin, SentMessageLog } from '../transport/pinned-network.ts'
@@ -66,8 +67,9 @@ export class RunRecorder {
   /** The journal, if the run is recorded. */
   readonly journal: Journal | null
   readonly deepHash: boolean
-  /** Whether messages are copied or frozen when sent. */
-  readonly transformsMessages: boolean
+  /** Whether messages are copied, frozen or checked when sent. */
+  transformsMessages: boolean
+  sharingDetector: SharingDetector | null = null
   private readonly messageMode: MessageMode
   /** Whether messages and operations are frozen to catch later mutation. */
   private readonly freezes: boolean
@@ -105,7 +107,13 @@ export class RunRecorder {
 
   /** The write-only logs and counters, which a copy of the run can drop. */
   get sinks(): readonly (object | null)[] {
-    return [this.journal, this.sent, this.watchdogCounters, this.metricRecorder]
+    return [
+      this.journal,
+      this.sent,
+      this.watchdogCounters,
+      this.metricRecorder,
+      this.sharingDetector,
+    ]
   }
 
   /**
@@ -144,6 +152,8 @@ export class RunRecorder {
       this.watchdogCounters[0] = this.events
       this.watchdogCounters[1] = node
     }
+    this.sharingDetector?.onEvent()
+    if (kind === kindNumbers.deliver) this.sharingDetector?.onDeliver(node, detail as AnyMessage)
     if (this.gauges !== null && kind === kindNumbers.deliver)
       this.gauges.recordArrival(peer, node, detail as AnyMessage)
     if (this.journal !== null)
@@ -165,9 +175,10 @@ export class RunRecorder {
   }
 
   /** Copies or freezes the nth message of a type, according to the message mode. */
-  prepareMessage(message: AnyMessage, nth: number): AnyMessage {
+  prepareMessage(sender: NodeInstance | null, message: AnyMessage, nth: number): AnyMessage {
+    if (sender !== null) this.sharingDetector?.onSend(sender, message)
     if (this.messageMode === 'copied') return cloneGraph(message).copy
-    if (this.messageMode === 'frozen' || shouldFreeze(nth)) deepFreeze(message)
+    if (this.messageMode === 'frozen' || (this.freezes && shouldFreeze(nth))) deepFreeze(message)
     return message
   }
 
@@ -208,6 +219,12 @@ export class RunRecorder {
     this.addJournalEntry('held', to, from, message, cause)
   }
 
+  attachSharingDetector(detector: SharingDetector): void {
+    this.sharingDetector = detector
+    this.transformsMessages = true
+    this.hasObservers = true
+  }
+
   attachGauges(gauges: GaugeSampler): void {
     this.gauges = gauges
     this.hasObservers = true
@@ -245,7 +262,7 @@ export class RunRecorder {
   /** Records the invocation of a client operation, and returns its index in the history. */
   invoke(instance: NodeInstance, input: unknown): number {
     if (this.freezes) deepFreeze(input)
-    this.addJournalEntry('invoke', instance.index, -1, input)
+    if (this.journal !== null) this.addJournalEntry('invoke', instance.index, -1, clone(input))
     return this.history.invoke(instance.id, input, this.eventList.now)
   }
 
@@ -257,7 +274,11 @@ export class RunRecorder {
   ): void {
     if (this.freezes) deepFreeze(output)
     if (this.journal !== null)
-      this.addJournalEntry('return', instance.index, -1, { operation, outcome, output })
+      this.addJournalEntry('return', instance.index, -1, {
+        operation,
+        outcome,
+        output: clone(output),
+      })
     this.history.end(operation, outcome, output, this.eventList.now)
   }
 

@@ -46,7 +46,8 @@ export class MessageSender {
     if (type === null || type.name !== name) type = this.findType(sender, name, message)
     type.sent++
     // On the hot path, `=== true` saves V8 a truthiness conversion.
-    if (recorder.transformsMessages === true) message = recorder.prepareMessage(message, type.sent)
+    if (recorder.transformsMessages === true)
+      message = recorder.prepareMessage(sender, message, type.sent)
     // Hold the message if the sender is busy, or must first make its writes durable. Both set
     // a bit in `status`, which is usually 0.
     if (

@@ -9,6 +9,7 @@ import type { NodeSpec } from '../../../simulator/node/definition.ts'
 import { getPersistentState } from '../../../simulator/node/persistent-state.ts'
 import { createState, describeCrash, recoverState, step } from '../../../simulator/node/step.ts'
 import { withDeterminismGuard } from '../../../simulator/simulation/determinism-guard.ts'
+import { AsyncWorkDetector } from '../../../simulator/simulation/isolation/async-work.ts'
 import { noCrash } from '../../../simulator/simulation/properties/property-checker.ts'
 import { GeneratorContext } from '../generators/generator-context.ts'
 import { GeneratorStep } from '../generators/generator-step.ts'
@@ -204,11 +205,14 @@ export class NodeRunner {
     copies: Copies,
     effects: Effects,
   ): Execution {
-    return withDeterminismGuard(() =>
+    const asyncWork = new AsyncWorkDetector()
+    const execution = withDeterminismGuard(() =>
       stimulus.type === 'crash'
         ? { next: this.crash({ ...before, state: copies.state }, effects), violations: [] }
-        : this.handle(before, stimulus, copies, effects),
+        : asyncWork.watch(() => this.handle(before, stimulus, copies, effects)),
     )
+    if (asyncWork.error !== null && execution.violations.length === 0) throw asyncWork.error
+    return execution
   }
 
   private accept(before: LocalState, { over, message }: Envelope, effects: Effects): StepOutcome {

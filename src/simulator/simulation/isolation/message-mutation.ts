@@ -4,17 +4,18 @@
 import { equal } from '../../data/equal.ts'
 import { findSourceLocation } from '../../kernel/stack-frames.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
-import { type Violation, withLazyMessage } from './violation.ts'
+import { type Violation, withLazyMessage } from '../properties/violation.ts'
 
 /**
  * How message objects are passed between nodes.
  * - `shared`: the receiver gets the sender's object. This is fastest, and correct unless a node
- *   mutates it.
- * - `trusted`: like `shared`, but violations are not checked for message mutation.
+ *   mutates it. A scenario's first run is `checked`.
+ * - `checked`: like `shared`, but a run that mutates an object of another node is refused.
+ * - `trusted`: like `shared`, but messages are never checked for mutation.
  * - `copied`: each receiver gets its own copy, as over a real network.
  * - `frozen`: mutating a message throws.
  */
-export type MessageMode = 'shared' | 'trusted' | 'copied' | 'frozen'
+export type MessageMode = 'shared' | 'checked' | 'trusted' | 'copied' | 'frozen'
 
 /** The fields of a run that are compared between repetitions. */
 interface RunOutcome {

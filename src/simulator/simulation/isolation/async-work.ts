@@ -1,0 +1,39 @@
+// Detects asynchronous work that simulated code starts and does not return, such as a call of an
+// async function without `await`. It would continue only after the run, unseen by any property.
+
+import { UsageError } from '../../kernel/errors.ts'
+import { findUserFrames } from '../../kernel/stack-frames.ts'
+import { restoreHooks } from '../determinism-guard.ts'
+
+/** Absent in browsers, where nothing is detected. */
+const promiseHooks = globalThis.process?.getBuiltinModule?.('node:v8').promiseHooks
+
+let stopLatest: (() => void) | undefined
+restoreHooks.push(() => stopLatest?.())
+
+export class AsyncWorkDetector {
+  /** The error for the first `await` or `then` in a user's code. */
+  error: UsageError | null = null
+
+  watch<Result>(body: () => Result): Result {
+    // Only a promise that continues another has a parent.
+    const stop = promiseHooks?.onInit((_promise, parent) => {
+      if (parent !== undefined) this.error ??= describeContinuation(new Error().stack)
+    }) as typeof stopLatest
+    stopLatest = stop
+    try {
+      return body()
+    } finally {
+      stop?.()
+    }
+  }
+}
+
+function describeContinuation(stack = ''): UsageError | null {
+  const [frame] = findUserFrames(stack)
+  // A test runner may forward console output asynchronously.
+  if (frame === undefined || stack.includes('node:internal/console')) return null
+  return new UsageError(
+    `Expected simulated code to be synchronous, but ${frame.functionName || 'a function'} (${frame.location}) waits for a promise, and would continue only after the run; drop async, await and then, and use ctx.after, or defineProgram, whose run waits with yield*.`,
+  )
+}

@@ -1,0 +1,55 @@
+// Detects the mutation of single objects, by comparing their direct contents with a snapshot.
+
+import { type Binary, binaryElements, classify, isObject, listChildren } from '../../data/kind.ts'
+import { unwrapProxy } from '../../data/tracked-proxy.ts'
+import { findUnsupported } from '../../data/validate.ts'
+import { UsageError } from '../../kernel/errors.ts'
+
+/** The keys and values that an object holds directly. */
+export type Contents = readonly unknown[]
+
+/**
+ * Shared objects that a run has mutated. One that outlives the run may already have the value that
+ * the next run writes, so it counts as changed from then on.
+ */
+const corrupted = new WeakSet<object>()
+
+export function readContents(object: object): Contents {
+  const kind = classify(object)
+  if (kind === 'binary') return Array.from(binaryElements(object as Binary))
+  if (kind === 'date') return [Number(object)]
+  const contents = kind === 'record' || kind === 'instance' ? Object.keys(object) : []
+  for (const child of listChildren(object, kind))
+    (contents as unknown[]).push(isObject(child) ? unwrapProxy(child) : child)
+  return contents
+}
+
+export function hasChanged(object: object, before: Contents, now = readContents(object)): boolean {
+  return (
+    before.length !== now.length ||
+    before.some((value, index) => !Object.is(value, now[index])) ||
+    corrupted.has(object)
+  )
+}
+
+/** Returns every object that is reachable from `root`, outermost first, with its contents. */
+export function readGraph(root: object): Map<object, Contents> {
+  const graph = new Map([[root, readContents(root)]])
+  for (const contents of graph.values())
+    for (const child of contents)
+      if (isObject(child) && !graph.has(child)) graph.set(child, readContents(child))
+  return graph
+}
+
+/** Returns the path of an object, such as `state.log`, or `null` if no root reaches it. */
+export function findPath(roots: object, object: object): string | null {
+  const isTarget = (part: unknown) => isObject(part) && unwrapProxy(part) === object
+  return findUnsupported(roots, (part) => (isTarget(part) ? '' : null))?.path ?? null
+}
+
+export function createSharingError(finding: string, mutated?: object): UsageError {
+  if (mutated !== undefined) corrupted.add(mutated)
+  return new UsageError(
+    `Expected nodes to share no memory, but ${finding}. Real nodes would not see each other's changes. Send or store a copy, such as [...list] or structuredClone(value).`,
+  )
+}
