@@ -1,8 +1,10 @@
 #!/usr/bin/env node
 import Module from 'node:module'
+import { createRejectionError } from '../runner/threads/unhandled-rejections.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { declareProgram } from './declarations/program.ts'
 import { type ExitCode, exitCodes } from './exit-codes.ts'
+import { reportCommandError } from './reporters/command-error.ts'
 
 // Node.js 22.1+ can cache compiled modules between invocations, which saves a quarter of the load
 // time.
@@ -25,6 +27,10 @@ for (const stream of [process.stdout, process.stderr])
   })
 
 process.on('exit', reportEarlyExit)
+process.on('unhandledRejection', (reason) => {
+  process.off('exit', reportEarlyExit)
+  process.exit(reportError(createRejectionError(reason)))
+})
 try {
   await program.parseAsync()
 } catch (error) {
@@ -38,19 +44,34 @@ process.off('exit', reportEarlyExit)
  */
 function reportEarlyExit(code: number): void {
   if (code === exitCodes.interrupted) return
-  console.error(
+  printError(
     `The process ended with code ${code} before the command had finished. Look in your files for a call of process.exit, an uncaught error, or a top-level await that never settles.`,
   )
   process.exitCode = exitCodes.usage
 }
 
 function reportError(error: unknown): ExitCode {
-  // Commander has already printed the error or the help text.
-  if (error instanceof CommanderError) return error.exitCode === 0 ? exitCodes.ok : exitCodes.usage
-  if (error instanceof UsageError) {
-    console.error(error.message)
+  if (error instanceof CommanderError) {
+    // Commander has already printed the error or the help text.
+    if (error.exitCode === 0) return exitCodes.ok
+    notifyReporters(error.message)
     return exitCodes.usage
   }
-  console.error(`Internal error: ${error instanceof Error ? error.stack : String(error)}`)
+  if (error instanceof UsageError) {
+    printError(error.message)
+    return exitCodes.usage
+  }
+  printError(`Internal error: ${error instanceof Error ? error.stack : String(error)}`)
   return exitCodes.internal
+}
+
+function printError(message: string): void {
+  console.error(message)
+  notifyReporters(message)
+}
+
+function notifyReporters(message: string): void {
+  const command = program.commands.find((candidate) => candidate.name() === program.args[0])
+  if (command?.options.some(({ long }) => long === '--reporter' || long === '--junit'))
+    reportCommandError(command.opts(), message)
 }

@@ -1,4 +1,4 @@
-import { mkdirSync } from 'node:fs'
+import { mkdirSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { requireWritable } from '../../corpus/atomic-write.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -20,11 +20,11 @@ export interface Reporters {
 }
 
 /**
- * Selects the reporters, and creates the folder of the output file. As in vitest, annotations are
- * automatic under GitHub Actions unless a reporter is named.
+ * Selects the reporters, and creates the folder of the output file.
  * @throws UsageError for an unknown reporter, or an output that cannot be written.
  */
-export function parseReporters({ json, reporter = [], outputFile }: ReporterOptions): Reporters {
+export function parseReporters(options: ReporterOptions): Reporters {
+  const { json, reporter = [], outputFile } = options
   for (const name of reporter)
     if (!REPORTER_NAMES.includes(name))
       throw new UsageError(
@@ -38,11 +38,16 @@ export function parseReporters({ json, reporter = [], outputFile }: ReporterOpti
       'Expected --json or --reporter junit on standard output, got both: add --output-file junit.xml.',
     )
   if (outputFile !== undefined) prepareOutputFile(outputFile)
-  const isAutomatic = reporter.length === 0 && !json && process.env.GITHUB_ACTIONS === 'true'
   return {
     junit: hasJunit ? { path: outputFile ?? null } : null,
-    githubActions: isAutomatic || reporter.includes('github-actions'),
+    githubActions: wantsAnnotations(options),
   }
+}
+
+/** As in vitest, annotations are automatic under GitHub Actions unless a reporter is named. */
+export function wantsAnnotations({ json, reporter = [] }: ReporterOptions): boolean {
+  if (reporter.length > 0) return reporter.includes('github-actions')
+  return !json && process.env.GITHUB_ACTIONS === 'true'
 }
 
 function prepareOutputFile(path: string): void {
@@ -55,4 +60,6 @@ function prepareOutputFile(path: string): void {
     )
   }
   requireWritable(path, '--output-file')
+  // An earlier report must not outlive a run that is killed.
+  rmSync(path, { force: true })
 }

@@ -32,6 +32,8 @@ export interface RunReport extends TableOptions {
   readonly failures: readonly (readonly string[])[]
   /** The files among the saved failures that could not be parsed. */
   readonly unreadable: readonly UnreadableFile[]
+  /** For each outcome, the wall-clock ms since the previous one. Scenarios run concurrently. */
+  readonly elapsedMs: readonly number[]
   readonly code: ExitCode
 }
 
@@ -113,7 +115,8 @@ export function listTestResults(report: RunReport): TestResult[] {
       ...formatVacuityReport([outcome]),
     ])
     const status = getReportedStatus(outcome, report)
-    return { name, path, status, summary: formatResult(outcome, report), details }
+    const elapsedMs = report.elapsedMs[row]
+    return { name, path, status, summary: formatResult(outcome, report), details, elapsedMs }
   })
   const createRunError = (name: string, summary: string): TestResult => ({
     name,

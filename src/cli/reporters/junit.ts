@@ -14,7 +14,7 @@ export function formatJunit(results: readonly TestResult[], elapsedMs: number): 
     tests: results.length,
     failures: count('failed'),
     errors: count('undecided'),
-    time: (elapsedMs / 1000).toFixed(3),
+    time: formatSeconds(elapsedMs),
   })
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
@@ -27,12 +27,17 @@ export function formatJunit(results: readonly TestResult[], elapsedMs: number): 
   ].join('\n')
 }
 
-function formatTestCase({ name, path, status, summary, details }: TestResult): string[] {
+function formatSeconds(elapsedMs = 0): string {
+  return (elapsedMs / 1000).toFixed(3)
+}
+
+function formatTestCase({ name, path, status, summary, details, elapsedMs }: TestResult): string[] {
   const file = path === null ? null : relative(process.cwd(), path).replaceAll('\\', '/')
   const attributes = formatAttributes({
     classname: file ?? 'lightcone',
     name,
     ...(file !== null && { file }),
+    time: formatSeconds(elapsedMs),
   })
   const tag = status === 'failed' ? 'failure' : 'error'
   const body =

@@ -10,4 +10,6 @@ export interface TestResult {
   readonly summary: string
   /** The failures with their replay commands. May be empty, and may contain colours. */
   readonly details: string
+  /** Wall-clock time; absent if it was not measured. */
+  readonly elapsedMs?: number | undefined
 }

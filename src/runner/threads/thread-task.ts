@@ -5,6 +5,7 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { loadScenario } from '../loader/scenario-loader.ts'
 import { beginTask, createThreadPool } from './thread-pool.ts'
+import { failOnUnhandledRejection } from './unhandled-rejections.ts'
 import { createWatchdogBuffer, type Stall, startWatchdog, watchdogLayout } from './watchdog.ts'
 
 /** Fields added to every task that is sent to a worker thread. */
@@ -44,7 +45,7 @@ export function defineWorker<Task, Result>(work: (task: Task & ThreadTask) => Pr
   return async (task: Task & ThreadTask): Promise<Reply<Result>> => {
     beginTask(task.watchdogBuffer)
     try {
-      return { answer: await work(task) }
+      return { answer: await failOnUnhandledRejection(() => work(task)) }
     } catch (error) {
       if (error instanceof UsageError) return { usageError: error.message }
       throw error

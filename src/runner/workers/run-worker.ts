@@ -22,6 +22,7 @@ import { findSlowProperty } from '../campaign/slow-property.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { loadScenario } from '../loader/scenario-loader.ts'
 import { beginTask } from '../threads/thread-pool.ts'
+import { failOnUnhandledRejection } from '../threads/unhandled-rejections.ts'
 import { watchdogLayout } from '../threads/watchdog.ts'
 
 /** A serializable unit of work: a range of a scenario's seeds or guided run indices. */
@@ -96,7 +97,8 @@ export default async function run(task: RunTask): Promise<WorkResult> {
   beginTask(task.watchdogBuffer)
   const hasLoaded = !loadedPaths.has(task.file.path)
   loadedPaths.add(task.file.path)
-  return { ...runTask(await loadScenario(task.file), task), hasLoaded }
+  const result = await failOnUnhandledRejection(async () => runTask(await loadScenario(task.file), task))
+  return { ...result, hasLoaded }
 }
 
 /** Runs a task's seeds or guided runs. */

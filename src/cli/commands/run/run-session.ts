@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import { writeFileAtomically } from '../../../corpus/atomic-write.ts'
 import { readCorpus, type SavedFailure, type UnreadableFile } from '../../../corpus/corpus.ts'
 import {
@@ -175,7 +176,13 @@ export class RunSession {
     const { options, stall, replayed, unreadable, exportTo, signal: interrupted } = this
     const scenarioCount = this.scenarios.length
     const outcomes: ScenarioOutcome[] = []
+    const elapsedMs: number[] = []
+    let previousTime = Date.now()
     for await (const receivedOutcome of pending) {
+      // An unhandled rejection ends the command, and must do so before any result is printed.
+      await setImmediate()
+      elapsedMs.push(Date.now() - previousTime)
+      previousTime += elapsedMs.at(-1)!
       // After an interruption, a scenario may have finished its seeds but not the guided
       // runs that follow them.
       const outcome = interrupted.aborted
@@ -220,7 +227,7 @@ export class RunSession {
     const code = adjustExitCodeIfIncomplete(interrupted, verdictCode, isComplete)
     const report: RunReport = {
       ...{ scenarios: this.scenarios, outcomes, failures, saved: replayed, unreadable },
-      ...{ strict, verbose: options.verbose ?? false, code },
+      ...{ strict, verbose: options.verbose ?? false, elapsedMs, code },
     }
     this.runReporters(report)
     this.printReport(`${formatRunDetails(report)}\n\n${formatRunTotals(report)}`.trimStart())
