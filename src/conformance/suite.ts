@@ -53,7 +53,7 @@ export const suiteShape: is.Shape<SuiteOptions> = {
   timeout: is.time({ min: ms(1) }),
   deadline: is.time(),
   tolerates: checkTolerance,
-  servers: is.list(is.integer(), { min: 1 }),
+  servers: is.list(is.nodeCount(), { min: 1 }),
 }
 
 /** The settings of one variant of a suite. Times are in µs. */
@@ -123,7 +123,7 @@ export function defineSuite(problem: Problem, options: SuiteOptions): Scenario {
   }
   return scenario(defaults, (parameters) => {
     const profile = checkProfile(parameters.faults, 'the parameter faults')
-    const count = is.integer()(parameters.servers, 'the parameter servers')
+    const count = is.nodeCount()(parameters.servers, 'the parameter servers')
     const servers = nameServers(count)
     if (profile === 'bounded') return { title, ...buildBounded(servers), until: deadline }
     const timeoutsMax = profile === 'sequences' ? sequenceTimeoutsMax : Infinity

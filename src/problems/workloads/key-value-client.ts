@@ -99,7 +99,7 @@ const checkOptions = is.options<KeyValueClientOptions>(
     servers: is.list(is.name(), { min: 1 }),
     ...paceShape,
     workload: checkWorkload,
-    operations: is.integer({ min: 0 }),
+    operations: is.size({ min: 0 }),
     timeout: is.time(),
     // `is.limit` also accepts `Infinity`.
     giveUpAfter: is.limit(is.number({ min: 0 })),

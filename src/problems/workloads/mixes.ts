@@ -151,7 +151,7 @@ export function setWorkload(
 export function listAppendWorkload(
   options: KeyOptions & { readonly length?: number } = {},
 ): Workload<Transaction<ListAppend>> {
-  is.options({ ...keysShape, length: is.integer() })(options, 'listAppendWorkload()')
+  is.options({ ...keysShape, length: is.size() })(options, 'listAppendWorkload()')
   const { length = 4 } = options
   const chooseKey = createKeyChooser({ keys: 3, ...options })
   return {

@@ -27,7 +27,7 @@ export interface RegisterClientOptions extends PaceOptions {
 export const registerClientShape: is.Shape<RegisterClientOptions> = {
   ...paceShape,
   workload: checkWorkload,
-  operations: is.integer({ min: 0 }),
+  operations: is.size({ min: 0 }),
 }
 
 /** The state of a register client. */

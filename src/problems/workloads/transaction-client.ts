@@ -107,7 +107,7 @@ const checkOptions = is.options<TransactionClientOptions>(
     coordinators: is.list(is.name(), { min: 1 }),
     ...paceShape,
     workload: checkWorkload,
-    operations: is.integer({ min: 0 }),
+    operations: is.size({ min: 0 }),
     timeout: is.time(),
   },
   ['coordinators', 'workload'],

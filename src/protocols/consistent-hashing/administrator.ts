@@ -76,7 +76,7 @@ const checkRandomChanges = is.settings<RandomMembershipChanges>({
   members: is.names(),
   others: is.list(is.name(), { distinct: true }),
   least: is.integer({ min: 0 }),
-  count: is.integer({ min: 0 }),
+  count: is.size({ min: 0 }),
   every: is.range({ example: '[ms(100), ms(500)]', min: 0 }),
 })
 

@@ -23,7 +23,7 @@ export function checkDeciders(acceptors: Deciders, argumentName: string): void {
       { ...(acceptors as Quorums), isBrokenOnPurpose: true },
       { option: argumentName },
     )
-  else is.integer()(acceptors, argumentName)
+  else is.nodeCount()(acceptors, argumentName)
 }
 
 /** Returns whether `members` form a quorum for `phase`. */

@@ -136,7 +136,7 @@ function createResourceManager(options: ResourceManagerOptions) {
   const { jobs, remoteSlowdown = 2, bug } = options
   const jobOptionChecks = {
     ...submissionOptionChecks,
-    tasks: is.integer(),
+    tasks: is.size(),
     duration: checkDuration,
     near: is.callback(),
   }

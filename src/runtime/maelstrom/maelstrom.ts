@@ -79,10 +79,10 @@ export interface MaelstromParts {
 
 const parseOptions = is.settings({
   workload: is.oneOf(Object.keys(workloads) as MaelstromWorkload[]),
-  nodes: is.integer({ default: 3 }),
+  nodes: is.nodeCount({ default: 3 }),
   firstNode: is.oneOf([0, 1], 1),
-  clientsPerNode: is.integer({ default: 1 }),
-  operations: is.integer({ default: 20 }),
+  clientsPerNode: is.nodeCount({ default: 1 }),
+  operations: is.size({ default: 20 }),
   duration: is.time({ default: seconds(2) }),
   recovery: is.time({ default: seconds(10) }),
   timeout: is.time({ default: ms(500) }),
@@ -113,7 +113,7 @@ export function maelstrom(file: string | URL, options: MaelstromOptions): Maelst
     workload === 'broadcast',
   )
   const servers = Array.from({ length: nodes }, (_, index) => `n${firstNode + index}`)
-  const clients = nodes * clientsPerNode
+  const clients = is.nodeCount()(nodes * clientsPerNode, 'nodes × clientsPerNode of maelstrom()')
   const clientNodes = Array.from({ length: clients }, (_, index) => [
     `c${index + 1}`,
     client({ ...clientOptions, index, clients, server: servers[index % nodes]! }),

@@ -156,7 +156,7 @@ export function cluster<State, const Count extends number, const Prefix extends 
   spec: NodeSpec<State>,
   prefix: Prefix = 'n' as Prefix,
 ): { [Id in `${Prefix}${OneToN<Count> & number}`]: NodeSpec<State> } {
-  is.integer()(count, 'the count of cluster(count, …)')
+  is.nodeCount()(count, 'the count of cluster(count, …)')
   checkNodeSpec(spec, 'the node of cluster(count, node)')
   is.string()(prefix, 'the prefix of cluster(count, node, prefix)')
   const nodes: Record<string, NodeSpec<State>> = {}

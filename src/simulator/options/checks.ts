@@ -73,6 +73,22 @@ export const integer = /* @__NO_SIDE_EFFECTS__ */ ({
 }: NumberOptions = {}) =>
   satisfying<number>(`a whole number, ${min} or more`, (input) => isInteger(input, min), fallback)
 
+/** Like {@link integer}, for a number of things that are all created, so that it must fit in memory. */
+export const size = /* @__NO_SIDE_EFFECTS__ */ (
+  { default: fallback, min = 1 }: NumberOptions = {},
+  max = 10 * million,
+): Check<number> => {
+  const checkInteger = integer({ default: fallback, min })
+  return (input, where) => {
+    if (checkInteger(input, where) > max) throw invalidValue(where, `at most ${max}`, input)
+    return (input ?? fallback) as number
+  }
+}
+
+/** A number of nodes. A run's memory grows with its square. */
+export const nodeCount = /* @__NO_SIDE_EFFECTS__ */ (options?: NumberOptions) =>
+  size(options, 100_000)
+
 /** An integer of any sign. */
 export const signedInteger = /* @__NO_SIDE_EFFECTS__ */ () =>
   satisfying<number>('a whole number', Number.isSafeInteger)

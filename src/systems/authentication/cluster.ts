@@ -50,7 +50,7 @@ export function authenticationCluster(
   options: AuthenticationClusterOptions,
 ): SystemCluster<EndpointOptions> {
   const { servers, prefix, ...nodeOptions } = { ...options }
-  const count = is.integer({ default: 3, min: 2 })(servers, 'authenticationCluster().servers')
+  const count = is.nodeCount({ default: 3, min: 2 })(servers, 'authenticationCluster().servers')
   const nodes = cluster(count, correspondent(nodeOptions), prefix)
   const { secrets, windowSize } = nodeOptions
   return {

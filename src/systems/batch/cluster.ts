@@ -93,8 +93,8 @@ export type BatchSettings = SchedulerSettings &
 /** Validators for the options that both frameworks share. */
 export const clusterValidators = {
   ...schedulerOptionChecks,
-  racks: is.integer(),
-  machinesPerRack: is.integer(),
+  racks: is.nodeCount(),
+  machinesPerRack: is.nodeCount(),
   cpus: is.integer(),
   memory: is.integer(),
   files: is.record(is.anything),
@@ -137,6 +137,7 @@ export function createBatchCluster<Name extends NodeId, Master, WorkerState>(
   Pick<BatchSystem, 'servers' | 'client'> {
   const { racks = 2, machinesPerRack = 2, cpus = 2, memory = cpus, scale = 1 } = options
   const { speed = megabytes(50), taskOverhead = ms(100), maxAttempts = 4 } = options
+  is.nodeCount()(racks * machinesPerRack, 'racks × machinesPerRack')
   const capacity = { cpus, memory }
   validateSubmissions(jobs, options)
   for (const { name, demand } of jobs)

@@ -26,7 +26,7 @@ export interface CachingClusterOptions {
 }
 
 const checkOptions = is.options<CachingClusterOptions>({
-  servers: is.integer(),
+  servers: is.nodeCount(),
   cache: is.record(is.anything),
   database: is.record(is.anything),
 })

@@ -181,7 +181,7 @@ const checkOptions = is.options<CassandraClientOptions>({
   attempts: is.integer(),
   ...paceShape,
   workload: checkWorkload,
-  operations: is.integer({ min: 0 }),
+  operations: is.size({ min: 0 }),
   timeout: is.time(),
   bug: (bug) => selectRules(bug as string),
 })

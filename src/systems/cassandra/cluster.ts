@@ -30,7 +30,7 @@ interface ClusterOptions<Count extends number = number, Prefix extends string = 
 const { bootstrap: _bootstrap, ...serverShape } = cassandraShape
 const checkOptions = is.options<ClusterOptions>({
   ...serverShape,
-  servers: is.integer(),
+  servers: is.nodeCount(),
   prefix: is.string(),
 })
 

@@ -84,7 +84,7 @@ export const cassandraShape: is.Shape<CassandraOptions> = {
       return factors.length > 0 && factors.every(isCount)
     },
   ),
-  virtualNodes: is.integer(),
+  virtualNodes: is.size(),
   timeout: is.time(),
   speculativeRetry: is.time(),
   gossipEvery: is.time(),

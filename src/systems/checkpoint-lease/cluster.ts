@@ -19,7 +19,7 @@ export interface CheckpointLeaseClusterOptions extends CheckpointingReplicaOptio
 
 const checkOptions = is.options<CheckpointLeaseClusterOptions>({
   ...replicaShape,
-  servers: is.integer({ min: 2 }),
+  servers: is.nodeCount({ min: 2 }),
   prefix: is.string(),
 })
 

@@ -60,7 +60,7 @@ type Settings = ReturnType<typeof resolveModelOptions>
 
 const initialVolatileState = { executed: 0, lease: 0, reported: 0, turn: 'none' } as const
 const parseOptions = is.settings({
-  replicas: is.integer({ default: 3 }),
+  replicas: is.nodeCount({ default: 3 }),
   leases: is.integer({ default: 2 }),
   bug: is.nullable(is.name()),
 })

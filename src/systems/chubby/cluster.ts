@@ -17,7 +17,7 @@ export interface ChubbyClusterOptions extends ChubbyOptions, ServerNaming {
 
 const checkOptions = is.options<ChubbyClusterOptions>({
   ...cellShape,
-  servers: is.integer(),
+  servers: is.nodeCount(),
   prefix: is.string(),
 })
 

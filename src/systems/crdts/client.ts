@@ -83,7 +83,7 @@ const checkOptions = is.options<CrdtClientOptions>(
   {
     replica: is.name(),
     updates: is.callback(),
-    operations: is.integer({ min: 0 }),
+    operations: is.size({ min: 0 }),
     retryEvery: is.time(),
     ...paceShape,
   },

@@ -28,7 +28,7 @@ export interface CrdtClusterOptions extends CrdtOptions, ServerNaming {
 }
 
 const checkOptions = is.options<CrdtClusterOptions>(
-  { ...replicaShape, servers: is.integer(), prefix: is.string() },
+  { ...replicaShape, servers: is.nodeCount(), prefix: is.string() },
   ['data'],
 )
 

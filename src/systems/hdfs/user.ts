@@ -84,7 +84,7 @@ const checkOptions = is.options<HdfsUserOptions>(
       'hdfsCluster(…).client',
       ({ nameNodes }) => nameNodes !== undefined,
     ),
-    operations: is.integer({ min: 0 }),
+    operations: is.size({ min: 0 }),
     script: is.list(is.anything),
   },
   ['hdfs'],

@@ -174,8 +174,8 @@ export function resolveKafkaOptions(options: KafkaOptions): Settings {
           'topics by their names, such as { orders: { partitions: 3 } }',
           (value) => is.isObject(value) && Object.keys(value).length > 0,
         ),
-        brokers: is.integer(),
-        controllers: is.integer(),
+        brokers: is.nodeCount(),
+        controllers: is.nodeCount(),
         sessionTimeout: is.time(),
         replicaLagTime: is.time(),
         fetchWait: is.time(),
@@ -233,7 +233,7 @@ function resolveTopicSettings(
   const where = `the topic '${name}'`
   const { brokers = allBrokers, ...overrides } = withoutUndefined(
     is.options<typeof options>({
-      partitions: is.integer(),
+      partitions: is.size(),
       replicationFactor: is.integer(),
       brokers: is.list(is.oneOf(allBrokers), { min: 1, distinct: true }),
       minInsyncReplicas: is.integer(),

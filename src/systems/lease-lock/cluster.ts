@@ -16,7 +16,7 @@ export interface LeaseLockClusterOptions extends LeaseServerOptions, ServerNamin
 
 const checkOptions = is.options<LeaseLockClusterOptions>({
   ...serverShape,
-  servers: is.integer(),
+  servers: is.nodeCount(),
   prefix: is.string(),
 })
 

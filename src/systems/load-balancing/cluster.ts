@@ -36,7 +36,7 @@ export interface LoadBalancingClusterOptions extends ServerNaming {
 }
 
 const checkOptions = is.options<LoadBalancingClusterOptions>({
-  servers: is.integer(),
+  servers: is.nodeCount(),
   prefix: is.string(),
   balancer: is.record(is.anything),
   backend: is.record(is.anything),

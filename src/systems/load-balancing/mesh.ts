@@ -54,7 +54,7 @@ export function mesh(options: MeshOptions): Mesh {
   const listInstances = (service: string) =>
     Array.from(
       {
-        length: is.integer({ default: 2 })(
+        length: is.nodeCount({ default: 2 })(
           services[service]!.instances,
           `mesh.${service}.instances`,
         ),

@@ -61,7 +61,7 @@ export function haltonFiles(
   samples: number,
 ): Record<string, unknown[]> {
   for (const [name, count] of Object.entries({ maps, samples }))
-    is.integer()(count, `${name} of haltonFiles(…)`)
+    is.size()(count, `${name} of haltonFiles(…)`)
   return Object.fromEntries(
     Array.from({ length: maps }, (_, map) => [
       `${directory}/part-${map}`,
@@ -106,7 +106,7 @@ export function pageRankJobs({
   iterations,
   ...options
 }: ExampleOptions & { readonly iterations: number }): MapReduceJob[] {
-  is.integer()(iterations, 'iterations of pageRankJobs(…)')
+  is.size()(iterations, 'iterations of pageRankJobs(…)')
   type Page = KeyValue[0]
   const getOutputPath = (iteration: number) =>
     iteration === iterations ? options.output : `${options.output}-${iteration}`

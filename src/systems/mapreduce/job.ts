@@ -55,7 +55,7 @@ const validators = {
   ...submissionOptionChecks,
   input: validatePaths,
   output: validatePath,
-  reducers: is.integer({ min: 0 }),
+  reducers: is.size({ min: 0 }),
   map: is.callback(),
   combine: is.callback(),
   reduce: is.callback(),

@@ -16,7 +16,7 @@ const toHex = (value: bigint | number) => value.toString(16).toUpperCase().padSt
 
 /** The first rows of Hadoop's TeraGen, byte for byte. */
 export function teraGen(rows: number): TeraRow[] {
-  is.integer({ min: 0 })(rows, 'the rows of teraGen(…)')
+  is.size({ min: 0 })(rows, 'the rows of teraGen(…)')
   let random = 0n
   return Array.from({ length: rows }, (_, row) => {
     random = BigInt.asUintN(128, random * multiplier + increment)

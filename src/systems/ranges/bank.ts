@@ -68,7 +68,7 @@ const checkOptions = is.options<RangeBankOptions>(
   {
     accounts: is.record(is.signedInteger()),
     driver: is.name(),
-    operations: is.integer({ min: 0 }),
+    operations: is.size({ min: 0 }),
     timeout: is.time(),
     ...paceShape,
     bug: (bug) => selectRules(bug as string),

@@ -171,7 +171,7 @@ const checkOptions = is.options<RangeClientOptions>(
   {
     workload: checkWorkload,
     driver: is.name(),
-    operations: is.integer({ min: 0 }),
+    operations: is.size({ min: 0 }),
     timeout: is.time(),
     ...paceShape,
     bug: (bug) => selectRules(bug as string),

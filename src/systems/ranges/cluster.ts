@@ -29,7 +29,7 @@ export interface RangeClusterOptions extends Omit<RangeStoreOptions, 'driver'> {
 const { driver: _, ...sharedShape } = storeShape
 const checkOptions = is.options<RangeClusterOptions>({
   ...sharedShape,
-  servers: is.integer(),
+  servers: is.nodeCount(),
   placement: is.record(is.anything),
 })
 

@@ -156,7 +156,7 @@ const checkOptions = is.options<PlacementDriverOptions>(
     splitFrom: is.limit(is.integer({ min: 0 })),
     mergeUpTo: is.limit(is.signedInteger()),
     balances: is.boolean(),
-    draws: is.integer({ min: 0 }),
+    draws: is.size({ min: 0 }),
     steps: is.list(checkStep),
     numbered: is.boolean(),
     bug: (bug) => selectRules(bug as string),

@@ -95,8 +95,8 @@ const parseOptions = is.settings({
     'a list, such as sampleDocuments(100)',
     Array.isArray,
   ),
-  shards: is.integer({ default: 4 }),
-  replicas: is.integer({ default: 2 }),
+  shards: is.nodeCount({ default: 4 }),
+  replicas: is.nodeCount({ default: 2 }),
   work: checkDuration(ms(2)),
   deadline: is.time({ default: ms(200) }),
   hedge: is.nullable(
@@ -145,6 +145,7 @@ export function resolveSearchOptions(options: SearchOptions) {
       )
     ids.add(document.id)
   }
+  is.nodeCount()(shards * replicas, 'shards × replicas of searchCluster()')
   /** The leaves of each shard. */
   const leaves: readonly (readonly NodeId[])[] = Array.from({ length: shards }, (_, shard) =>
     Array.from({ length: replicas }, (_, replica) => `s${shard + 1}r${replica + 1}`),

@@ -35,7 +35,7 @@ export function sampleDocuments(howMany: number): SearchDocument[] {
   const pickSkewed = (words: readonly string[]) =>
     words[random.int(0, random.int(0, words.length - 1))]!
   return Array.from(
-    { length: is.integer({ min: 0 })(howMany, 'the number of sampleDocuments') },
+    { length: is.size({ min: 0 })(howMany, 'the number of sampleDocuments') },
     (_, index) => ({
       id: `doc${index + 1}`,
       text: Array.from({ length: random.int(2, 8) }, () => pickSkewed(animals)).join(' '),

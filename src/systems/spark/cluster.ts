@@ -48,7 +48,7 @@ export interface SparkOptions extends BatchClusterOptions {
 const validators = {
   ...clusterValidators,
   applications: is.list(is.anything),
-  parallelism: is.integer(),
+  parallelism: is.size(),
   cacheSize: is.integer({ min: 0 }),
   maxStageAttempts: is.integer(),
   shuffleService: is.boolean(),

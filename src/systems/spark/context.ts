@@ -34,7 +34,7 @@ export function createSparkContext(graph: Graph): SparkContext {
     },
     parallelize(items, partitions = graph.parallelism) {
       is.list(is.anything)(items, 'the records of parallelize(…)')
-      is.integer()(partitions, 'the partitions of parallelize(…)')
+      is.size()(partitions, 'the partitions of parallelize(…)')
       const { records } = createChunk(clone(items), 1)
       const slices = partitionRecords(records, partitions, (_, index) =>
         Math.floor((index * partitions) / records.length),

@@ -10,7 +10,7 @@ export function pageRank<Page>(
   pages: Rdd<Pair<Page, readonly Page[]>>,
   iterations: number,
 ): Rdd<Pair<Page, number>> {
-  is.integer()(iterations, 'the iterations of pageRank(…)')
+  is.size()(iterations, 'the iterations of pageRank(…)')
   const links = pages.partitionBy().cache()
   let ranks = links.mapValues(() => 1)
   for (let iteration = 0; iteration < iterations; iteration++) {
@@ -42,7 +42,7 @@ export function* kMeans(
   initial: readonly Point[],
   iterations: number,
 ): Action<Point[]> {
-  is.integer()(iterations, 'the iterations of kMeans(…)')
+  is.size()(iterations, 'the iterations of kMeans(…)')
   is.integer()(initial?.length, 'the number of centres of kMeans(…)')
   points.cache()
   const centres = [...initial]

@@ -286,7 +286,7 @@ export class Rdd<Item> {
     getPartition: (record: Item, position: number) => number,
     { isIndeterminate = false, isHashed = false } = {},
   ): Rdd<Item> {
-    is.integer()(partitions, `the partitions of ${name}(…)`)
+    is.size()(partitions, `the partitions of ${name}(…)`)
     // Splits the records of one parent partition among the output partitions.
     const deal = (records: Records, randomOffset: number) =>
       partitionRecords(records as Item[], partitions, (record, index) =>

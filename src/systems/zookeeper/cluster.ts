@@ -24,7 +24,7 @@ export interface ZookeeperClusterOptions extends ZookeeperOptions, ServerNaming 
 
 const checkOptions = is.options<ZookeeperClusterOptions>({
   ...zabShape,
-  servers: is.integer(),
+  servers: is.nodeCount(),
   prefix: is.string(),
 })
 

@@ -23,7 +23,7 @@ export interface BoundedLoadsOptions extends HashRingOptions {
 }
 
 const checkOptions = is.options<BoundedLoadsOptions>({
-  virtualNodes: is.integer(),
+  virtualNodes: is.size(),
   balance: is.number(),
 })
 const checkKeys = is.satisfying<readonly string[]>('a list of strings', Array.isArray)

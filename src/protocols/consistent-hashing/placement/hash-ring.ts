@@ -22,7 +22,7 @@ const VIRTUAL_NODES_MAX = 1_000_000
 /** 2^52. Positions are exact in a double, and collisions between virtual nodes are negligible. */
 const CIRCUMFERENCE = 4_503_599_627_370_496
 
-const checkOptions = is.options<HashRingOptions>({ virtualNodes: is.integer() })
+const checkOptions = is.options<HashRingOptions>({ virtualNodes: is.size() })
 
 /** Scratch space for the 64-bit hash. `top52()` gives its upper 52 bits as a number. */
 const hash = new Word64()

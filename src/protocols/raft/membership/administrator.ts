@@ -116,7 +116,7 @@ const checkOptions = is.options<RaftAdministratorOptions>(
         'request',
       ]),
     ),
-    draws: is.integer({ min: 0 }),
+    draws: is.size({ min: 0 }),
     membersMin: is.integer(),
     timeout: is.time(),
     numbered: is.boolean(),

@@ -3,6 +3,7 @@ import * as is from '../../options/checks.ts'
 import { invalid } from '../../options/messages.ts'
 import { addNode, removeNode, type TimedFault, at as timed } from '../fault.ts'
 import type { FaultGenerator, FaultOutlook as GeneratorContext } from '../generator.ts'
+import { checkFaultCount } from './fault-windows.ts'
 import { checkNodeCount, resolveTargets, type Targets, targetsShape } from './options.ts'
 
 /** Options for {@link churn}. */
@@ -54,6 +55,7 @@ export function churn(options: ChurnOptions): FaultGenerator {
       const drawn: TimedFault[] = []
       let at = random.int(0, options.every)
       while (at < context.until - 1) {
+        checkFaultCount(drawn.length, options.every)
         const canRemove = present.length > atLeast
         if (pending.length === 0 && !canRemove) break
         const shouldAdd = pending.length > 0 && (random.chance(1, 2) || !canRemove)

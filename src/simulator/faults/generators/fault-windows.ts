@@ -1,6 +1,17 @@
 import type { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
+import { invalid } from '../../options/messages.ts'
 import { drawLogUniform, type Span } from '../generator.ts'
+
+const faultsMax = 1_000_000
+
+/** @throws UsageError once a generator has drawn more faults than a plan can hold. */
+export function checkFaultCount(count: number, every: Micros): void {
+  if (count > faultsMax)
+    throw invalid(
+      `Expected a fault generator to draw at most ${faultsMax} faults per run, got more with every: ${every} µs; raise every, such as seconds(1), or lower until.`,
+    )
+}
 
 /** The start time and duration of a fault, in µs. */
 export interface FaultWindow {
@@ -38,6 +49,7 @@ export function drawWindows(
   let at = random.int(0, every)
   let relativeToPrevious: FaultWindow['relativeToPrevious'] = null
   while (at < until - 1) {
+    checkFaultCount(drawn.length, every)
     const lasts = Math.min(drawLogUniform(random, shortest, longest), until - at - 1)
     drawn.push({ at, lasts, relativeToPrevious })
     const spacing = random.int(0, 7)

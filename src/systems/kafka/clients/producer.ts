@@ -129,7 +129,7 @@ function resolveProducerOptions(options: KafkaProducerOptions): Settings {
       is.options<typeof options>(
         {
           topic: checkName,
-          records: is.either(Array.isArray, is.anything, is.integer({ min: 0 })),
+          records: is.either(Array.isArray, is.anything, is.size({ min: 0 })),
           keys: is.integer(),
           acks: is.oneOf([0, 1, 'all']),
           idempotence: is.boolean(),

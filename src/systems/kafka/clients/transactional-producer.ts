@@ -76,8 +76,8 @@ export const kafkaTransactionalProducer: NodeFactory<
         {
           topic: checkName,
           transactionalId: checkName,
-          transactions: is.integer(),
-          size: is.integer(),
+          transactions: is.size(),
+          size: is.size(),
           openFor: is.time({ min: 0 }),
           abortEvery: is.integer(),
           ...paceShape,

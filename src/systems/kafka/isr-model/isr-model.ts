@@ -76,7 +76,7 @@ export const isrModel: NodeFactory<IsrModel, IsrModelOptions> = Object.assign(
       ...overrides
     } = withoutUndefined(
       is.options<typeof options>({
-        replicas: is.integer(),
+        replicas: is.nodeCount(),
         records: is.integer(),
         maxLeaderEpoch: is.integer({ min: 0 }),
         symmetry: is.boolean(),
