@@ -2,6 +2,7 @@
 // end is a policy on top of it: the test matchers, `check`, `simulated`, the grader, and each worker
 // of `lightcone run`, whose campaigns cover one range of seeds and are merged.
 
+import { hashText } from '../simulator/kernel/text-hash.ts'
 import { identifyFailure } from '../simulator/simulation/properties/failure-identity.ts'
 import type { Violation } from '../simulator/simulation/properties/violation.ts'
 import { type Plan, planOf, type Seed } from '../simulator/simulation/scenario/plan.ts'
@@ -63,6 +64,8 @@ export function* listSeeds(first: number, last: number): Generator<number> {
 
 const shortestRunsMax = 5
 
+const checkedRunInterval = 50
+
 /**
  * Merge the batches of single runs this often. Keeping them all would promote them to V8's old
  * generation, and merging each one would re-sort the metrics.
@@ -106,7 +109,7 @@ export class Campaign implements CampaignResult {
   /** Executes and counts one ordinary run. */
   run(plan: Plan): Run {
     const { scenario, shown } = this
-    const run = this.execute({ plan })
+    const run = this.execute(isSampled(plan.seed) ? { plan, messages: 'checked' } : { plan })
     // Count each expected violation once, because building its message can take longer than the run.
     const violations = run.violations.filter(({ property }) => !shown.has(property))
     const batch = batchFromRun(scenario, { ...run, violations })
@@ -150,6 +153,11 @@ export class Campaign implements CampaignResult {
       isGuided,
     })
   }
+}
+
+/** Whether to check a run for shared memory, which about doubles its cost. */
+function isSampled(seed: string): boolean {
+  return (/^\d+$/.test(seed) ? Number(seed) : hashText(seed) >>> 0) % checkedRunInterval === 0
 }
 
 function byLength(a: Run, b: Run): number {

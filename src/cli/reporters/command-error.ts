@@ -14,7 +14,13 @@ export function reportCommandError(
   message: string,
 ): void {
   const summary = message.split('\n')[0]!
-  const result: TestResult = { name: 'lightcone', path: null, status: 'undecided', summary, details: message }
+  const result: TestResult = {
+    name: 'lightcone',
+    path: null,
+    status: 'undecided',
+    summary,
+    details: message,
+  }
   if (wantsAnnotations(options)) console.error(formatAnnotations([result]).join('\n'))
   const path = options.reporter?.includes('junit') ? options.outputFile : options.junit
   if (path === undefined) return

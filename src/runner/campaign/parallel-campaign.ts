@@ -134,6 +134,7 @@ export class ParallelCampaign {
     const { until, checkDeterminism, stall, progress, watchEvery = 0 } = this.options
     const workItem = {
       ...{ file, seeds, isGuided, checkDeterminism, stall, nodes: Object.keys(scenario.nodes) },
+      firstSeed: seeds.first,
       watchEvery: this.novelty === null ? watchEvery : 1,
       ...(until !== undefined && { until }),
     }

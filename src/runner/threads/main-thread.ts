@@ -99,6 +99,8 @@ export async function tryRunInline<Task extends ScenarioTask, Progress, Result>(
     // Yield to the event loop so that a pending Ctrl-C is handled.
     if (inlineResult === null) return await setImmediate(null)
     const answer = await inlineResult.answer
+    // An unhandled rejection ends the command, and must do so before its result is printed.
+    await setImmediate()
     for (const progress of drainMessages<Progress>(port1)) onProgress?.(progress)
     return { answer }
   } finally {

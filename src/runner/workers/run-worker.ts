@@ -97,7 +97,9 @@ export default async function run(task: RunTask): Promise<WorkResult> {
   beginTask(task.watchdogBuffer)
   const hasLoaded = !loadedPaths.has(task.file.path)
   loadedPaths.add(task.file.path)
-  const result = await failOnUnhandledRejection(async () => runTask(await loadScenario(task.file), task))
+  const result = await failOnUnhandledRejection(async () =>
+    runTask(await loadScenario(task.file), task),
+  )
   return { ...result, hasLoaded }
 }
 

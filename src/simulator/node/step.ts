@@ -13,6 +13,7 @@ import { findUnsupported } from '../data/validate.ts'
 import { UsageError } from '../kernel/errors.ts'
 import type { AnyMessage, Context, NodeId, ProgramContext, Synced } from './context.ts'
 import type { NodeDefinition, NodeSpec } from './definition.ts'
+import { ignore } from './ignore.ts'
 
 type State = Record<string, unknown>
 
@@ -76,10 +77,13 @@ export function step(
  */
 export function checkResult({ kind }: NodeDefinition, state: object, result: unknown): void {
   if (!isObject(result) || result === state) return
-  if (isThenable(result))
+  if (isThenable(result)) {
+    // The error below reports the mistake; a rejection would end the process before it is printed.
+    if (result instanceof Promise) result.catch(ignore)
     throw new UsageError(
       `Expected the handlers of the node '${kind}' to be synchronous, but one returned a promise; drop async and await, and use ctx.after, or defineProgram, whose run waits with yield*.`,
     )
+  }
   if (isNewState(state as State, result as State))
     throw new UsageError(
       `Expected the handlers of the node '${kind}' to mutate their state, but one returned a new state, which is ignored: ${formatValue(result)}; assign to its fields instead, as in state.count += 1.`,

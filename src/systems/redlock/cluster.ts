@@ -12,7 +12,10 @@ export interface RedlockClusterOptions extends InstanceOptions {
   readonly servers?: number
 }
 
-const checkOptions = is.options<RedlockClusterOptions>({ ...instanceShape, servers: is.nodeCount() })
+const checkOptions = is.options<RedlockClusterOptions>({
+  ...instanceShape,
+  servers: is.nodeCount(),
+})
 
 /** Liveness: after healing, a client holds a lock, or none wants one. */
 const lockIsGranted = eventually(
