@@ -79,7 +79,7 @@ export function checkResult({ kind }: NodeDefinition, state: object, result: unk
   if (!isObject(result) || result === state) return
   if (isThenable(result)) {
     // The error below reports the mistake; a rejection would end the process before it is printed.
-    if (result instanceof Promise) result.catch(ignore)
+    ;(result as { catch?(handler: () => void): unknown }).catch?.(ignore)
     throw new UsageError(
       `Expected the handlers of the node '${kind}' to be synchronous, but one returned a promise; drop async and await, and use ctx.after, or defineProgram, whose run waits with yield*.`,
     )

@@ -87,6 +87,14 @@ export function withoutDeterminismGuard<Result>(body: () => Result): Result {
   }
 }
 
+let v8: typeof import('node:v8') | undefined
+
+/** Returns `undefined` in a browser. */
+export function getPromiseHooks() {
+  v8 ??= globalThis.process?.getBuiltinModule?.('node:v8')
+  return v8?.promiseHooks
+}
+
 /** Additional cleanup for `restoreGlobals`. */
 export const restoreHooks: (() => void)[] = []
 

@@ -3,10 +3,7 @@
 
 import { UsageError } from '../../kernel/errors.ts'
 import { findUserFrames } from '../../kernel/stack-frames.ts'
-import { restoreHooks } from '../determinism-guard.ts'
-
-/** Absent in browsers, where nothing is detected. */
-const promiseHooks = globalThis.process?.getBuiltinModule?.('node:v8').promiseHooks
+import { getPromiseHooks, restoreHooks } from '../determinism-guard.ts'
 
 let stopLatest: (() => void) | undefined
 restoreHooks.push(() => stopLatest?.())
@@ -17,7 +14,7 @@ export class AsyncWorkDetector {
 
   watch<Result>(body: () => Result): Result {
     // Only a promise that continues another has a parent.
-    const stop = promiseHooks?.onInit((_promise, parent) => {
+    const stop = getPromiseHooks()?.onInit((_promise, parent) => {
       if (parent !== undefined) this.error ??= describeContinuation(new Error().stack)
     }) as typeof stopLatest
     stopLatest = stop

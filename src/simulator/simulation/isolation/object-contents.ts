@@ -1,9 +1,11 @@
 // Detects the mutation of single objects, by comparing their direct contents with a snapshot.
 
+import { identical } from '../../data/equal.ts'
 import { type Binary, binaryElements, classify, isObject, listChildren } from '../../data/kind.ts'
 import { unwrapProxy } from '../../data/tracked-proxy.ts'
 import { findUnsupported } from '../../data/validate.ts'
 import { UsageError } from '../../kernel/errors.ts'
+import type { AnyMessage, NodeId } from '../../node/context.ts'
 
 /** The keys and values that an object holds directly. */
 export type Contents = readonly unknown[]
@@ -14,9 +16,13 @@ export type Contents = readonly unknown[]
  */
 const corrupted = new WeakSet<object>()
 
+/** Only the start of a longer typed array is compared. */
+const elementsMax = 4096
+
 export function readContents(object: object): Contents {
   const kind = classify(object)
-  if (kind === 'binary') return Array.from(binaryElements(object as Binary))
+  if (kind === 'binary')
+    return Array.prototype.slice.call(binaryElements(object as Binary), 0, elementsMax)
   if (kind === 'date') return [Number(object)]
   const contents = kind === 'record' || kind === 'instance' ? Object.keys(object) : []
   for (const child of listChildren(object, kind))
@@ -51,5 +57,19 @@ export function createSharingError(finding: string, mutated?: object): UsageErro
   if (mutated !== undefined) corrupted.add(mutated)
   return new UsageError(
     `Expected nodes to share no memory, but ${finding}. Real nodes would not see each other's changes. Send or store a copy, such as [...list] or structuredClone(value).`,
+  )
+}
+
+/** The error for a message that differs from `copy`, which was made when it was sent. */
+export function createMessageError(
+  sender: NodeId,
+  message: AnyMessage,
+  copy: AnyMessage,
+): UsageError {
+  const field = Object.keys({ ...copy, ...message }).find(
+    (key) => !identical(Reflect.get(message, key), Reflect.get(copy, key)),
+  )
+  return createSharingError(
+    `message${field ? `.${field}` : ''} of '${copy.type}' was mutated after ${sender} sent it, and before it was delivered`,
   )
 }

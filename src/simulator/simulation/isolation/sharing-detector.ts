@@ -15,17 +15,18 @@ import type { AnyMessage } from '../../node/context.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import {
   type Contents,
+  createMessageError,
   createSharingError,
   findPath,
   hasChanged,
   readGraph,
 } from './object-contents.ts'
 
-// In objects read.
+// In the units of `estimateCost`.
 const initialScanBudget = 1_000
 const scanBudgetPerEvent = 1
 
-/** After this many events and sent objects, the rest of the run is not checked. */
+/** After this cost of events and sent messages, the rest of the run is not checked. */
 const workMax = 50_000
 
 interface SentMessage {
@@ -57,15 +58,14 @@ export class SharingDetector {
 
   onEvent(): void {
     this.scanBudget += scanBudgetPerEvent
-    const isLast = ++this.work > workMax
-    if (this.scanBudget > 0 || isLast) this.scan()
-    this.isActive &&= !isLast && this.error === null
+    if (this.scanBudget > 0) this.scan()
+    this.spend(1)
   }
 
   onSend(sender: NodeInstance, message: AnyMessage): void {
     if (!this.isActive || sender.spec.definition.isReal) return
     const graph = readGraph(message)
-    this.work += graph.size
+    this.spend(estimateCost(graph))
     // Sending forgets earlier changes, so first check whether another node saw them.
     if (this.scanBudget > -initialScanBudget && this.listChanged(graph).length > 0) this.scan()
     for (const [object, contents] of graph) this.contents.set(object, contents)
@@ -80,14 +80,9 @@ export class SharingDetector {
     const sent = this.sent.get(message)
     if (!this.isActive || sent === undefined) return
     sent.undelivered--
-    if (!identical(message, sent.copy)) {
-      const field = Object.keys({ ...sent.copy, ...message }).find(
-        (key) => !identical(Reflect.get(message, key), Reflect.get(sent.copy, key)),
-      )
-      this.error ??= createSharingError(
-        `message.${field} of '${sent.copy.type}' was mutated after ${sent.sender} sent it, and before it was delivered`,
-      )
-    } else if (this.instances[index]!.generator !== null)
+    if (!identical(message, sent.copy))
+      this.error ??= createMessageError(sent.sender, message, sent.copy)
+    else if (this.instances[index]!.generator !== null)
       this.watchGeneratorObjects(message, readGraph(message))
   }
 
@@ -106,6 +101,12 @@ export class SharingDetector {
         )
       }
     return null
+  }
+
+  private spend(cost: number): void {
+    this.work += cost
+    if (this.work > workMax) this.scan()
+    this.isActive &&= this.work <= workMax && this.error === null
   }
 
   private watchGeneratorObjects(message: AnyMessage, graph: Map<object, Contents>): void {
@@ -131,7 +132,7 @@ export class SharingDetector {
     const graphs = nodes.map(({ state }) => readGraph(state))
     const holders = new Map<object, NodeInstance>()
     for (const [index, graph] of graphs.entries()) {
-      this.scanBudget -= graph.size
+      this.scanBudget -= estimateCost(graph)
       const node = nodes[index]!
       for (const object of this.listChanged(graph)) {
         const other = holders.get(object)
@@ -150,4 +151,11 @@ export class SharingDetector {
     for (const graph of graphs)
       for (const [object, contents] of graph) this.contents.set(object, contents)
   }
+}
+
+/** One for each object, and for every 16 keys and values. */
+function estimateCost(graph: ReadonlyMap<object, Contents>): number {
+  let cost = graph.size
+  for (const { length } of graph.values()) cost += length >> 4
+  return cost
 }

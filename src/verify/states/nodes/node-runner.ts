@@ -25,7 +25,7 @@ import {
   type StepViolation,
 } from './local-state.ts'
 import { ModelConnections, type Outgoing } from './model-connections.ts'
-import { checkSharedObjects, copyWithShared } from './private-copies.ts'
+import { checkSentMessages, checkSharedObjects, copyWithShared } from './private-copies.ts'
 import { createEffects, type Effects, RecordingContext } from './recording-context.ts'
 import { type Sharing, SharingAnalysis } from './sharing.ts'
 import { prepareInput, type Stimulus } from './stimulus.ts'
@@ -151,6 +151,7 @@ export class NodeRunner {
       envelope,
       shared,
     )
+    checkSentMessages(this.ids[before.node]!, effects.sentCopies)
     return this.completeOutcome(before, next, effects, inherited ?? shared, violations)
   }
 

@@ -7,7 +7,8 @@ import { clone, cloneGraph } from '../../../simulator/data/clone.ts'
 import { identical } from '../../../simulator/data/equal.ts'
 import { findUnsupported } from '../../../simulator/data/validate.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
-import type { NodeId } from '../../../simulator/node/context.ts'
+import type { AnyMessage, NodeId } from '../../../simulator/node/context.ts'
+import { createMessageError } from '../../../simulator/simulation/isolation/object-contents.ts'
 import type { Envelope, LocalState } from './local-state.ts'
 import type { Sharing } from './sharing.ts'
 
@@ -48,4 +49,14 @@ export function checkSharedObjects(
   throw new UsageError(
     `Expected the handlers of '${kind}' to mutate only objects that the node owns when they are verified, but ${id} mutated ${found?.path}, which is shared: it is part of a message that the sender or other recipients can reach too, or of the options, or a constant. In a run, others would see that change. Send or store a copy, such as [...list] or { ...entry }.`,
   )
+}
+
+/**
+ * Checks the messages of a step against their copies, which it then releases.
+ * @throws UsageError if the handler has mutated one after sending it.
+ */
+export function checkSentMessages(sender: NodeId, copies: Map<AnyMessage, AnyMessage>): void {
+  for (const [message, copy] of copies)
+    if (!identical(message, copy)) throw createMessageError(sender, message, copy)
+  copies.clear()
 }

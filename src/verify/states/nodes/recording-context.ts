@@ -46,6 +46,8 @@ export type HistoryStep =
 /** The effects of a handler, other than changes to its state. */
 export interface Effects {
   readonly sent: Outgoing[]
+  /** Each sent message, with a copy from when it was first sent. */
+  readonly sentCopies: Map<AnyMessage, AnyMessage>
   readonly notes: string[]
   readonly history: HistoryStep[]
   /**
@@ -212,7 +214,8 @@ export class RecordingContext implements Context, SameKindCheck {
     const isOnConnection = this.connections !== null && isConnection(to)
     if (!isOnConnection) this.indexOf(to, 'send(to, …)')
     checkMessage(message)
-    // Not a copy: as in a run, the recipient sees what the handler does to it afterwards.
+    const { sentCopies } = this.effects
+    if (!sentCopies.has(message)) sentCopies.set(message, clone(message))
     if (isOnConnection) this.connections!.send(to, message, call)
     else this.effects.sent.push(call === 0 ? { to, message } : { to, message, call })
   }
@@ -338,5 +341,13 @@ export function createEffects(
   timers: Iterable<readonly [string, DurationRange]>,
   invoked: number,
 ): Effects {
-  return { sent: [], notes: [], history: [], timers: new Map(timers), invoked, settings: [] }
+  return {
+    sent: [],
+    sentCopies: new Map(),
+    notes: [],
+    history: [],
+    timers: new Map(timers),
+    invoked,
+    settings: [],
+  }
 }
