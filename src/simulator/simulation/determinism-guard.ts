@@ -87,10 +87,15 @@ export function withoutDeterminismGuard<Result>(body: () => Result): Result {
   }
 }
 
-let v8: typeof import('node:v8') | undefined
+interface PromiseHooks {
+  /** Returns a function that removes the hook. */
+  onInit(hook: (promise: object, parent?: object) => void): unknown
+}
+
+let v8: { readonly promiseHooks: PromiseHooks } | undefined
 
 /** Returns `undefined` in a browser. */
-export function getPromiseHooks() {
+export function getPromiseHooks(): PromiseHooks | undefined {
   v8 ??= globalThis.process?.getBuiltinModule?.('node:v8')
   return v8?.promiseHooks
 }

@@ -1,4 +1,7 @@
 import { describe, expect, it } from 'vitest'
+import { kafkaCluster } from '../../../src/entries/kafka.ts'
+import { searchCluster } from '../../../src/entries/search.ts'
+import { zookeeperCluster } from '../../../src/entries/zookeeper.ts'
 import * as lightcone from '../../../src/index.ts'
 import { UsageError } from '../../../src/simulator/kernel/errors.ts'
 import * as is from '../../../src/simulator/options/checks.ts'
@@ -162,5 +165,33 @@ describe('valid options', () => {
     ).not.toThrow()
     const goal = lightcone.eventually('never', sender, () => false, { within: Infinity })
     expect(run({ holds: [goal] }).verdict).toBe('undecided')
+  })
+})
+
+describe('an absurd size is refused', () => {
+  const { cluster, crashes, defineNode, planOf, scenario, seconds } = lightcone
+  const node = defineNode('node', { initial: () => ({}) })
+
+  it.for(
+    Object.entries({
+      nodes: () => cluster(1e8, node()),
+      servers: () => zookeeperCluster({ servers: 1e8 }),
+      partitions: () => kafkaCluster({ topics: { orders: { partitions: 1e9 } } }),
+      'shards × replicas': () =>
+        searchCluster({ documents: [{ id: 'd1', text: 'fox' }], shards: 1e4, replicas: 1e4 }),
+    }),
+  )('for %s', ([, create]) => {
+    expect(create).toThrow(/at most 10+, got/)
+  })
+
+  it('for faults', { tags: 'long' }, () => {
+    const faults = [crashes({ every: 1, downFor: [1, 1] })]
+    const model = scenario({
+      title: 'Crashes',
+      nodes: cluster(3, node()),
+      faults,
+      until: seconds(1e6),
+    })
+    expect(() => planOf(model, 1)).toThrow('raise every')
   })
 })

@@ -71,6 +71,32 @@ describe('--reporter', () => {
     expect(`${command.read('out/junit.xml')}`).toMatch(/errors="1".*not exercised: fault crash/s)
   })
 
+  it.for([
+    ['broken.ts', 'broken.ts'],
+    ['good/a.ts --seeds none', '--seeds'],
+    ['good/a.ts --sedes 1', '--sedes'],
+    ['rejects.ts', 'unhandled rejection'],
+    ['rejects.ts --check-determinism', 'unhandled rejection'],
+  ])('run %s prints no tick, and replaces a green report', async ([options, message]) => {
+    command.write('stale.xml', '<testsuites errors="0"/>')
+    command.write('broken.ts', 'export default {')
+    command.write(
+      'rejects.ts',
+      `import { defineNode, scenario } from 'lightcone'
+      async function check() { throw new Error('overdraft') }
+      const node = defineNode('node', { initial: () => ({}), boot() { check() } })
+      export default scenario({ title: 'Rejects', nodes: { n1: node() }, until: 1 })`,
+    )
+    const { code, out, err } = await run(
+      `${options} --no-corpus --reporter junit --reporter github-actions --output-file stale.xml`,
+    )
+    expect([code, out]).toEqual([64, ''])
+    expect(err).toContain('::error ')
+    const report = `${command.read('stale.xml')}`
+    expect(report).toMatch(/errors="1".*<testcase [^>]*time="/s)
+    expect(report).toContain(message)
+  })
+
   it('github-actions is automatic in GitHub Actions, except with --json or another reporter', async () => {
     const env = { GITHUB_ACTIONS: 'true', GITHUB_WORKSPACE: '' }
     const { out } = await run('good wrong.ts --no-corpus', env)
