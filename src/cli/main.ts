@@ -26,17 +26,18 @@ for (const stream of [process.stdout, process.stderr])
     if (error.code !== 'EPIPE') throw error
   })
 
-process.on('exit', reportEarlyExit)
-process.on('unhandledRejection', (reason) => {
-  process.off('exit', reportEarlyExit)
-  process.exit(reportError(createRejectionError(reason)))
-})
+process.on('exit', reportEarlyExit).on('unhandledRejection', exitOnRejection)
 try {
   await program.parseAsync()
 } catch (error) {
   process.exitCode = reportError(error)
 }
-process.off('exit', reportEarlyExit)
+process.off('exit', reportEarlyExit).off('unhandledRejection', exitOnRejection)
+
+function exitOnRejection(reason: unknown): never {
+  process.off('exit', reportEarlyExit)
+  return process.exit(reportError(createRejectionError(reason)))
+}
 
 /**
  * Reports a command that exited before its verdict, so that it neither ends silently nor uses a
