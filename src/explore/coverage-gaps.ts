@@ -23,7 +23,6 @@ export function describeCoverageGaps(
   { faults, violates }: Scenario,
   points: readonly FaultCoveragePoint[],
 ): string[] {
-  // `violates` lists the properties that the scenario expects to fail.
   if (violates.length > 0 || !faults.some((source) => 'generate' in source)) return []
   const missed = points
     .filter(({ met, chances }) => met === 0 && chances >= opportunitiesMin)

@@ -66,7 +66,6 @@ export function selectSavedFailures(
         ownPaths.length > 0 ||
         (exported.title !== scenario.title && exported.nodes !== scenario.nodes)
       )
-    // `isInline`: the file defines its scenario itself, rather than re-exporting one.
     const { isInline = false, title = null } = readDefinition(path) ?? {}
     return isInline && (ownPaths.length > 0 || (title !== null && title !== scenario.title))
   }

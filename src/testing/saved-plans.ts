@@ -57,7 +57,6 @@ export function findFailingSavedFailure(
   if (corpus === false) return null
   const { saved, unreadable } = selectSavedFailures(scenario, location, corpus)
   for (const selected of saved) {
-    // `isCertain`: the failure is known to have been saved for this scenario.
     const { path, failure, isCertain } = selected
     if (contradictsFixedParameters(scenario, failure.plan)) continue
     let replayed: ReplayedPlan | null

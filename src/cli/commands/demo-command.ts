@@ -59,7 +59,6 @@ export async function demoCommand(
   printIndented(`${formatCount(events)} events in ${took} s. ${failing} runs are not linearizable.`)
 
   printStep(2, `Shrink the first failure, seed ${seed}.`)
-  // `also: []` and `alone`: shrink this failure only, without trying other seeds.
   const task: ExplainTask = {
     file,
     seed,

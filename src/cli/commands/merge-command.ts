@@ -58,7 +58,6 @@ export async function mergeCommand(
       `These are the results of lightcone ${run.engine}. Nothing is run for them: no saved failures, and no guided runs that the shards left to merge.`,
     )
   const shardingPlan = { ...run, scenarios: scenarios.length }
-  // `stall` is the watchdog timeout in ms.
   const { signal, stall } = session
   const dispatcher = new Dispatcher(workers)
   const progress = session.createProgressReporter({
@@ -100,8 +99,8 @@ export async function mergeCommand(
 }
 
 /**
- * Combines the shards' slices of a generation: a range of seeds, followed by guided runs
- * (`games`). If the generation was split across shards, its guided runs are executed here.
+ * Combines the shards' slices of a generation: a range of seeds, followed by guided runs.
+ * If the generation was split across shards, its guided runs are executed here.
  */
 async function assembleGeneration(
   campaign: ParallelCampaign,
@@ -116,8 +115,8 @@ async function assembleGeneration(
   const seeds = concatFindings(campaign.loaded.scenario, sliceFindings)
   return {
     seeds,
-    games:
-      getShardResult(generation.seeds.first)?.games ??
+    guided:
+      getShardResult(generation.seeds.first)?.guided ??
       (await campaign.runGuided(generation, seeds)),
   }
 }
@@ -128,7 +127,7 @@ function readGeneration(
   getSlice: (firstSeed: number) => GenerationResult | undefined,
 ): GenerationResult {
   const stored = slices.flatMap((slice) => getSlice(slice.seeds.first)?.seeds ?? [])
-  return { seeds: concatFindings(scenario, stored), games: getSlice(seeds.first)?.games ?? null }
+  return { seeds: concatFindings(scenario, stored), guided: getSlice(seeds.first)?.guided ?? null }
 }
 
 /** Leaves out the properties that lightcone's protocols and suites have gained since the run. */

@@ -95,7 +95,7 @@ export async function sweepCommand(
     const { parameters } = outcome.file
     const point = { parameters: parameters!, measures: summarizeMetrics(outcome.batch) }
     failures.push(...describeFailure(outcome))
-    if (!outcome.complete && outcome.trouble === null) continue
+    if (!outcome.complete && outcome.runError === null) continue
     points.push(point)
     if (options.json) process.stdout.write(`${JSON.stringify({ type: 'point', ...point })}\n`)
   }
@@ -127,7 +127,6 @@ function parseSweepParameters(
   args: readonly string[],
 ): SweepParameter[] {
   const sweepParameters = args.map(parseSweepParameter)
-  // `variable` holds a parameterized scenario's default values.
   const names = Object.keys(scenario.variable?.parameters ?? {})
   if (sweepParameters.length === 0)
     throw new UsageError(
@@ -147,13 +146,10 @@ function createVariant({ file, scenario }: LoadedScenario, parameters: Parameter
   return { file: { ...file, parameters }, scenario: withParameters(scenario, parameters) }
 }
 
-/**
- * Describes a failure at one point of the sweep, whose metrics then come from a broken system.
- * `trouble` is a run error, such as a hang or nondeterminism.
- */
-function describeFailure({ file, trouble, batch }: ScenarioOutcome): string[] {
+/** Describes a failure at one point of the sweep, whose metrics then come from a broken system. */
+function describeFailure({ file, runError, batch }: ScenarioOutcome): string[] {
   const where = `With ${formatParameters(file.parameters!)}`
-  if (trouble !== null) return [`${where}, seed ${trouble.seed}: ${trouble.sentence}`]
+  if (runError !== null) return [`${where}, seed ${runError.seed}: ${runError.sentence}`]
   const [failure] = batch.failures
   if (failure === undefined) return []
   return [

@@ -8,78 +8,21 @@ import type { UiCommandOptions } from '../commands/ui-command.ts'
 import type { WorkerCommandOptions } from '../commands/worker-command.ts'
 import { parseOptionalJobs } from '../options/jobs.ts'
 import { parseSeedOptions } from '../options/seeds.ts'
-import { collectValues, PARAM_OPTION, STALL_OPTION, withExitCode } from './shared-options.ts'
+import { addRunFlags, validateRunFlags } from './run-flags.ts'
+import { collectValues, STALL_OPTION, withExitCode } from './shared-options.ts'
 
 /** Registers the commands that run scenarios over many seeds. */
 export function addRunCommands(program: Command): void {
-  program
-    .command('run')
+  addRunFlags(program.command('run'))
     .description('run scenarios over many seeds and report violated properties')
     .argument('[scenarios...]', 'files, folders, or names under scenarios/ (default: all)')
-    .option('--seeds <count or A..B>', 'number or range of seeds', '100')
-    .option('--seed <seed>', 'run only this seed')
-    .option(...PARAM_OPTION)
-    .option(
-      '--strategy <name>',
-      'adversary: seeds, then guided runs; random: seeds only',
-      'adversary',
-    )
-    .option(
-      '--until-quiet [percentage]',
-      'stop when the chance of new coverage falls below this (default: 1%)',
-    )
-    .option('--jobs <threads>', 'worker threads (default: one per core)')
-    .option('--until <time>', 'end each run early, such as 500ms or 10s')
-    .option('--json', 'print one JSON object per line')
-    .option('--verbose', 'list every scenario, metric and coverage warning')
-    .option('--reporter <name>', 'default, junit or github-actions (repeatable)', collectValues)
-    .option('--output-file <file>', 'write the JUnit report here instead of to standard output')
-    .option('--check-determinism', 'run every seed twice, and name the first event that differs')
-    .option('--strict', 'exit 2 if a fault was never injected or a property was never exercised')
-    .option(
-      '--report <file>',
-      'write an HTML report of the first failing seed, or else of the first seed',
-    )
-    .option('--export <file>', 'write that run to a .jsonl, .log, .json, .mmd, .edn or .svg file')
-    .option(
-      '--format <format>',
-      'jsonl, shiviz, chrome, mermaid, edn or svg (default: from the file extension)',
-    )
-    .option(...STALL_OPTION)
-    .option(
-      '--corpus <folder>',
-      'folder of saved failures, which are replayed before the seeds',
-      defaultCorpusFolder(),
-    )
-    .option('--no-corpus', 'do not replay or save failures')
-    .option(
-      '--shard <index/count>',
-      'run one shard of the seeds, such as 3/16, and write its results for merge',
-    )
-    .option('--part <file>', 'with --shard: output file (default: part-<index>.jsonl)')
-    .option(
-      '--queue <url>',
-      'distribute the seeds to workers through Redis, such as redis://queue:6379',
-    )
-    .option('--wait <time>', 'with --queue: give up after this long without a worker', '5m')
-    .option(
-      '--budget <time>',
-      'with --queue: time limit for shrinking a failure; 0s disables it',
-      '30s',
-    )
-    .option(
-      '--for <time>',
-      'run new seeds for this long, such as 8h; --report then charts the campaign log',
-    )
-    .option('--ledger <file>', "with --for: the campaign log (default: the project's ledger.jsonl)")
     .action(
-      withExitCode(async (args: string[], options: RunCommandOptions, command: Command) =>
-        (await import('../commands/run/run-command.ts')).runCommand(
-          args,
-          options,
-          (name) => command.getOptionValueSource(name) === 'cli',
-        ),
-      ),
+      withExitCode(async (args: string[], options: RunCommandOptions, command: Command) => {
+        validateRunFlags(command)
+        const hasSeeds =
+          options.seed !== undefined || command.getOptionValueSource('seeds') === 'cli'
+        return (await import('../commands/run/run-command.ts')).runCommand(args, options, hasSeeds)
+      }),
     )
 
   program

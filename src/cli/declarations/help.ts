@@ -1,6 +1,7 @@
 // The layout of `--help`: commands and options grouped by task, and examples. The reference in
 // docs/command-line.md is generated from the same declarations.
 import type { Command, Help, Option } from 'commander'
+import { runFlagGroups } from './run-flags.ts'
 
 const MAX_WIDTH = 80
 /** Commander does not wrap descriptions that have fewer columns than this. */
@@ -21,13 +22,7 @@ const commandGroups: Groups = {
 
 /** For commands with many options. An option that is not listed appears under "Other options". */
 const optionGroups: Readonly<Record<string, Groups>> = {
-  run: {
-    'What to run': '--seeds --seed --param --strategy --until-quiet --until',
-    'Extra checks': '--strict --check-determinism',
-    Output: '--verbose --reporter --output-file --json --report --export --format',
-    'Saved failures': '--corpus --no-corpus',
-    'Many machines and long runs': '--shard --part --queue --wait --budget --for --ledger',
-  },
+  run: runFlagGroups,
   replay: {
     'What to replay': '--seed --param --until',
     'Change the run': '--without --inject --at',

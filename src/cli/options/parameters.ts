@@ -24,7 +24,6 @@ export function applyParamOptions(
       )
     if (values.has(name))
       throw new UsageError(`Expected each parameter to be set once, got --param ${name} twice.`)
-    // `variable` holds a parameterized scenario's default values.
     values.set(name, parseValue(text, scenario.variable?.parameters[name]))
   }
   const parameters = Object.fromEntries(values)

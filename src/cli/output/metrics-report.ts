@@ -11,8 +11,7 @@ import { formatCount } from './number-format.ts'
 /** Formats each scenario's metrics and the results of its statistical properties. */
 export function formatMetricsReport(outcomes: readonly ScenarioOutcome[]): string[] {
   return outcomes.flatMap(({ scenario, batch, file, complete }) => {
-    // `judgements` are the results of statistical properties, which are evaluated over all seeds
-    // and so cannot be decided if the run was interrupted.
+    // Statistical properties cannot be decided if the run was interrupted.
     const judgements = complete ? evaluateBatch(scenario, batch).judgements : {}
     const expected = new Set(scenario.violates.map(({ name }) => name))
     const rows = Object.entries(summarizeMetrics(batch)).map(([name, overview]) =>
@@ -38,7 +37,6 @@ export function formatStatisticalProblems({
 }: ScenarioOutcome): string[] {
   if (!complete) return []
   const { judgements, violated, notShown, open } = evaluateBatch(scenario, batch)
-  // `notShown` lists expected violations that did not occur; `open` lists undecided properties.
   return [...violated, ...notShown, ...open].flatMap((name) => {
     const judgement = Object.hasOwn(judgements, name) ? judgements[name] : undefined
     if (judgement === undefined) return []

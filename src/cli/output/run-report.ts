@@ -58,7 +58,6 @@ export function formatRunTotals(report: RunReport): string {
   const statuses = outcomes.map((outcome) => getReportedStatus(outcome, report))
   const sum = (count: (batch: ScenarioOutcome['batch']) => number) =>
     outcomes.reduce((total, { batch }) => total + count(batch), 0)
-  // `games` counts the guided runs.
   const guidedRuns = sum(({ games }) => games)
   const runs = [
     pluralize(
@@ -68,7 +67,6 @@ export function formatRunTotals(report: RunReport): string {
     ...(guidedRuns > 0 ? [`${formatCount(guidedRuns)} guided`] : []),
     ...(saved.length > 0 ? [pluralize(saved.length, 'saved failure')] : []),
   ]
-  // `eventsOfGames` counts the events of guided runs.
   const events = sum(({ events, eventsOfGames }) => events + eventsOfGames)
   const hiddenCounts = {
     warning: splitWarnings(report).hidden.length,

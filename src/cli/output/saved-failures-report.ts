@@ -34,7 +34,6 @@ function formatUnexpectedOutcome({
     return [`${colorize('red', '✗')} ${path}: '${property}' holds, but is expected to be violated`]
   return [
     `${colorize('red', '✗')} ${path}: '${property}' still does not hold`,
-    // `hasOwnMessage` is false if the predicate only returned `false`, with no description.
     ...(message !== null && hasOwnMessage({ property, message })
       ? [message.replace(/^/gm, '  ')]
       : []),

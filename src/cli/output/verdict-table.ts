@@ -96,14 +96,13 @@ function formatFolderResult(row: readonly ScenarioOutcome[]): string {
 
 /**
  * A scenario passes only if all its runs finished, and they and its saved failures had the expected
- * results (`asDeclared`). `trouble` is a run error, such as a hang or nondeterminism; `open` lists
- * undecided properties.
+ * results.
  */
 export function getStatus(outcome: ScenarioOutcome, saved: readonly SavedOutcome[]): Status {
-  const { scenario, batch, trouble, complete } = outcome
+  const { scenario, batch, runError, complete } = outcome
   const verdict = evaluateBatch(scenario, batch)
   const unexpected = findUnexpected(outcome, saved)
-  if (trouble !== null || verdict.violated.length > 0 || !unexpected.every(isInconclusive))
+  if (runError !== null || verdict.violated.length > 0 || !unexpected.every(isInconclusive))
     return 'failed'
   if (!complete || batch.undecided + verdict.open.length > 0) return 'undecided'
   if (!verdict.asDeclared) return 'failed'
@@ -126,14 +125,13 @@ export function getReportedStatus(
 
 /** Describes a scenario's result in one line. */
 export function formatResult(outcome: ScenarioOutcome, { saved }: TableOptions): string {
-  const { scenario, batch, trouble, complete } = outcome
+  const { scenario, batch, runError, complete } = outcome
   const unexpectedSaved = findUnexpected(outcome, saved).length
   // `difference` means nondeterminism, and `sentence` is the error message.
-  if (trouble?.type === 'difference')
-    return `${formatRunName(trouble.seed)} is nondeterministic: ${trouble.sentence}`
-  if (trouble !== null) return `${formatRunName(trouble.seed)}: ${trouble.sentence}`
+  if (runError?.type === 'difference')
+    return `${formatRunName(runError.seed)} is nondeterministic: ${runError.sentence}`
+  if (runError !== null) return `${formatRunName(runError.seed)}: ${runError.sentence}`
   const verdict = evaluateBatch(scenario, batch)
-  // `notShown` lists the expected violations that never occurred.
   const parts: string[] = []
   if (verdict.violated.length > 0)
     parts.push(
@@ -150,7 +148,6 @@ export function formatResult(outcome: ScenarioOutcome, { saved }: TableOptions):
       `${unexpectedSaved} saved ${unexpectedSaved === 1 ? 'failure does' : 'failures do'} not pass`,
     )
   if (!complete) parts.push('stopped')
-  // `judgements` holds the results of statistical properties.
   const statisticalViolations = scenario.violates
     .map(({ name }) => name)
     .filter((name) => verdict.judgements[name]?.answer === 'violated')

@@ -59,6 +59,5 @@ export async function writeAttemptReport(
     ].join('\n'),
   )
   const task = { file: { name, path }, plan, property, explanation: null, commands: [] }
-  // `stall` is the watchdog timeout in ms.
   return await writeReport(task, reportPath, { scenario: { nodes: {} }, stall: 10_000 })
 }

@@ -63,7 +63,6 @@ export function restrictToFailure(
 ): Scenario {
   // Rebuild the scenario with the parameter values that the plan (the run's inputs) records.
   scenario = selectVariant(scenario, plan)
-  // `holds` lists the required properties, and `violates` those that are expected to fail.
   const properties = [...scenario.holds, ...scenario.violates]
   const found = properties.find((other) => other.name === property)
   if (found === undefined && property !== noCrash.name) {

@@ -62,7 +62,7 @@ export class ScenarioLog {
   /**
    * Adds a generation's results. `done` holds the seed ranges that ran, and `discoveries` the
    * coverage points (`situations`) of each sampled run.
-   * @param batch the counted results of these seeds and their guided runs (`games`)
+   * @param batch the counted results of these seeds and their guided runs
    */
   add({ done, discoveries }: RangeFindings, batch: Batch, runError: RunError | null): void {
     const { pending, coverage } = this
@@ -96,7 +96,6 @@ export class ScenarioLog {
    */
   addVerdict({ scenario, batch, complete }: ScenarioOutcome): void {
     if (!complete) return
-    // `judgements` holds the results of statistical properties, by name.
     const { violated, judgements, notShown, notReached } = evaluateBatch(scenario, batch)
     const failedProperties = [
       ...violated.filter((name) => name in judgements),

@@ -36,7 +36,6 @@ export function describeNondeterminism(scenario: Scenario, options: SimulationOp
  */
 function describeStateDifference(a: Simulation, b: Simulation): string | null {
   const node = lastEvent(a.journal!)?.node
-  // `hosts` are a simulation's nodes.
   const [x, y] = [a, b].map(({ hosts }) => hosts.find(({ id }) => id === node)?.state)
   const [first] = describeStateChanges(x, y)
   return first === undefined

@@ -25,10 +25,7 @@ export interface Workers {
   splitIntoSingleWorkers?(): Workers[]
 }
 
-/**
- * The results of a range of seeds or guided runs. `trouble` is the run error (a hang or
- * nondeterminism), if any.
- */
+/** The results of a range of seeds or guided runs. */
 export interface RangeFindings extends Findings {
   /** The subranges that ran: all of them, unless the range hit an error or was aborted. */
   readonly done: readonly SeedRange[]
@@ -85,7 +82,7 @@ export class Dispatcher {
       this.inFlight++
       try {
         // The aggregated results, the coverage of sampled runs, the run error, and the time in ms.
-        const { batch, discoveries, trouble, slowProperty, took } = await this.workers.run(
+        const { batch, discoveries, runError, slowProperty, took } = await this.workers.run(
           { ...workItem, seeds },
           controller.signal,
         )
@@ -94,11 +91,11 @@ export class Dispatcher {
         )
         // Report the error of the lowest seed regardless of timing, so let tasks with lower seeds
         // finish.
-        if (trouble !== null) stopAfter(trouble.seed)
+        if (runError !== null) stopAfter(runError.seed)
         progress(batch)
         const done =
           batch[kind] === 0 ? [] : [{ first: seeds.first, last: seeds.first + batch[kind] - 1 }]
-        return [{ batch, discoveries, trouble, slowProperty, done }]
+        return [{ batch, discoveries, runError, slowProperty, done }]
       } catch (error) {
         if (controller.signal.aborted) return []
         errors.push(error)
@@ -151,12 +148,12 @@ export class Dispatcher {
  * them.
  */
 export function concatFindings(scenario: Scenario, all: readonly RangeFindings[]): RangeFindings {
-  const errorIndex = all.findIndex(({ trouble }) => trouble !== null)
+  const errorIndex = all.findIndex(({ runError }) => runError !== null)
   const counted = errorIndex === -1 ? all : all.slice(0, errorIndex + 1)
   return {
     batch: mergeBatches(emptyBatch(scenario), ...counted.map(({ batch }) => batch)),
     discoveries: counted.flatMap(({ discoveries }) => discoveries),
-    trouble: all[errorIndex]?.trouble ?? null,
+    runError: all[errorIndex]?.runError ?? null,
     slowProperty: all.find(({ slowProperty }) => slowProperty)?.slowProperty,
     done: mergeRanges(counted.flatMap(({ done }) => done)),
   }

@@ -53,7 +53,6 @@ export class LocalWorkers implements Workers {
 
   async run(workItem: WorkItem, signal: AbortSignal): Promise<WorkResult> {
     signal.throwIfAborted()
-    // `stall`: the watchdog timeout in ms.
     const { seeds, isGuided, stall, nodes } = workItem
     const watchdogBuffer = createWatchdogBuffer()
     const controller = new AbortController()
@@ -78,8 +77,7 @@ export class LocalWorkers implements Workers {
       { ...workItem, seeds: { first: seeds.first, last: stallError.seed - 1 } },
       signal,
     )
-    // `trouble` is the first run error: a hang or nondeterminism.
-    return { ...earlierResult, trouble: earlierResult.trouble ?? stallError }
+    return { ...earlierResult, runError: earlierResult.runError ?? stallError }
   }
 
   private async dispatch(task: RunTask, signal: AbortSignal): Promise<WorkResult> {

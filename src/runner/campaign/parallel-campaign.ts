@@ -9,18 +9,17 @@ import {
 import { NoveltyEstimator } from '../../explore/coverage/novelty-estimator.ts'
 import { countAffordableGuidedRuns } from '../../explore/guided/guided-run-budget.ts'
 import type { StrategyName } from '../../explore/guided/strategy-names.ts'
-import type { Micros } from '../../simulator/kernel/time.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
 import { runInWorker } from '../threads/thread-task.ts'
 import type { DifferenceTask } from '../workers/determinism-worker.ts'
-import type { RunError } from '../workers/run-worker.ts'
+import type { RunError, RunSettings } from '../workers/run-worker.ts'
 import { concatFindings, type Dispatcher, type RangeFindings } from './dispatcher.ts'
 import type { Generation } from './generations.ts'
 import type { SeedRange } from './seed-range.ts'
 
-export interface CampaignOptions {
+export interface CampaignOptions extends RunSettings {
   /**
    * `random` runs only seeds. `adversary` follows them with guided runs, in which a
    * search picks the faults as the run proceeds.
@@ -33,9 +32,6 @@ export interface CampaignOptions {
   readonly untilQuiet: number | null
   /** Record coverage for one seed in this many. By default, coverage is not recorded. */
   readonly watchEvery?: number
-  /** An early end time for each run, in µs. */
-  readonly until?: Micros
-  readonly checkDeterminism: boolean
   /** Watchdog timeout: how long a worker may make no progress, in wall-clock ms. */
   readonly stall: number
   /** The results are stored ones of another build, whose runs this one may not reproduce. */
@@ -62,7 +58,7 @@ export interface ScenarioOutcome extends LoadedScenario {
   /** The aggregated results of all runs. */
   readonly batch: Batch
   /** The error of the lowest seed that had one. Later seeds are discarded. */
-  readonly trouble: RunErrorReport | null
+  readonly runError: RunErrorReport | null
   /** A property that took most of a run's time. */
   readonly slowProperty?: string | null
   /** False if the campaign stopped before it ran all seeds or saturated its coverage. */
@@ -78,7 +74,7 @@ export interface GenerationResult {
   /** Results of the seeds. */
   readonly seeds: RangeFindings
   /** Results of the guided runs; `null` if none were requested. */
-  readonly games: RangeFindings | null
+  readonly guided: RangeFindings | null
 }
 
 /**
@@ -103,7 +99,7 @@ export class ParallelCampaign {
   /** The identities of the failures found so far. */
   private readonly foundFailures = new Set<string>()
   /** The hang or nondeterminism that ended the campaign, if any. */
-  trouble: RunError | null = null
+  runError: RunError | null = null
   private slowProperty: string | null = null
   /** Whether new coverage has become unlikely enough to stop (see `untilQuiet`). */
   private isSaturated = false
@@ -125,7 +121,7 @@ export class ParallelCampaign {
   /** Runs a generation's seeds, then its guided runs. */
   async run(generation: Generation): Promise<GenerationResult> {
     const seeds = await this.runRange(generation.seeds)
-    return { seeds, games: await this.runGuided(generation, seeds) }
+    return { seeds, guided: await this.runGuided(generation, seeds) }
   }
 
   /** Runs a range of seeds or, if `isGuided` is set, of guided run indices. */
@@ -153,7 +149,8 @@ export class ParallelCampaign {
   ): Promise<RangeFindings | null> {
     if (firstGuidedRun === null || this.options.strategy !== 'adversary') return null
     const { scenario } = this.loaded
-    const isPassing = ({ batch, trouble }: RangeFindings) => batch.failed === 0 && trouble === null
+    const isPassing = ({ batch, runError }: RangeFindings) =>
+      batch.failed === 0 && runError === null
     let guidedResults = concatFindings(scenario, [])
     while (
       isPassing(seeds) &&
@@ -161,7 +158,6 @@ export class ParallelCampaign {
       this.foundFailures.size === 0 &&
       !this.signal.aborted
     ) {
-      // The guided runs so far, and their total events.
       const { games, eventsOfGames } = guidedResults.batch
       const count = countAffordableGuidedRuns(scenario, { ...seeds.batch, games, eventsOfGames })
       if (count === 0) break
@@ -178,17 +174,17 @@ export class ParallelCampaign {
    * Adds the next generation and returns the part that counts. Guided runs are discarded once any
    * property has failed.
    */
-  add({ seeds, games }: GenerationResult): Batch {
+  add({ seeds, guided }: GenerationResult): Batch {
     const { novelty, partialSums, options } = this
     // A discovery is the coverage of one run.
     for (const discovery of seeds.discoveries) novelty?.add(discovery)
-    const isComplete = seeds.trouble === null && !this.signal.aborted
+    const isComplete = seeds.runError === null && !this.signal.aborted
     this.isSaturated =
       isComplete && novelty !== null && novelty.nextRunProbability <= options.untilQuiet!
     const counted =
-      games === null || this.isSaturated || this.foundFailures.size > 0 ? [seeds] : [seeds, games]
-    const { batch, trouble, slowProperty } = concatFindings(this.loaded.scenario, counted)
-    this.trouble = trouble
+      guided === null || this.isSaturated || this.foundFailures.size > 0 ? [seeds] : [seeds, guided]
+    const { batch, runError, slowProperty } = concatFindings(this.loaded.scenario, counted)
+    this.runError = runError
     this.slowProperty ??= slowProperty ?? null
     this.seeds += batch.seeds
     partialSums.push(batch)
@@ -199,18 +195,18 @@ export class ParallelCampaign {
         options.onFailure?.(failure, this.loaded)
       this.foundFailures.add(identifyFailure(failure))
     }
-    if (this.isSaturated || trouble !== null) this.finished.abort()
+    if (this.isSaturated || runError !== null) this.finished.abort()
     return batch
   }
 
   /** @param requestedSeeds the number of seeds at which the campaign is complete */
   async outcome(requestedSeeds: number): Promise<ScenarioOutcome> {
-    const { loaded, novelty, trouble } = this
+    const { loaded, novelty, runError } = this
     return {
       ...loaded,
       batch: mergeBatches(emptyBatch(loaded.scenario), ...this.partialSums),
       ...(this.slowProperty !== null && { slowProperty: this.slowProperty }),
-      trouble: trouble === null ? null : await describeRunError(trouble, loaded, this.options),
+      runError: runError === null ? null : await describeRunError(runError, loaded, this.options),
       complete: this.isSaturated || this.seeds >= requestedSeeds,
       novelty,
     }

@@ -5,22 +5,21 @@ import { createHash } from 'node:crypto'
 import type { StrategyName } from '../../explore/guided/strategy-names.ts'
 import { fingerprint } from '../../simulator/data/fingerprint.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
+import type { RangeFindings } from '../campaign/dispatcher.ts'
 import type { GenerationResult } from '../campaign/parallel-campaign.ts'
 import type { SeedRange } from '../campaign/seed-range.ts'
+import type { RunError, RunSettings } from '../workers/run-worker.ts'
 import type { CodeVersion } from './code-version.ts'
 import { excerpt, fromJson, readLines, toJson } from './json-lines.ts'
 
 const format = 'lightcone-part/1'
 
 /** The configuration that all shards of a run must share. */
-export interface ShardedRun extends CodeVersion {
+export interface ShardedRun extends CodeVersion, RunSettings {
   readonly shards: number
   readonly seeds: SeedRange
   readonly strategy: StrategyName
-  /** An early end time for each run, in µs. */
-  readonly until?: Micros
-  readonly checkDeterminism: boolean
   /** Whether a fault that is never injected, or a property that is never evaluated, is an error. */
   readonly strict: boolean
 }
@@ -29,9 +28,15 @@ export interface ShardedRun extends CodeVersion {
 export interface Slice {
   readonly scenario: number
   readonly first: number
-  /** The results of the slice's seeds and guided runs. */
-  readonly harvest: GenerationResult
+  readonly result: GenerationResult
 }
+
+/** A slice with the keys of the file format. */
+interface StoredSlice extends Omit<Slice, 'result'> {
+  readonly harvest: { readonly seeds: StoredFindings; readonly games: StoredFindings | null }
+}
+
+type StoredFindings = Omit<RangeFindings, 'runError'> & { readonly trouble: RunError | null }
 
 /** The first line of a shard's result. `slices` is the number of lines that follow. */
 interface ShardHeader {
@@ -41,7 +46,11 @@ interface ShardHeader {
 }
 
 /** One line of the file. `check` is the checksum of `data`. */
-type Line = { readonly format: string; readonly check: string; readonly data: ShardHeader | Slice }
+type Line = {
+  readonly format: string
+  readonly check: string
+  readonly data: ShardHeader | StoredSlice
+}
 
 /**
  * Returns the lines of a shard's result file. Each has a checksum, because the verdict depends on
@@ -52,7 +61,7 @@ export function serializeShardResult(
   shard: number,
   slices: readonly Slice[],
 ): string[] {
-  return [{ shard, run, slices: slices.length }, ...slices].map(
+  return [{ shard, run, slices: slices.length }, ...slices.map(toStored)].map(
     (data) => `${toJson({ format, check: computeChecksum(data), data } satisfies Line)}\n`,
   )
 }
@@ -127,7 +136,7 @@ async function readResultFile(path: string): Promise<ShardResult[]> {
     const { data } = line
     if ('run' in data) shardResults.push({ ...data, path, results: new Map() })
     else if (shardResults.length > 0)
-      shardResults.at(-1)!.results.set(sliceKey(data.scenario, data.first), upgrade(data.harvest))
+      shardResults.at(-1)!.results.set(sliceKey(data.scenario, data.first), fromStored(data))
     else
       throw new UsageError(
         `${location}: expected the first line of a part, got a later one; ${advice}.`,
@@ -143,11 +152,18 @@ async function readResultFile(path: string): Promise<ShardResult[]> {
   return shardResults
 }
 
-/** Earlier releases stored `isGuided` as `areGames`. It is true exactly in the guided results. */
-function upgrade({ seeds, games }: GenerationResult): GenerationResult {
-  return games?.trouble?.type === 'stuck'
-    ? { seeds, games: { ...games, trouble: { ...games.trouble, isGuided: true } } }
-    : { seeds, games }
+function toStored({ result: { seeds, guided }, ...slice }: Slice): StoredSlice {
+  const convert = ({ runError, ...rest }: RangeFindings) => ({ ...rest, trouble: runError })
+  return { ...slice, harvest: { seeds: convert(seeds), games: guided && convert(guided) } }
+}
+
+function fromStored({ harvest: { seeds, games } }: StoredSlice): GenerationResult {
+  // Earlier releases had another name for `isGuided`.
+  const convert = ({ trouble, ...rest }: StoredFindings, isGuided: boolean) => ({
+    ...rest,
+    runError: trouble?.type === 'stuck' ? { ...trouble, isGuided } : trouble,
+  })
+  return { seeds: convert(seeds, false), guided: games && convert(games, true) }
 }
 
 function requireSameRun(a: ShardResult, b: ShardResult): void {

@@ -182,7 +182,6 @@ async function shrinkFailure(
   // `budget` limits shrinking and `stall` is the watchdog timeout, both in wall-clock ms.
   const { failure, budget, stall, nodes } = request
   const { engine, scenario, property } = failure
-  // `also: []` and `alone`: shrink this failure only, without trying other seeds.
   const task = {
     file,
     seed: null,

@@ -91,7 +91,6 @@ class MutantRunner {
     progressCounters: Int32Array,
   ): Baseline {
     const baselineRuns: BaselineRun[] = []
-    // `games` counts guided runs, and `eventsOfGames` their events.
     const tally = { seeds: 0, events: 0, games: 0, eventsOfGames: 0 }
     const attempt = (trial: Trial): FailedTrial | null => {
       this.mutantSwitch.reached.fill(0)

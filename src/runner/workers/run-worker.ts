@@ -25,8 +25,15 @@ import { beginTask } from '../threads/thread-pool.ts'
 import { failOnUnhandledRejection } from '../threads/unhandled-rejections.ts'
 import { watchdogLayout } from '../threads/watchdog.ts'
 
+/** The options of a campaign that affect each of its runs. */
+export interface RunSettings {
+  /** An early end time for each run, in µs. */
+  readonly until?: Micros
+  readonly checkDeterminism: boolean
+}
+
 /** A serializable unit of work: a range of a scenario's seeds or guided run indices. */
-export interface WorkItem {
+export interface WorkItem extends RunSettings {
   readonly file: ScenarioFile
   readonly seeds: SeedRange
   /** The first seed of the range before it was split into items. It is checked for shared memory. */
@@ -35,9 +42,6 @@ export interface WorkItem {
   readonly isGuided: boolean
   /** Record coverage for seeds divisible by this number; 0 disables it. */
   readonly watchEvery: number
-  /** An early end time for each run, in µs. */
-  readonly until?: Micros
-  readonly checkDeterminism: boolean
   /** Watchdog timeout for one handler, in wall-clock ms. */
   readonly stall: number
   /** Node IDs, used to name the node whose handler hangs. */
@@ -56,7 +60,7 @@ export interface Findings {
   /** The coverage of each sampled run, in order. */
   readonly discoveries: readonly RunCoverage[]
   /** Set if a run was nondeterministic or could not continue. */
-  readonly trouble: RunError | null
+  readonly runError: RunError | null
   /** A property that took most of a run's time. It is advice, and part of no verdict. */
   readonly slowProperty?: string | null | undefined
 }
@@ -128,7 +132,7 @@ export function runTask(scenario: Scenario, task: RunTask): WorkResult {
   return {
     batch: runner.campaign.batch,
     discoveries: runner.discoveries,
-    trouble: runError,
+    runError,
     slowProperty: runner.slowProperty,
     took: performance.now() - startTime,
   }

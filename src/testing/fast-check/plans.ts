@@ -79,7 +79,6 @@ function createPlans(scenario: Scenario, constraints: PlanConstraints): fc.Arbit
       throw new UsageError(
         `Expected plans({ operations }) to name clients with planned operations (${clients.join(', ') || 'there are none'}), got '${id}'.${didYouMean(id, clients)}`,
       )
-  // `holds` are the properties that must hold, and `violates` those expected to fail.
   const isLiveness = [...scenario.holds, ...scenario.violates].some(
     ({ type }) => type === 'eventually',
   )

@@ -42,7 +42,6 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
   checkOptions(options, 'testSuite()')
   is.satisfying('a suite, such as replicatedLogSuite(raft)', isScenario)(suite, 'testSuite(suite)')
   is.ensure(
-    // `violates` are expected to fail, and `reaches` must occur in some run.
     suite.violates.length + suite.reaches.length === 0,
     'Expected testSuite() with a scenario whose properties are all under holds; check the others with toUphold and toHaveExercised.',
   )

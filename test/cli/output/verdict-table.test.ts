@@ -18,7 +18,7 @@ function getExplainCommand(seeds: number) {
     file,
     scenario: countedBoots,
     batch,
-    trouble: null,
+    runError: null,
     complete: true,
     novelty: null,
   }

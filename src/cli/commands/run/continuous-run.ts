@@ -39,7 +39,7 @@ const DAY_MS = 24 * 60 * MINUTE_MS
 /**
  * `run --for`: runs the scenarios round-robin until the time is up, on seeds not yet in the
  * campaign log (the `--ledger` file). Each turn runs one generation: a range of seeds, followed by
- * guided runs (`games`).
+ * guided runs.
  */
 export const runContinuously: RunMode = async (
   { scenarios, options, session, settings },
@@ -106,8 +106,7 @@ export const runContinuously: RunMode = async (
       const batch = campaign.add(
         campaign.seeds < MAX_SEEDS_WITH_METRICS ? result : dropMetrics(result),
       )
-      // `trouble` is the hang or nondeterminism that ended the campaign, if any.
-      logs.get(campaign)!.add(result.seeds, batch, campaign.trouble)
+      logs.get(campaign)!.add(result.seeds, batch, campaign.runError)
       if (Date.now() >= nextFlushTime && !signal.aborted) flush()
     }
     for (const [campaign, log] of logs) {
@@ -149,6 +148,6 @@ function* roundRobin(
       if (!campaign.isFinished) yield { campaign, generation: log.nextGeneration() }
 }
 
-function dropMetrics({ seeds, games }: GenerationResult): GenerationResult {
-  return { seeds: { ...seeds, batch: withoutMetrics(seeds.batch) }, games }
+function dropMetrics({ seeds, guided }: GenerationResult): GenerationResult {
+  return { seeds: { ...seeds, batch: withoutMetrics(seeds.batch) }, guided }
 }

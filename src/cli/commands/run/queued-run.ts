@@ -25,7 +25,6 @@ export async function runOnQueue(
   mode: RunMode,
 ): Promise<ExitCode> {
   const { scenarios, options, session, settings } = request
-  // `stall` is the watchdog timeout in ms.
   const { signal, stall } = session
   const shrinkBudgetMs = parseTime(options.budget) / 1000
   const files = scenarios.map(({ file }) => file)

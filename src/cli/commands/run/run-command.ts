@@ -10,23 +10,21 @@ import { applyParamOptions } from '../../options/parameters.ts'
 import { loadScenarios } from '../../options/scenario-arguments.ts'
 import { parseSeedOptions, parseUntilQuiet } from '../../options/seeds.ts'
 import type { RunMode } from './run-mode.ts'
-import { type IsGiven, type RunCommandOptions, validateOptionCombinations } from './run-options.ts'
+import type { RunCommandOptions } from './run-options.ts'
 import { RunSession } from './run-session.ts'
 
 /** `lightcone run`: runs every scenario over the seeds and reports whether it passed. */
 export async function runCommand(
   args: readonly string[],
   options: RunCommandOptions,
-  isGiven: IsGiven,
+  hasGivenSeeds: boolean,
 ): Promise<ExitCode> {
-  validateOptionCombinations(isGiven)
   const seeds = parseSeedOptions(options)
   const isTimed = options.for !== undefined
   const jobs = parseOptionalJobs(options.jobs)
   // With `--for`, the report shows the campaign log instead of a single run.
   const session = new RunSession(isTimed ? { ...options, report: undefined } : options)
   const settings = {
-    // The watchdog timeout in ms.
     stall: session.stall,
     signal: session.signal,
     strategy: parseStrategy(options.strategy),
@@ -39,9 +37,8 @@ export async function runCommand(
   const scenarios = (await loadScenarios(args)).map((loaded) =>
     applyParamOptions(loaded, options.param),
   )
-  const usesOwnSeeds = !isGiven('seeds') && !isGiven('seed')
   const getSeeds = ({ scenario }: LoadedScenario) =>
-    usesOwnSeeds && scenario.seeds !== undefined ? { first: 1, last: scenario.seeds } : seeds
+    !hasGivenSeeds && scenario.seeds !== undefined ? { first: 1, last: scenario.seeds } : seeds
   const last = Math.max(seeds.last, ...scenarios.map((loaded) => getSeeds(loaded).last))
   const allSeeds = { first: seeds.first, last }
   const request = { scenarios, seeds: allSeeds, getSeeds, options, session, settings }

@@ -34,67 +34,6 @@ export interface RunCommandOptions extends ReportingOptions {
   readonly ledger?: string
 }
 
-type OptionName = keyof RunCommandOptions
-
-/** Returns whether an option was set explicitly rather than by default. */
-export type IsGiven = (name: OptionName) => boolean
-
-const OPTION_DEPENDENCIES: readonly (readonly [
-  option: OptionName,
-  needed: OptionName,
-  example: string,
-])[] = [
-  ['part', 'shard', '3/16'],
-  ['wait', 'queue', 'redis://queue:6379'],
-  ['budget', 'queue', 'redis://queue:6379'],
-  ['ledger', 'for', '8h'],
-]
-
-const OPTION_CONFLICTS: readonly (readonly [
-  option: OptionName,
-  others: readonly OptionName[],
-  instead: string,
-])[] = [
-  ['shard', ['queue'], 'a queue divides the seeds by itself'],
-  [
-    'shard',
-    ['for', 'untilQuiet'],
-    "shards can't agree on when to stop; use --queue, or say how many --seeds",
-  ],
-  [
-    'shard',
-    ['report', 'export', 'reporter'],
-    'give the latter to merge, which knows the first failure',
-  ],
-  [
-    'param',
-    ['shard', 'queue', 'for'],
-    'export withParameters(scenario, { … }) from a file of its own, and run that',
-  ],
-  ['part', ['json'], 'with --json, the part goes to standard output'],
-  ['queue', ['jobs'], 'give --jobs to each worker'],
-  [
-    'for',
-    ['seeds', 'seed', 'untilQuiet'],
-    'the ledger says with which seed to begin, and the time when to stop',
-  ],
-]
-
-/** @throws UsageError if an option would have no effect or conflicts with another. */
-export function validateOptionCombinations(isGiven: IsGiven): void {
-  const flag = (name: OptionName) => `--${name.replace(/[A-Z]/g, '-$&').toLowerCase()}`
-  for (const [option, needed, example] of OPTION_DEPENDENCIES)
-    if (isGiven(option) && !isGiven(needed))
-      throw new UsageError(
-        `Expected ${flag(option)} together with ${flag(needed)}, such as ${flag(needed)} ${example}, got it alone.`,
-      )
-  for (const [option, others, hint] of OPTION_CONFLICTS) {
-    const other = others.find(isGiven)
-    if (isGiven(option) && other !== undefined)
-      throw new UsageError(`Expected ${flag(option)} or ${flag(other)}, got both: ${hint}.`)
-  }
-}
-
 /**
  * Parses a wall-clock duration into ms.
  * @throws UsageError if it is invalid or shorter than a second.

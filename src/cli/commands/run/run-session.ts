@@ -203,10 +203,9 @@ export class RunSession {
           : saveFailures([outcome], replayed, options.corpus)
       const warning = replayWarnings[index] ?? null
       // Describing the cause reruns the plan (the run's inputs) without a watchdog. That is safe
-      // only if the failure reproduces and no run hung or was nondeterministic (`trouble`).
-      const canRerun = mayRun && outcome.trouble === null && warning === null
+      // only if the failure reproduces and no run hung or was nondeterministic.
+      const canRerun = mayRun && outcome.runError === null && warning === null
       const describe = (failure: Failure) => {
-        // `hasOwnMessage` is false if the predicate only returned `false`, with no description.
         if (!canRerun) return getMessage(failure)
         const { scenario } = outcome
         const plan = {
@@ -277,7 +276,6 @@ async function selectSavedFailures(
 ): Promise<SavedFailure[]> {
   const saved = corpus.filter(({ failure }) => failure.scenario === name)
   if (parameters === undefined) return saved
-  // `variable` holds a parameterized scenario's default values.
   const defaults = (await loadScenario({ name, path })).variable?.parameters
   return saved.filter(({ failure }) => {
     const values = { ...defaults, ...failure.plan.parameters }
@@ -298,7 +296,6 @@ function selectRunToShow(
 ): LoadedScenario & { readonly seed: string; readonly guidedPlan: Plan | undefined } {
   const failed = outcomes.find(({ batch }) => batch.failures.length > 0)
   const { file, scenario, batch } = failed ?? outcomes[0]!
-  // `shown` lists the expected violations. Only a guided run's failure has its own plan.
   const failure = batch.failures[0] ?? batch.shown[0]
   return { file, scenario, seed: failure?.seed ?? String(first), guidedPlan: failure?.plan }
 }
@@ -314,7 +311,7 @@ async function checkFailuresReproduce(
   const replayWarnings = []
   for (const outcome of outcomes) {
     // Nondeterminism or a hang has already been reported for this scenario.
-    const [first] = outcome.trouble === null ? outcome.batch.failures : []
+    const [first] = outcome.runError === null ? outcome.batch.failures : []
     replayWarnings.push(
       first === undefined ? null : await checkReproducible(outcome, first, options),
     )
@@ -347,17 +344,13 @@ function computeExitCode(
   unreadable: readonly UnreadableFile[],
   strict: boolean,
 ): ExitCode {
-  // `trouble` is a run error, and its type `difference` means nondeterminism.
-  if (outcomes.some(({ trouble }) => trouble?.type === 'difference'))
+  if (outcomes.some(({ runError }) => runError?.type === 'difference'))
     return exitCodes.nondeterministic
-  // `notShown`: expected violations that never occurred. `notReached`: conditions that no seed
-  // reached. `open`: undecided properties. `notExercised`: properties never evaluated and faults
-  // never injected.
   const verdicts = outcomes.map((outcome) => ({
     ...outcome,
     ...evaluateBatch(outcome.scenario, outcome.batch),
   }))
-  const hasRunError = outcomes.some(({ trouble }) => trouble !== null)
+  const hasRunError = outcomes.some(({ runError }) => runError !== null)
   const hasFailure = verdicts.some(
     ({ violated, notShown, notReached, complete }) =>
       violated.length > 0 || (complete && notShown.length + notReached.length > 0),
@@ -380,7 +373,7 @@ function computeExitCode(
  * the results of statistical properties, and `situations` counts abstract states.
  */
 function printJson(outcome: ScenarioOutcome, saved: readonly SavedOutcome[]): void {
-  const { file, scenario, batch, trouble, novelty } = outcome
+  const { file, scenario, batch, runError, novelty } = outcome
   const { seeds, passed, failed, undecided, events, games, hash, faults, properties } = batch
   const verdict = evaluateBatch(scenario, batch)
   // The JSON's name for "passed": the results match what the scenario declares.
@@ -412,7 +405,7 @@ function printJson(outcome: ScenarioOutcome, saved: readonly SavedOutcome[]): vo
       situations: novelty.stateCount,
       probabilityOfNew: novelty.nextRunProbability,
     }),
-    ...(trouble && { trouble }),
+    ...(runError && { trouble: runError }),
   })
   for (const { seed, property, node, at, message, hash: trace } of batch.failures)
     print({

@@ -57,19 +57,17 @@ export const runShard: RunMode = async (
       if (campaign.isFinished || signal.aborted) break
       const result = await campaign.run(generation)
       campaign.add(result)
-      // `harvest` is the file's key for a slice's results.
-      slices.push({ scenario: scenarioIndex, first: generation.seeds.first, harvest: result })
+      slices.push({ scenario: scenarioIndex, first: generation.seeds.first, result })
     }
-    // `trouble` is a run error: a hang, or nondeterminism (type 'difference').
-    const { batch, trouble } = await campaign.outcome(0)
+    const { batch, runError } = await campaign.outcome(0)
     done += batch.seeds
     failed += batch.failed
-    if (trouble !== null)
+    if (runError !== null)
       session.printReport(
-        `✗ ${loaded.file.name}, ${formatRunName(trouble.seed)}: ${trouble.sentence}`,
+        `✗ ${loaded.file.name}, ${formatRunName(runError.seed)}: ${runError.sentence}`,
       )
-    if (trouble?.type === 'difference') code = exitCodes.nondeterministic
-    else if (code === exitCodes.ok && (trouble !== null || failed > 0)) code = exitCodes.violated
+    if (runError?.type === 'difference') code = exitCodes.nondeterministic
+    else if (code === exitCodes.ok && (runError !== null || failed > 0)) code = exitCodes.violated
   }
   if (signal.aborted) {
     session.warn(`Stopped after ${pluralize(done, 'run')}: no part is written.`)
