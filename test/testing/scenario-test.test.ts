@@ -170,19 +170,19 @@ describe('the front ends', { tags: 'long' }, () => {
     expect((await cli('explain', 'passes', '--seed', '51~1')).out).toContain('--seed 51 ')
   })
 
-  it.skipIf(process.platform === 'win32')(
-    'give a command that replays an inline failure alone',
-    async () => {
-      const printed = findPrinted('inline')!
-      const path = /Saved as (\S+),/.exec(printed)![1]!
-      const vitestCommand = /LIGHTCONE_REPLAY=.*/.exec(printed)![0]
-      for (const name of ['replay', 'explain'])
-        expect((await command.run([name, path])).err).toContain(vitestCommand)
-      // The corpus would replay this one first.
-      command.write(join(path, '../a.json'), `${command.read(path)}`)
-      const replayed = runInProject('sh', ['-c', vitestCommand])
-      expect(replayed).toContain(`The saved failure ${path} still fails.`)
-      expect(replayed).toContain('Failed Tests 1 ')
-    },
-  )
+  it('give a command that replays an inline failure alone', async () => {
+    const printed = findPrinted('inline')!
+    const path = /Saved as (\S+),/.exec(printed)![1]!
+    const vitestCommand = /\S*LIGHTCONE_REPLAY=.*/.exec(printed)![0]
+    for (const name of ['replay', 'explain'])
+      expect((await command.run([name, path])).err).toContain(vitestCommand)
+    // The corpus would replay this one first.
+    command.write(join(path, '../a.json'), `${command.read(path)}`)
+    const replayed = runInProject(process.platform === 'win32' ? 'powershell' : 'sh', [
+      '-c',
+      vitestCommand,
+    ])
+    expect(replayed).toContain(`The saved failure ${path} still fails.`)
+    expect(replayed).toContain('Failed Tests 1 ')
+  })
 })
