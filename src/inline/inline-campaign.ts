@@ -54,6 +54,9 @@ export class InlineCampaign {
       const run = this.execute({ ...runOptions, record: isFirst })
       inline.keepsOutput = false
       if (isFirst) output = inline.latestRun.state.output
+      // State that an earlier run left in a module can make every later run fail alike.
+      if (first !== undefined && run.verdict === 'violated')
+        requireSameRun(first, this.execute({ plan: first.plan, record: true }))
       this.requirePass(
         run,
         plan === undefined || seed !== undefined ? describeSeed(run) : 'The given plan fails.',

@@ -164,6 +164,8 @@ export class SocketHandle {
 
   #whenConnected(proceed: () => void, done?: Done): void {
     const socket = this.#socket
+    // Native code may still write after the run, where an error would end the process.
+    if (getCurrentOwner() === null) return
     this.#requireOwner()
     if (!socket.connecting) proceed()
     else {

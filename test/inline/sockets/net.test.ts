@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
+import dgram from 'node:dgram'
 import dns from 'node:dns/promises'
 import { once } from 'node:events'
 import net from 'node:net'
@@ -102,6 +103,18 @@ describe('a socket', { tags: 'long' }, () => {
       client.value!.write('a')
     })
     await expect(test).rejects.toThrow(/'test' used a socket of 'client'/)
+  })
+
+  it('is not used for DNS queries or datagrams, which are refused', async () => {
+    const [server, resolver] = [dgram.createSocket('udp4'), new dns.Resolver()]
+    await once(server.bind(0, '127.0.0.1'), 'listening')
+    const { port } = server.address()
+    resolver.setServers([`127.0.0.1:${port}`])
+    await expect(runOnce(() => resolver.resolve4('a.invalid'))).rejects.toThrow(/dns.resolve4/)
+    await expect(runOnce(() => server.send('a', port, '127.0.0.1'))).rejects.toThrow(/Socket.send/)
+    server.send('first', port, '127.0.0.1')
+    expect(`${(await once(server, 'message'))[0]}`).toBe('first')
+    server.close()
   })
 
   it('is refused if it is real', async () => {
