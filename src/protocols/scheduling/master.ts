@@ -1,6 +1,7 @@
 // The scheduler node shared by MapReduce, Spark and `resourceManager`. An attempt is one execution
 // of a task, and a task set is a group of parallel tasks.
 
+import { getField, setField } from '../../simulator/data/kind.ts'
 import { ms } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { type AttemptId, pingsPerTimeout } from './messages.ts'
@@ -133,7 +134,7 @@ function addWorker(scheduler: Scheduler, capacity: Resources, ctx: SchedulerCont
     free: capacity,
     unansweredPings: 0,
   }
-  scheduler.machines[machine] = (scheduler.machines[machine] ?? 0) + 1
+  setField(scheduler.machines, machine, (getField(scheduler.machines, machine) ?? 0) + 1)
   scheduler.total = addResources(scheduler.total, capacity)
   // The users' shares of the cluster have changed, so sort them again.
   rankAll(scheduler, ctx.options)

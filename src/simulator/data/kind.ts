@@ -97,6 +97,9 @@ export function getField<Value>(
   return Object.hasOwn(fields, name) ? fields[name] : undefined
 }
 
+/** Whether every object has a member of this name, such as `constructor` or `__proto__`. */
+export const isInheritedName = (name: string): boolean => name in Object.prototype
+
 /** Sets an own field. Plain assignment to `__proto__` would replace the prototype instead. */
 export function setField(fields: Fields, name: string, value: unknown): void {
   if (name !== '__proto__') fields[name] = value

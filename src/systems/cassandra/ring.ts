@@ -1,6 +1,7 @@
 import { hashRing } from '../../protocols/consistent-hashing/placement/hash-ring.ts'
 import type { RingPlacement } from '../../protocols/consistent-hashing/placement/ring.ts'
 import { formatValue } from '../../simulator/data/format.ts'
+import { getField } from '../../simulator/data/kind.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 
 /** An immutable version of the cluster membership, including any join or leave in progress. */
@@ -96,7 +97,7 @@ export class Topology {
     }
     this.#racks = new Map([...racks].map(([site, { size }]) => [site, size]))
     const siteFactor = (site: string) =>
-      typeof replication === 'number' ? replication : (replication[site] ?? 0)
+      typeof replication === 'number' ? replication : (getField(replication, site) ?? 0)
     this.factors = new Map([...racks.keys()].sort().map((site) => [site, siteFactor(site)]))
   }
 

@@ -1,7 +1,7 @@
 // A lock client on top of Chubby: each lock is a file that the client opens and acquires.
 
 import { type LockAnswer, type LockRequest, toLockPath } from '../../problems/locks.ts'
-import { getField } from '../../simulator/data/kind.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Caller, Context } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
@@ -92,7 +92,7 @@ const definition = defineNode<ChubbyLocks, LockRequest | LockAnswer, ChubbyLockO
     on: {
       lock(state, { name }, ctx) {
         withdrawRequest(state, name)
-        state.asked[name] = { caller: ctx.caller, isHeld: false }
+        setField(state.asked, name, { caller: ctx.caller, isHeld: false })
         const number = countWithdrawn(state, name)
         const isImplied = number === 0 && !name.includes('/')
         open(state, ctx, getLockPath(name), isImplied ? undefined : { name, number })

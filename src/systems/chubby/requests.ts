@@ -1,5 +1,6 @@
 // Classifies and validates client requests. Section numbers (§) refer to the Chubby paper.
 
+import { isInheritedName } from '../../simulator/data/kind.ts'
 import { seconds } from '../../simulator/kernel/time.ts'
 import type { FileRequest, RequestOf } from './messages.ts'
 
@@ -33,6 +34,8 @@ export function validateRequest(
   openRequest: RequestOf<'open'> | undefined,
 ): string | null {
   const { type, path } = request
+  // Such a path is outside the cell anyway, and both sides would look it up in their records.
+  if (isInheritedName(path)) return `there is no ${path}`
   const written = type === 'open' ? request.create : type === 'setContents' ? request : undefined
   if ((written?.contents?.length ?? 0) > contentsMax) return 'a file holds 256 kB at most'
   if ('lockDelay' in request && request.lockDelay > lockDelayMax)

@@ -8,6 +8,7 @@ import {
   createMemoryProperty,
   type Property,
 } from '../../simulator/checkers/property.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import * as is from '../../simulator/options/checks.ts'
@@ -226,8 +227,8 @@ export function attemptsDoNotMultiply(times: number): Property {
           memory.sent += increase
           return null
         }
-        const received = (memory.received[state.service] ?? 0) + increase
-        memory.received[state.service] = received
+        const received = (getField(memory.received, state.service) ?? 0) + increase
+        setField(memory.received, state.service, received)
         return (
           received <= times * memory.sent ||
           `${state.service} has had ${received} attempts, and users have sent ${memory.sent}`

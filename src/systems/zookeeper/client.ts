@@ -1,4 +1,5 @@
 import { equal } from '../../simulator/data/equal.ts'
+import { isInheritedName } from '../../simulator/data/kind.ts'
 import { type Micros, ms, seconds } from '../../simulator/kernel/time.ts'
 import type { Caller, Connection, Context, NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
@@ -242,6 +243,12 @@ function resetSessionTimers(state: ZookeeperClient, ctx: Ctx): void {
 }
 
 function enqueueRequest(state: ZookeeperClient, request: ZookeeperRequest, ctx: Ctx): void {
+  // Such a path is invalid anyway, and both sides would look it up in their records.
+  const operations = request.type === 'multi' ? request.operations : [request]
+  if (operations.some((operation) => 'path' in operation && isInheritedName(operation.path))) {
+    ctx.reply({ type: 'refused', request, why: 'badArguments', zxid: null })
+    return
+  }
   const pending = { xid: ++state.lastXid, caller: ctx.caller, request, isSent: false }
   state.pending.push(pending)
   if (state.status === 'connected') send(state, pending, ctx)

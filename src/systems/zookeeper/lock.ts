@@ -6,7 +6,7 @@ import {
   type LockRequest,
   toLockPath,
 } from '../../problems/locks.ts'
-import { getField } from '../../simulator/data/kind.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Caller, Context } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
@@ -96,7 +96,7 @@ const session = part('session', zookeeperClient, {
             )
       return
     }
-    const entry = state.places[context.name]
+    const entry = getField(state.places, context.name)
     if (entry?.guid !== context.guid || entry.isHeld) return
     if (response.type === 'changed') {
       // The `changed` callback below handles the end of a session.
@@ -172,7 +172,7 @@ export function getSessionId(state: ZookeeperLocks): SessionId | null {
 
 function startLockAttempt(state: ZookeeperLocks, name: string, caller: Caller, ctx: Ctx): void {
   const guid = `${ctx.self}-${ctx.random.bits().toString(16)}-lock-`
-  state.places[name] = { caller, guid, created: null, session: null, isHeld: false }
+  setField(state.places, name, { caller, guid, created: null, session: null, isHeld: false })
   readQueue(state, { name, guid }, ctx)
 }
 

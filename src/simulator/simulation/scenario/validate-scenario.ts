@@ -1,5 +1,6 @@
 import { listPartPaths } from '../../checkers/parts/part-path.ts'
 import type { Property } from '../../checkers/property.ts'
+import { isInheritedName } from '../../data/kind.ts'
 import { validateFault } from '../../faults/validate.ts'
 import { formatTime } from '../../kernel/time.ts'
 import { validateNetwork } from '../../network/network.ts'
@@ -164,6 +165,10 @@ function validateNodes(nodes: Definition['nodes']): string[] {
     if (/^\d+$/.test(id))
       throw invalid(
         `Expected names of nodes that are not plain numbers (JavaScript would reorder them), got '${id}'; write 'n${id}'.`,
+      )
+    if (isInheritedName(id))
+      throw invalid(
+        `Expected names of nodes that no object inherits (records are keyed by them), got '${id}'; write '${id}1'.`,
       )
     if (/[>~\s|{}]/.test(id))
       throw invalid(
