@@ -92,26 +92,27 @@ const definition = defineNode<
         state.heard[ctx.from] = { last: ctx.steadyNow, intervals: createInitialIntervals(period) }
         return
       }
-      // Do not sample the downtime of a member that was declared faulty.
-      if (state.opinions[ctx.from] === undefined)
-        addInterval(history.intervals, ctx.steadyNow - history.last - period, window)
-      else delete state.opinions[ctx.from]
+      const interval = ctx.steadyNow - history.last
+      // A verdict without a missed heartbeat shows that the window is too narrow, so that interval
+      // is sampled. The sender's downtime is not, nor the backlog of this member's own pause.
+      const wasDown = state.opinions[ctx.from] !== undefined && interval >= 2 * period
+      const isBacklog = wasPaused(state, ctx) || ctx.steadyNow === state.awakeSince
+      if (!wasDown && !isBacklog) addInterval(history.intervals, interval - period, window)
+      delete state.opinions[ctx.from]
       history.last = ctx.steadyNow
     },
     /** A `verdict` reports a failure to the `reportTo` node. Detectors ignore it. */
     verdict() {},
   },
   timeout: {
-    beat(_state, ctx) {
+    beat(state, ctx) {
       ctx.after(ctx.options.period ?? seconds(1), 'beat')
-      ctx.broadcast({ type: 'heartbeat' })
+      // Unlike `ctx.peers`, this includes the members that joined after this one started.
+      ctx.broadcast({ type: 'heartbeat' }, Object.keys(state.heard))
     },
     /** The periodic check for silent members. */
     look(state, ctx) {
-      const lateness = ctx.steadyNow - state.looksAt
-      // A very late check means that this member was itself paused (`hasSlept`).
-      if (selectHeartbeatRules(ctx.options.bug).hasSlept(lateness, getCheckInterval(ctx)))
-        state.awakeSince = ctx.steadyNow
+      if (wasPaused(state, ctx)) state.awakeSince = ctx.steadyNow
       scheduleCheck(state, ctx)
       for (const member of Object.keys(state.heard))
         if (state.opinions[member] === undefined && isSilent(member, state, ctx)) {
@@ -187,6 +188,12 @@ function isSilent(member: NodeId, state: Heartbeats, ctx: Ctx): boolean {
   if (threshold !== undefined)
     return computePhi(state, member, ctx.steadyNow, ctx.options) >= threshold
   return ctx.steadyNow - Math.max(state.heard[member]!.last, state.awakeSince) >= timeout
+}
+
+/** Whether the next check is so overdue that this member must have been paused. */
+function wasPaused({ looksAt }: Heartbeats, ctx: Ctx): boolean {
+  const { hasSlept } = selectHeartbeatRules(ctx.options.bug)
+  return hasSlept(ctx.steadyNow - looksAt, getCheckInterval(ctx))
 }
 
 function scheduleCheck(state: Heartbeats, ctx: Ctx): void {

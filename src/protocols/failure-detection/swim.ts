@@ -37,8 +37,9 @@ const definition = defineNode<Swim, SwimMessage, SwimSettings, Timeout>('swim', 
     if (pushPullEvery !== null) ctx.after(firstAfter, 'pushPull')
   },
   on: {
-    ping(state, { number, asked, isNew, news }, ctx) {
-      if (isNew) addNewcomer(ctx.from, state, ctx)
+    ping(state, { number, asked, news }, ctx) {
+      // Whatever `isNew` says: the introduction may have been lost, or its gossip may have missed us.
+      addNewcomer(ctx.from, state, ctx)
       applyUpdates(news, state, ctx)
       ctx.reply({ type: 'ack', number, asked, news: takePiggybackUpdates(ctx.from, state, ctx) })
     },
