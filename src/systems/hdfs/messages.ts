@@ -34,6 +34,8 @@ export type Call =
   | ({ readonly type: 'create' } & NewFile)
   | { readonly type: 'append'; readonly path: string }
   | { readonly type: 'renewLease' }
+  /** Repeats a `recoverLease` without revoking the lease of a later writer. */
+  | { readonly type: 'continueRecovery'; readonly recovering: FileId }
 
 /** Finalized, being written (RBW), or waiting to be recovered after a DataNode restart (RWR). */
 export type ReplicaState = 'FINALIZED' | 'RBW' | 'RWR'

@@ -76,6 +76,7 @@ const definition = defineNode<HdfsUser, never, HdfsUserOptions, 'next'>('hdfs-us
   },
   boot: runNextStep,
   timeout: { next: runNextStep },
+  steady: ['next'],
 })
 
 const checkOptions = is.options<HdfsUserOptions>(

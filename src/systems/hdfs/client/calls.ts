@@ -74,6 +74,9 @@ export function takeCompletedCall(
   else ctx.cancel('retry')
   if (result.type !== 'notYet') return pending
   // The NameNode is not ready: retry with exponential backoff.
-  postpone(state, pending, (heartbeat / 8) * (1 << Math.min(pending.delays, 4)), ctx)
+  const { recovering } = result
+  const call: Call =
+    recovering === undefined ? pending.call : { type: 'continueRecovery', recovering }
+  postpone(state, { ...pending, call }, (heartbeat / 8) * (1 << Math.min(pending.delays, 4)), ctx)
   return null
 }

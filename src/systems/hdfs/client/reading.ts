@@ -12,6 +12,9 @@ import { type Ctx, ensureWatchTimer, type HdfsClient, type InputStream } from '.
 /** How many times a reader refetches block locations after all replicas of a block have failed. */
 const failuresMax = 3
 
+/** A DataNode is suspect for this many timeouts: about as long as the NameNode lists a dead one. */
+const suspicionTimeouts = 10
+
 export function read(
   state: HdfsClient,
   request: Extract<HdfsRequest, { type: 'read' }>,
@@ -71,7 +74,7 @@ function readNextBlock(state: HdfsClient, input: InputStream, ctx: Ctx): void {
   // failed.
   const distance = (node: NodeId) => {
     const { machine, rack } = ctx.locate(node)
-    return state.suspects[node]
+    return ctx.steadyNow < (state.suspects[node] ?? 0)
       ? 3
       : Number(machine !== ownLocation.machine) + Number(rack !== ownLocation.rack)
   }
@@ -131,7 +134,9 @@ export function handleBlockData(
 export function handleReadFailure(state: HdfsClient, connection: Connection, ctx: Ctx): void {
   const input = closeReadConnection(state, connection, ctx)
   if (input === undefined) return
-  state.suspects[getPeer(connection, ctx.self)] = true
+  // A suspect is tried last, so a successful read may never come to clear the suspicion.
+  state.suspects[getPeer(connection, ctx.self)] =
+    ctx.steadyNow + suspicionTimeouts * ctx.options.timeout
   tryNextReplica(state, input, ctx)
 }
 

@@ -108,8 +108,8 @@ export interface HdfsClient {
   /** The file path of each pipeline connection. */
   readonly paths: Record<Connection, string>
   readonly inputs: Record<Connection, InputStream>
-  /** DataNodes whose last read failed. They are tried last. */
-  readonly suspects: Record<NodeId, true>
+  /** DataNodes whose last read failed, and until when they are tried last. */
+  suspects: Record<NodeId, Micros>
   /** Whether the timer that checks timeouts and renews leases is running. */
   isWatching: boolean
 }

@@ -212,6 +212,10 @@ export function handleCallResult(
     failStream(state, output, result.why, ctx)
     return
   }
+  if (result.type === 'excluded') {
+    dropNode(state, output, result.node, ctx)
+    return
+  }
   if (call.type === 'complete') {
     delete state.outputs[output.path]
     ctx.replyTo(output.closer!, done)

@@ -104,6 +104,8 @@ export function commandsAreJustified(settings: Settings): Property {
               : null
         if (violation !== null) return violation
       }
+      if (isDecommissioned && Object.values(state.pipelines).some((nodes) => nodes.includes(node)))
+        return `lets a writer use ${node}, which it has released`
       if (!isDecommissioned) before.decommissioned.delete(node)
       if (!isDecommissioned || before.decommissioned.has(node)) return null
       before.decommissioned.add(node)

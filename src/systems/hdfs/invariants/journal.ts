@@ -95,7 +95,7 @@ export const journalNodesKeepPromises: Property = createSendProperty<HdfsMessage
 )
 
 /** The calls that log no edit. */
-const readOnlyCalls = ['locate', 'list', 'renewLease', 'leaveSafeMode']
+const readOnlyCalls = ['locate', 'list', 'renewLease']
 
 /**
  * A NameNode replies to a call only when the call's edits are durable, and with a Standby only after

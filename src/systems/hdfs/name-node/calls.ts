@@ -1,11 +1,19 @@
 // The NameNode's handlers of client calls. The result `notYet` makes the client retry later.
 
+import { getField } from '../../../simulator/data/kind.ts'
 import { toBlockVersion, totalBytes } from '../blocks.ts'
 import type { Call, Messages } from '../messages.ts'
 import { done, type LocatedBlock, refused } from '../requests.ts'
 import { type FileId, findEntry, findFile, isFree, listFilesBelow } from './directories.ts'
 import { logEdit, replyWhenSynced } from './edit-log.ts'
-import { abandonLastBlock, commitBlock, hasExpired, recoverLease, tryToClose } from './leases.ts'
+import {
+  abandonLastBlock,
+  commitBlock,
+  hasExpired,
+  recoverLease,
+  recoveryLeaseHolder,
+  tryToClose,
+} from './leases.ts'
 import { chooseLiveTargets, locateBlock } from './locations.ts'
 import {
   type CallResult,
@@ -22,13 +30,8 @@ type CallHandler<C> = (state: NameNode, call: C, ctx: Ctx, client: string) => Ca
 
 const notYet = { type: 'notYet' } as const
 
-/** Calls that do not change the namespace and are therefore served in safe mode. */
-const readOnlyCalls: ReadonlySet<Call['type']> = new Set([
-  'locate',
-  'list',
-  'renewLease',
-  'leaveSafeMode',
-])
+/** Calls that change nothing, so that they are served in safe mode and a retry may run again. */
+const readOnlyCalls: ReadonlySet<Call['type']> = new Set(['locate', 'list', 'renewLease'])
 
 /** Handles a client call. Clients make one call at a time and retry it until they get a result. */
 export function handleClientCall(
@@ -56,7 +59,7 @@ export function handleClientCall(
 }
 
 function executeCall(state: NameNode, call: Call, ctx: Ctx, client: string): CallResult {
-  if (state.safeMode !== null && !readOnlyCalls.has(call.type)) {
+  if (state.safeMode !== null && !readOnlyCalls.has(call.type) && call.type !== 'leaveSafeMode') {
     ctx.note('a change waits for safe mode to end')
     return notYet
   }
@@ -133,7 +136,7 @@ const handlers: {
     if (previous !== null) commitBlock(state, previous, ctx)
     const count = state.namespace.files[file]!.replication
     // The DataNode on the writer's machine, if there is one.
-    const local = state.local[ctx.locate(ctx.from).machine]
+    const local = getField(state.local, ctx.locate(ctx.from).machine)
     const pipeline = chooseLiveTargets(
       state,
       { count, existing: [], local, isEligible: (node) => !excluded.includes(node) },
@@ -165,6 +168,14 @@ const handlers: {
     }
   },
   updatePipeline(state, { block, pipeline }) {
+    // The pipeline may be older than a decommissioning. An operator may switch off a released node at
+    // any time, and a new block is better placed elsewhere.
+    const { excluded, blocks } = state.namespace
+    const isNew = blocks[block.id]!.state === 'allocated'
+    const node = pipeline.find(
+      (id) => excluded[id] && (isNew || state.dataNodes[id]?.isDecommissioned),
+    )
+    if (node !== undefined) return { type: 'excluded', node }
     logEdit(state, { type: 'updateBlock', block, state: 'underConstruction' })
     state.pipelines[block.id] = pipeline
     return done
@@ -181,7 +192,13 @@ const handlers: {
   recoverLease(state, { path }, ctx) {
     const file = findFile(state.namespace.root, path)
     if (file === undefined) return refused('notFound')
-    return recoverLease(state, file, ctx) ? done : notYet
+    return recoverLease(state, file, ctx) ? done : { ...notYet, recovering: file }
+  },
+
+  continueRecovery(state, { recovering: file }, ctx) {
+    const { files, holders } = state.namespace
+    if (!(file in files)) return refused('notFound')
+    return holders[file] !== recoveryLeaseHolder || recoverLease(state, file, ctx) ? done : notYet
   },
   rename(state, { path, to }) {
     const { root } = state.namespace

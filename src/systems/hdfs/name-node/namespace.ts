@@ -28,7 +28,10 @@ export interface BlockInfo extends Block {
 /** The NameNode's result. After `notYet` the client retries. */
 export type CallResult =
   | HdfsAnswer
-  | { readonly type: 'notYet' }
+  /** `recovering` is the file whose lease this call has revoked. */
+  | { readonly type: 'notYet'; readonly recovering?: FileId }
+  /** The pipeline must go on without this DataNode, which is being decommissioned. */
+  | { readonly type: 'excluded'; readonly node: NodeId }
   | {
       readonly type: 'opened'
       readonly file: FileId

@@ -1,6 +1,7 @@
 // How the NameNode handles DataNodes' registrations, heartbeats and block reports. A replica is
 // `'kept'` unless its deletion has been ordered.
 
+import { setField } from '../../../simulator/data/kind.ts'
 import type { Connection, NodeId } from '../../../simulator/node/context.ts'
 import type { BlockId } from '../blocks.ts'
 import type { Messages, ReplicaReport } from '../messages.ts'
@@ -35,7 +36,7 @@ export function register(
     isDecommissioned: false,
   }
   // Remember each machine's DataNode, so that a writer's first replica can be local.
-  state.local[ctx.locate(node).machine] = node
+  setField(state.local, ctx.locate(node).machine, node)
   applyFullReport(state, node, report, ctx)
 }
 
@@ -113,9 +114,8 @@ function recordReplica(
   checkRedundancy(state, id, ctx)
 }
 
-/**
- * Removes dead DataNodes, and completes the decommissioning of those whose blocks are replicated
- * elsewhere.
+/** Removes dead DataNodes. A node that is being decommissioned is released for as long as its blocks
+ * are replicated elsewhere and no pipeline includes it.
  */
 export function checkDataNodes(state: NameNode, ctx: Ctx): void {
   const { excluded, blocks } = state.namespace
@@ -124,10 +124,14 @@ export function checkDataNodes(state: NameNode, ctx: Ctx): void {
       ctx.note('a DataNode is declared dead')
       applyFullReport(state, node, { epoch: 0, replicas: [] }, ctx)
       delete state.dataNodes[node]
-    } else if (excluded[node] && !descriptor.isDecommissioned && isServingWrites(state)) {
-      descriptor.isDecommissioned = Object.keys(descriptor.blocks).every(
-        (id) => !blocks[id] || isRedundant(state, blocks[id], ctx),
-      )
-      if (descriptor.isDecommissioned) ctx.note('a DataNode is decommissioned')
+    } else if (excluded[node] && isServingWrites(state)) {
+      const wasDecommissioned = descriptor.isDecommissioned
+      descriptor.isDecommissioned =
+        !Object.values(state.pipelines).some((pipeline) => pipeline.includes(node)) &&
+        Object.keys(descriptor.blocks).every(
+          (id) => !blocks[id] || isRedundant(state, blocks[id], ctx),
+        )
+      if (descriptor.isDecommissioned && !wasDecommissioned)
+        ctx.note('a DataNode is decommissioned')
     }
 }
