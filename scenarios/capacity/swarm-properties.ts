@@ -30,7 +30,8 @@ export function phasesAreJustified(startUp: Micros): Property {
     let before: Fleet | null = null
 
     function isJustified(server: string, { fleet, balancers, version }: Autoscaler): boolean {
-      if (fleet[server] !== nextPhase[before![server]!]) return false
+      const isReturning = before![server] === 'draining' && fleet[server] === 'serving'
+      if (!isReturning && fleet[server] !== nextPhase[before![server]!]) return false
       if (fleet[server] === 'serving') return reports.has(`${server} ${poll.round}`)
       const isConfirmedBy = (id: string) =>
         confirmations.get(`${id} ${version}`)?.some((awaited) => !awaited.includes(server))
@@ -187,7 +188,8 @@ export function decisionsFollowTheRule(rules: ScalingRules): Property {
         const kept = Math.max(...window.map((earlier) => earlier.size))
         const added = Math.min(
           Math.max(0, desired - before!.size),
-          listServers(old, 'spare').length,
+          listServers(old, 'spare').length +
+            listServers(old, 'draining').filter((server) => server in utilisations).length,
         )
         const expected = before!.size + added - Math.max(0, serving.length - kept)
         if (size !== expected)

@@ -12,6 +12,7 @@ import {
 import { impossible, type Model } from '../../simulator/checkers/linearizability/model.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { equal } from '../../simulator/data/equal.ts'
+import { setField } from '../../simulator/data/kind.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Wait } from '../../simulator/node/context.ts'
 import { defineProgram } from '../../simulator/node/define-node.ts'
@@ -42,6 +43,7 @@ type Ctx = RoutingCtx<RangeBankOptions>
 
 const definition = defineProgram<Router, RangesMessage, RangeBankOptions>('range-bank', {
   client: true,
+  steady: true,
   initial: ({ driver }) => createRouter(driver),
   operations(options, random, { self }) {
     const workload = bankWorkload(Object.keys(options.accounts))
@@ -125,7 +127,7 @@ function* prepareAll(
       return null
     }
     // A yes vote holds the key's value, if it has been written.
-    balances[key] = vote[0] ?? ctx.options.accounts[key]!
+    setField(balances, key, vote[0] ?? ctx.options.accounts[key]!)
   }
   return balances
 }

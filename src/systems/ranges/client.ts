@@ -141,6 +141,7 @@ export function updateRoute(
 
 const definition = defineProgram<Router, RangesMessage, RangeClientOptions>('range-client', {
   client: true,
+  steady: true,
   initial: ({ driver }) => createRouter(driver),
   operations(options, random, { self }) {
     const { workload = keyValueWorkload(), operations = 10 } = options

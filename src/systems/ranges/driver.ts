@@ -65,14 +65,22 @@ export interface PlacementDriverOptions {
  */
 export interface PlacementDriver {
   routes: Route[]
-  /**
-   * By range, the last report of its leader. `outdated` counts the reports since then that had a
-   * lower configuration number than its route.
-   */
-  reports: Record<string, Pick<RangeReport, 'keys' | 'requests'> & { outdated?: number }>
+  /** By range, the last report of its leader. */
+  reports: Record<string, ReceivedReport>
   /** The number of the latest move, if moves are numbered. Persistent. */
   lastMove: number | undefined
 }
+
+interface ReceivedReport extends Pick<RangeReport, 'keys' | 'requests' | 'silent'> {
+  /** When this report and the previous one arrived, on the monotonic clock, if any order needs it. */
+  readonly at?: Micros
+  readonly previousAt?: Micros
+  /** The number of later reports that had a lower configuration number than the route. */
+  outdated?: number
+}
+
+/** A range is unavailable if it has missed another range's reporting interval by this much. */
+const reportDelayMax = ms(500)
 
 /**
  * A configuration number is a log index, which can decrease when the leader changes: the entry may
@@ -105,7 +113,7 @@ const definition = defineNode<
     ctx.after(getInterval(ctx), 'look')
   },
   on: {
-    report(state, { route, keys, requests }, ctx) {
+    report(state, { route, keys, requests, silent }, ctx) {
       const rules = selectRules(ctx.options.bug)
       if (!learnRoute(state.routes, route, rules)) {
         if (!state.routes.some(({ id, version }) => id === route.id && version === route.version))
@@ -116,7 +124,13 @@ const definition = defineNode<
         forgetRoute(state.routes, route.id)
         learnRoute(state.routes, route, rules)
       }
-      state.reports[route.id] = { keys, requests }
+      const arrival = { at: ctx.steadyNow, previousAt: state.reports[route.id]?.at ?? 0 }
+      state.reports[route.id] = {
+        keys,
+        requests,
+        ...(silent && { silent }),
+        ...(mayMergeOrBalance(ctx.options) && arrival),
+      }
     },
     locate(state, { key }: RouteRequest, ctx) {
       ctx.reply({ type: 'located', route: findRoute(state.routes, key) ?? null })
@@ -137,6 +151,7 @@ const definition = defineNode<
       if (order !== null) sendOrder(state, order, ctx)
     },
   },
+  steady: ['look', 'draw'],
 })
 
 const stepShape = { type: is.anything, at: is.time({ min: 0 }), key: is.string() }
@@ -174,9 +189,29 @@ export const placementDriver = withParsedOptions(definition, (options: Placement
 
 const getInterval = ({ options }: Ctx): Micros => options.every ?? ms(200)
 
+function mayMergeOrBalance({
+  mergeUpTo,
+  balances,
+  draws,
+  steps = [],
+}: PlacementDriverOptions): boolean {
+  return (
+    mergeUpTo !== undefined || !!balances || !!draws || steps.some(({ type }) => type === 'merge')
+  )
+}
+
+/** The routes of the ranges whose leaders still report. */
+function listAvailableRoutes({ routes, reports }: PlacementDriver): Route[] {
+  const latest = Math.max(...routes.map(({ id }) => reports[id]!.previousAt ?? 0))
+  return routes.filter(({ id }) => (reports[id]!.at ?? 0) >= latest - reportDelayMax)
+}
+
 function sendOrder(state: PlacementDriver, order: DriverOrder, ctx: Ctx): void {
   const leader = state.routes.find(({ id }) => id === order.range)?.leader
   if (!leader) return
+  // A merge freezes its source until the target responds.
+  if (order.type === 'merge' && !listAvailableRoutes(state).some(({ id }) => id === order.into))
+    return
   if (order.type === 'move' && ctx.options.numbered) {
     state.lastMove = (state.lastMove ?? 0) + 1
     ctx.send(leader, { ...order, sequence: state.lastMove })
@@ -230,13 +265,21 @@ function* generateLoadOrders(
   for (const route of routes)
     if (requestCount(route) >= splitFrom && (reports[route.id]?.keys ?? 0) > 1)
       yield { type: 'split', range: route.id, version: route.version }
+  const available = listAvailableRoutes(driver)
   const mergeableIndex = routes.findIndex((route, index) => {
-    const next = routes[index + 1]
-    return next !== undefined && requestCount(route) + requestCount(next) <= mergeUpTo
+    const next = routes[index + 1]!
+    const areAvailable = available.includes(route) && available.includes(next)
+    return areAvailable && requestCount(route) + requestCount(next) <= mergeUpTo
   })
   if (mergeableIndex >= 0)
     yield createMergeOrder(routes[mergeableIndex + 1]!, routes[mergeableIndex]!)
-  const move = balances ? findBalancingOrder(routes, options.stores) : null
+  if (!balances) return
+  // A dead store leads no range, so it would otherwise attract every transfer.
+  const silent = available.flatMap(({ id }) => reports[id]!.silent ?? [])
+  const move = findBalancingOrder(
+    available,
+    options.stores.filter((store) => !silent.includes(store)),
+  )
   if (move !== null) yield move
 }
 

@@ -32,6 +32,8 @@ export interface RangeReport {
   readonly keys: number
   /** Number of requests since the last report. */
   readonly requests: number
+  /** The stores that have stopped responding to this leader, if any. */
+  readonly silent?: readonly NodeId[]
 }
 
 /** A driver command to a range's leader. It is ignored unless the range still has `version`. */

@@ -4,7 +4,7 @@ import { getConfigurationAsOf, getCurrentConfiguration } from '../../protocols/r
 import type { AdministratorResponse } from '../../protocols/raft/messages.ts'
 import type { RaftOptions } from '../../protocols/raft/options.ts'
 import { seedInitialSnapshot } from '../../protocols/raft/snapshots.ts'
-import type { Server } from '../../protocols/raft/state.ts'
+import type { Leader, Server } from '../../protocols/raft/state.ts'
 import { clone } from '../../simulator/data/clone.ts'
 import type { Caller, Context, MessagesByType, NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
@@ -250,18 +250,29 @@ function handleReportTimeout(state: RangeStore, ctx: Ctx): void {
   ctx.after(ctx.options.reportEvery, 'report')
 }
 
+const missedBroadcastsMax = 10
+
 function report(state: RangeStore, id: string, ctx: Ctx): void {
   const group = getLedGroup(state, id)
   if (group === null || getRange(group).isOver) return
   const { data } = getRange(group)
   const requests = state.requests[id] ?? 0
   delete state.requests[id]
+  const silent = findSilentFollowers(group.role as Leader)
   ctx.send(ctx.options.driver, {
     type: 'report',
     route: createRoute(group, ctx.self),
     keys: Object.keys(data).length,
     requests,
+    ...(silent.length > 0 && { silent }),
   })
+}
+
+/** Each check of the quorum clears `isActive`, so a follower must also have missed broadcasts. */
+function findSilentFollowers({ progress, round }: Leader): NodeId[] {
+  return progress
+    .filter((follower) => !follower.isActive && round - follower.round > missedBroadcastsMax)
+    .map(({ server }) => server)
 }
 
 function createRoute(group: Server, leader: NodeId): Route {

@@ -8,20 +8,26 @@ import type { Ctx, SearchRoot } from './state.ts'
 
 const sampleSize = 200
 
-/**
- * Samples a shard latency, and recomputes the hedging delay from each full sample. Hedging only
- * shortens responses that are already past the percentile, so it does not bias the estimate.
+/** Samples the latency of a shard's response, and recomputes the hedging delay from each full sample.
+ * Hedging only shortens responses that are already past the percentile, so it does not bias the
+ * estimate. But a hedge's response includes the delay itself, and a dead leaf can put the percentile
+ * among those. The delay would then grow with every sample, so unhedged responses bound it.
  */
 export function recordLatency(
   state: SearchRoot,
   latency: Micros,
+  hasHedgeWon: boolean,
   { options: { hedge } }: Ctx,
 ): void {
-  if (hedge === null || hedge.after !== null || state.latencies.push(latency) < sampleSize) return
+  if (hedge === null || hedge.after !== null) return
+  if (!hasHedgeWon) state.slowestUnhedged = Math.max(state.slowestUnhedged ?? 0, latency)
+  if (state.latencies.push(latency) < sampleSize) return
   const sorted = state.latencies.sort((a, b) => a - b)
+  const percentile = sorted[Math.floor((hedge.percentile * sampleSize) / 100)]!
   // Add 1 µs, because many responses may take exactly that long.
-  state.hedgeAfter = sorted[Math.floor((hedge.percentile * sampleSize) / 100)]! + 1
+  state.hedgeAfter = Math.min(percentile, state.slowestUnhedged ?? 0) + 1
   state.latencies = []
+  delete state.slowestUnhedged
 }
 
 /**

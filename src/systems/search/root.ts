@@ -28,6 +28,7 @@ export const rootNode = defineNode<SearchRoot, SearchMessage, Settings, Timeout>
     credit: (hedge?.burst ?? 0) * hedgeCost,
     hedgeAfter: hedge?.after ?? null,
     latencies: [],
+
     // Consecutive slow responses per leaf.
     strikes: {},
     probation: {},
@@ -161,7 +162,7 @@ function finishShard(
       ctx,
     )
   }
-  recordLatency(state, ctx.steadyNow - startedAt, ctx)
+  if (winner !== undefined) recordLatency(state, ctx.steadyNow - startedAt, hasHedgeWon, ctx)
   ctx.measure('requests per shard', targets.length)
 }
 

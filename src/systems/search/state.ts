@@ -35,6 +35,8 @@ export interface SearchRoot {
   hedgeAfter: Micros | null
   /** Shard latencies since `hedgeAfter` was last computed. */
   latencies: Micros[]
+  /** The highest of those latencies that a first request achieved. */
+  slowestUnhedged?: Micros
   /** Consecutive slow responses per leaf. */
   readonly strikes: Record<NodeId, number>
   /** The leaves on probation, with the last shadow query sent to each. */

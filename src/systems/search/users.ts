@@ -92,6 +92,7 @@ const users = defineNode<SearchUsers, SearchMessage, ReturnType<typeof parseOpti
   'search-users',
   {
     client: true,
+    steady: ['arrival'],
     initial: () => ({ waiting: {} }),
     boot: (_state, ctx) => ctx.after(ctx.options.arrivals, 'arrival'),
     timeout: {

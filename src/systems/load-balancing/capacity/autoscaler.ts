@@ -169,6 +169,8 @@ export const autoscaler: NodeFactory<Autoscaler, AutoscalerOptions> = withParsed
         ctx.broadcast({ type: 'getUsage', round: ++state.lastId }, [
           ...listServers(state, 'serving'),
           ...listServers(state, 'starting'),
+          // Without spare servers, growth needs those that a dead balancer keeps from being removed.
+          ...(listServers(state, 'spare').length === 0 ? listServers(state, 'draining') : []),
         ])
         ctx.after(Math.ceil(ctx.options.every / 10), 'decide')
         ctx.after(ctx.options.every, 'ask')
@@ -191,6 +193,12 @@ function decide(state: Autoscaler, ctx: Ctx): void {
   )
   for (const server of starting)
     if (server in state.utilisations) setPhase(state, server, 'serving')
+  for (const server of listServers(state, 'draining'))
+    if (state.size < recommended && server in state.utilisations) {
+      setPhase(state, server, 'serving')
+      state.size++
+      ctx.note('a draining server returns to service')
+    }
   for (const server of listServers(state, 'spare').slice(
     0,
     Math.max(0, recommended - state.size),

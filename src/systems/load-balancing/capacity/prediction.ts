@@ -46,6 +46,7 @@ export const prediction: NodeFactory<object, PredictionOptions> = withParsedOpti
     'prediction',
     {
       client: true,
+      steady: ['predict'],
       initial: () => ({}),
       boot: (_state, ctx) => ctx.after(ctx.options.at, 'predict'),
       timeout: {
