@@ -55,7 +55,8 @@ type QuorumMessage =
  */
 type ControlMessage =
   | { readonly type: 'registerBroker'; readonly incarnation: number }
-  | { readonly type: 'brokerHeartbeat'; readonly brokerEpoch: number }
+  /** `wantsFence`: the broker no longer receives metadata, so its session should end. */
+  | { readonly type: 'brokerHeartbeat'; readonly brokerEpoch: number; readonly wantsFence?: true }
   | { readonly type: 'createPartition'; readonly partition: string }
   | {
       readonly type: 'alterPartition'

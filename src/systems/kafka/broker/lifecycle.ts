@@ -24,12 +24,19 @@ import {
 } from './state.ts'
 
 /** Sends a heartbeat, or a registration until the metadata shows this incarnation. */
-export function sendHeartbeat({ image, incarnation, controller }: KafkaBroker, ctx: Ctx): void {
+export function sendHeartbeat(
+  { image, incarnation, controller, wantsFence }: KafkaBroker,
+  ctx: Ctx,
+): void {
   const registration = image.brokers[ctx.self]
   ctx.send(
     controller,
     registration?.incarnation === incarnation
-      ? { type: 'brokerHeartbeat', brokerEpoch: registration.brokerEpoch }
+      ? {
+          type: 'brokerHeartbeat',
+          brokerEpoch: registration.brokerEpoch,
+          ...(wantsFence && { wantsFence }),
+        }
       : { type: 'registerBroker', incarnation },
   )
   ctx.after(ctx.options.heartbeatInterval, 'heartbeat')
@@ -71,6 +78,8 @@ export function handleMetadataFetched(
 ): void {
   if (offset !== broker.metadataOffset || ctx.from !== broker.controller) return
   broker.metadataOffset += entries.length
+  delete broker.wantsFence
+  ctx.after(2 * ctx.options.sessionTimeout, 'noMetadata')
   fetchMetadata(broker, ctx)
   if (entries.length === 0) return
   const { image } = broker

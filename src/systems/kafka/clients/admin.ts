@@ -1,5 +1,5 @@
 import { formatValue } from '../../../simulator/data/format.ts'
-import { type Micros, ms } from '../../../simulator/kernel/time.ts'
+import { type Micros, ms, seconds } from '../../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../../simulator/node/context.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import type { NodeFactory } from '../../../simulator/node/definition.ts'
@@ -35,10 +35,16 @@ export interface KafkaAdmin {
   done: number
 }
 
-const admin = defineNode<KafkaAdmin, Message, KafkaAdminOptions, 'command'>('kafka-admin', {
+type Timeout = 'command' | 'giveUp'
+
+/** How long a change of leader may hold up later commands. Its broker may never return. */
+const leaderChangeTimeout = seconds(30)
+
+const admin = defineNode<KafkaAdmin, Message, KafkaAdminOptions, Timeout>('kafka-admin', {
   client: true,
   initial: () => ({ done: 0 }),
   persistent: ['done'],
+  steady: ['command', 'giveUp'],
   boot: scheduleNextCommand,
   on: {
     // The controller has accepted a command.
@@ -63,6 +69,11 @@ const admin = defineNode<KafkaAdmin, Message, KafkaAdminOptions, 'command'>('kaf
       ctx.broadcast(createRequest(done, ctx.options), findClusterNodes(/^c\d+$/, ctx))
       ctx.after(ms(500), 'command')
     },
+    giveUp(state, ctx) {
+      ctx.note('an operator gives up a change of leader')
+      state.done++
+      scheduleNextCommand(state, ctx)
+    },
   },
 })
 
@@ -73,11 +84,16 @@ function createRequest(command: number, { commands }: KafkaAdminOptions): Messag
 
 function scheduleNextCommand(
   { done }: KafkaAdmin,
-  ctx: Context<Message, KafkaAdminOptions, 'command'>,
+  ctx: Context<Message, KafkaAdminOptions, Timeout>,
 ): void {
-  const next = ctx.options.commands[done]
-  if (next === undefined) ctx.cancel('command')
-  else ctx.after(Math.max(0, next.at - ctx.now), 'command')
+  const [next, afterNext] = ctx.options.commands.slice(done)
+  ctx.cancel('command')
+  ctx.cancel('giveUp')
+  if (next === undefined) return
+  const delay = Math.max(0, next.at - ctx.now)
+  ctx.after(delay, 'command')
+  if (next.leader !== undefined && afterNext !== undefined)
+    ctx.after(Math.max(delay + leaderChangeTimeout, afterNext.at - ctx.now), 'giveUp')
 }
 
 /** An operator that reassigns partitions and changes their leaders. */

@@ -79,7 +79,8 @@ export function defineClient<
       state.brokers = findClusterNodes(/^b\d+$/, ctx)
       // Start at a random id, so that a response from before a crash cannot match a new call.
       state.correlation = ctx.random.int(0, 1_000_000_000)
-      ctx.after(Math.max(0, (ctx.options.startAt ?? 0) - ctx.now), 'start')
+      const { startAt = ctx.now } = ctx.options
+      ctx.after(Math.max(0, startAt - ctx.now), 'start')
     },
     on: {
       ...Object.fromEntries(responseTypes.map((type) => [type, response])),
@@ -95,7 +96,7 @@ export function defineClient<
       ...parts.timeout,
     },
     // These timers run on the monotonic clock.
-    steady: ['call', ...Object.keys(parts.timeout ?? {})],
+    steady: ['start', 'call', ...Object.keys(parts.timeout ?? {})],
   })
   const factory = (options: Options) => ({ kind, definition, options: settings(options) })
   return Object.assign(factory, { kind, definition }) as NodeFactory<State, Options>

@@ -97,6 +97,8 @@ type Settings = Omit<KafkaProducerOptions, keyof SenderSettings> & SenderSetting
  * result.
  */
 interface SendContext {
+  /** For the latency metric, on the monotonic clock. */
+  readonly sentAt?: Micros
   readonly operation: number
   readonly caller: Caller | null
 }
@@ -259,12 +261,15 @@ function send(
   caller: Caller | null,
   ctx: Ctx<Settings>,
 ): void {
-  const { topic, linger = 0, batchSize } = ctx.options
+  const { topic, linger = 0, batchSize, measure } = ctx.options
   const partition = choosePartition(state, topic, key, ctx)
   const { waiting } = getQueue(state, partition)
   // Records the send in the operation history, in Jepsen's format (`f` is the operation).
   const operation = ctx.invoke({ f: 'send', value: [['send', partition, value]] })
-  const queued = { record: { key, value, timestamp: ctx.now }, tag: { operation, caller } }
+  const queued = {
+    record: { key, value, timestamp: ctx.now },
+    tag: { operation, caller, ...(measure !== undefined && { sentAt: ctx.steadyNow }) },
+  }
   state.unsettled++
   if (waiting.length >= bufferSize)
     reportResults(
@@ -304,6 +309,6 @@ function reportResults(
     state.acknowledged++
     if (offset !== null) ctx.complete(tag.operation, [['send', partition, [offset, record.value]]])
     if (tag.caller !== null) ctx.replyTo(tag.caller, { type: 'sent', partition, offset })
-    if (measure !== undefined) ctx.measure(`${measure} latency`, ctx.now - record.timestamp, 'µs')
+    if (measure !== undefined) ctx.measure(`${measure} latency`, ctx.steadyNow - tag.sentAt!, 'µs')
   }
 }

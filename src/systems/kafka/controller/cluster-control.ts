@@ -140,12 +140,12 @@ export function registerBroker(
 export function handleBrokerHeartbeat(
   state: KafkaController,
   active: ActiveController,
-  { brokerEpoch }: Messages['brokerHeartbeat'],
+  { brokerEpoch, wantsFence }: Messages['brokerHeartbeat'],
   ctx: Ctx,
 ): void {
   const { from } = ctx
   const registered = active.image.brokers[from]
-  if (registered?.brokerEpoch !== brokerEpoch) return
+  if (registered?.brokerEpoch !== brokerEpoch || wantsFence) return
   ctx.after(ctx.options.sessionTimeout, 'session', from)
   if (!registered.isFenced) return
   changeBroker(

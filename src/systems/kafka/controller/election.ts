@@ -47,12 +47,17 @@ export function observeEpoch(
   sendFetch(state, ctx)
 }
 
+const unansweredElectionsMax = 3
+
 export function campaign(state: KafkaController, ctx: Ctx): void {
   const { electionTimeout } = ctx.options
   const retries = state.role.type === 'candidate' ? state.role.retries + 1 : 1
-  state.epoch++
+  // A candidate that can send but not receive would depose every leader with its rising epochs, so
+  // it asks again in the same epoch until a voter responds.
+  if (state.role.type !== 'candidate' || !state.role.needsResponse) state.epoch++
   state.votedFor = ctx.self
   state.role = { type: 'candidate', votes: [], retries }
+  if (retries >= unansweredElectionsMax) state.role.needsResponse = true
   ctx.broadcast({ type: 'vote', epoch: state.epoch, end: getEndPosition(state.log) })
   const backoffSteps = ctx.random.int(0, (1 << Math.min(retries, 20)) - 1)
   resetElectionTimer(ctx, Math.min(Math.ceil(electionTimeout / 10) * backoffSteps, electionTimeout))
@@ -89,6 +94,7 @@ export function handleVoteResponse(
   ctx: Ctx,
 ): void {
   observeEpoch(state, epoch, null, ctx)
+  if (state.role.type === 'candidate') delete state.role.needsResponse
   if (isGranted && epoch === state.epoch) recordVote(state, ctx.from, ctx)
 }
 

@@ -41,7 +41,13 @@ export interface KafkaController {
    */
   role:
     | { readonly type: 'unattached' }
-    | { readonly type: 'candidate'; readonly votes: NodeId[]; readonly retries: number }
+    /** `needsResponse`: it begins no further epoch until a voter responds. */
+    | {
+        readonly type: 'candidate'
+        readonly votes: NodeId[]
+        readonly retries: number
+        needsResponse?: true
+      }
     | { readonly type: 'follower'; readonly leader: NodeId; serial: number }
     | ActiveController
 }
