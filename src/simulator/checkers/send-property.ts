@@ -1,3 +1,4 @@
+import type { Micros } from '../kernel/time.ts'
 import type { AnyMessage, NodeKind } from '../node/context.ts'
 import type { Send } from '../node/effects.ts'
 import {
@@ -20,7 +21,7 @@ export interface SendChecks<Message extends AnyMessage> {
   /** Called, before `onSend`, for each message from or to a node of any of the property's kinds. */
   onMessage?(send: Send<Message>): Answer | null
   /** Called when a node of the subject kind has run, crashed or started. */
-  onChange?(node: NodeView): Answer | null
+  onChange?(node: NodeView, now: Micros): Answer | null
 }
 
 /**
@@ -62,8 +63,10 @@ export function createSendProperty<Message extends AnyMessage>(
           return report(onMessage?.(send)) ?? report(sender && onSend?.(send, sender))
         },
         ...(onChange && {
-          changed: (node: NodeView) =>
-            (node as WatchedNodes[number]).kind === kindNames[0] ? report(onChange(node)) : null,
+          changed: (node: NodeView, now: Micros) =>
+            (node as WatchedNodes[number]).kind === kindNames[0]
+              ? report(onChange(node, now))
+              : null,
         }),
         exercised: () => checkCount,
       }

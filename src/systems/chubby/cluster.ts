@@ -4,6 +4,7 @@ import { cluster } from '../../simulator/node/define-node.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { chubby } from './chubby.ts'
 import { clientInvariants } from './invariants/clients.ts'
+import { mastersHonourLeases } from './invariants/leases.ts'
 import { locksAreConsistent } from './invariants/locks.ts'
 import { masterInvariants } from './invariants/master.ts'
 import { type ChubbyClientOptions, type ChubbyOptions, cellShape } from './options.ts'
@@ -41,6 +42,7 @@ export function chubbyCluster(
       failoverIsAcknowledgedFirst,
       ...clientInvariants,
       ...masterInvariants,
+      mastersHonourLeases,
       locksAreConsistent,
       ...multiPaxosInvariants(count),
     ],

@@ -5,10 +5,12 @@ import { getDatabase } from '../../../src/systems/chubby/chubby.ts'
 import type { ChubbyClient } from '../../../src/systems/chubby/client-state.ts'
 import type { FileNode } from '../../../src/systems/chubby/database.ts'
 import { clientInvariants } from '../../../src/systems/chubby/invariants/clients.ts'
+import { mastersHonourLeases } from '../../../src/systems/chubby/invariants/leases.ts'
 import { locksAreConsistent } from '../../../src/systems/chubby/invariants/locks.ts'
 import { masterInvariants } from '../../../src/systems/chubby/invariants/master.ts'
 import { createMaster } from '../../../src/systems/chubby/mastership.ts'
 import type { ChubbyReplica, FileUsage, Master } from '../../../src/systems/chubby/state.ts'
+import { importScenario } from '../../released/scenario-hashes.ts'
 import { listViolated } from '../corrupted-state.ts'
 import { runUsers } from '../scripted-user.ts'
 
@@ -129,3 +131,15 @@ it("'a master serves' fails without a majority", () => {
   })
   expect(simulate(halted, { seed: 1 }).violations).toMatchObject([{ property: 'a master serves' }])
 })
+
+it.for(['answers-after-its-lease', 'shortens-leases'])(
+  "'masters honour leases' fails with the bug %s",
+  { tags: 'long' },
+  async (bug) => {
+    const planted = await importScenario(`chubby/bugs/${bug}`)
+    const watched = { ...planted, holds: [mastersHonourLeases], violates: [] }
+    expect(
+      [1, 2, 3, 4, 5, 6].some((seed) => simulate(watched, { seed }).violations.length > 0),
+    ).toBe(true)
+  },
+)
