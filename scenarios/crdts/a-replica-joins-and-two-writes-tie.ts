@@ -83,7 +83,6 @@ export default scenario({
     bob: user({ replica: 'n2' }),
   },
   network: { latency: constant(ms(1)) },
-  // A node learns of new peers when it starts.
   faults: [at(ms(100), addNode('n2')), at(ms(150), crash('n1', { lasts: ms(10) }))],
   healAt: ms(750),
   until: ms(900),

@@ -112,9 +112,11 @@ export const memcached: NodeFactory<Memcached, MemcachedOptions> = withParsedOpt
           store(state, key, version, ctx)
         else ctx.note('a set is refused')
       },
-      add(state, { id, key, version }, ctx) {
+      add(state, { id, key, version, token }, ctx) {
         const isHeldOff = ctx.steadyNow < (getField(state.heldOffUntil, key) ?? ctx.steadyNow)
+        // The hold-off covers the warm cluster's lag, and the token an add that is late itself.
         const isAdded =
+          (token === undefined || getField(state.leases, key)?.token === token) &&
           getUnexpiredItem(state, key, ctx)?.isDeleted !== false &&
           ctx.options.rules.acceptsAdd(isHeldOff)
         if (isAdded) store(state, key, version, ctx)

@@ -32,8 +32,17 @@ export type CachingMessage =
   /** Another client holds the lease; `stale` is the recently deleted version, if any. */
   | { type: 'wait'; id: number; stale: number | null; isMarked: boolean }
   | { type: 'set'; key: string; version: number; token: number }
-  /** Stores a value copied from another cluster's cache, unless the key has one. */
-  | { type: 'add'; id: number; key: string; version: number }
+  /**
+   * Stores a value copied from another cluster's cache, unless the key has one or the lease `token`
+   * has been revoked.
+   */
+  | {
+      readonly type: 'add'
+      readonly id: number
+      readonly key: string
+      readonly version: number
+      readonly token?: number
+    }
   | { type: 'added'; id: number; version: number }
   | { type: 'notAdded'; id: number }
   | { type: 'delete'; id: number; key: string }

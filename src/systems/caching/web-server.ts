@@ -85,7 +85,7 @@ export const webServer: NodeFactory<WebServer, WebServerOptions> = withParsedOpt
     }),
     persistent: ['boots'],
     // Timers that follow the monotonic clock.
-    steady: ['read', 'write'],
+    steady: ['arrival', 'read', 'write'],
     boot(state, ctx) {
       // Increments `boots`, and moves `lastId` past all ids of earlier incarnations.
       startRequestIdRange(state)
@@ -104,6 +104,7 @@ export const webServer: NodeFactory<WebServer, WebServerOptions> = withParsedOpt
             id: beginReadStep(state, read, 'warm', ctx),
             key: read.key,
             version,
+            token: read.token!,
           })
       }),
       lease: createReadHandler((state, read, { token, isMarked }, ctx) => {

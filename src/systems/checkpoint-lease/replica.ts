@@ -70,18 +70,23 @@ const log = part('log', raft, {
  * has enough time left.
  */
 function executeLeases(state: CheckpointingReplica, { role, replica }: Server, ctx: Ctx): void {
-  const { takes } = ctx.options
+  const { takes, raft } = ctx.options
   const isLeader = role.type === 'leader'
   if (isLeader && state.isTaking) {
     ctx.note('a new leader gives up its checkpoint')
     state.isTaking = false
     ctx.cancel('finish')
   }
-  for (const { number, holder, until } of replica.machine as Lease[]) {
+  for (const { number, holder, since, until } of replica.machine as Lease[]) {
     if (state.isTaking || number <= Math.max(state.executed, state.checkpointed)) continue
     state.executed = number
     state.isTaking = holder === ctx.self && !isLeader && ctx.now + takes < until
     if (state.isTaking) ctx.after(takes, 'finish')
+    // The holder learns of the commit from the leader's next message. If a heartbeat might come too
+    // late, a read makes the leader send one now. `ctx.now - since` bounds that message's delay.
+    const slack = until - takes - ctx.now
+    if (isLeader && slack > 0 && slack <= (raft.heartbeat ?? ms(50)) + ctx.now - since)
+      log.ask(state, ctx, { type: 'query', command: null })
   }
 }
 
@@ -114,6 +119,7 @@ const definition = defineNode<CheckpointingReplica, Message, Settings, 'grant' |
     initial: () => ({ checkpointed: 0, executed: 0, isTaking: false }),
     persistent: ['checkpointed'],
     parts: [log],
+    steady: ['grant', 'finish'],
     boot: (_state, ctx) => ctx.after(grantInterval, 'grant'),
     on: {
       checkpointed(state, { number }) {

@@ -132,10 +132,18 @@ export const everyAdditionCounts: Property = eventuallyAlways(
     const pendingIncrements = sum(open.filter(({ value }) => value > 0))
     const { value } = pnCounter()
     const counted = replica.map(({ data }) => value(data as never))
+    // Fractions are summed in another order here, which rounds differently.
+    const values = [
+      ...client.flatMap(({ acknowledged }) => acknowledged as Addition[]),
+      ...open,
+    ].map((update) => update.value)
+    const slack = values.every(Number.isInteger)
+      ? 0
+      : values.length * Number.EPSILON * values.reduce((total, each) => total + Math.abs(each), 0)
     const isInRange = counted.every(
       (total) =>
-        total >= acknowledgedSum + pendingDecrements &&
-        total <= acknowledgedSum + pendingIncrements,
+        total >= acknowledgedSum + pendingDecrements - slack &&
+        total <= acknowledgedSum + pendingIncrements + slack,
     )
     return (
       isInRange ||

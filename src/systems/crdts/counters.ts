@@ -1,6 +1,11 @@
 import type { NodeId } from '../../simulator/node/context.ts'
 import * as is from '../../simulator/options/checks.ts'
-import { createSpecification, type ReplicatedType, type Tally } from './replicated-type.ts'
+import {
+  createSpecification,
+  getSequenceNumber,
+  type ReplicatedType,
+  type Tally,
+} from './replicated-type.ts'
 import { rules as defaultRules, type Rules } from './rules.ts'
 
 /** Each replica's contribution to a counter. */
@@ -68,15 +73,26 @@ function mergeCounts(own: Counts, other: Counts, { mergeCount }: Rules): Counts 
   return merged
 }
 
+/** Sums in the order of the replicas' names, because the rounding of fractions depends on the order. */
 function sumCounts(counts: Counts): number {
-  return Object.values(counts).reduce((sum, count) => sum + count, 0)
+  return Object.keys(counts)
+    .sort()
+    .reduce((sum, replica) => sum + counts[replica]!, 0)
 }
 
-/** The specification, evaluated incrementally: the sum of all updates so far. */
+/**
+ * The specification, evaluated incrementally: the sum of all updates so far. Fractions are rounded
+ * as in the counter: each replica's increments and decrements are summed in its own order.
+ */
 function createSumTally(): Tally<Addition, number> {
-  let sum = 0
+  const up: Record<NodeId, number> = {}
+  const down: Record<NodeId, number> = {}
   return (newUpdates) => {
-    for (const { update } of newUpdates) sum += update.value
-    return sum
+    const inOrder = newUpdates.toSorted((a, b) => getSequenceNumber(a) - getSequenceNumber(b))
+    for (const { replica, update } of inOrder) {
+      const counts = update.value >= 0 ? up : down
+      counts[replica] = (counts[replica] ?? 0) + Math.abs(update.value)
+    }
+    return sumCounts(up) - sumCounts(down)
   }
 }

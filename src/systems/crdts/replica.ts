@@ -132,13 +132,14 @@ const replica = defineNode<CrdtReplica, CrdtMessage, Settings, 'gossip'>('crdt-r
       const { deltas, gossipEvery } = ctx.options
       const { data, known, fresh: pendingDelta, told: lastSentDelta } = state
       const knows = getVersionVector(state)
-      if (ctx.peers.length === 0) {
+      const peers = listPeers(state, ctx)
+      if (peers.length === 0) {
         // As after a crash, skipping a number makes a later peer wait for a full state.
         if (pendingDelta !== null) state.told++
         state.fresh = null
       } else if (!deltas || ctx.random.chance(1, fullStateOneIn)) {
         // With a single peer, avoid randomness so that the scenario can be model-checked.
-        const peer = ctx.peers.length === 1 ? ctx.peers[0]! : ctx.randomPeer()
+        const peer = peers.length === 1 ? peers[0]! : ctx.random.pick(peers)
         ctx.send(peer, {
           type: 'gossip',
           data,
@@ -149,14 +150,17 @@ const replica = defineNode<CrdtReplica, CrdtMessage, Settings, 'gossip'>('crdt-r
         })
       } else if (pendingDelta !== null) {
         const newUpdates = pendingDelta.ids.map((id) => known[id]!)
-        ctx.broadcast({
-          type: 'gossip',
-          data: pendingDelta.data,
-          known: newUpdates,
-          knows,
-          since: lastSentDelta,
-          upTo: lastSentDelta + 1,
-        })
+        ctx.broadcast(
+          {
+            type: 'gossip',
+            data: pendingDelta.data,
+            known: newUpdates,
+            knows,
+            since: lastSentDelta,
+            upTo: lastSentDelta + 1,
+          },
+          peers,
+        )
         state.told++
         state.fresh = null
       }
@@ -188,6 +192,11 @@ export const crdtReplica: NodeFactory<CrdtReplica, CrdtOptions> = withParsedOpti
 function resolveCrdtOptions(options: CrdtOptions): Settings {
   const { data, gossipEvery = ms(50), deltas = true, bug } = checkOptions(options, 'crdtReplica()')
   return { data, gossipEvery, deltas, rules: selectRules(bug) }
+}
+
+/** The replicas that existed when this one started, and those that have gossiped to it since. */
+function listPeers({ othersKnow }: CrdtReplica, { peers }: Ctx): readonly NodeId[] {
+  return [...new Set([...peers, ...Object.keys(othersKnow)])]
 }
 
 function getDataType({ options: { data, rules } }: Ctx): AnyReplicatedType {

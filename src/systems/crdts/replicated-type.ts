@@ -68,6 +68,6 @@ function hasSeen({ saw }: KnownUpdate, earlier: KnownUpdate): boolean {
 }
 
 /** How many updates its author had made before this one. */
-function getSequenceNumber({ saw, replica }: KnownUpdate): number {
+export function getSequenceNumber({ saw, replica }: KnownUpdate): number {
   return saw[replica] ?? 0
 }
