@@ -56,6 +56,8 @@ export interface ResourceManager {
   /** The duration of each finished job, in µs. */
   readonly took: Record<string, Micros>
   jobsLeft: number
+  /** The time on the monotonic clock from which submission times count. Persistent. */
+  origin: Micros | null
 }
 
 type Settings = SchedulerSettings & {
@@ -78,7 +80,8 @@ const master = createMaster<ResourceManager, Context<SchedulingMessage, Settings
   reported(state, attempt, _report, ctx) {
     if (!completeAttempt(state.scheduler, attempt, ctx)) return
     closeSet(state.scheduler, attempt.set, ctx)
-    const jobDuration = ctx.now - getSubmitTime(ctx.options.jobs[attempt.job]!)
+    const jobDuration =
+      ctx.steadyNow - state.origin! - getSubmitTime(ctx.options.jobs[attempt.job]!)
     state.took[attempt.set] = jobDuration
     state.jobsLeft--
     if (ctx.options.measured) ctx.measure('job time', jobDuration, 'µs')
@@ -86,14 +89,24 @@ const master = createMaster<ResourceManager, Context<SchedulingMessage, Settings
 })
 
 const node = defineNode<ResourceManager, SchedulingMessage, Settings, Timeout>('resource-manager', {
-  initial: ({ jobs }) => ({ scheduler: createScheduler(), took: {}, jobsLeft: jobs.length }),
-  persistent: ['took', 'jobsLeft'],
+  initial: ({ jobs }) => ({
+    scheduler: createScheduler(),
+    took: {},
+    jobsLeft: jobs.length,
+    origin: null,
+  }),
+  persistent: ['took', 'jobsLeft', 'origin'],
   // The timers that follow the monotonic clock.
-  steady: schedulerTimeouts,
+  steady: [...schedulerTimeouts, 'submit'],
   boot(state, ctx) {
+    state.origin ??= ctx.steadyNow - ctx.now
     for (const [index, job] of ctx.options.jobs.entries())
       if (!(job.name in state.took))
-        ctx.after(Math.max(0, getSubmitTime(job) - ctx.now), 'submit', String(index))
+        ctx.after(
+          Math.max(0, state.origin + getSubmitTime(job) - ctx.steadyNow),
+          'submit',
+          String(index),
+        )
   },
   on: master.on,
   timeout: {

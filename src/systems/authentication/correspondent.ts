@@ -77,6 +77,7 @@ const node = defineNode<
     log: [],
   }),
   persistent: ['endpoint', 'letters'],
+  steady: ['write'],
   boot({ endpoint }, ctx) {
     // Only a planted bug discards the replay windows at a restart.
     if (!ctx.options.rules.keepsWindows()) endpoint.inbound = {}

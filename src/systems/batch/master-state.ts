@@ -44,6 +44,8 @@ export interface BatchMaster<Result = unknown> {
   readonly jobCount: number
   /** Whether the master has booted before; distinguishes a restart from the first start. */
   hasRun: boolean
+  /** The first start on the monotonic clock, from which submission times count. Persistent. */
+  startedAt: Micros
   /**
    * Pending searches for input splits, by job: the splits by input and file, and the number of
    * outstanding responses.
@@ -66,6 +68,7 @@ export function createBatchMaster<Result>({ jobs }: BatchSettings): BatchMaster<
     outcomes: [],
     jobCount: jobs.length,
     hasRun: false,
+    startedAt: 0,
     searches: {},
     outputs: {},
     serial: 0,
@@ -74,6 +77,7 @@ export function createBatchMaster<Result>({ jobs }: BatchSettings): BatchMaster<
 
 /** After a crash the master aborts all unfinished jobs, as in the MapReduce paper. */
 export function bootMaster(state: BatchMaster, ctx: MasterContext): void {
+  if (!state.hasRun) state.startedAt = ctx.steadyNow
   const ended = new Set(state.outcomes.map(({ job }) => job))
   for (const [job, submission] of ctx.options.jobs.entries())
     if (!state.hasRun) ctx.after(getSubmitTime(submission), 'submit', String(job))
@@ -89,7 +93,7 @@ export function recordOutcome<Result>(
   ctx: MasterContext,
 ): void {
   const submission = ctx.options.jobs[job]!
-  const took = Math.max(0, ctx.now - getSubmitTime(submission))
+  const took = Math.max(0, ctx.steadyNow - state.startedAt - getSubmitTime(submission))
   state.outcomes.push({ name: submission.name, job, took, ...outcome })
   // The option `measured` turns metrics on.
   if (outcome.error === null && ctx.options.measured) ctx.measure('job time', took, 'µs')

@@ -81,7 +81,7 @@ export const traffic: NodeFactory<Traffic, TrafficOptions> = withParsedOptions(
     }),
     persistent: ['boots'],
     // Timers that follow the monotonic clock.
-    steady: ['second'],
+    steady: ['arrival', 'second'],
     boot(state, ctx) {
       // Increments `boots`, and moves `lastId` past all ids of earlier incarnations.
       startRequestIdRange(state)

@@ -206,7 +206,7 @@ export const masterNode = defineNode<MapReduceMaster, BatchMessage, MapReduceSet
     // MapReduce does not survive a master crash, so mark it as a client, which fault generators
     // skip.
     client: true,
-    persistent: ['outcomes', 'hasRun'],
+    persistent: ['outcomes', 'hasRun', 'startedAt'],
     // Persistent fields that grow long, so their writes are tracked incrementally.
     logs: ['outcomes'],
     parts: [masterDfs],

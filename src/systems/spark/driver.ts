@@ -154,7 +154,7 @@ export const driverNode = defineNode<SparkDriver, BatchMessage, SparkSettings, T
     // An application does not survive a driver crash, so mark it as a client, which fault
     // generators skip.
     client: true,
-    persistent: ['outcomes', 'hasRun'],
+    persistent: ['outcomes', 'hasRun', 'startedAt'],
     // Persistent fields that grow long, so their writes are tracked incrementally.
     logs: ['outcomes'],
     parts: [masterDfs],

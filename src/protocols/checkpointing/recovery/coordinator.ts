@@ -63,6 +63,7 @@ const coordinator = defineNode<
     }
   },
   persistent: ['hasStarted', 'epoch', 'line', 'checkpoint'],
+  steady: ['repeat', 'checkpoint'],
   boot(state, ctx) {
     // The crash may have interrupted a recovery.
     if (state.hasStarted) startRecovery(state, ctx)

@@ -66,6 +66,7 @@ const definition = defineNode<Recoverable, RecoveryMessage, RecoverableOptions, 
     persistent: ['epoch', 'returned', 'checkpoints', 'log'],
     // The fields that can grow long, whose writes are tracked entry by entry.
     logs: ['checkpoints', 'log'],
+    steady: ['act', 'checkpoint', 'repeat'],
     boot(state, ctx) {
       const { logging, checkpoints = 'uncoordinated' } = ctx.options
       const latest = state.checkpoints.at(-1)

@@ -76,6 +76,7 @@ const definition = defineNode<
       collect(ctx.from, localRecord, state, ctx)
     },
   },
+  steady: ['act', 'snapshot'],
 })
 
 const checkOptions = is.options<SnapshotOptions>(
