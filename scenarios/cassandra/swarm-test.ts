@@ -42,6 +42,7 @@ import {
   nodetool,
   quorumReadsSeeQuorumWrites,
 } from 'lightcone/cassandra'
+import { permanentFaultsAmong } from '../replicas/group-faults.ts'
 
 /** No write may arrive later than this. */
 const gcGrace = seconds(3)
@@ -209,6 +210,13 @@ function checkReplicas(servers: readonly CassandraNode[], count: number): true |
   return true
 }
 
+/** A client leaves a coordinator that cannot reach a quorum, so only some of its reads fail. */
+const lateReadsSucceed = traceProperty('a read succeeds after the faults have ended', {
+  memory: () => ({}),
+  atEnd: (_memory, { history }) =>
+    history.some(({ invokedAt, output }) => invokedAt! > seconds(4) && output !== undefined),
+})
+
 export default scenario(
   {
     /** A planted bug, to measure how soon it is found. */
@@ -229,9 +237,18 @@ export default scenario(
     lossPercent: 0,
     nemesis: 'chaos',
     slowStep: 'none',
+    /** Adds faults that never end, to one node, with three replicas and a fixed ring. */
+    liveness: false,
   },
   (parameters) => {
-    const { level, replication, ringChange, changeAtMs, keys, thinkMs, nemesis } = parameters
+    const { changeAtMs, keys, thinkMs, nemesis, liveness } = parameters
+    const { level, replication, ringChange } = liveness
+      ? {
+          level: parameters.level === 'serial' ? 'serial' : 'quorum',
+          replication: 3,
+          ringChange: 'none',
+        }
+      : parameters
     const { serial = false, reads } = levels[level]!
     const hasSites = level === 'local quorum' || level === 'each quorum'
     const planted = parameters.bug === '' ? {} : { bug: parameters.bug as CassandraBug }
@@ -298,6 +315,7 @@ export default scenario(
         nemesis: ['chaos', 'chaos', 'partitions', 'crashes', 'late messages', 'outage'],
         slowStep: ['none', 'none', 'write', 'commit', 'commit', 'prepare', 'reply'],
       },
+      guidedSwarm: { liveness: [false, true] },
       nodes: {
         ...store.nodes,
         ...(joins && { joiner: later(cassandra({ ...options, bootstrap: true })) }),
@@ -366,6 +384,10 @@ export default scenario(
         ...(parameters.clientCrashes
           ? [crashes({ nodes: ['c1', 'app'], every: seconds(1), downFor: [ms(10), ms(200)] })]
           : []),
+        // Timestamps decide which write wins, so clocks must not jump.
+        ...(liveness
+          ? [permanentFaultsAmong(store.servers, { atMost: 1, kinds: ['crash', 'partition'] })]
+          : []),
       ],
       // An outage lasts until its first hints have expired.
       healAt: nemesis === 'outage' ? ms(3_800) : ms(2_500),
@@ -373,7 +395,7 @@ export default scenario(
       until: seconds(10),
       holds: [
         ...store.safety,
-        ...store.liveness,
+
         quorumReadsSeeQuorumWrites,
         deletedDataStaysDeleted,
         ...(isAtomic ? [monotonicQuorumReads, linearizable(casRegisterModel())] : []),
@@ -385,9 +407,15 @@ export default scenario(
           app,
           ([state]) => state!.pendingCount === 0,
         ),
-        eventuallyAlways('replicas converge', cassandra, (states) =>
-          checkReplicas(states, replication + west.length),
-        ),
+        lateReadsSucceed,
+        ...(liveness
+          ? []
+          : [
+              ...store.liveness,
+              eventuallyAlways('replicas converge', cassandra, (states) =>
+                checkReplicas(states, replication + west.length),
+              ),
+            ]),
       ],
       reaches: [
         sometimes('a read repairs a replica'),

@@ -10,6 +10,7 @@ import {
   uniform,
 } from 'lightcone'
 import { type CheckpointLeaseBug, checkpointLeaseCluster } from 'lightcone/checkpoint-lease'
+import { permanentFaultsAmong } from '../replicas/group-faults.ts'
 
 export default scenario(
   {
@@ -21,10 +22,12 @@ export default scenario(
     spareMs: 400,
     diskMs: 0,
     lossPercent: 0,
+    /** Crashes a minority of the replicas for good. */
+    liveness: false,
   },
-  ({ bug, size, takesMs, spareMs, diskMs, lossPercent }) => {
+  ({ bug, size, takesMs, spareMs, diskMs, lossPercent, liveness: hasDeadReplicas }) => {
     const lease = ms(takesMs + spareMs)
-    const { nodes, safety, liveness } = checkpointLeaseCluster({
+    const { nodes, servers, safety, liveness } = checkpointLeaseCluster({
       servers: size,
       takes: ms(takesMs),
       lease,
@@ -35,8 +38,9 @@ export default scenario(
     const healAt = seconds(2.5)
     // A checkpoint, the wait for the next grant, and a heartbeat that announces it.
     const turn = ms(takesMs + 200)
-    // An election, the lease of before, and a turn for each follower. Lost messages waste leases.
-    const recovery = seconds(1) + lease + (size - 1) * (lossPercent > 0 ? 3 * lease : turn)
+    // An election, the lease of before, and a turn for each follower. Lost messages and dead replicas waste leases.
+    const recovery =
+      seconds(1) + lease + (size - 1) * (lossPercent > 0 || hasDeadReplicas ? 3 * lease : turn)
     return {
       title:
         'Followers take checkpoints one at a time for random sizes and leases, under crashes, partitions and late messages',
@@ -48,6 +52,7 @@ export default scenario(
         diskMs: [0, 0, 2],
         lossPercent: [0, 0, 0, 1],
       },
+      guidedSwarm: { liveness: [false, true] },
       nodes,
       network: {
         latency: uniform(ms(1), ms(5)),
@@ -66,6 +71,7 @@ export default scenario(
         // Restarts and failovers that are over before a lease is.
         crashes({ atMost: size, every: ms(500), downFor: [ms(1), ms(100)] }),
         lateMessages({ every: ms(100), by: [ms(20), ms(800)] }),
+        ...(hasDeadReplicas ? [permanentFaultsAmong(servers, { kinds: ['crash'] })] : []),
       ],
       healAt,
       until: healAt + recovery,

@@ -26,6 +26,7 @@ import {
   hdfsReads,
   hdfsUser,
 } from 'lightcone/hdfs'
+import { permanentFaultsAmong } from '../replicas/group-faults.ts'
 import {
   archive,
   nothingIsLeftBehind,
@@ -89,11 +90,13 @@ export default scenario(
     slowDisks: false,
     lossPercent: 0,
     nemesis: 'chaos',
+    /** Adds faults that never end: to a NameNode and a JournalNode, or to a DataNode. */
+    liveness: false,
   },
   ({ bug, standby, layout, packetsPerBlock, users, nemesis, lossPercent, ...parameters }) => {
-    const isCalm = nemesis === 'none'
+    const isCalm = nemesis === 'none' && !parameters.liveness
     // No message is lost or late and at most one DataNode fails, so every write must succeed.
-    const isMild = isCalm || nemesis === 'one DataNode'
+    const isMild = nemesis === 'none' || nemesis === 'one DataNode'
     const damagesDisk = nemesis === 'wipe' || nemesis === 'bit rot'
     const hdfs = hdfsCluster({
       ...(bug !== '' && { bug: bug as NonNullable<HdfsOptions['bug']> }),
@@ -183,6 +186,17 @@ export default scenario(
         diskFaults({ nodes: ['d2'], kinds: ['bit-rot'], every: seconds(1), lastFor: downFor }),
       ],
     }
+    const journalNodes = masters.filter((node) => !nameNodes.includes(node))
+    // A pipeline may shrink to one node, so a DataNode is lost only while no other fails. With two
+    // racks, d4 is alone on its rack, and surplus replicas stay until a second rack has one.
+    const losesDataNode = parameters.liveness && isMild && layout !== 'two racks'
+    const permanent = losesDataNode
+      ? [permanentFaultsAmong(['d4'], { atMost: 1, kinds: ['crash'] })]
+      : standby
+        ? [nameNodes, journalNodes].map((nodes) =>
+            permanentFaultsAmong(masters, { nodes, atMost: 1 }),
+          )
+        : []
     const lateness = lateMessages({
       ...(damagesDisk && { nodes: masters }),
       every: ms(500),
@@ -216,6 +230,7 @@ export default scenario(
           'one DataNode',
         ],
       },
+      guidedSwarm: { liveness: [false, true] },
       nodes: {
         ...hdfs.nodes,
         ...workers,
@@ -263,6 +278,7 @@ export default scenario(
       faults: [
         ...faultsByNemesis[nemesis as keyof typeof faultsByNemesis],
         ...(isMild ? [] : [lateness]),
+        ...(parameters.liveness ? permanent : []),
       ],
       healAt,
       until: seconds(isCalm ? 35 : 45),
@@ -271,7 +287,7 @@ export default scenario(
         ...hdfs.liveness,
         ...hdfsReads,
         unsharedFilesAreIntact,
-        nothingIsLeftBehind,
+        ...(losesDataNode ? [] : [nothingIsLeftBehind]),
         nothingIsRecovered(isCalm),
         // A block recovery that a fault interrupts is repeated after 30 heartbeats, or 15 s.
         requestsSucceedFrom(isMild ? 0 : healAt + seconds(10), isCalm ? 0 : healAt + seconds(20)),

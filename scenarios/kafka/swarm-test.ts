@@ -43,6 +43,7 @@ import {
   readersEndWithLatestValues,
   type TopicOptions,
 } from 'lightcone/kafka'
+import { permanentFaultsAmong } from '../replicas/group-faults.ts'
 
 const timeouts = { requestTimeout: ms(600), retryBackoff: ms(30) }
 
@@ -320,6 +321,8 @@ export default scenario(
     faultGapMs: 800,
     /** Time without faults at the start. A cluster that never comes up would test little. */
     calmMs: 1_400,
+    /** Adds faults that never end, to one of three controllers or to a broker that no command needs. */
+    liveness: false,
   },
   ({
     bug,
@@ -396,6 +399,16 @@ export default scenario(
           ]
         : []),
     ]
+    const needsEveryBroker = flushMs > 0 || /replication|failovers|groups/.test(feature)
+    // A partition waits for its eligible replicas, so the broker must leave the ISR before others fail.
+    const losesBroker =
+      parameters.liveness && !needsEveryBroker && controllers === 1 && parameters.calmMs > 0
+    const permanent = [
+      permanentFaultsAmong(nodes.filter((node) => node[0] === 'c')),
+      ...(losesBroker
+        ? [permanentFaultsAmong(['b1', 'b2', 'b3'], { kinds: ['crash'], between: [0, ms(300)] })]
+        : []),
+    ]
     const loses = chosen.find((each) => each.loses)?.loses
     const historyChecks = [
       // Cleaning removes records before slow readers get to them.
@@ -431,6 +444,7 @@ export default scenario(
         lossPercent: [0, 2],
         nemesis: ['chaos', 'partitions', 'crashes', 'clogs'],
       },
+      guidedSwarm: { liveness: [false, true] },
       nodes: Object.assign({}, kafka.nodes, ...chosen.map((each) => each.clients)) as Record<
         string,
         NodeSpec
@@ -454,13 +468,15 @@ export default scenario(
         ...(echoMs > 0 ? echoedTypes : []).map((type) =>
           at(0, delayMessages({ type, duplicate: true, by: ms(echoMs) })),
         ),
+        ...(parameters.liveness ? permanent : []),
       ],
       healAt: seconds(6),
       // A transactional producer may have all its transactions left when the faults end.
       until: seconds(feature.includes('transactions') ? 12 : 11),
       holds: [
         ...kafka.safety,
-        ...kafka.liveness,
+        // It needs every replica in sync.
+        ...(losesBroker ? [] : kafka.liveness),
         ...(loses === 'committed records' ? [] : historyChecks),
         ...new Set(chosen.flatMap((each) => each.holds)),
       ],

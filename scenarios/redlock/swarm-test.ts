@@ -20,6 +20,7 @@ import {
   uniform,
 } from 'lightcone'
 import { type RedlockBug, redlock, redlockCluster, redlockInstance } from 'lightcone/redlock'
+import { permanentFaultsAmong } from '../replicas/group-faults.ts'
 import { grantsAreHonoured } from './grant-properties.ts'
 
 const worker = lockWorker(redlock)
@@ -46,6 +47,8 @@ export default scenario(
     latencyMs: 5,
     diskMs: 0,
     lossPercent: 0,
+    /** Adds faults that never end, to a minority of the instances. */
+    liveness: false,
   },
   (parameters) => {
     const { bug, size, workers, hasSecondLock, writes, ttlMs, latencyMs, diskMs } = parameters
@@ -88,6 +91,7 @@ export default scenario(
         diskMs: [0, 0, 2],
         lossPercent: [0, 5],
       },
+      guidedSwarm: { liveness: [false, true] },
       nodes: {
         ...nodes,
         ...Object.fromEntries(otherInstances),
@@ -116,6 +120,10 @@ export default scenario(
           drift,
         }),
         lateMessages({ every: ms(100), by: [ms(20), ms(600)] }),
+        // Instances have no links to each other.
+        ...(parameters.liveness
+          ? [permanentFaultsAmong(servers, { kinds: ['crash', 'clockJump'] })]
+          : []),
       ],
       healAt: seconds(2.5),
       until: seconds(60),

@@ -28,6 +28,7 @@ import {
   zookeeperLock,
   zookeeperStoreClient,
 } from 'lightcone/zookeeper'
+import { permanentFaultsAmong } from '../replicas/group-faults.ts'
 import { counterProperties, counterUser } from './counter-user.ts'
 import { listMemberProperties, member } from './group-member.ts'
 import { listFaults } from './swarm-faults.ts'
@@ -49,6 +50,8 @@ export default scenario(
     connectionMs: 1_000,
     echoMs: 0,
     nemesis: 'chaos',
+    /** Adds faults that never end, to a minority of the servers. */
+    liveness: false,
   },
   (parameters) => {
     const { bug, size, snapCount, sessionMs, load, writes, diskMs, lossPercent } = parameters
@@ -91,6 +94,11 @@ export default scenario(
     // A store client that restarts forgets its last zxid, so its reads could go back.
     const crashable = [...servers, ...Object.keys(clients).filter((id) => !id.startsWith('c'))]
     const clientCount = Object.keys(clients).length
+    const abandonedSessionsExpire = eventuallyAlways(
+      'abandoned sessions expire',
+      zookeeper,
+      each(({ tree }) => Object.keys(tree.sessions).length === clientCount),
+    )
     const loss = percent(lossPercent)
     return {
       title:
@@ -118,6 +126,7 @@ export default scenario(
         echoMs: [0, 300, 900],
         nemesis: ['failovers', 'held requests', 'chaos'],
       },
+      guidedSwarm: { liveness: [false, true] },
       nodes: { ...nodes, ...clients, store: guardedStore() },
       network: { latency: uniform(ms(1), ms(5)), connections: { timeout: ms(connectionMs) } },
       storage: { persist: ms(diskMs) },
@@ -129,17 +138,14 @@ export default scenario(
           : []),
         ...listFaults(nemesis, servers, crashable, [...servers, ...Object.keys(clients)]),
         lateMessages({ every: ms(150), by: [ms(20), seconds(1)] }),
+        ...(parameters.liveness ? [permanentFaultsAmong(servers)] : []),
       ],
       healAt,
       until: healAt + seconds(7),
       holds: [
         ...safety,
-        ...liveness,
-        eventuallyAlways(
-          'abandoned sessions expire',
-          zookeeper,
-          each(({ tree }) => Object.keys(tree.sessions).length === clientCount),
-        ),
+        // These need every server to catch up.
+        ...(parameters.liveness ? [] : [...liveness, abandonedSessionsExpire]),
         ...(has('znodes') ? [orderedSequential(), everyStoreOperationReturns()] : []),
         ...(has('locks')
           ? [fencingTokensIncrease, mutualExclusionAtStore, everyWorkerHasItsTurns()]
