@@ -55,4 +55,8 @@ await simulated({ seeds: 2 }, async (sim) => {
 await simulated(options, () => process.on('SIGHUP', () => {}))
 assert.equal(process.listenerCount('SIGHUP'), 0)
 
+// Fake timers replace `performance` by an object without a prototype.
+globalThis.performance = Object.assign(Object.create(null), { now: () => 0 })
+await simulated(options, () => assert.equal(performance.now(), 1_000))
+
 console.log(run.hash)

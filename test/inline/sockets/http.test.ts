@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { chaos, seconds } from 'lightcone'
 import { program } from 'lightcone/host'
 import { type Sim, simulated } from 'lightcone/inline'
-import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { writeTempFile } from '../../runtime/inline-programs.ts'
 import { runOnce } from '../run-once.ts'
 
@@ -54,17 +54,6 @@ describe('HTTP', { tags: 'long' }, () => {
       },
     )
     expect(Object.keys(http.globalAgent.freeSockets)).toEqual([])
-  })
-
-  it('works while fake timers are installed', () => {
-    vi.useFakeTimers()
-    onTestFinished(() => {
-      vi.useRealTimers()
-    })
-    return runOnce(async (sim) => {
-      declareServer(sim)
-      expect(await fetchText('http://server/a')).toBe('/a')
-    })
   })
 
   it('fails the test on an error in a request handler, and names the request', async () => {
