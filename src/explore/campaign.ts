@@ -64,7 +64,7 @@ export function* listSeeds(first: number, last: number): Generator<number> {
 
 const shortestRunsMax = 5
 
-const checkedRunInterval = 50
+const checkedRunInterval = 64
 
 /**
  * Merge the batches of single runs this often. Keeping them all would promote them to V8's old

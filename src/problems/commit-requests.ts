@@ -1,4 +1,4 @@
-import { alwaysStep } from '../simulator/checkers/always-step.ts'
+import { alwaysStepUncopied } from '../simulator/checkers/always-step.ts'
 import type { Property } from '../simulator/checkers/property.ts'
 import type { NodeId, NodeKind } from '../simulator/node/context.ts'
 
@@ -17,7 +17,7 @@ interface RequestCountingCoordinator {
  * request may begin only on the coordinator's first start.
  */
 export function requestsBeginOnce(kind: NodeKind<RequestCountingCoordinator>): Property {
-  return alwaysStep(
+  return alwaysStepUncopied(
     'a request begins one transaction',
     kind,
     ({ lives, begun, requests }) => ({ lives, begun, requests: { ...requests } }),

@@ -96,6 +96,7 @@ function isolate(createCode) {
     write: (state, ctx, value) => code.write(state, serialize(ctx), value),
     receive: (state, message) => code.receive(state, structuredClone(message)),
     contents: code.contents,
+    grows: code.grows,
     view: (state) => structuredClone(code.view(state)),
   }
 }
@@ -121,9 +122,7 @@ export function createScenario(mistake, kind, shape, isOracle = false) {
       eventuallyAlways('all have every write', replica, (states) =>
         states.every((state) => equal(common.contents(state), expected)),
       ),
-      alwaysStep('logs only grow', replica, common.view, (before, after) =>
-        equal(before, after.slice(0, before.length)),
-      ),
+      alwaysStep('logs only grow', replica, common.view, common.grows),
       linearizable(keyValueModel()),
     ],
   })

@@ -3,6 +3,8 @@
  * to a log and replicates it. A mistake is a function, so that it can have module variables.
  */
 
+import { isDeepStrictEqual } from 'node:util'
+
 const copy = (log) => log.map((entry) => ({ ...entry }))
 const values = (log) => log.map(({ value }) => value)
 const snapshot = (state) => ({ type: 'log', log: copy(state.log) })
@@ -31,6 +33,7 @@ export const correct = {
   contents: ({ log }) => values(log),
   /** A list that may only grow. */
   view: ({ log }) => values(log),
+  grows: (before, after) => isDeepStrictEqual(before, after.slice(0, before.length)),
 }
 
 const never = () => {}
@@ -195,6 +198,14 @@ export const mistakes = {
       (log) => (log[0].value = 1),
       ({ log }) => [...log],
     ),
+  'a step view is a flat record of the state': () => ({
+    ...glitch(
+      (log) => (log[0].value = 0),
+      (log) => (log[0].value = 1),
+      ({ log }) => log[0] ?? {},
+    ),
+    grows: (before, after) => before.value === undefined || before.value === after.value,
+  }),
   'a read returns a list that is filled later': () => ({
     read(state, ctx) {
       const list = []

@@ -2,7 +2,7 @@
 // standalone roles.
 
 import { agreement, everyoneDecides, validity } from '../../problems/consensus.ts'
-import { alwaysStep } from '../../simulator/checkers/always-step.ts'
+import { alwaysStepUncopied } from '../../simulator/checkers/always-step.ts'
 import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { fingerprint } from '../../simulator/data/fingerprint.ts'
@@ -86,7 +86,7 @@ export const oneValueChosenByAcceptors = (acceptors: Deciders): Property =>
  * survive crashes (§2.5).
  */
 function promisesAreKept<State extends Acceptor>(kind: NodeKind<State>): Property {
-  return alwaysStep(
+  return alwaysStepUncopied(
     'promises are kept',
     kind,
     ({ promised, accepted }) => ({ promised, accepted: accepted?.ballot ?? null }),

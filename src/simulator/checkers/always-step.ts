@@ -1,3 +1,4 @@
+import { isFlatRecord, isObject } from '../data/kind.ts'
 import { RetainedValue } from '../data/retained-value.ts'
 import type { NodeKind } from '../node/context.ts'
 import { validateProperty } from './arguments.ts'
@@ -26,6 +27,21 @@ export function alwaysStep<State, View>(
   view: (state: State) => View,
   predicate: (before: View, after: View, node: NodeView<State>) => Answer,
 ): Property {
+  return alwaysStepUncopied(name, kind, view, predicate, (value, state) => {
+    // A record of primitives that each call creates cannot be part of the state.
+    const isSnapshot = !isObject(value) || (isFlatRecord(value) && view(state) !== value)
+    return isSnapshot ? value : new RetainedValue(value)
+  })
+}
+
+/** A faster {@link alwaysStep}, for a view that contains nothing that a handler will mutate. */
+export function alwaysStepUncopied<State, View>(
+  name: string,
+  kind: NodeKind<State>,
+  view: (state: State) => View,
+  predicate: (before: View, after: View, node: NodeView<State>) => Answer,
+  retain = (value: View, _state: State): View | RetainedValue<View> => value,
+): Property {
   validateProperty('alwaysStep', name, kind, { view, predicate })
   const check: typeof predicate = (before, after, node) =>
     requireAnswer(predicate(before, after, node), name)
@@ -36,23 +52,24 @@ export function alwaysStep<State, View>(
     // The model checker's form of the property, which receives only nodes of this kind.
     rule: { type: 'step', view, holds: check } as unknown as Rule,
     monitor(nodes) {
-      const before = new Map(
-        filterByKind(nodes, kind).map((node) => [node.id, new RetainedValue(view(node.state))]),
-      )
+      const capture = (state: State) => retain(view(state), state)
+      const views = new Map(filterByKind(nodes, kind).map(({ id, state }) => [id, capture(state)]))
       let checkCount = 0
       return {
         changed(changed) {
           const node = changed as NodeView<State>
           const after = view(node.state)
-          const result = predicate(before.get(node.id)?.read() as View, after, node)
-          before.set(node.id, new RetainedValue(after))
+          const retained = views.get(node.id)
+          const before = retained instanceof RetainedValue ? retained.read() : retained
+          const result = predicate(before as View, after, node)
+          views.set(node.id, retain(after, node.state))
           checkCount++
           return toViolationMessage(requireAnswer(result, name))
         },
         // On a membership change. A node that joins (`isThere`) starts afresh, so it is not
         // compared with its old state.
         regrouped(node) {
-          if (node.isThere) before.set(node.id, new RetainedValue(view(node.state as State)))
+          if (node.isThere) views.set(node.id, capture(node.state as State))
           return null
         },
         // The number of checks that could have failed.

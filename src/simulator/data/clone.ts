@@ -5,6 +5,7 @@ import {
   classify,
   createEmpty,
   type Fields,
+  isFlatRecord,
   isObject,
   type Kind,
   setField,
@@ -17,14 +18,8 @@ import { unwrapProxy } from './tracked-proxy.ts'
  */
 export function clone<Value>(value: Value): Value {
   if (!isObject(value)) return value
-  return (copyIfFlat(value) ?? new Copier(new Map(), false).copy(value, undefined)) as Value
-}
-
-/** The fast path for a record of primitives. */
-function copyIfFlat(value: object): object | null {
-  if (Object.getPrototypeOf(value) !== Object.prototype) return null
-  for (const name in value) if (isObject((value as Fields)[name])) return null
-  return { ...value }
+  if (isFlatRecord(value)) return { ...value }
+  return new Copier(new Map(), false).copy(value, undefined) as Value
 }
 
 /**

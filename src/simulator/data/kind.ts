@@ -19,6 +19,13 @@ export function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null
 }
 
+/** Whether an object is a plain record without nested objects. */
+export function isFlatRecord(value: object): boolean {
+  if (Object.getPrototypeOf(value) !== Object.prototype) return false
+  for (const name in value) if (isObject((value as Fields)[name])) return false
+  return true
+}
+
 /** The kind of an object, which may come from another realm (`node:vm`, an iframe). */
 export function classify(value: object): Kind {
   if (Array.isArray(value)) return 'array'

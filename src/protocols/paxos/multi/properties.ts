@@ -1,5 +1,5 @@
 import { sameLogSameState, stateMachineSafety } from '../../../problems/replicated-log.ts'
-import { alwaysStep } from '../../../simulator/checkers/always-step.ts'
+import { alwaysStepUncopied } from '../../../simulator/checkers/always-step.ts'
 import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
 import { eventually } from '../../../simulator/checkers/eventually.ts'
 import type { Property } from '../../../simulator/checkers/property.ts'
@@ -59,7 +59,7 @@ export function oneValueChosenPerSlot(replicas: Deciders): Property {
  * A replica never forgets a promise, or an accepted proposal for a slot that it does not know to be
  * chosen (P1a and §2.5, Lamport 2001). A new leader may depend on it to learn the value.
  */
-export const multiPaxosPromisesKept = alwaysStep(
+export const multiPaxosPromisesKept = alwaysStepUncopied(
   'promises are kept',
   multiPaxos,
   ({ promised, accepted }) => ({ promised, accepted: { ...accepted } }),

@@ -8,7 +8,7 @@ import {
   sameLogSameState,
   stateMachineSafety,
 } from '../../../problems/replicated-log.ts'
-import { alwaysStep } from '../../../simulator/checkers/always-step.ts'
+import { alwaysStepUncopied } from '../../../simulator/checkers/always-step.ts'
 import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
 import { eventually } from '../../../simulator/checkers/eventually.ts'
 import {
@@ -262,7 +262,7 @@ export const votesAreKept: Property = createVotesAreKept(raft)
 function createVotesAreKept(kind: NodeKind<RaftState>): Property {
   return {
     news: createVoteChangeDetector,
-    ...alwaysStep(
+    ...alwaysStepUncopied(
       'votes are kept',
       kind,
       ({ currentTerm, votedFor }) => ({ currentTerm, votedFor }),
@@ -288,7 +288,7 @@ function createCommitIndexGrows(kind: NodeKind<RaftState>): Property {
   return {
     news: createServerChangeDetector,
     reads: dirtyBits.committed | dirtyBits.applied,
-    ...alwaysStep(
+    ...alwaysStepUncopied(
       'the commit index grows',
       kind,
       ({ commitIndex, lastApplied }) => ({ commitIndex, lastApplied }),

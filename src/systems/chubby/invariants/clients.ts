@@ -1,7 +1,7 @@
 // Invariants that compare a client with the master's record of its session. They hold in a scenario
 // without clients. Section numbers (§) refer to the Chubby paper.
 
-import { alwaysStep } from '../../../simulator/checkers/always-step.ts'
+import { alwaysStepUncopied } from '../../../simulator/checkers/always-step.ts'
 import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
 import {
   createMemoryProperty,
@@ -133,7 +133,7 @@ const handlesAreRegistered = createSessionProperty(
 
 /** A client whose lease has expired has no cache and completes no calls (§2.8). */
 const jeopardyBlocksClients: Property = {
-  ...alwaysStep(
+  ...alwaysStepUncopied(
     'a client in jeopardy is blocked',
     chubbyClient,
     ({ session, lastNumber, calls }) => ({

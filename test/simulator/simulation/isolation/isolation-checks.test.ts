@@ -17,12 +17,12 @@ it.for([
   for (const seed of [7, 7]) expect(() => simulate(model, { seed })).toThrow(message)
 })
 
-it('a campaign checks every 50th seed of a scenario that has run before', () => {
+it('a campaign checks every 64th seed of a scenario that has run before', () => {
   const model = create('a sent array is kept')
-  const policy = (first) => ({ seeds: listSeeds(first, 50), firstGuidedRun: null })
+  const policy = (first) => ({ seeds: listSeeds(first, 64), firstGuidedRun: null })
   simulate(model, { seed: 1, until: ms(5) })
-  expect(simulate(model, { seed: 49 }).verdict).toBe('passed')
-  expect(() => runCampaign(model, policy(49))).toThrow('share no memory')
+  expect(simulate(model, { seed: 63 }).verdict).toBe('passed')
+  expect(() => runCampaign(model, policy(63))).toThrow('share no memory')
 })
 
 it('a constant is checked in every run, also when only one node has it', () => {
