@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { isFile, isFolder } from '../../corpus/project.ts'
+import { countAffordableGuidedRuns } from '../../explore/guided/guided-run-budget.ts'
 import { concatFindings, Dispatcher, type RangeFindings } from '../../runner/campaign/dispatcher.ts'
 import { LocalWorkers } from '../../runner/campaign/local-workers.ts'
 import {
@@ -54,9 +55,7 @@ export async function mergeCommand(
   const files = await findMatchingFiles(run, findCandidates, !runsNothing)
   const scenarios = await loadFoundFiles(files.map((file) => ({ ...file, isNamed: true })))
   if (runsNothing)
-    session.warn(
-      `These are the results of lightcone ${run.engine}. Nothing is run for them: no saved failures, and no guided runs that the shards left to merge.`,
-    )
+    session.warn(`These are the results of lightcone ${run.engine}; nothing is run for them.`)
   const shardingPlan = { ...run, scenarios: scenarios.length }
   const { signal, stall } = session
   const dispatcher = new Dispatcher(workers)
@@ -79,15 +78,27 @@ export async function mergeCommand(
         // Do not stop early when coverage saturates.
         untilQuiet: null,
       })
+      let lacksGuidedRuns = false
       for (const generation of assignGenerations(shardingPlan, scenarioIndex)) {
         if (campaign.isFinished || signal.aborted) break
         const result = runsNothing
           ? readGeneration(loaded, generation, getSlice)
           : await assembleGeneration(campaign, generation, getSlice)
+        lacksGuidedRuns ||=
+          run.strategy === 'adversary' &&
+          generation.firstGuidedRun !== null &&
+          result.guided === null &&
+          countAffordableGuidedRuns(loaded.scenario, result.seeds.batch) > 0
         campaign.add(result)
         progress(result.seeds.batch, loaded.file)
       }
-      yield await campaign.outcome(countSeeds(run.seeds))
+      const outcome = await campaign.outcome(countSeeds(run.seeds))
+      const isUndecided = runsNothing && lacksGuidedRuns && outcome.batch.failed === 0
+      if (isUndecided)
+        session.warn(
+          `${loaded.file.name}: the shards left their guided runs to merge, which needs that release.`,
+        )
+      yield isUndecided ? { ...outcome, complete: false } : outcome
     }
   }
   try {

@@ -1,5 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import {
+  readShardResults,
+  serializeShardResult,
+} from '../../../src/runner/distributed/shard-file.ts'
+import {
   failsInGuidedRun,
   failsLate,
   measuring,
@@ -76,6 +80,26 @@ describe('shard result files', () => {
   ])('are refused when damaged: %s', async (message, damaged) => {
     command.write('damaged.jsonl', damaged(second))
     expect(await cli('merge part-1.jsonl damaged.jsonl')).toEqual(refusal(message))
+  })
+
+  it('of an earlier build are undecided if they left guided runs to merge', async () => {
+    const paths = [1, 2].map((shard) => `${command.folder}/part-${shard}.jsonl`)
+    const { run, results } = await readShardResults(paths)
+    const slices = [...results.values()].map((result, index) => ({
+      scenario: 0,
+      first: 1 + 5 * index,
+      result,
+    }))
+    const merge = (changes: Partial<typeof run>) => {
+      const lines = slices.flatMap((slice, index) =>
+        serializeShardResult({ ...run, ...changes }, index + 1, [slice]),
+      )
+      command.write('old.jsonl', lines.join(''))
+      return cli('merge old.jsonl')
+    }
+    expect((await merge({ engine: '0.1.0+0' })).code).toBe(2)
+    expect((await merge({ engine: '0.1.0+0', strategy: 'random' })).code).toBe(0)
+    expect(await merge({ engine: '10.0.0+0' })).toEqual(refusal('Expected lightcone 10.0.0'))
   })
 
   it('are all needed, and of one run', async () => {
