@@ -81,7 +81,7 @@ export class Incarnation implements Owner {
     const key = `${++this.timerCount}`
     const { ctx } = this.instance
     if (this.isAlive) ctx.after(delay, name, key)
-    const origin = this.describer === undefined ? null : captureStack()
+    const origin = this.describer?.captureOrigin() ?? null
     this.timers.set(key, { name, callback, scope: new AsyncResource('VirtualTimer'), origin })
     return () => {
       if (this.timers.delete(key) && this.isAlive) ctx.cancel(name, key)
@@ -103,7 +103,8 @@ export class Incarnation implements Owner {
     this.timers.delete(key)
     wakeUp?.()
     if (timer === undefined) return
-    this.describer?.setEventCause(`${this.name}: ${name} expires`, timer.origin)
+    this.describer?.noteTimer(`${this.name}: ${name} expires`, timer.origin)
+    if (name === 'sim.sleep') this.describer?.markAsWakeUp()
     timer.scope.runInAsyncScope(timer.callback)
   }
 

@@ -183,7 +183,9 @@ export class InlineScenario {
    *   violation.
    */
   private finishEvent({ state, incarnations }: TestRun, instance: NodeInstance): void {
-    if (this.exposesValues)
+    const describer = getDescriber(instance)
+    describer?.compareValue(incarnations.get(instance.id)?.result)
+    if (this.exposesValues && describer === undefined)
       for (const [key, field] of Object.entries(
         summarizeValue(incarnations.get(instance.id)?.result?.value),
       ))

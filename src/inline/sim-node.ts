@@ -8,10 +8,9 @@ import { formatTime, type Micros, seconds } from '../simulator/kernel/time.ts'
 import type { AnyMessage, Caller } from '../simulator/node/context.ts'
 import { isThenable } from '../simulator/node/step.ts'
 import * as is from '../simulator/options/checks.ts'
-import { formatMessage } from '../simulator/trace/message-text.ts'
-import { shortJson } from '../simulator/trace/short-json.ts'
 import { findCurrentNode, type Incarnation } from './incarnation.ts'
 import { copyData, getContents, toMessage } from './messages.ts'
+import { formatContents } from './node-describer.ts'
 import type { SimNode } from './sim-interface.ts'
 import { type CapturedStack, captureStack, listUserAndPackageFrames } from './stack-frames.ts'
 
@@ -90,7 +89,7 @@ export function createSimNode(node: Incarnation, isConnected = true): SimNode {
     if (!isConnected) return
     const address = environment.resolveAddress(instance, to)
     environment.send(instance, address, message.type, message, callId)
-    node.describer?.addEffect(`${callId > 0 ? 'calls' : 'sends to'} ${to}: ${describe(message)}`)
+    node.describer?.addSend(callId > 0 ? 'calls' : 'sends to', to, message)
   }
 
   function call<Reply>(to: string, value: unknown, timeout?: Micros): Promise<Reply> {
@@ -101,6 +100,10 @@ export function createSimNode(node: Incarnation, isConnected = true): SimNode {
     return new Promise((resolve, reject) => {
       const expire = () => {
         node.calls.delete(callId)
+        node.describer?.setEventCause(
+          `${name}: call to ${to} times out after ${formatTime(limit)}`,
+          null,
+        )
         const text = `${to} did not reply to ${name} within ${formatTime(limit)}`
         reject(createRejection('TimeoutError', text, origin))
       }
@@ -148,7 +151,7 @@ export function receiveMessage(node: Incarnation, message: AnyMessage): void {
   const value = clone(getContents(message))
   const handler = node.messageHandler
   node.describer?.setEventCause(
-    `${node.name} gets ${caller.call < 0 ? 'the reply ' : ''}${describe(message)} from ${from}`,
+    `${node.name} gets ${caller.call < 0 ? 'the reply ' : ''}${formatContents(message)} from ${from}`,
     caller.call < 0 ? null : (handlerOrigins.get(node) ?? null),
   )
   if (caller.call < 0) {
@@ -169,10 +172,5 @@ export function receiveMessage(node: Incarnation, message: AnyMessage): void {
 function reply(node: Incarnation, caller: Caller, value: unknown): void {
   const message = reportMisuse(node, toMessage)(value, 'reply')
   node.instance.ctx.replyTo(caller, message)
-  node.describer?.addEffect(`replies to ${caller.node}: ${describe(message)}`)
-}
-
-function describe(message: AnyMessage): string {
-  const contents = getContents(message)
-  return contents === message ? formatMessage(message, 60) : shortJson(contents)
+  node.describer?.addSend('replies to', caller.node, message)
 }

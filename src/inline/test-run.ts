@@ -272,8 +272,13 @@ export class TestRun {
       const createCrashError = () =>
         createRejection('CrashError', `${name} crashed during run()`, origin)
       const startTask = (node: Incarnation) => {
-        node.describer?.setEventCause(`${name} starts a task for ${caller.name}`, origin)
-        const execute = async () => await task(node.result?.value)
+        const { describer } = node
+        describer?.noteTask(`${name} starts a task`, task, origin)
+        const execute = async () => {
+          const result = await task(node.result?.value)
+          describer?.addTaskResult(result)
+          return result
+        }
         execute().then(settle(resolve), settle(reject))
       }
       const check = () => {

@@ -6,7 +6,7 @@ const itemsMax = 12
 /**
  * Summarizes a node's value (what its start function returned) as plain data: its public fields
  * that are primitives or short lists of them, and the sizes of its collections. The guided search that
- * chooses faults watches this summary for changes, and explanations print them. Getters and proxies
+ * chooses faults watches this summary for changes, and the viewer shows them. Getters and proxies
  * are skipped, because reading them runs user code.
  */
 export function summarizeValue(value: unknown): Record<string, unknown> {

@@ -8,12 +8,14 @@ import type { EventDescription } from '../../simulator/node/event-describer.ts'
 import { getMonotonicOrigin } from '../../simulator/node/instance/clock.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
 import type { Interceptor } from '../../simulator/simulation/interceptor.ts'
+import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
+import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type Run, Simulation } from '../../simulator/simulation/simulation.ts'
-import { abbreviate } from '../../simulator/trace/abbreviate.ts'
 import type { TraceEvent } from '../../simulator/trace/journal.ts'
-import { type ChangeStyle, describeStateChanges } from '../../simulator/trace/state-changes.ts'
+import { describeStateChanges, detailedStyle } from '../../simulator/trace/state-changes.ts'
+import { describeThrow } from '../../simulator/trace/violation-text.ts'
 import {
   EffectRecorder,
   type Effects,
@@ -72,6 +74,8 @@ export interface AnnotatedRun {
   readonly run: Run
   readonly events: readonly RecordedEvent[]
   readonly nodes: readonly FinalNode[]
+  /** The first error that a handler threw. */
+  readonly thrown: unknown
 }
 
 export interface AnnotateOptions {
@@ -97,11 +101,6 @@ export const handlerKinds: ReadonlySet<string> = new Set([
   'worked',
   'crash',
 ])
-
-const detailedStyle: ChangeStyle = {
-  depthMax: 8,
-  format: (value, length) => abbreviate(value, length + 20),
-}
 
 /** Runs a plan step by step, recording the state changes and effects of each event. */
 export function annotateRun(
@@ -132,6 +131,10 @@ class Annotator {
   private readonly descriptions = new Map<number, EventDescription | undefined>()
   /** The node whose handler threw, as it was before the crash that this causes. */
   private nodeAtError: FinalNode | null = null
+  private thrown: unknown
+  /** For a generator's reply or timeout: the request that it was waiting for. */
+  private readonly awaitedRequests = new Map<number, Send | undefined>()
+  private readonly lastRequests = new Map<string, Send>()
   /** The journal entries that have been annotated. */
   private readonly events: TraceEvent[] = []
 
@@ -144,10 +147,13 @@ class Annotator {
         const event = this.findCurrentEvent(instance.id)
         this.annotateUpTo(event.index)
         if (event.kind === 'timeout') this.effects.recordTimeout(instance, event)
+        if (instance.generator?.waitType?.startsWith('answer'))
+          this.awaitedRequests.set(event.index, this.lastRequests.get(instance.id))
         try {
           proceed()
         } catch (error) {
           this.nodeAtError ??= this.describeNode(instance)
+          this.thrown ??= error
           throw error
         } finally {
           this.annotateUpTo(this.simulation.journal!.length)
@@ -155,7 +161,7 @@ class Annotator {
       },
       send: (sender, to, _type, original) => {
         const message = copiesMessages ? cloneGraph(original).copy : original
-        this.effects.recordSend(sender, to, message)
+        this.lastRequests.set(sender.id, this.effects.recordSend(sender, to, message))
         return message
       },
     }
@@ -194,17 +200,25 @@ class Annotator {
       const { index, kind, node, peer, detail } = event
       const origin = effects.findSend(getMessage(event), peer, node)
       const ownEffects = effects.getEffects(index)
-      const description = this.descriptions.get(index)
+      const isThrow = kind === 'violation' && (detail as Violation).property === noCrash.name
+      const description = isThrow
+        ? {
+            label: describeThrow(run.violations.find(({ property }) => property === noCrash.name)!),
+          }
+        : this.descriptions.get(index)
+      // A generator has no handlers, so its steps are located by their requests.
+      const [awaited, firstSend] = [this.awaitedRequests.get(index), ownEffects.sends[0]]
+      const request = kind === 'timeout' ? (awaited ?? firstSend) : (firstSend ?? awaited)
       // The recipient may have changed the message since.
       const sent =
         kind === 'lost' ? { ...(detail as object), message: origin?.message } : origin?.message
       return {
         event: origin === undefined ? event : { ...event, detail: sent },
-        changes: this.changes.get(index) ?? [],
+        changes: [...(this.changes.get(index) ?? []), ...(description?.changes ?? [])],
         hasKnownChanges: this.changes.has(index) || !handlerKinds.has(kind),
         source:
           description?.source ??
-          (this.options.locateSource && findUserFrames(ownEffects.sends[0]?.stack)[0]?.location) ??
+          (this.options.locateSource && findUserFrames(request?.stack)[0]?.location) ??
           this.sources.get(index) ??
           null,
         scriptEntry: entries.get(index)?.[0] ?? null,
@@ -217,7 +231,7 @@ class Annotator {
     const nodes = simulation.hosts.map((instance) =>
       instance.id === this.nodeAtError?.id ? this.nodeAtError : this.describeNode(instance),
     )
-    return { run, events, nodes }
+    return { run, events, nodes, thrown: this.thrown }
   }
 
   private describeNode(instance: NodeInstance): FinalNode {

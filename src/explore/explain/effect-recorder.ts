@@ -34,6 +34,8 @@ export interface TimerSetting {
   readonly delay: Micros
   /** The journal index of its timeout, if it fired. */
   firedIn?: number
+  /** What a generator node was waiting for when it fired, such as `call to n1`, unless it slept. */
+  wait?: string | undefined
 }
 
 /** What an event did that the journal does not record. */
@@ -89,7 +91,7 @@ export class EffectRecorder implements TimerPolicy {
   }
 
   /** @param message The object that travels through the network. */
-  recordSend(sender: NodeInstance, to: number, message: AnyMessage): void {
+  recordSend(sender: NodeInstance, to: number, message: AnyMessage): Send {
     const needsStack = sender.generator !== null && this.stackCount++ < stacksMax
     const send = {
       step: this.findCurrentEvent(sender.id).index,
@@ -100,15 +102,20 @@ export class EffectRecorder implements TimerPolicy {
     }
     this.getEffects(send.step).sends.push(send)
     append(this.sends, message, send)
+    return send
   }
 
   /** Records which timer a timeout event is for. Call it before the handler runs. */
-  recordTimeout({ id, timers }: NodeInstance, { index, detail }: TraceEvent): void {
+  recordTimeout({ id, timers, generator }: NodeInstance, { index, detail }: TraceEvent): void {
     const setting = this.listTimerSettings(id, String(detail), timers.getKey(timers.firingId)).at(
       -1,
     )
     this.getEffects(index).timerFired = setting
-    if (setting !== undefined) setting.firedIn = index
+    if (setting === undefined) return
+    setting.firedIn = index
+    const callee = this.getEffects(setting.step).sends.at(-1)?.to ?? 'a connection'
+    const waits = { answer: `call to ${callee}`, answers: 'gather', receive: 'receive' }
+    setting.wait = waits[generator?.waitType as keyof typeof waits]
   }
 
   /**

@@ -30,9 +30,9 @@ import {
   formatStack,
 } from './summary.ts'
 import { type Brief, createBrief } from './timeline/brief.ts'
-import { createSliceTest } from './timeline/relevance.ts'
+import { findNamedValues } from './timeline/named-values.ts'
 import type { Findings } from './timeline/required-steps.ts'
-import { buildSteps, hasEffect, type StepGraph } from './timeline/steps.ts'
+import { buildSteps, createSliceTest, hasEffect, type StepGraph } from './timeline/steps.ts'
 
 /** A minimized counterexample with its causal trace. */
 export interface Explanation {
@@ -81,7 +81,7 @@ export interface Explanation {
   readonly omitted: number
   /** The same events as a text space-time diagram. */
   readonly diagram: readonly string[]
-  /** The short timeline: the steps of `story` that matter most, with what they read and sent. */
+  /** The short timeline: the steps that matter most, with what they read and sent. */
   readonly brief: Brief
 }
 
@@ -154,8 +154,11 @@ export function explain(
   })
 
   const historyEvidence = findHistoryEvidence(checked, run.history, violation.message)
+  const graph = buildSteps(annotated.events, handlerReads, shrunk.plan.network?.latency)
+  // A linearizability message consists of operations, which the timeline shows anyway.
+  const message = historyEvidence.sentence === null ? violation.message : ''
   const findings: Findings = {
-    message: violation.message,
+    values: findNamedValues(graph.steps, message, annotated.thrown),
     isLiveness: checked?.type === 'eventually',
     history: run.history,
     offendingOperations: [...historyEvidence.operations.keys()],
@@ -164,7 +167,6 @@ export function explain(
     propertyReads,
   }
   const nodes = shrunk.plan.nodes ?? Object.keys(variant.nodes)
-  const graph = buildSteps(annotated.events, handlerReads)
   const brief = createBrief(graph, findings, annotated.nodes)
   const causalTrace = selectCausalTrace(annotated.events, graph, slice, brief)
   const sentences = causalTrace.map((each) => ({
@@ -220,7 +222,7 @@ export function explain(
 }
 
 /**
- * Selects the events of the full trace: those of the short timeline, the faults, the operations,
+ * Selects the events of the full trace: the anchors of the short timeline, the faults, the operations,
  * and the causal slice (a minimal set of events that reproduces the violation) or, without one,
  * every event that had an effect or delivered a message.
  */
@@ -230,7 +232,8 @@ function selectCausalTrace(
   slice: ReadonlySet<number> | undefined,
   brief: Brief,
 ): RecordedEvent[] {
-  const inBrief = new Set(brief.steps.flatMap((step) => step.events))
+  const anchors = brief.steps.filter(({ reasons }) => reasons.some((reason) => reason !== 'fault'))
+  const inBrief = new Set(anchors.flatMap((step) => step.events))
   const isInSlice = createSliceTest(graph, slice)
   return events.filter(({ event: { index, kind }, scriptEntry }) => {
     if (inBrief.has(index) || scriptEntry !== null || alwaysTracedKinds.has(kind)) return true

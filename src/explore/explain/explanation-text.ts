@@ -5,6 +5,7 @@ import { formatRunName } from '../guided/run-name.ts'
 import type { PlanSize } from '../shrink/plan-size.ts'
 import { joinWithAnd, lineLengthMax, truncateLine } from './event-text.ts'
 import type { Explanation } from './explain.ts'
+import type { Brief, BriefStep } from './timeline/brief.ts'
 
 export interface ExplanationTextOptions {
   /**
@@ -40,10 +41,9 @@ export function explanationText(
     ...(full ? evidence : takeFirstLines(evidence, evidenceLinesMax)).map(indent),
     ...(statesRead?.split('\n') ?? []),
   ]
-  const coverage = `${brief.events} of ${story.length + omitted} events; "given" is the state that a handler read`
   const sections = [
     formatSection(formatHeading(violation), opening),
-    formatSection(`What happens (${coverage}):`, brief.story),
+    formatTimeline(brief),
     ...(finalStates.length > 0
       ? [formatSection(`State at ${formatTime(violation.at)}:`, finalStates)]
       : []),
@@ -61,6 +61,28 @@ export function explanationText(
   }
   const withDiagram = [...sections, brief.diagram.map(indent).join('\n')].join('\n\n').trimEnd()
   return countRows(withDiagram) <= screenRows ? withDiagram : sections.join('\n\n')
+}
+
+/** Formats the short timeline under a heading that counts its lines and explains its notation. */
+function formatTimeline({ story, steps, omitted, values }: Brief): string {
+  const marks = steps.map(getMark)
+  const count = `${omitted === 0 ? `all ${story.length}` : `${story.length} of ${story.length + omitted}`} steps`
+  const legend = [
+    count,
+    '> leads to the failure',
+    marks.includes('!') && '! a fault or its effect',
+    marks.includes('*') && `* involves ${values.join(' or ')}`,
+    story.some((line) => /[;:] given /.test(line)) && '"given" is state that a handler read',
+  ]
+  const lines = story.map((line, row) => `${marks[row]} ${line}`)
+  return [`What happens (${legend.filter(Boolean).join('; ')}):`, ...lines].join('\n')
+}
+
+function getMark({ reasons }: BriefStep): string {
+  if (reasons.includes('violation')) return '>'
+  if (reasons.includes('value')) return '*'
+  if (reasons.includes('fault')) return '!'
+  return reasons.length > 0 ? '>' : ' '
 }
 
 /** Counts terminal rows, including wrapped lines. */

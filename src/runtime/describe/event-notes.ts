@@ -37,7 +37,7 @@ export class EventNotes {
     return this.calls?.captureOrigin()
   }
 
-  /** @param isNotable false for a cause that matters only through its effects, such as a timer */
+  /** @param isNotable false for a cause that matters only through its effects, such as a handshake */
   addCause(action: Action, isNotable = true): void {
     if (this.effects.length === 0) this.causes.push(action)
     else if (isNotable) this.effects.push(action)

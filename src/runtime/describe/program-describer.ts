@@ -5,7 +5,6 @@
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
 import type { EventDescriber, EventDescription } from '../../simulator/node/event-describer.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
-import { formatTcpData } from '../../simulator/trace/packet-text.ts'
 import type { ProjectImage } from '../loader/project-image.ts'
 import type { Packet } from '../sockets/packets.ts'
 import {
@@ -18,7 +17,7 @@ import {
 import { formatCallSite } from './call-sites.ts'
 import { EventNotes, type EventRef, formatAction } from './event-notes.ts'
 import { FileActivity } from './file-activity.ts'
-import { SocketActivity } from './socket-activity.ts'
+import { formatData, SocketActivity } from './socket-activity.ts'
 
 const describers = new WeakMap<object, ProgramDescriber>()
 
@@ -69,7 +68,7 @@ export class ProgramDescriber implements EventDescriber {
     const origin = this.notes.captureOrigin()
     return (earliness) => {
       const early = earliness > 0 ? ` ${formatTime(earliness)} early` : ''
-      this.notes.addCause({ text: `${name}(${delay / 1_000} ms) fires${early}`, origin }, false)
+      this.notes.addCause({ text: `${name}(${delay / 1_000} ms) fires${early}`, origin })
     }
   }
 
@@ -120,7 +119,7 @@ export class ProgramDescriber implements EventDescriber {
     const packet = message as Packet
     if (packet.type === 'ACCEPT' || packet.type === 'WINDOW') return { isRoutine: true }
     if (packet.type !== 'DATA') return undefined
-    const text = `gets ${formatTcpData(packet.bytes)} from ${this.instance.id}`
+    const text = `gets ${formatData(packet.bytes)} from ${this.instance.id}`
     return { text: `${recipient} ${text}`, label: toLabel(text) }
   }
 
@@ -168,7 +167,7 @@ export class ProgramDescriber implements EventDescriber {
     if (packet === null || !isRuntimeEvent('deliver', packet)) return {}
     const { id } = this.instance
     if (packet.type === 'DATA' || packet.type === 'UDP')
-      return { text: `${id} never gets ${formatTcpData(packet.bytes)} from ${peer}` }
+      return { text: `${id} never gets ${formatData(packet.bytes)} from ${peer}` }
     if (packet.type === 'SYN') return { text: `${id} never gets a connection from ${peer}` }
     return { isRoutine: true }
   }

@@ -44,7 +44,7 @@ export class SocketActivity {
       const { name } = this.open(connection, `to ${peer}:${packet.port}`, true)
       notes.addEffect({ text: `opens ${name}`, origin: notes.captureOrigin() })
     } else if (packet.type === 'UDP') {
-      const text = `sends a datagram ${formatTcpData(packet.bytes)} to ${peer}:${packet.port}`
+      const text = `sends a datagram ${formatData(packet.bytes)} to ${peer}:${packet.port}`
       notes.addEffect({ text, origin: notes.captureOrigin() })
     } else if (packet.type === 'DATA') {
       const text = `sends ${peer} ${formatData(packet.bytes, tracked)}`
@@ -71,7 +71,7 @@ export class SocketActivity {
       const { name } = this.open(connection, `from ${peer}`, false)
       notes.addCause({ text: `gets ${name} on port ${packet.port}` }, false)
     } else if (packet.type === 'UDP')
-      notes.addCause({ text: `gets a datagram ${formatTcpData(packet.bytes)} from ${peer}` })
+      notes.addCause({ text: `gets a datagram ${formatData(packet.bytes)} from ${peer}` })
     else if (packet.type === 'DATA')
       notes.addCause({ text: `gets ${formatData(packet.bytes, tracked)} from ${peer}` })
     else if (tracked === undefined) return
@@ -92,7 +92,7 @@ export class SocketActivity {
 
   /** Notes a read under the fault `rechunked-tcp`, which may differ from what arrived. */
   noteRechunked(bytes: string): void {
-    this.notes.addCause({ text: `reads ${formatTcpData(bytes)} as one 'data' chunk` })
+    this.notes.addCause({ text: `reads ${formatData(bytes)} as one 'data' chunk` })
   }
 
   /** Notes a refused connection, which the program never saw. */
@@ -129,9 +129,12 @@ export class SocketActivity {
   }
 }
 
+/** The timeline shortens all data but that of the failing step. */
+const dataLengthMax = 2_000
+
 /** Formats data, and pairs each HTTP response with its request. */
-function formatData(bytes: string, tracked: ConnectionState | undefined): string {
-  const text = formatTcpData(bytes)
+export function formatData(bytes: string, tracked?: ConnectionState): string {
+  const text = formatTcpData(bytes, dataLengthMax)
   if (tracked === undefined) return text
   const [request, status] = [findRequestLine(bytes), findStatusLine(bytes)]
   if (request !== undefined) {

@@ -95,7 +95,7 @@ function describePartitionShape(cut: PartitionShape): string {
     case 'groups':
       return `partition ${formatGroups(cut.groups)}`
     case 'oneWay':
-      return `cut ${formatNodes(cut.from)} → ${formatNodes(cut.to)}`
+      return `cut ${cut.from.join(', ')} → ${cut.to.join(', ')}`
     case 'bridge':
       return `partition ${formatGroups(cut.sides)} bridged by ${cut.bridge}`
     case 'ring':

@@ -124,7 +124,7 @@ const rulesByType: Readonly<Record<FaultType, GrammarRule | GrammarRule[]>> = {
       createPartitionFault({ shape: 'isolate', node: node! }),
     ),
     defineRule(
-      'cut n1 → n2 n3',
+      'cut n1 → n2, n3',
       `cut (?<from>.+?) ${arrowPattern} (?<to>.+?)${optionalDuration}`,
       ({ from, to }) =>
         createPartitionFault({ shape: 'oneWay', from: parseNodes(from), to: parseNodes(to) }),
@@ -276,7 +276,7 @@ function parseContent({ seed, json }: MatchGroups): unknown {
 }
 
 function parseNodes(text: string | undefined): string[] {
-  return (text ?? '').split(/\s+/).filter((name) => name !== '')
+  return (text ?? '').split(/,?\s+/).filter((name) => name !== '')
 }
 
 function parseGroups(parts: string | undefined): string[][] {

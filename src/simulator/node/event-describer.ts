@@ -26,6 +26,8 @@ export interface EventDescription {
   readonly text?: string
   /** What the node did in response, such as `rename("a.tmp", "a") (store.js:31)`. */
   readonly effects?: readonly string[]
+  /** Changes of data outside the node's state, such as `#buffer + "e7"`. */
+  readonly changes?: readonly string[]
   /** The location of the code that ran, such as `store.js:28`. */
   readonly source?: string
   /**

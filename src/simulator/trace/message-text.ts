@@ -15,6 +15,9 @@ export function formatMessage(
   const { type, ...payload } = message as { type: string; part?: unknown; message?: unknown }
   const bytes = findTcpData(message as object)
   if (bytes !== undefined) return `DATA ${formatTcpData(bytes, lengthMax)}`
+  // An inline test sends a value without a `type` in an envelope.
+  if ('$' in payload && Object.keys(payload).length === 1)
+    return `${type === 'message' ? '' : `${type} `}${formatPayload(payload.$ as object, lengthMax)}`
   const { part, message: inner } = payload
   const isEnvelope =
     typeof inner === 'object' &&

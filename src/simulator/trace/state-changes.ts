@@ -1,6 +1,7 @@
 import { equal } from '../data/equal.ts'
 import { classify, isObject } from '../data/kind.ts'
 import type { ParentState } from '../node/parts/part-kind.ts'
+import { abbreviate } from './abbreviate.ts'
 import { listNamedChildren } from './named-children.ts'
 import { shortJson } from './short-json.ts'
 
@@ -13,6 +14,11 @@ export interface ChangeStyle {
 }
 
 const compactStyle: ChangeStyle = { depthMax: 3, format: shortJson }
+/** The style of failure explanations. */
+export const detailedStyle: ChangeStyle = {
+  depthMax: 8,
+  format: (value, length) => abbreviate(value, length + 20),
+}
 const bytesListedMax = 32
 /** Of a longer list, only the part that differs is shown. */
 const itemsListedMax = 3

@@ -1,3 +1,5 @@
+import { findUserFrames } from '../kernel/stack-frames.ts'
+
 interface ViolationText {
   readonly property: string
   readonly message: string
@@ -24,4 +26,18 @@ export function formatMessageSuffix(violation: ViolationText): string {
 /** Formats a violation as a line of a trace. */
 export function formatViolationEvent(violation: ViolationText): string {
   return `✗ ${violation.property}${formatMessageSuffix(violation)}`
+}
+
+/** Describes a thrown error in a few words: `the assertion at lock.test.ts:12 fails`. */
+export function describeThrow(violation: {
+  readonly message: string
+  readonly stack?: string
+}): string {
+  const frames = findUserFrames(violation.stack)
+  const frame = frames.find(({ path }) => !path.includes('/node_modules/')) ?? frames[0]
+  const where = frame === undefined ? '' : ` at ${frame.location}`
+  const name = /\b\w*Error\b/.exec(violation.message)?.[0] ?? 'error'
+  return name.endsWith('AssertionError')
+    ? `the assertion${where} fails`
+    : `uncaught ${name}${where}`
 }

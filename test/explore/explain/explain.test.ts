@@ -16,7 +16,11 @@ const explanation = explain(forgetfulVoters, planOf(forgetfulVoters, 11), 'one l
 describe('explain', () => {
   it('shows in a dozen lines that a voter granted its vote, crashed, forgot it and granted it again', () => {
     const { story } = explanation
-    expect(explanation.brief.story.length).toBeLessThan(16)
+    const causes = explanation.brief.steps.filter(({ reasons }) => reasons.includes('cause'))
+    expect(causes.length).toBeLessThan(12)
+    expect(causes.map(({ text }) => text)).toContainEqual(
+      expect.stringMatching(/n3 gets ask .* votedFor: null → "n2"/),
+    )
     const firstGrant = story.findIndex((line) =>
       /n3: timeout candidacy.*votedFor: .* → "n3"/.test(line),
     )
@@ -45,7 +49,7 @@ describe('explain', () => {
   it('marks the entries without which the property holds', () => {
     expect(explanation.necessary).toEqual(['fault#1', 'fault#2'])
     const text = explanationText(explanation)
-    expect(text).toContain('\n  ! fault#2: at 350 ms crash n3 for 1 ms\n')
+    expect(text).toContain('\n  ! fault#2: at 350 ms crash n3 for 1 ms')
     expect(text).toContain('\n    every message takes 1 ms\n')
     expect(text).toMatch(
       /\(shrunk from \d+ faults and \d+ messages to 2 faults; \d+ plans tried; ! marks what/,
@@ -71,8 +75,9 @@ describe('explain', () => {
     )
   })
 
-  it('fits in 60 lines', () => {
-    expect(explanationText(explanation).split('\n').length).toBeLessThanOrEqual(60)
+  it('counts the lines of its timeline in their heading', () => {
+    const timeline = explanationText(explanation).split('\n\n')[1]!.split('\n')
+    expect(timeline[0]).toContain(`(all ${timeline.length - 1} steps;`)
   })
 })
 

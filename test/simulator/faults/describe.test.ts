@@ -59,7 +59,7 @@ test.each<[Fault, string]>([
   [upgrade('n1', 'v2', { lasts: ms(20) }), 'upgrade n1 to v2, down for 20 ms'],
   [partition([['n1'], ['n2', 'n3']]), 'partition {n1 | n2 n3}'],
   [partition([['n1'], ['n2'], ['n3']], { lasts: ms(1.5) }), 'partition {n1 | n2 | n3} for 1.5 ms'],
-  [partitionOneWay(['n1', 'n2'], ['n3'], { lasts: seconds(1) }), 'cut n1 n2 → n3 for 1 s'],
+  [partitionOneWay(['n1', 'n2'], ['n3'], { lasts: seconds(1) }), 'cut n1, n2 → n3 for 1 s'],
   [partitionBridge('n3', [['n1', 'n2'], ['n4']]), 'partition {n1 n2 | n4} bridged by n3'],
   [partitionRing(['n1', 'n2', 'n3', 'n4']), 'partition into a ring n1 n2 n3 n4'],
   [isolate('n1', { lasts: seconds(3) }), 'isolate n1 for 3 s'],

@@ -7,23 +7,26 @@ import type { History } from '../../../simulator/checkers/history.ts'
 import { append } from '../effect-recorder.ts'
 import type { PropertyReads } from '../field-reads.ts'
 import { findPendingOperations } from '../history-evidence.ts'
-import type { WriterIndex } from './dependencies.ts'
+import type { WriterIndex } from './neighbours.ts'
 import { hasEffect, type Step, type StepGraph } from './steps.ts'
 import { createWatchTest, findOutliers, listFieldsRead } from './watched-fields.ts'
 
 /**
- * Why the timeline must show a step.
- * - `fault`: it is a necessary fault, or a necessary lost, delayed or duplicated message or timer.
+ * Why the timeline shows a step.
+ * - `cause`: the violation does not recur without its effects.
+ * - `fault`: it is a fault, or a lost, delayed or duplicated message or timer.
  * - `operation`: it invokes or completes an operation that the history checker objects to.
  * - `property`: it wrote a field, or emitted an output or a message, that the property read.
  * - `stuck`: it shows what a liveness failure waits for or repeats.
+ * - `value`: it involves a value that the failure names, such as the one that is missing.
  * - `violation`: it is the violation, or the event that revealed it.
  */
-export type StepReason = 'fault' | 'operation' | 'property' | 'stuck' | 'violation'
+export type StepReason = 'cause' | 'fault' | 'operation' | 'property' | 'stuck' | 'value' | 'violation'
 
 /** What is known about a failure before its steps are chosen. */
 export interface Findings {
-  readonly message: string
+  /** The values that the failure names, and the steps that mention each. */
+  readonly values: ReadonlyMap<string, readonly Step[]>
   readonly isLiveness: boolean
   readonly history: History
   /** The indexes in the history of the operations that its checker objects to. */
@@ -81,7 +84,12 @@ export function findRequiredSteps(
   // Prefer the fields whose values stand out among similar ones that the property read.
   const outliers = findOutliers(propertyReads)
   const fields = outliers.length > 0 ? outliers : listFieldsRead(propertyReads)
-  const readWriters = fields.flatMap(({ node, path }) => writers.find(node, path) ?? [])
+  // The last addition to a list is progress, which is not what a liveness failure lacks.
+  const isProgress = ({ changes }: Step) =>
+    isLiveness && changes.every((text) => text.includes(' + '))
+  const readWriters = fields
+    .flatMap(({ node, path }) => writers.find(node, path) ?? [])
+    .filter((step) => !isProgress(step))
   const isInSlice = ({ event }: Step) =>
     findings.slice?.has(event.index) !== false || event.kind === 'crash'
   const checked = propertyReads.events.flatMap((index) => byEvent.get(index) ?? [])
@@ -99,12 +107,6 @@ export function findRequiredSteps(
   for (const index of findPendingOperations(history).slice(0, stuckStepsMax))
     add(operationSteps.get(index)?.[0], 'stuck')
   for (const [step] of findRetries(steps, propertyReads).slice(0, stuckStepsMax)) add(step, 'stuck')
-  // The first message that each necessary fault destroyed.
-  for (const [fault, reasons] of [...required]) {
-    if (!reasons.includes('fault') || fault.origin !== undefined) continue
-    const isLater = ({ event }: Step) => event.kind === 'lost' && event.index > fault.event.index
-    add(steps.find(isLater), 'stuck')
-  }
   return required
 }
 

@@ -5,6 +5,7 @@
 import { describeFault } from '../../../simulator/faults/describe.ts'
 import type { Fault } from '../../../simulator/faults/fault.ts'
 import { formatTime } from '../../../simulator/kernel/time.ts'
+import { wakeUpTimer } from '../../../simulator/node/generator/generator-run.ts'
 import { noCrash } from '../../../simulator/simulation/properties/property-checker.ts'
 import type { Violation } from '../../../simulator/simulation/properties/violation.ts'
 import { fsyncTimer } from '../../../simulator/simulation/scenario/timer-pins.ts'
@@ -15,7 +16,20 @@ import { getChangePath } from '../../../simulator/trace/state-changes.ts'
 import { append, type Send } from '../effect-recorder.ts'
 import { formatEventSummary } from '../event-text.ts'
 import { listEnclosingPaths, type Reads } from '../read-tracker.ts'
-import { formatContent, hasEffect, isLost, type Step, type StepGraph } from './steps.ts'
+import { mentionsAny } from './named-values.ts'
+import type { Findings } from './required-steps.ts'
+import { shortenData } from './shorten.ts'
+import {
+  contentLength,
+  formatContent,
+  hasEffect,
+  isIdleTimer,
+  isLate,
+  isLost,
+  type Step,
+  type StepGraph,
+} from './steps.ts'
+import { createWatchTest } from './watched-fields.ts'
 
 /** What the text of a step depends on besides the step. */
 export interface TextContext {
@@ -23,9 +37,12 @@ export interface TextContext {
   /** The steps that the timeline shows. */
   readonly shown: ReadonlySet<Step>
   readonly isLiveness: boolean
-  /** The latency that is not worth a mention, in µs. */
-  readonly usualLatency: number
-  /** Ranks a change or a read, for a line that has no room for all. Higher is better. */
+  /** Whether a text contains a value that the failure names. */
+  isImportant(text: string): boolean
+  /**
+   * Ranks a change or a read, for a line that has no room for all: 2 if it has a named value, 1 if
+   * the property reads its field, and otherwise 0.
+   */
   scoreDetail(text: string): number
 }
 
@@ -36,9 +53,6 @@ export interface Lengths {
   readonly sends: number
   readonly reads: number
 }
-
-/** The timer on which a generator node sleeps, or waits for replies. */
-const generatorTimer = 'wake-up'
 
 const readsListedMax = 8
 const timersListedMax = 4
@@ -55,15 +69,35 @@ const lossReasons: Readonly<Record<string, string>> = {
   'crashed before sending': 'the sender crashed first',
 }
 
+export function createTextContext(
+  graph: StepGraph,
+  shown: ReadonlySet<Step>,
+  { isLiveness, values, propertyReads }: Findings,
+): TextContext {
+  const isImportant = (text: string) => mentionsAny(text, values)
+  const isWatched = createWatchTest(propertyReads)
+  const scoreDetail = (text: string) => (isImportant(text) ? 2 : Number(isWatched(text)))
+  return { graph, shown, isLiveness, isImportant, scoreDetail }
+}
+
 /** Formats what triggered a step, such as `n2 gets vote {term: 3} from n1`. */
-export function formatTrigger(step: Step, messageLength: number): string {
+export function formatTrigger(
+  step: Step,
+  messageLength: number,
+  isImportant = (_text: string) => false,
+): string {
   const { event, description, timerFired, fault } = step
-  if (event.kind === 'violation') return `✗ ${(event.detail as { property: string }).property}`
-  if (event.kind === 'timeout' && description?.text === undefined && timerFired !== undefined)
-    return timerFired.label === generatorTimer
-      ? `${event.node} resumes after waiting ${formatTime(timerFired.delay)}`
-      : `${event.node}: timeout ${timerFired.label}`
-  const text = description?.text ?? formatEventSummary(event, messageLength)
+  if (event.kind === 'violation')
+    return `✗ ${description?.label ?? (event.detail as Violation).property}`
+  if (event.kind === 'timeout' && description?.text === undefined && timerFired !== undefined) {
+    const { label, delay, wait } = timerFired
+    if (label !== wakeUpTimer) return `${event.node}: timeout ${label}`
+    return wait === undefined
+      ? `${event.node} resumes after waiting ${formatTime(delay)}`
+      : `${event.node}: ${wait} times out after ${formatTime(delay)}`
+  }
+  const whole = description?.text ?? formatEventSummary(event, contentLength)
+  const text = shortenData(whole, messageLength, isImportant)
   const { lasts } = (fault?.kind === 'fault' ? fault.detail : {}) as { lasts?: number }
   const isPlainCrash = fault?.kind !== 'fault' || (fault.detail as Fault).type === 'crash'
   if (!isPlainCrash) return `${text} (${describeFault(fault.detail as Fault)})`
@@ -71,7 +105,7 @@ export function formatTrigger(step: Step, messageLength: number): string {
 }
 
 /** Formats what is unusual about a step's trigger, such as `duplicate` or `sent at 12 ms`. */
-export function listRemarks(step: Step, { usualLatency, shown, graph }: TextContext): string[] {
+export function listRemarks(step: Step, { shown, graph }: TextContext): string[] {
   const { event, origin, timerFired, firstDelivery, description } = step
   const remarks: string[] = []
   if (event.kind === 'lost') {
@@ -83,9 +117,8 @@ export function listRemarks(step: Step, { usualLatency, shown, graph }: TextCont
   if (isDuplicate) remarks.push(`duplicate, first at ${formatTime(firstDelivery.event.at)}`)
   else if (firstDelivery && shown.has(firstDelivery) && mayBeResent(step, firstDelivery, graph))
     remarks.push(`same contents as at ${formatTime(firstDelivery.event.at)}`)
-  else if (sender !== undefined && event.at - sender.at > 2 * usualLatency)
-    remarks.push(`sent at ${formatTime(sender.at)}`)
-  if (timerFired !== undefined && timerFired.label !== generatorTimer && description === undefined)
+  if (isLate(step, graph) && !isDuplicate) remarks.unshift(`sent at ${formatTime(sender!.at)}`)
+  if (timerFired !== undefined && timerFired.label !== wakeUpTimer && description === undefined)
     remarks.push(`set at ${formatTime(timerFired.at)}`)
   return remarks
 }
@@ -102,7 +135,9 @@ function mayBeResent(step: Step, earlier: Step, { byEvent }: StepGraph): boolean
     sender?.event.kind === 'deliver' &&
     earlierSender?.event.kind === 'deliver' &&
     sender.content !== earlierSender.content
-  const startsOperation = sender?.children.some(({ kind }) => kind === 'invoke') === true
+  const startsOperation =
+    sender?.description?.label === 'task' ||
+    sender?.children.some(({ kind }) => kind === 'invoke') === true
   return step.content.includes('{') && !answersOther && !startsOperation
 }
 
@@ -110,9 +145,22 @@ function mayBeResent(step: Step, earlier: Step, { byEvent }: StepGraph): boolean
 export function formatEffects(step: Step, context: TextContext, lengths: Lengths): string {
   const { event, changes, children, description, hasKnownChanges, timersCancelled } = step
   const isProgram = description !== undefined
+  const { isImportant } = context
+  // Outer fields come before those nested in them.
+  const scoreChange = (change: string) =>
+    context.scoreDetail(change) + 1 / (1 + listEnclosingPaths(getChangePath(change)).length)
+  // Long data is printed where it arrives or is lost, if that step is shown.
+  const isArrivalShown = step.sends.some((send) =>
+    context.graph.outcomes.get(send)?.some((outcome) => context.shown.has(outcome)),
+  )
+  const actions = (description?.effects ?? []).map((text) =>
+    isArrivalShown && /^(?:sends|calls|replies) /.test(text)
+      ? text.replace(/[{[].{60,}[}\]]/, '{…}')
+      : shortenData(text, lengths.changes, isImportant),
+  )
   const effects = [
-    joinWithinLength(changes, lengths.changes, context.scoreDetail),
-    joinWithinLength(description?.effects ?? [], 2 * lengths.changes, () => 0),
+    joinWithinLength(changes, lengths.changes, scoreChange),
+    joinWithinLength(actions, 2 * lengths.changes, (text) => Number(isImportant(text))),
     joinWithinLength(children.map(formatChild), 2 * lengths.changes, (text) =>
       Number(!text.startsWith('notes')),
     ),
@@ -131,6 +179,7 @@ export function formatEffects(step: Step, context: TextContext, lengths: Lengths
   if (throws) effects.push('throws')
   // A generator may have changed its variables.
   else if (isIgnored && step.reads !== undefined) effects.unshift('changes and sends nothing')
+  else if (isProgram && isIdleTimer(step)) effects.push('no visible effect')
   const isIdleStart = event.kind === 'boot' && effects.length + step.timersSet.length === 0
   if (isIdleStart && hasKnownChanges && !isProgram && context.isLiveness)
     effects.push('sends nothing and sets no timer')
@@ -238,7 +287,7 @@ function formatSends(
 /** Mentions the timers that are cancelled, and those that are set and fire in a step that is shown. */
 function formatTimers(step: Step, { graph, shown, scoreDetail }: TextContext): string {
   const { kind, at } = step.event
-  const cancelled = step.timersCancelled.filter((label) => label !== generatorTimer)
+  const cancelled = step.timersCancelled.filter((label) => label !== wakeUpTimer)
   const verb = `${kind === 'crash' ? 'loses' : 'cancels'} ${cancelled.length === 1 ? 'timer' : 'timers'}`
   const phrases =
     cancelled.length === 0
@@ -251,7 +300,7 @@ function formatTimers(step: Step, { graph, shown, scoreDetail }: TextContext): s
     const isShown = isRestart || (firing !== undefined && shown.has(firing))
     if (label.startsWith(fsyncTimer))
       phrases.push(`starts an fsync of${label.slice(fsyncTimer.length)}`)
-    else if (isShown && label !== generatorTimer && label !== step.timerFired?.label)
+    else if (isShown && label !== wakeUpTimer && label !== step.timerFired?.label)
       phrases.push(`sets timer ${label} for ${formatTime(delay)}`)
   }
   return phrases.join(', ')

@@ -2,6 +2,7 @@
 // injected faults and delays behind it, and its `origin` is the sending of its message. Only a
 // Node.js program's steps have a `description`: its runtime's own account of the event.
 
+import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { AnyMessage } from '../../../simulator/node/context.ts'
 import { abbreviate } from '../../../simulator/trace/abbreviate.ts'
 import type { TraceEvent } from '../../../simulator/trace/journal.ts'
@@ -26,8 +27,6 @@ export interface Step extends RecordedEvent {
    * sender, recipient and content. `undefined` for first deliveries and all other steps.
    */
   readonly firstDelivery: Step | undefined
-  /** The kind of event, with the type of its message or the name of its timer. */
-  readonly trigger: string
   /** Equal for steps that differ only in values and node names. */
   readonly shape: string
 }
@@ -39,6 +38,8 @@ export interface StepGraph {
   readonly byEvent: ReadonlyMap<number, Step>
   /** The deliveries and losses of each message. */
   readonly outcomes: ReadonlyMap<Send, readonly Step[]>
+  /** The latency that is not worth a mention, in µs. */
+  readonly usualLatency: Micros
 }
 
 /** The kinds of events that start a step. `held` is a message that a fault holds back. */
@@ -52,16 +53,18 @@ const standaloneKinds: ReadonlySet<string> = new Set([
   'violation',
 ])
 /** In characters. */
-const contentLength = 2_000
+export const contentLength = 2_000
 
 /**
  * Groups a run's events into steps. In a long run, state changes are recorded for only some events
  * (`hasKnownChanges`). The others are left out, unless they crash a node, cause the violation,
  * concern an entry of the fault script or have `children`.
+ * @param latency The fixed latency of the run's network, if it has one.
  */
 export function buildSteps(
   events: readonly RecordedEvent[],
   reads: ReadonlyMap<number, Reads>,
+  latency: Micros | undefined,
 ): StepGraph {
   const caused = new Map<number | null, TraceEvent[]>()
   for (const { event } of events) append(caused, event.cause, event)
@@ -88,7 +91,7 @@ export function buildSteps(
     const copies = recorded.origin && outcomes.get(recorded.origin)
     const firstCopy = copies?.find((copy) => copy.event.kind === 'deliver')
     const name = message?.type ?? (kind === 'timeout' ? event.detail : '')
-    const trigger = generalizePath(recorded.description?.text?.slice(0, 24) ?? `${kind} ${name}`)
+    const trigger = generalizePath(`${kind} ${recorded.description?.label ?? name}`)
     const step: Step = {
       ...recorded,
       scriptEntries: [...(merged?.scriptEntries ?? []), ...recorded.scriptEntries],
@@ -97,7 +100,6 @@ export function buildSteps(
       reads: reads.get(index),
       content,
       firstDelivery: kind === 'deliver' ? (firstCopy ?? deliveries.get(deliveryKey)) : undefined,
-      trigger,
       shape: computeShape(recorded, trigger, children),
     }
     steps.push(step)
@@ -108,7 +110,19 @@ export function buildSteps(
     // All that can follow is the crash of a node whose handler threw.
     if (kind === 'violation') break
   }
-  return { steps, byEvent, outcomes }
+  const latencies = steps.flatMap((step) => getLatency(step, byEvent) ?? []).sort((a, b) => a - b)
+  const median = latencies[(latencies.length - 1) >> 1] ?? 0
+  return { steps, byEvent, outcomes, usualLatency: latency ?? median }
+}
+
+function getLatency({ event, origin }: Step, byEvent: StepGraph['byEvent']): Micros | undefined {
+  const sender = event.node === event.peer ? undefined : byEvent.get(origin?.step ?? -1)
+  return sender && event.at - sender.event.at
+}
+
+/** Whether a step's message took more than twice the usual time. */
+export function isLate(step: Step, { byEvent, usualLatency }: StepGraph): boolean {
+  return (getLatency(step, byEvent) ?? 0) > 2 * usualLatency
 }
 
 export function formatContent(message: AnyMessage): string {
@@ -123,6 +137,35 @@ export function isLost(send: Send, { outcomes }: StepGraph): boolean {
 /** Whether a step changed, sent or reported anything. */
 export function hasEffect({ changes, sends, children, description }: Step): boolean {
   return changes.length + sends.length + children.length + (description?.effects?.length ?? 0) > 0
+}
+
+/** Whether a step is a detail of the simulator that has no line, such as a TCP handshake. */
+export function isRoutine({ description, children, changes }: Step): boolean {
+  return description?.isRoutine === true && children.length + changes.length === 0
+}
+
+/** Whether a step is a timer without visible effects. It may still have changed a variable. */
+export function isIdleTimer(step: Step): boolean {
+  return step.event.kind === 'timeout' && !hasEffect(step)
+}
+
+/** A step counts as part of the slice if it is in it, or sent a message or set a timer that is. */
+export function createSliceTest(
+  { steps, byEvent }: StepGraph,
+  slice: ReadonlySet<number> | undefined,
+): (step: Step | undefined) => boolean {
+  const members = new Set<Step | undefined>()
+  for (const step of steps) {
+    const { index, kind, cause } = step.event
+    if (slice?.has(index) !== true) continue
+    members.add(step)
+    const source = byEvent.get(step.timerFired?.step ?? cause ?? -1)
+    const isPreviousTick =
+      kind === 'timeout' && source?.timerFired?.label === step.timerFired?.label
+    const isStartTimer = kind === 'timeout' && source?.event.kind === 'boot'
+    if (source !== undefined && !isPreviousTick && !isStartTimer) members.add(source)
+  }
+  return (step) => members.has(step)
 }
 
 /** Replaces the indexes and numbered keys in a path, so that `log[3].term` matches `log[4].term`. */
@@ -141,7 +184,7 @@ function findMergedEvent(
 }
 
 function computeShape(
-  { changes, sends, description }: RecordedEvent,
+  { changes, sends, description, source }: RecordedEvent,
   trigger: string,
   children: readonly TraceEvent[],
 ): string {
@@ -150,7 +193,8 @@ function computeShape(
     ...changes.map(getChangePath),
     ...sends.map(({ message }) => `>${message.type}`),
     ...children.map(({ kind, detail }) => (kind === 'note' ? String(detail) : kind)),
-    ...(description?.effects ?? []).map((text) => text.slice(0, 24)),
+    // The verb of each effect.
+    ...(description?.effects ?? []).map((text) => text.split(/\W/, 1)[0]!),
   ])
-  return [...new Set([...parts].map(generalizePath))].join('|')
+  return [source, ...new Set([...parts].map(generalizePath))].join('|')
 }

@@ -25,15 +25,15 @@ export function listFieldsRead({ last }: PropertyReads): FieldRead[] {
 
 /**
  * Finds the fields whose value stands out among fields like them, such as the one transaction of
- * forty that is still `"prepared"`. Where a property reads a whole table, these are what it objects
- * to.
+ * forty that is still `"prepared"`, or else the fields on which nodes disagree. Where a property
+ * reads a whole table, these are what it objects to.
  */
 export function findOutliers(reads: PropertyReads): FieldRead[] {
   const groups = new Map<string, FieldRead[]>()
   for (const field of listFieldsRead(reads))
     if (/^("|true|false|null|undefined)/.test(field.value))
       append(groups, generalizePath(field.path), field)
-  return [...groups.values()].flatMap((siblings) => {
+  const outliers = [...groups.values()].flatMap((siblings) => {
     const byValue = new Map<string, FieldRead[]>()
     for (const field of siblings) append(byValue, field.value, field)
     const rare = [...byValue.values()]
@@ -42,6 +42,16 @@ export function findOutliers(reads: PropertyReads): FieldRead[] {
     // Where most values are rare, as with ids, none stands out.
     return rare.flat().length <= siblings.length / 3 ? (rare[0] ?? []) : []
   })
+  return outliers.length > 0 ? outliers : findDisagreements(reads)
+}
+
+function findDisagreements(reads: PropertyReads): FieldRead[] {
+  const byPath = new Map<string, FieldRead[]>()
+  for (const field of listFieldsRead(reads))
+    if (!/^[[{]/.test(field.value)) append(byPath, field.path, field)
+  return [...byPath.values()]
+    .filter((all) => all.some(({ value }) => value !== all[0]!.value))
+    .flat()
 }
 
 /** Returns a test of whether a change concerns a field that the property reads, at any node. */

@@ -64,6 +64,11 @@ export class GeneratorRun {
     return this.waitingFor === null
   }
 
+  /** What the generator is waiting for, if anything. */
+  get waitType(): Suspension['type'] | undefined {
+    return this.waitingFor?.type
+  }
+
   markDiskUsed(): void {
     if (this.tape !== null) this.tape.usesDisk = true
   }

@@ -41,7 +41,7 @@ const gossip = scenario({
   violates: [secret],
 })
 
-it('a failure among twenty gossiping nodes fits in 60 lines, unless full output is requested', {
+it('the timeline of twenty gossiping nodes has at most 60 lines, unless full output is requested', {
   tags: 'long',
 }, () => {
   let trials = 0
@@ -49,7 +49,9 @@ it('a failure among twenty gossiping nodes fits in 60 lines, unless full output 
   const full = explanationText(explanation, { full: true }).split('\n')
   expect(full.length).toBeGreaterThan(80)
   const brief = explanationText(explanation).split('\n')
-  expect(brief.length).toBeLessThanOrEqual(60)
+  const { story, omitted } = explanation.brief
+  expect(story.length).toBeLessThanOrEqual(60)
+  expect(brief.join('\n')).toContain(`(${story.length} of ${story.length + omitted} steps;`)
   expect(brief[0]).toBe(full[0])
   expect(brief.join('\n')).toMatch(/✗ nobody knows everybody$/m)
 })
@@ -101,7 +103,8 @@ it('repeated message losses are collapsed into one line', () => {
   }))
   const plan = { ...planOf(silence, 1), network: { latency: ms(1), pins } }
   const explanation = explain(silence, plan, trust.name, { stop: () => true })
-  expect(explanation.brief.story).toEqual([
+  const { story, steps } = explanation.brief
+  expect(story.filter((_, row) => steps[row]!.reasons.length > 0)).toEqual([
     ' 10 ms  n2 never gets heartbeat from n1 (dropped; 39 times, until 390 ms; by pin#1 and 39 more)',
     '400 ms  n2: timeout look (set at 0 µs): suspects: false → true; given heard: 0',
     '400 ms  ✗ nobody is suspected',
@@ -135,7 +138,7 @@ it('a delivery that removes entries is shown, however many events follow', () =>
       ctx.send('keeper', { type: 'take' })
       ctx.send('keeper', {
         type: 'stamp',
-        letters: 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrst',
+        letters: 'αβγδεζηθικλμνξοπρστυφχψωABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrst',
       })
     },
   })
@@ -148,7 +151,7 @@ it('a delivery that removes entries is shown, however many events follow', () =>
     until: seconds(1),
     holds: [complete],
   })
-  const { brief, story } = explain(post, planOf(post, 1), complete.name)
-  expect(brief.story.length).toBeLessThan(story.length)
+  const { brief } = explain(post, planOf(post, 1), complete.name)
+  expect(brief.omitted).toBeGreaterThan(0)
   expect(brief.story.join('\n')).toContain('items: the last 1 of 2 removed')
 })

@@ -1,0 +1,88 @@
+// Finds the values that a failure is about, such as the event `"e7"` that an assertion misses, so
+// that the timeline can follow them through the run.
+
+import { equal } from '../../../simulator/data/equal.ts'
+import { isObject } from '../../../simulator/data/kind.ts'
+import { abbreviate } from '../../../simulator/trace/abbreviate.ts'
+import type { Step } from './steps.ts'
+
+/** More values than this describe a state rather than name something in it. */
+const valuesMax = 4
+const depthMax = 8
+
+/**
+ * Returns the steps that mention each value that the failure names: the values in which an
+ * assertion's `actual` and `expected` differ, or else those in `text`. Node names, single digits
+ * and values that most steps mention identify nothing, and are left out.
+ * @param thrown The error that a handler threw, if any.
+ */
+export function findNamedValues(
+  steps: readonly Step[],
+  text: string,
+  thrown: unknown,
+): Map<string, Step[]> {
+  const { actual, expected } = Object(thrown) as { actual?: unknown; expected?: unknown }
+  const differences = listDifferences(actual, expected, 0)
+  // A wrong count says nothing about the steps that happen to mention the same number.
+  if (typeof actual === 'number') return new Map()
+  const fromDiff = differences.flatMap((value) => listValues(abbreviate(value, 200)))
+  // A message does not quote its values, so any of its words may be one.
+  const candidates = new Set(fromDiff.length > 0 ? fromDiff : listWords(text))
+  for (const { event } of steps) candidates.delete(event.node ?? '')
+  const mentions = new Map([...candidates].map((value) => [value, [] as Step[]]))
+  for (const step of steps)
+    for (const value of new Set(listValues(listData(step).join(' '))))
+      mentions.get(value)?.push(step)
+  const rarestFirst = [...mentions]
+    .filter(([, { length }]) => length > 0 && length <= steps.length / 2)
+    .sort(([, a], [, b]) => a.length - b.length)
+  return new Map(rarestFirst.slice(0, valuesMax))
+}
+
+/** Whether a text contains one of the values. */
+export function mentionsAny(text: string, values: ReadonlyMap<string, unknown>): boolean {
+  return values.size > 0 && listValues(text).some((value) => values.has(value))
+}
+
+/** Lists the words of a text that are data: those in string values, and those with a digit. */
+function listValues(text: string): string[] {
+  const data = text.replace(/"\w+":/g, '')
+  const quoted = listWords(data.match(/"[^"\s]*"/g)?.join(' ') ?? '')
+  return [...quoted, ...listWords(data).filter((word) => /\d/.test(word))]
+}
+
+/** Lists the words of a text, other than source locations, times and single characters. */
+function listWords(text: string): string[] {
+  const words = text.replace(/[\w./@-]+\.\w+:\d+|\b[\d.]+ (?:µs|ms|s|bytes)\b/g, '')
+  return words.match(/\w[\w.-]*\w/g) ?? []
+}
+
+/** Lists the texts of a step's message, state changes, operations, notes and outputs. */
+function listData({ content, changes, children, description }: Step): string[] {
+  return [
+    content,
+    ...changes,
+    ...children.map(({ detail }) => abbreviate(detail, 200)),
+    description?.text ?? '',
+    ...(description?.effects ?? []),
+  ]
+}
+
+/** Lists the missing, extra and wrong parts of `actual`. Order counts only if nothing else differs. */
+function listDifferences(actual: unknown, expected: unknown, depth: number): unknown[] {
+  if (depth > depthMax || equal(actual, expected)) return []
+  if (!isObject(actual) || !isObject(expected)) return [actual, expected]
+  if (Symbol.iterator in actual && Symbol.iterator in expected) {
+    const [extra, missing] = [[] as unknown[], [...(expected as Iterable<unknown>)]]
+    for (const item of actual as Iterable<unknown>) {
+      const index = missing.findIndex((other) => equal(item, other))
+      if (index < 0) extra.push(item)
+      else missing.splice(index, 1)
+    }
+    if (extra.length + missing.length > 0) return [...extra, ...missing]
+  }
+  const [left, right] = [actual, expected] as Record<string, unknown>[]
+  return Object.keys({ ...left, ...right }).flatMap((key) =>
+    key in left! && key in right! ? listDifferences(left![key], right![key], depth + 1) : key,
+  )
+}

@@ -1,0 +1,136 @@
+// Reads what JavaScript hides, for failure explanations: private fields, and the variables that a
+// function has captured. V8's inspector supplies both synchronously. Nothing here runs the user's
+// code, so getters and proxies are skipped.
+
+import type { Runtime, Session } from 'node:inspector'
+import { types } from 'node:util'
+import { ignoreLeaks } from './ownership.ts'
+
+type Entry = readonly [name: string, value: unknown]
+
+const depthMax = 5
+/** The most objects to copy of one value. */
+const objectsMax = 2_000
+/** One request to the inspector costs as much as copying this many objects. */
+const objectsPerRequest = 30
+
+/** Copies values as plain data, with their private fields. */
+export class ValueCopier {
+  /** The work done so far, in objects. */
+  work = 0
+
+  /** Leaves out functions, promises, timers, listeners and what lies too deep. */
+  copy(root: unknown): unknown {
+    const workMax = this.work + objectsMax
+    const visit = (value: unknown, ancestors: readonly object[]): unknown => {
+      if (typeof value === 'function' || typeof value === 'symbol') return undefined
+      if (typeof value !== 'object' || value === null) return value
+      if (types.isProxy(value) || types.isPromise(value) || 'hasRef' in value) return undefined
+      if (ancestors.includes(value)) return undefined
+      if (ancestors.length > depthMax || ++this.work > workMax) return '…'
+      if (types.isDate(value)) return new Date(value)
+      if (ArrayBuffer.isView(value)) return `<${value.byteLength} bytes>`
+      const path = [...ancestors, value]
+      const copyChild = (child: unknown) => visit(child, path)
+      if (Array.isArray(value)) return Array.prototype.map.call(value, copyChild)
+      if (types.isSet(value)) return [...Set.prototype.values.call(value)].map(copyChild)
+      const entries = types.isMap(value)
+        ? [...Map.prototype.entries.call(value)].map(
+            ([key, child], index): Entry => [`${Object(key) === key ? index : String(key)}`, child],
+          )
+        : this.listFields(value)
+      return Object.fromEntries(
+        entries.map(([key, child]) => [key, copyChild(child)]).filter(([, c]) => c !== undefined),
+      )
+    }
+    return visit(root, [])
+  }
+
+  private listFields(object: object): Entry[] {
+    const fields = Object.keys(object)
+      // These belong to Node's `EventEmitter`.
+      .filter((key) => !/^_(?:events|eventsCount|maxListeners)$/.test(key))
+      .map((key): Entry => [key, Object.getOwnPropertyDescriptor(object, key)!.value])
+    if (!mayHavePrivateFields(object)) return fields
+    const hidden = inspect(object, (id) => listEntries(getProperties(id).privateProperties))
+    this.work += objectsPerRequest * (2 + hidden.length)
+    return [...fields, ...hidden]
+  }
+}
+
+/** Lists the variables of enclosing functions and blocks that a function uses, innermost first. */
+export function listCapturedVariables(task: object): Entry[] {
+  const names = new Set(Function.prototype.toString.call(task).match(/(?<![\w$]|[^.]\.)[\w$]+/g))
+  return inspect(task, (id) => {
+    const scopes = getProperties(id).internalProperties?.find(({ name }) => name === '[[Scopes]]')
+    const variables = (scopes === undefined ? [] : getProperties(scopes.value!.objectId!).result)
+      .filter(({ value }) => /^(?:Block|Closure|Catch)/.test(value?.description ?? ''))
+      .flatMap(({ value }) => getProperties(value!.objectId!).result)
+    return listEntries(variables.filter(({ name }) => names.delete(name)))
+  })
+}
+
+const privateFieldUsers = new WeakMap<object, boolean>()
+
+/** Whether the source of one of an object's classes has a `#name`. */
+function mayHavePrivateFields(object: object): boolean {
+  const prototype: object | null = Object.getPrototypeOf(object)
+  if (prototype === null || types.isProxy(prototype)) return false
+  if (!privateFieldUsers.has(prototype)) {
+    const type: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value
+    const source = typeof type === 'function' ? Function.prototype.toString.call(type) : ''
+    privateFieldUsers.set(prototype, /#\w/.test(source) || mayHavePrivateFields(prototype))
+  }
+  return privateFieldUsers.get(prototype)!
+}
+
+let session: Session | undefined
+/** The inspector refers to objects by id. Values pass to and from it through this global. */
+const slotName = 'lightcone.inspected'
+const slot = `globalThis[Symbol.for('${slotName}')]`
+const globals = globalThis as Record<symbol, unknown>
+
+/** Returns no entries where Node.js has no inspector, or may not use it. */
+function inspect(value: object, read: (objectId: string) => Entry[]): Entry[] {
+  globals[Symbol.for(slotName)] = value
+  try {
+    return ignoreLeaks(() => {
+      if (session === undefined) {
+        session = new (process.getBuiltinModule('node:inspector').Session)()
+        session.connect()
+      }
+      const options = { expression: slot, objectGroup: slotName }
+      const entries = read(post<Runtime.EvaluateReturnType>('evaluate', options).result.objectId!)
+      post('releaseObjectGroup', { objectGroup: slotName })
+      return entries
+    })
+  } catch {
+    return []
+  } finally {
+    delete globals[Symbol.for(slotName)]
+  }
+}
+
+function getProperties(objectId: string) {
+  type Result = Runtime.GetPropertiesReturnType & {
+    readonly privateProperties?: Runtime.PropertyDescriptor[]
+  }
+  return post<Result>('getProperties', { objectId, ownProperties: true })
+}
+
+function listEntries(properties: readonly Runtime.PropertyDescriptor[] = []): Entry[] {
+  return properties.map(({ name, value }) => {
+    if (value?.objectId === undefined) return [name, value?.unserializableValue ?? value?.value]
+    const functionDeclaration = `function () { ${slot} = this }`
+    post('callFunctionOn', { objectId: value.objectId, functionDeclaration })
+    return [name, globals[Symbol.for(slotName)]]
+  })
+}
+
+function post<Result>(method: string, parameters: object): Result {
+  let response: unknown
+  session!.post(`Runtime.${method}`, parameters, (_error, result) => {
+    response = result
+  })
+  return response as Result
+}
