@@ -1,51 +1,129 @@
+// Rejects shrunk plans that fail only because of what was removed: a client with fewer operations
+// completes fewer, and a node without peers hears nothing, whatever the protocol does. Such a plan
+// would still fail once the bug is fixed.
+//
+// As in a controlled experiment, a candidate is also run without faults, and that run must pass. If
+// the bug needs no fault, there is no such control. What may be removed then depends on whether the
+// property can be violated by omission, that is, by nodes that merely stay silent.
+
+import { equal } from '../../simulator/data/equal.ts'
+import type { Fault } from '../../simulator/faults/fault.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { PinnedNetwork } from '../../simulator/simulation/transport/pinned-network.ts'
-import type { TrialRunner } from './trial-runner.ts'
+import { restrictToProperty, TrialRunner } from './trial-runner.ts'
 
-/**
- * Rejects shrunk plans (the inputs of a run) that fail only because of what was removed: for
- * example, a client with fewer operations completes fewer, whatever the protocol does. As in a
- * controlled experiment, each candidate is also run without faults, and that run must pass.
- */
+/** A plan, and the time of its violation in µs. */
+export interface FailingPlan {
+  readonly plan: Plan
+  readonly at: Micros
+}
+
 export class ControlCheck {
-  private readonly original: Plan
-  /** The network to use if the plan does not fix one. */
+  readonly isLiveness: boolean
+  private readonly scenario: Scenario
+  private readonly original: FailingPlan
+  /** The network to use if a plan does not fix one. */
   private readonly network: PinnedNetwork
-  private readonly trials: TrialRunner
+  private readonly controls: TrialRunner
+  /** Runs the scenario with faults that never heal. */
+  private readonly probes: TrialRunner
 
-  /** @param original The plan before shrinking. */
-  constructor(original: Plan, network: PinnedNetwork, trials: TrialRunner) {
-    this.original = original
+  /** @param eventLimit The most events in one run. */
+  constructor(
+    scenario: Scenario,
+    plan: Plan,
+    violation: Violation,
+    network: PinnedNetwork,
+    eventLimit: number,
+    vitals: Int32Array | undefined,
+  ) {
+    const { holds } = restrictToProperty(scenario, violation.property)
+    this.isLiveness = holds.some(({ type }) => type === 'eventually')
+    this.scenario = scenario
+    this.original = { plan, at: violation.at }
     this.network = network
-    this.trials = trials
+    this.controls = new TrialRunner(scenario, violation, vitals, eventLimit)
+    this.probes = new TrialRunner({ ...scenario, healAt: null }, violation, vitals, eventLimit)
+  }
+
+  /** The cost of all runs so far, in events. */
+  get cost(): number {
+    return this.controls.cost + this.probes.cost
   }
 
   /**
-   * Returns false if the removals alone violate the property.
-   * @param until End time of the control run in µs. Defaults to the scenario's end.
+   * Whether the same failure occurs when all messages are lost, or all servers are down, from the
+   * start or from halfway. Removing a server, or the end of a fault, may then cause it by itself.
    */
-  allows(plan: Plan, until?: Micros): boolean {
-    const { seed, parameters } = plan
-    // `pins` are delayed or dropped messages, and `conditions` are conditional faults.
-    const network = { ...(plan.network ?? this.network), pins: [] }
-    const fails = (overrides: Pick<Plan, 'operations' | 'nodes' | 'until'>) =>
-      this.trials.fails({
-        ...overrides,
-        seed,
-        ...(parameters && { parameters }),
-        faults: [],
-        conditions: [],
-        network,
-      })
-    const { operations, nodes } = plan
-    if (!fails({ operations, ...(nodes && { nodes }), ...(until !== undefined && { until }) }))
-      return true
-    // If the original workload also fails without faults, the removals are not the cause.
-    const { original } = this
-    return fails({
-      operations: original.operations,
-      ...(original.nodes && { nodes: original.nodes }),
-    })
+  failsByOmission(): boolean {
+    if (this.isLiveness) return true
+    const { plan, at } = this.original
+    const nodes = this.listNodes(plan)
+    const isolation = nodes.map((node): Fault => ({ type: 'partition', cut: { shape: 'isolate', node } }))
+    const outage = this.listServers(plan).map((node): Fault => ({ type: 'crash', node }))
+    const halfway = Math.floor(at / 2)
+    const probes = [[isolation, 0], [isolation, halfway], [outage, halfway]] as const
+    return probes.some(([faults, start]) =>
+      this.probes.fails({
+        ...this.withoutFaults(plan, plan),
+        faults: faults.map((fault) => ({ at: start, fault })),
+      }),
+    )
+  }
+
+  /** Whether `candidate` may replace `current`. */
+  allows(current: FailingPlan, candidate: FailingPlan): boolean {
+    const { plan, at } = candidate
+    const original = this.original.plan
+    const isCutShort = at === plan.until
+    if (!isCutShort && this.hasSameWorkload(plan, original)) return true
+    // The control need only pass up to the violation.
+    const controlAt = this.controls.failsAt(this.withoutFaults(plan, plan))
+    if (controlAt === null || controlAt > at) return true
+    // If the original workload passes without faults, the removals are the cause.
+    if (!this.controls.fails(this.withoutFaults(original, plan))) return false
+    // The bug needs no fault. A server may go if the failure takes no notice.
+    const removesServer = this.listServers(plan).length < this.listServers(current.plan).length
+    if (removesServer && at !== current.at) return false
+    const isShorter = isCutShort && at < current.at
+    if (!isShorter && this.hasSameWorkload(plan, current.plan)) return true
+    const isCheckedAtEnd = at === (plan.until ?? this.scenario.until)
+    return !(isCheckedAtEnd || this.failsByOmission()) || !this.failsWithoutClients(plan)
+  }
+
+  private failsWithoutClients(plan: Plan): boolean {
+    const operations = Object.fromEntries(Object.keys(plan.operations).map((node) => [node, []]))
+    const idle = { ...this.withoutFaults(plan, plan), operations }
+    // Either may be impossible, for example if a property reads a client.
+    return [idle, { ...idle, nodes: this.listServers(plan) }].some((each) => this.controls.fails(each))
+  }
+
+  /** Returns the workload of one plan with the seed and the latency of another. */
+  private withoutFaults({ operations, nodes, until }: Plan, { seed, parameters, network }: Plan): Plan {
+    return {
+      seed,
+      ...(parameters && { parameters }),
+      faults: [],
+      conditions: [],
+      operations,
+      ...(nodes && { nodes }),
+      ...(until !== undefined && { until }),
+      network: { ...(network ?? this.network), pins: [] },
+    }
+  }
+
+  private hasSameWorkload(a: Plan, b: Plan): boolean {
+    return equal([a.operations, this.listNodes(a)], [b.operations, this.listNodes(b)])
+  }
+
+  private listNodes({ nodes }: Plan): readonly string[] {
+    return nodes ?? Object.keys(this.scenario.nodes)
+  }
+
+  private listServers(plan: Plan): string[] {
+    return this.listNodes(plan).filter((id) => !this.scenario.nodes[id]!.definition.client)
   }
 }

@@ -2,15 +2,16 @@
  * Returns a 1-minimal failing subsequence of `items`, by delta debugging on complements only
  * (Zeller & Hildebrandt, "Simplifying and isolating failure-inducing input", 2002). `fails` is
  * never called with the full list. If `stop` returns true, the best result so far is returned.
+ * @param chunkSize The number of items to remove at first.
  */
 export function minimise<Item>(
   items: readonly Item[],
   fails: (subset: readonly Item[]) => boolean,
   stop: () => boolean,
+  chunkSize = Math.ceil(items.length / 2),
 ): readonly Item[] {
   if (items.length === 0 || fails([])) return []
   let kept = items
-  let chunkSize = Math.ceil(kept.length / 2)
   let itemsTriedSinceRemoval = 0
   let start = 0
   while (!stop()) {

@@ -62,8 +62,9 @@ export class ShrinkSession {
   private readonly property: string
   private readonly options: ShrinkOptions
   private readonly trials: TrialRunner
-  /** Runs candidates without their faults, for the `ControlCheck`. */
-  private readonly controlTrials: TrialRunner
+  private readonly control: ControlCheck
+  /** When the original plan violates the property, in µs. */
+  private readonly violationTime: Micros
   private readonly trialLog = new TrialLog()
   /** Constant message latencies to try instead of the random network, in µs. */
   private readonly fixedLatencies: readonly Micros[]
@@ -90,10 +91,12 @@ export class ShrinkSession {
     this.property = property
     this.options = options
     this.trials = new TrialRunner(scenario, violation, vitals)
-    // Without its faults a run may be much busier, or may never settle.
-    const controlEventLimit = 10 * initialRun.events + 10_000
-    this.controlTrials = new TrialRunner(scenario, violation, vitals, controlEventLimit)
     this.fixedLatencies = this.limits.listFixedLatencies(sent)
+    this.violationTime = violation.at
+    const network = this.limits.createNetwork(this.fixedLatencies[0]!)
+    // Without its faults a run may be much busier, or may never settle.
+    const eventLimit = 10 * initialRun.events + 10_000
+    this.control = new ControlCheck(scenario, plan, violation, network, eventLimit, vitals)
     this.messageCount = sent.length
     this.shrinker = this.createShrinker(() => true)
   }
@@ -113,11 +116,11 @@ export class ShrinkSession {
    * events.
    */
   resume(budget = Number.POSITIVE_INFINITY): void {
-    const { trials, controlTrials, trialLog, options } = this
+    const { trials, control, trialLog, options } = this
     const { stop = () => false } = options
-    if (this.isDone || trials.cost + controlTrials.cost >= budget) return
+    if (this.isDone || trials.cost + control.cost >= budget) return
     trialLog.rewind()
-    this.shrinker = this.createShrinker(() => trials.cost + controlTrials.cost >= budget || stop())
+    this.shrinker = this.createShrinker(() => trials.cost + control.cost >= budget || stop())
     this.shrinker.shrink()
     this.isDone = !this.shrinker.isStopped && !stop()
   }
@@ -139,16 +142,11 @@ export class ShrinkSession {
   }
 
   private createShrinker(shouldStop: () => boolean): Shrinker {
-    const { scenario, original, fixedLatencies, trials, controlTrials, trialLog, options } = this
-    const control = new ControlCheck(
-      original,
-      this.limits.createNetwork(fixedLatencies[0]!),
-      controlTrials,
-    )
+    const { scenario, original, fixedLatencies, trials, control, trialLog, options } = this
     return new Shrinker(
       scenario,
       this.limits,
-      original,
+      { plan: original, at: this.violationTime },
       fixedLatencies,
       trials,
       control,

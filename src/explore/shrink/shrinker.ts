@@ -1,12 +1,14 @@
-// Greedily shrinks a plan: the faults, operations and other inputs of a failing run.
-// It repeats a series of passes until the plan stops changing: shorten the
-// run, remove faults, operations, nodes and pins (fixed delays of individual messages or timers) by
-// delta debugging, and round the remaining times. It then tries further removals under other seeds,
-// and starts over if one succeeds. Invariants: `plan` always shows the original failure and stays
-// within the `ScenarioLimits`, and a candidate is accepted only if it passes the `ControlCheck`
-// (the removals alone do not cause the failure).
-// The passes are deterministic, so an interrupted search can resume from its `TrialLog`.
+// Greedily shrinks a plan: the faults, operations and other inputs of a failing run. A run may be
+// expensive, so the passes go from the most gain for a trial to the least: likely cuts (see
+// `likely-cuts.ts`); delta debugging of faults, operations, nodes and pins (fixed delays of
+// individual messages or timers) until nothing more can go; removals under other seeds; and last
+// the rounding of the times that remain.
+//
+// Invariants: `plan` always shows the original failure and stays within the `ScenarioLimits`, and a
+// candidate is accepted only if it passes the `ControlCheck` (the removals alone do not cause the
+// failure). The passes are deterministic, so an interrupted search can resume from its `TrialLog`.
 
+import { equal } from '../../simulator/data/equal.ts'
 import { serialize } from '../../simulator/data/serialize.ts'
 import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { sortByTime } from '../../simulator/faults/generator.ts'
@@ -15,10 +17,11 @@ import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import { getNodeLocations } from '../../simulator/simulation/scenario/node-locations.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import type { TimerPin } from '../../simulator/simulation/scenario/timer-pins.ts'
 import { type Pin, toPin } from '../../simulator/simulation/transport/pinned-network.ts'
-import type { ControlCheck } from './control-check.ts'
+import type { ControlCheck, FailingPlan } from './control-check.ts'
+import { createCausalPastTest, cutAfterViolation, cutUnusedOperations, faultGroupings, pinGroupings } from './likely-cuts.ts'
 import { minimise } from './minimise.ts'
+import { measurePlan } from './plan-size.ts'
 import { isNoFurtherOut, type ScenarioLimits } from './scenario-limits.ts'
 import {
   listFaultVariants,
@@ -45,18 +48,17 @@ export class Shrinker {
   private readonly onImproved: (plan: Plan) => void
   private readonly originalSeed: string
   private readonly fixedLatencies: readonly Micros[]
-  /** Whether the violated property is a liveness property. */
-  private readonly isLiveness: boolean
-  /**
-   * For liveness without `healAt` (a time at which all faults end), shrinking must not extend a
-   * fault, or the failure would be trivial.
-   */
-  private readonly faultsMustEnd: boolean
+  /** When `plan` violates the property, in µs. */
+  private violationTime: Micros
+  /** Faults are moved again only once some have been removed. */
+  private faultCountWhenMoved = 0
+  /** The kinds of entries that delta debugging has been through once. */
+  private readonly minimised = new Set<string>()
 
   constructor(
     scenario: Scenario,
     limits: ScenarioLimits,
-    plan: Plan,
+    { plan, at }: FailingPlan,
     fixedLatencies: readonly Micros[],
     trials: TrialRunner,
     control: ControlCheck,
@@ -74,15 +76,17 @@ export class Shrinker {
     this.onImproved = onImproved
     this.originalSeed = plan.seed
     this.fixedLatencies = fixedLatencies
-    this.isLiveness = this.scenario.holds.some(({ type }) => type === 'eventually')
-    this.faultsMustEnd = this.isLiveness && scenario.healAt === null
+    this.violationTime = at
   }
 
   shrink(): void {
     this.shortenRun()
     this.tryFixedLatency()
-    do this.shrinkToFixpoint()
-    while (this.tryOtherSeeds())
+    this.cutOutsideCausalPast()
+    do {
+      do this.removeEntries()
+      while (this.tryOtherSeeds())
+    } while (this.simplifyAndRemove())
   }
 
   /** Removes the plan's own end time (`until`) if the violation occurs at the same time without it. */
@@ -93,7 +97,8 @@ export class Shrinker {
       this.plan = rest
   }
 
-  private shrinkToFixpoint(): void {
+  /** Removes entries until none can go. */
+  private removeEntries(): void {
     for (;;) {
       const before = serialize(this.plan)
       this.shortenRun()
@@ -105,9 +110,20 @@ export class Shrinker {
       if (!this.plan.network) this.pinNetwork()
       this.removePins()
       this.removeTimerPins()
-      this.simplifyValues()
       if (this.stop() || serialize(this.plan) === before) return
     }
+  }
+
+  /** Returns whether simpler values have made some entry unnecessary. */
+  private simplifyAndRemove(): boolean {
+    const countEntries = () => {
+      const { faults, operations, nodes, pins } = measurePlan(this.scenario, this.plan, 0)
+      return faults + operations + nodes + pins
+    }
+    const before = countEntries()
+    this.simplifyValues()
+    this.removeEntries()
+    return countEntries() < before
   }
 
   /** Checked before each trial, except while replaying the trial log. */
@@ -118,24 +134,29 @@ export class Shrinker {
 
   /** Adopts the plan if it still fails and passes the control check. */
   private accept(plan: Plan): boolean {
-    if (this.stop() || !this.trialLog.replayOrCompute(() => this.isBetter(plan))) return false
+    if (equal(plan, this.plan)) return true
+    const at = this.stop() ? null : this.trialLog.replayOrCompute(() => this.check(plan))
+    if (at === null) return false
     this.plan = plan
+    this.violationTime = at
     return true
   }
 
-  private isBetter(plan: Plan): boolean {
-    if (
-      this.faultsMustEnd &&
-      extendsAnyFault(this.listWorstCaseFaults(this.plan), this.listWorstCaseFaults(plan))
-    )
-      return false
+  /** Returns the time of a candidate's violation, or `null` if the candidate is unacceptable. */
+  private check(plan: Plan): Micros | null {
+    const [before, after] = [this.plan, plan].map((each) => this.listWorstCaseFaults(each))
+    if (extendsAnyFault(before!, after!) && this.mustEndFaults()) return null
     const at = this.trials.failsAt(plan)
-    if (at === null) return false
-    // Liveness is evaluated at the end of the run. For other properties, the control need only pass
-    // up to the violation.
-    if (!this.control.allows(plan, this.isLiveness ? plan.until : at)) return false
+    if (at === null || !this.control.allows({ plan: this.plan, at: this.violationTime }, { plan, at }))
+      return null
     this.onImproved(plan)
-    return true
+    return at
+  }
+
+  /** Whether a longer fault could cause the failure by itself. `healAt` ends faults in time. */
+  private mustEndFaults(): boolean {
+    const { control, scenario } = this
+    return control.isLiveness ? scenario.healAt === null : control.failsByOmission()
   }
 
   /**
@@ -175,14 +196,21 @@ export class Shrinker {
         network: { ...network!, pins: network!.pins.toSpliced(index, 1) },
       }))
     for (const candidate of this.listEarlierPlans(2)) candidates.push(() => candidate)
-    if (candidates.length === 0) return false
-    const attempts = Math.ceil(seedAttemptsMax / candidates.length)
+    if (candidates.length === 0 || this.stop() || !this.dependsOnSeed()) return false
+    const attempts = Math.min(seedsPerRemovalMax, Math.ceil(seedAttemptsMax / candidates.length))
     for (let attempt = 1; attempt <= attempts; attempt++)
       for (const candidate of candidates) {
         if (this.isStopped) return false
         if (this.accept({ ...candidate(), seed: `${this.originalSeed}~${attempt}` })) return true
       }
     return false
+  }
+
+  private dependsOnSeed(): boolean {
+    const { plan, trials } = this
+    return this.trialLog.replayOrCompute(
+      () => trials.run(plan)?.hash !== trials.run({ ...plan, seed: `${plan.seed}~` })?.hash,
+    )
   }
 
   /**
@@ -196,15 +224,34 @@ export class Shrinker {
   }
 
   /**
-   * Ends the run earlier, which helps for properties checked at the end, such as history
-   * properties.
+   * Removes what follows the violation. A property that is checked at the end, such as a history
+   * property, may also fail at an earlier end, but a liveness property is then not evaluated.
    */
   private shortenRun(): void {
+    if (this.control.isLiveness) return
+    const end = this.plan.until ?? this.scenario.until
+    if (this.violationTime < end) {
+      this.accept(cutAfterViolation(this.plan, this.violationTime, end))
+      return
+    }
     for (;;) {
       const { plan, scenario } = this
       const simpler = listSimplerTimes(plan.until ?? scenario.until).filter((time) => time > 0)
       if (!simpler.some((until) => this.accept({ ...plan, until }))) return
     }
+  }
+
+  /** Removes the operations and the faults of single nodes that cannot have led to the violation. */
+  private cutOutsideCausalPast(): void {
+    const { faults, operations } = measurePlan(this.scenario, this.plan, 0)
+    if (faults + operations <= fewEntriesMax || this.stop()) return
+    const run = this.trialLog.replayOrCompute(() => this.trials.run(this.plan, { recordSent: true }))
+    if (run === null) return
+    this.accept(cutUnusedOperations(this.plan, run))
+    const isInPast = createCausalPastTest(run.sent!, run.violations[0]!)
+    const isKept = ({ at, fault }: TimedFault) =>
+      !('node' in fault) || isRecovery(fault) || isInPast(fault.node, at)
+    this.accept({ ...this.plan, faults: this.plan.faults.filter(isKept) })
   }
 
   /**
@@ -229,21 +276,26 @@ export class Shrinker {
     const { plan } = this
     const timed = plan.faults.map((fault) => ({ fault }))
     const conditional = plan.conditions.map((condition) => ({ condition }))
-    const withFaults = (
-      parts: readonly ({ fault: Plan['faults'][number] } | { condition: number })[],
-    ) => ({
+    type Part = { fault: TimedFault } | { condition: number }
+    const withFaults = (parts: readonly Part[]) => ({
       ...plan,
       faults: parts.flatMap((part) => ('fault' in part ? [part.fault] : [])),
       conditions: parts.flatMap((part) => ('condition' in part ? [part.condition] : [])),
     })
-    this.accept(withFaults(this.minimiseEntries([...timed, ...conditional], withFaults)))
+    const groupings = faultGroupings.map(
+      (getGroup) => (part: Part) => ('fault' in part ? getGroup(part.fault) : 'conditional'),
+    )
+    this.minimiseEntries<Part>('faults', [...timed, ...conditional], withFaults, groupings)
   }
 
   /** Earlier faults give shorter traces. */
   private moveFaultsEarlier(): void {
+    const { faults } = this.plan
+    if (faults.length === this.faultCountWhenMoved || faults.length > fewEntriesMax) return
+    this.faultCountWhenMoved = faults.length
     while (
       getFirstFaultTime(this.plan) >= lateFaultThreshold &&
-      this.listEarlierPlans(16).some((plan) => this.accept(plan))
+      this.listEarlierPlans(earlierPlanCount).some((plan) => this.accept(plan))
     );
   }
 
@@ -266,7 +318,7 @@ export class Shrinker {
       for (const { node, operation } of parts) operations[node]!.push(operation)
       return { ...plan, operations }
     }
-    this.accept(withOperations(this.minimiseEntries(all, withOperations)))
+    this.minimiseEntries('operations', all, withOperations, [({ node }) => node])
   }
 
   private removeNodes(): void {
@@ -274,14 +326,14 @@ export class Shrinker {
     const nodes = plan.nodes ?? Object.keys(this.scenario.nodes)
     // A driver is the node that runs the body of an inline test, which refers to all the others.
     if (nodes.some((id) => this.scenario.nodes[id]!.definition.isDriver)) return
-    // Keep servers for liveness failures, since any protocol fails without them.
-    const isNeeded = (id: string) => this.isLiveness && !this.scenario.nodes[id]!.definition.client
+    const keepsServers = !this.stop() && this.trialLog.replayOrCompute(() => this.control.failsByOmission())
+    const isNeeded = (id: string) => keepsServers && !this.scenario.nodes[id]!.definition.client
     const withNodes = (subset: readonly string[]) => {
       const kept = new Set(subset)
       return { ...plan, nodes: nodes.filter((id) => isNeeded(id) || kept.has(id)) }
     }
     const others = nodes.filter((id) => !isNeeded(id))
-    if (others.length > 0) this.accept(withNodes(this.minimiseEntries(others, withNodes)))
+    this.minimiseEntries('nodes', others, withNodes)
   }
 
   /**
@@ -305,26 +357,40 @@ export class Shrinker {
     const { network } = plan
     if (!network) return
     const withPins = (pins: readonly Pin[]) => ({ ...plan, network: { ...network, pins } })
-    this.accept(withPins(this.minimiseEntries(network.pins, withPins)))
+    this.minimiseEntries('pins', network.pins, withPins, pinGroupings)
   }
 
   private removeTimerPins(): void {
     const { plan } = this
     if (plan.timers === undefined) return
-    const withTimers = (timers: readonly TimerPin[]) => ({ ...plan, timers })
-    const kept = this.minimiseEntries(plan.timers, withTimers)
-    const { timers, ...withoutTimers } = this.plan
-    this.accept(kept.length === 0 ? withoutTimers : withTimers(kept))
+    const { timers: all, ...rest } = plan
+    this.minimiseEntries('timers', all, (timers) => (timers.length === 0 ? rest : { ...rest, timers }))
   }
 
+  /**
+   * Removes whole groups of entries, and then any by delta debugging. Entries that have survived
+   * that once are unlikely to go in large chunks.
+   */
   private minimiseEntries<Part>(
+    kind: string,
     parts: readonly Part[],
     toPlan: (parts: readonly Part[]) => Plan,
-  ): readonly Part[] {
-    return minimise(parts, (subset) => this.accept(toPlan(subset)), this.stop)
+    groupings: readonly ((part: Part) => unknown)[] = [],
+  ): void {
+    if (parts.length === 0 || this.accept(toPlan([]))) return
+    const isFirst = !this.minimised.has(kind)
+    this.minimised.add(kind)
+    let kept = parts
+    for (const getGroup of isFirst ? groupings : [])
+      for (const group of new Set(kept.map(getGroup))) {
+        const rest = kept.filter((part) => getGroup(part) !== group)
+        if (kept.length > fewEntriesMax && rest.length > 0 && this.accept(toPlan(rest))) kept = rest
+      }
+    const fails = (subset: readonly Part[]) => subset.length > 0 && this.accept(toPlan(subset))
+    minimise(kept, fails, this.stop, isFirst ? undefined : 1)
   }
 
-  /** Excludes variants that end later than the original if `faultsMustEnd` is set. */
+  /** Excludes variants that end later than the original if faults must end. */
   private listSimplerFaults(index: number): TimedFault[] {
     const { faults } = this.plan
     const timed = faults[index]!
@@ -332,8 +398,8 @@ export class Shrinker {
     const locations = getNodeLocations(this.scenario)
     return listFaultVariants(timed, this.plan.nodes, locations).filter(
       (variant) =>
-        (!this.faultsMustEnd || getEndTime(variant) <= end) &&
-        this.limits.allowsFault(faults, index, variant),
+        this.limits.allowsFault(faults, index, variant) &&
+        (getEndTime(variant) <= end || !this.mustEndFaults()),
     )
   }
 
@@ -364,13 +430,14 @@ export class Shrinker {
 
   /** Rounds times, shortens faults and simplifies pins. */
   private simplifyValues(): void {
-    for (const [index] of this.plan.faults.entries())
+    const listFew = (entries: readonly unknown[]) => (entries.length > fewEntriesMax ? [] : entries.keys())
+    for (const index of listFew(this.plan.faults))
       this.simplify(
         () => this.listSimplerFaults(index),
         (fault) => ({ ...this.plan, faults: this.plan.faults.with(index, fault) }),
       )
     for (const [node, operations] of Object.entries(this.plan.operations))
-      for (const [index] of operations.entries())
+      for (const index of listFew(operations))
         this.simplify(
           () =>
             listSimplerOperations(this.plan.operations[node]![index]).filter((variant) =>
@@ -384,7 +451,7 @@ export class Shrinker {
             },
           }),
         )
-    for (const [index] of (this.plan.network?.pins ?? []).entries())
+    for (const index of listFew(this.plan.network?.pins ?? []))
       this.simplify(
         () => this.listSimplerDeliveries(this.plan.network!.pins[index]!),
         (pin) => ({
@@ -424,5 +491,10 @@ function listEarlierVariants(plan: Plan, count: number): Plan[] {
   })
 }
 
-/** Approximate number of trials in one call of `tryOtherSeeds`. */
-const seedAttemptsMax = 500
+/** The most trials in one call of `tryOtherSeeds`, roughly, and the most for one removal. */
+const seedAttemptsMax = 200
+const seedsPerRemovalMax = 16
+/** The number of earlier start times to try for the faults. */
+const earlierPlanCount = 16
+/** More entries of one kind than this are worth grouping, and too many to round one by one. */
+const fewEntriesMax = 8
