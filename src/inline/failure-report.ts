@@ -115,7 +115,9 @@ function createError(inline: InlineScenario, files: FailureFiles, found: FoundFa
     property === terminationName
       ? listPendingAwaits(state).map(({ frame }) => frame)
       : listUserAndPackageFrames(error)
-  const message = [error.message, origin, ...details, notes.join('\n')].join('\n\n')
+  // The last sentence of the summary names the necessary faults.
+  const cause = opening === error.message ? origin : `${origin}\n${explanation.summary.at(-1)}`
+  const message = [error.message, cause, ...details, notes.join('\n')].join('\n\n')
   const stack = [`${error.name}: ${message}`, ...frames].join('\n')
   return Object.assign(error, { message, stack, seed: run.plan.seed, hash: run.hash })
 }

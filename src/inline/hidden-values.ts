@@ -19,13 +19,13 @@ export class ValueCopier {
   /** The work done so far, in objects. */
   work = 0
 
-  /** Leaves out functions, promises, timers, listeners and what lies too deep. */
+  /** Leaves out functions, promises, timers, sockets, listeners and what lies too deep. */
   copy(root: unknown): unknown {
     const workMax = this.work + objectsMax
     const visit = (value: unknown, ancestors: readonly object[]): unknown => {
       if (typeof value === 'function' || typeof value === 'symbol') return undefined
       if (typeof value !== 'object' || value === null) return value
-      if (types.isProxy(value) || types.isPromise(value) || 'hasRef' in value) return undefined
+      if (types.isProxy(value) || types.isPromise(value) || 'unref' in value) return undefined
       if (ancestors.includes(value)) return undefined
       if (ancestors.length > depthMax || ++this.work > workMax) return '…'
       if (types.isDate(value)) return new Date(value)

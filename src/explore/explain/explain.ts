@@ -193,7 +193,7 @@ export function explain(
     notes: [
       ...describeFaultRate(scenario, shrunk.plan),
       ...(slice === undefined && !findings.isLiveness
-        ? ['The events were not minimized; they are chosen from the whole causal history.']
+        ? ['The events were not minimized, so some that the failure needs may have no mark.']
         : []),
       ...(snapshotsAfter === undefined
         ? []

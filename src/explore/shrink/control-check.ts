@@ -62,15 +62,20 @@ export class ControlCheck {
     if (this.isLiveness) return true
     const { plan, at } = this.original
     const nodes = this.listNodes(plan)
-    const isolation = nodes.map((node): Fault => ({ type: 'partition', cut: { shape: 'isolate', node } }))
+    const isolation = nodes.map(
+      (node): Fault => ({ type: 'partition', cut: { shape: 'isolate', node } }),
+    )
     const outage = this.listServers(plan).map((node): Fault => ({ type: 'crash', node }))
+    const control = this.withoutFaults(plan, plan)
+    const failsAt = (faults: readonly Fault[], start: Micros) =>
+      this.probes.failsAt({ ...control, faults: faults.map((fault) => ({ at: start, fault })) })
+    // A bug that needs no fault may be past its cause by halfway, and then recurs unchanged.
+    const isNew = (time: Micros | null) => time !== null && time !== this.controls.failsAt(control)
     const halfway = Math.floor(at / 2)
-    const probes = [[isolation, 0], [isolation, halfway], [outage, halfway]] as const
-    return probes.some(([faults, start]) =>
-      this.probes.fails({
-        ...this.withoutFaults(plan, plan),
-        faults: faults.map((fault) => ({ at: start, fault })),
-      }),
+    return (
+      failsAt(isolation, 0) !== null ||
+      isNew(failsAt(isolation, halfway)) ||
+      isNew(failsAt(outage, halfway))
     )
   }
 
@@ -98,11 +103,16 @@ export class ControlCheck {
     const operations = Object.fromEntries(Object.keys(plan.operations).map((node) => [node, []]))
     const idle = { ...this.withoutFaults(plan, plan), operations }
     // Either may be impossible, for example if a property reads a client.
-    return [idle, { ...idle, nodes: this.listServers(plan) }].some((each) => this.controls.fails(each))
+    return [idle, { ...idle, nodes: this.listServers(plan) }].some((each) =>
+      this.controls.fails(each),
+    )
   }
 
   /** Returns the workload of one plan with the seed and the latency of another. */
-  private withoutFaults({ operations, nodes, until }: Plan, { seed, parameters, network }: Plan): Plan {
+  private withoutFaults(
+    { operations, nodes, until }: Plan,
+    { seed, parameters, network }: Plan,
+  ): Plan {
     return {
       seed,
       ...(parameters && { parameters }),

@@ -19,7 +19,13 @@ import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type Pin, toPin } from '../../simulator/simulation/transport/pinned-network.ts'
 import type { ControlCheck, FailingPlan } from './control-check.ts'
-import { createCausalPastTest, cutAfterViolation, cutUnusedOperations, faultGroupings, pinGroupings } from './likely-cuts.ts'
+import {
+  createCausalPastTest,
+  cutAfterViolation,
+  cutUnusedOperations,
+  faultGroupings,
+  pinGroupings,
+} from './likely-cuts.ts'
 import { minimise } from './minimise.ts'
 import { measurePlan } from './plan-size.ts'
 import { isNoFurtherOut, type ScenarioLimits } from './scenario-limits.ts'
@@ -147,7 +153,10 @@ export class Shrinker {
     const [before, after] = [this.plan, plan].map((each) => this.listWorstCaseFaults(each))
     if (extendsAnyFault(before!, after!) && this.mustEndFaults()) return null
     const at = this.trials.failsAt(plan)
-    if (at === null || !this.control.allows({ plan: this.plan, at: this.violationTime }, { plan, at }))
+    if (
+      at === null ||
+      !this.control.allows({ plan: this.plan, at: this.violationTime }, { plan, at })
+    )
       return null
     this.onImproved(plan)
     return at
@@ -245,7 +254,9 @@ export class Shrinker {
   private cutOutsideCausalPast(): void {
     const { faults, operations } = measurePlan(this.scenario, this.plan, 0)
     if (faults + operations <= fewEntriesMax || this.stop()) return
-    const run = this.trialLog.replayOrCompute(() => this.trials.run(this.plan, { recordSent: true }))
+    const run = this.trialLog.replayOrCompute(() =>
+      this.trials.run(this.plan, { recordSent: true }),
+    )
     if (run === null) return
     this.accept(cutUnusedOperations(this.plan, run))
     const isInPast = createCausalPastTest(run.sent!, run.violations[0]!)
@@ -326,7 +337,8 @@ export class Shrinker {
     const nodes = plan.nodes ?? Object.keys(this.scenario.nodes)
     // A driver is the node that runs the body of an inline test, which refers to all the others.
     if (nodes.some((id) => this.scenario.nodes[id]!.definition.isDriver)) return
-    const keepsServers = !this.stop() && this.trialLog.replayOrCompute(() => this.control.failsByOmission())
+    const keepsServers =
+      !this.stop() && this.trialLog.replayOrCompute(() => this.control.failsByOmission())
     const isNeeded = (id: string) => keepsServers && !this.scenario.nodes[id]!.definition.client
     const withNodes = (subset: readonly string[]) => {
       const kept = new Set(subset)
@@ -364,7 +376,9 @@ export class Shrinker {
     const { plan } = this
     if (plan.timers === undefined) return
     const { timers: all, ...rest } = plan
-    this.minimiseEntries('timers', all, (timers) => (timers.length === 0 ? rest : { ...rest, timers }))
+    this.minimiseEntries('timers', all, (timers) =>
+      timers.length === 0 ? rest : { ...rest, timers },
+    )
   }
 
   /**
@@ -430,7 +444,8 @@ export class Shrinker {
 
   /** Rounds times, shortens faults and simplifies pins. */
   private simplifyValues(): void {
-    const listFew = (entries: readonly unknown[]) => (entries.length > fewEntriesMax ? [] : entries.keys())
+    const listFew = (entries: readonly unknown[]) =>
+      entries.length > fewEntriesMax ? [] : entries.keys()
     for (const index of listFew(this.plan.faults))
       this.simplify(
         () => this.listSimplerFaults(index),

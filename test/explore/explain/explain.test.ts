@@ -41,15 +41,15 @@ describe('explain', () => {
     expect(explanation.script).toEqual([
       'nodes n1 n2 n3',
       'every message takes 1 ms',
-      'fault#1: at 30 ms partition {n2 | n1 n3} for 300 ms',
-      'fault#2: at 350 ms crash n3 for 1 ms',
+      'fault#1: at 100 ms partition {n2 | n1 n3} for 300 ms',
+      'fault#2: at 400 ms crash n3 for 1 ms',
     ])
   })
 
   it('marks the entries without which the property holds', () => {
     expect(explanation.necessary).toEqual(['fault#1', 'fault#2'])
     const text = explanationText(explanation)
-    expect(text).toContain('\n  ! fault#2: at 350 ms crash n3 for 1 ms')
+    expect(text).toContain('\n  ! fault#2: at 400 ms crash n3 for 1 ms')
     expect(text).toContain('\n    every message takes 1 ms\n')
     expect(text).toMatch(
       /\(shrunk from \d+ faults and \d+ messages to 2 faults; \d+ plans tried; ! marks what/,
@@ -77,7 +77,7 @@ describe('explain', () => {
 
   it('counts the lines of its timeline in their heading', () => {
     const timeline = explanationText(explanation).split('\n\n')[1]!.split('\n')
-    expect(timeline[0]).toContain(`(all ${timeline.length - 1} steps;`)
+    expect(timeline[0]).toMatch(new RegExp(`\\((all )?${timeline.length - 1} (of \\d+ )?steps;`))
   })
 })
 

@@ -7,6 +7,7 @@ import {
   crash,
   defineNode,
   defineProgram,
+  delayMessages,
   eventually,
   explanationText,
   linearizable,
@@ -207,6 +208,47 @@ describe('the short timeline', () => {
     const { brief } = explainUnshrunk(world, { network: { latency: ms(1), pins } })
     expect(brief.steps[0]).toMatchObject({ entries: ['pin#1'], reasons: ['fault'] })
     expect(brief.steps[0]!.text).toContain('sends put {id: 1} to s')
+  })
+
+  it('says when a late message was sent, also if an equal one arrived meanwhile', () => {
+    const once = always('one put', store, ([state]) => state!.puts < 2)
+    const faults = [at(0, delayMessages({ count: 1, by: ms(300) }))]
+    const script: Script = [
+      [10, 's', put(1)],
+      [10, 's', put(1)],
+    ]
+    const { text } = explainUnshrunk(createWorld(script, { faults, holds: [once] }))
+    expect(text).toContain('311 ms  s gets put {id: 1} from c (sent at 10 ms; same contents')
+  })
+
+  it("shows a generator's call that times out at the line of the call", () => {
+    const caller = defineProgram<{ gaveUp: boolean }, Message>('caller', {
+      initial: () => ({ gaveUp: false }),
+      *run(state, ctx) {
+        state.gaveUp = (yield* ctx.call('s', put(1), ms(20))) === null
+      },
+    })
+    const holds = [always('no timeout', caller, ([state]) => !state!.gaveUp)]
+    const world = createWorld([], { nodes: { s: store(), c: caller() }, holds })
+    const { steps } = explainUnshrunk(world, {}, { sourceOf: () => 'run.ts:1' }).brief
+    expect(steps.at(-2)!.text).toContain('c: call to s times out after 20 ms (explanation-text')
+    expect(steps.at(-2)!.source).toBe(steps[0]!.source)
+  })
+
+  it('shows the last write of a field on which nodes disagree, however early', () => {
+    const others = Array.from({ length: 80 }, (_, id): Script[0] => [
+      1,
+      't',
+      { type: 'remove', id },
+    ])
+    const agree = eventually('equal', store, ([a, b]) => a!.puts === b!.puts && a!.puts > 0)
+    const world = createWorld([], {
+      nodes: { s: store(), t: store(), c: sender({ script: [[1, 's', put(1)], ...others] }) },
+      holds: [agree],
+    })
+    const { text, brief } = explainUnshrunk(world)
+    expect(brief.omitted).toBeGreaterThan(0)
+    expect(text).toMatch(/^> +2 ms {2}s gets put \{id: 1\}/m)
   })
 
   it('never folds different messages', () => {

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { explain } from '../../../src/explore/explain/explain.ts'
 import { shrink } from '../../../src/explore/shrink/shrink.ts'
 import { always } from '../../../src/simulator/checkers/always.ts'
@@ -8,8 +8,10 @@ import { ms, seconds } from '../../../src/simulator/kernel/time.ts'
 import { cluster, defineNode, defineProgram } from '../../../src/simulator/node/define-node.ts'
 import { scenario } from '../../../src/simulator/simulation/scenario/define-scenario.ts'
 import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
-import type { FaultSource } from '../../../src/simulator/simulation/scenario/scenario.ts'
+import type { FaultSource, Scenario } from '../../../src/simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../../../src/simulator/simulation/simulate.ts'
 import { check } from '../../../src/testing/fast-check.ts'
+import { inlineProgram } from '../../runtime/inline-programs.ts'
 
 type Message = { type: 'ping' } | { type: 'pong' }
 
@@ -89,4 +91,110 @@ it('keeps a node without which the property fails from the start', () => {
 
 it('check keeps the operations that a liveness property needs', () => {
   check(createScenario([]), { seed: 1, runs: 20 })
+})
+
+describe('a shrunk plan passes once the bug is fixed', () => {
+  type Beat = { type: 'beat' }
+  const sender = defineNode<object, Beat, { stopsAt: number }, 'beat'>('sender', {
+    initial: () => ({}),
+    boot: (_state, ctx) => ctx.after(ms(10), 'beat'),
+    timeout: {
+      beat(_state, ctx) {
+        if (ctx.now < ctx.options.stopsAt) ctx.send('receiver', { type: 'beat' })
+        ctx.after(ms(10), 'beat')
+      },
+    },
+  })
+  const receiver = defineNode<{ lonely: boolean }, Beat, object, 'silence'>('receiver', {
+    initial: () => ({ lonely: false }),
+    boot: (_state, ctx) => ctx.after(ms(50), 'silence'),
+    on: { beat: (_state, _message, ctx) => ctx.after(ms(50), 'silence') },
+    timeout: {
+      silence(state) {
+        state.lonely = true
+      },
+    },
+  })
+  const notLonely = always('not lonely', receiver, (all) => all.every(({ lonely }) => !lonely))
+  const never = seconds(9)
+
+  /** Shrinks the failure of the first scenario, and runs the result in the second. */
+  function expectFixToPass(buggy: Scenario, fixed: Scenario) {
+    const { plan, violations } = simulate(buggy, { seed: 1 })
+    const shrunk = shrink(buggy, plan, violations[0]!.property)
+    expect(simulate(fixed, { plan: shrunk.plan }).violations).toEqual([])
+    return shrunk.plan
+  }
+
+  it.each([
+    ['a sender that stops', ms(100), false, []],
+    ['a sender that never starts', 0, false, []],
+    [
+      'a backup that stops, when the primary crashes',
+      ms(100),
+      true,
+      [at(ms(200), crash('primary'))],
+    ],
+    [
+      'a backup that stops, when the primary is down for a while',
+      ms(100),
+      true,
+      [
+        at(ms(10), crash('sender')),
+        at(ms(20), restart('sender')),
+        at(ms(200), crash('primary')),
+        at(ms(400), restart('primary')),
+      ],
+    ],
+  ])('for %s', (_title, stopsAt, hasPrimary, faults) => {
+    const create = (time: number) =>
+      scenario({
+        title: 'Heartbeats continue',
+        nodes: {
+          ...(hasPrimary && { primary: sender({ stopsAt: never }) }),
+          sender: sender({ stopsAt: time }),
+          receiver: receiver(),
+        } as Scenario['nodes'],
+        faults,
+        until: seconds(1),
+        holds: [notLonely],
+      })
+    expect(expectFixToPass(create(stopsAt), create(never)).nodes ?? ['sender']).toContain('sender')
+  })
+
+  it('for a server that ignores the fifth request, without any fault', () => {
+    const tired = defineNode<{ pings: number }, Message>('server', {
+      initial: () => ({ pings: 0 }),
+      on: {
+        ping(state, _message, ctx) {
+          if (++state.pings < 5) ctx.reply({ type: 'pong' })
+        },
+      },
+    })
+    const fixed = createScenario([])
+    const nodes = { server: tired(), spare: server(), client: client() }
+    const buggy = scenario({ title: fixed.title, nodes, until: fixed.until, holds: [allServed] })
+    expect(expectFixToPass(buggy, fixed).operations.client).toHaveLength(5)
+  })
+
+  it('for a program that stops sending', { tags: 'long' }, () => {
+    const listener = inlineProgram(
+      `const timer = setTimeout(() => probe.expose({ lonely: true }), 50)
+      require('dgram').createSocket('udp4').on('message', () => timer.refresh()).bind(5000)`,
+      { state: { lonely: false } },
+    )
+    const create = (count: number) =>
+      scenario({
+        title: 'Heartbeats continue',
+        nodes: {
+          sender: inlineProgram(`let left = ${count}
+            const socket = require('dgram').createSocket('udp4')
+            setInterval(() => left-- > 0 && socket.send('beat', 5000, 'receiver'), 10)`),
+          receiver: listener,
+        },
+        until: ms(300),
+        holds: [always('not lonely', listener, (all) => all.every(({ lonely }) => !lonely))],
+      })
+    expectFixToPass(create(10), create(Number.POSITIVE_INFINITY))
+  })
 })

@@ -21,7 +21,14 @@ import { createWatchTest, findOutliers, listFieldsRead } from './watched-fields.
  * - `value`: it involves a value that the failure names, such as the one that is missing.
  * - `violation`: it is the violation, or the event that revealed it.
  */
-export type StepReason = 'cause' | 'fault' | 'operation' | 'property' | 'stuck' | 'value' | 'violation'
+export type StepReason =
+  | 'cause'
+  | 'fault'
+  | 'operation'
+  | 'property'
+  | 'stuck'
+  | 'value'
+  | 'violation'
 
 /** What is known about a failure before its steps are chosen. */
 export interface Findings {

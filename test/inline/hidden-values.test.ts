@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest'
+import { listCapturedVariables, ValueCopier } from '../../src/inline/hidden-values.ts'
+
+it('copies private fields, also inherited ones, and runs no getter or proxy trap', () => {
+  class Base {
+    #terms = new Map([['n1', 2]])
+    get terms() {
+      return expect.unreachable(String(this.#terms))
+    }
+  }
+  class Log extends Base {
+    _entries = [{ data: 'a' }]
+    self = this
+    remote = new Proxy({}, { ownKeys: () => expect.unreachable() })
+  }
+  expect(new ValueCopier().copy(new Log())).toEqual({
+    '#terms': { n1: 2 },
+    _entries: [{ data: 'a' }],
+  })
+})
+
+it('lists only the variables that a function uses', () => {
+  const create = (key: string, size: number, entry: object) => [
+    (map: Map<string, object>) => map.set(key, entry).size,
+    () => size,
+  ]
+  expect(Object.fromEntries(listCapturedVariables(create('k', 3, { id: 1 })[0]!))).toEqual({
+    key: 'k',
+    entry: { id: 1 },
+  })
+})

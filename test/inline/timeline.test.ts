@@ -1,0 +1,81 @@
+// Each test has one bug, and names the evidence that a reader of the failure needs.
+
+import { at, isolate, ms } from 'lightcone'
+import type { Sim, SimulatedOptions } from 'lightcone/inline'
+import { expect, it } from 'vitest'
+import { catchFailure, runOnce } from './run-once.ts'
+
+async function explainFailure(body: (sim: Sim) => unknown, options?: SimulatedOptions) {
+  return (await catchFailure(runOnce(body, options))).message
+}
+
+/** Forgets what is added while a batch is in flight. */
+class Shipper {
+  #buffer: string[] = []
+
+  add(event: string) {
+    this.#buffer.push(event)
+  }
+
+  async flush(send: (events: string[]) => Promise<unknown>) {
+    await send([...this.#buffer])
+    this.#buffer = []
+  }
+}
+
+it('follows a missing value through tasks and private fields in a long run', {
+  tags: 'long',
+}, async () => {
+  const events = Array.from({ length: 60 }, (_, index) => `e${index}`)
+  const message = await explainFailure(async (sim) => {
+    const seen: string[] = []
+    sim.node('collector', (node) => node.onMessage((batch: string[]) => seen.push(...batch)))
+    const agent = sim.node('agent', (node) => ({ node, shipper: new Shipper() }))
+    for (const event of events) {
+      await agent.run(({ shipper }) => shipper.add(event))
+      if (event !== 'e7')
+        await agent.run(({ node, shipper }) => {
+          shipper.flush((batch) => node.call('collector', batch)).catch(String)
+        })
+      if (event !== 'e6') await sim.sleep(ms(20))
+    }
+    expect(seen).toEqual(events)
+  })
+  expect(message).toMatch(/\(60 of \d+ steps;.*\* involves e7\)/)
+  expect(message).toMatch(/^\* .* agent starts a task with event = "e7" .*#buffer \+ "e7"$/m)
+  expect(message).toMatch(/^\* .* agent gets the reply .*#buffer: \["e6", "e7"\] → \[\]$/m)
+  expect(message.match(/sim\.sleep/g)).toHaveLength(1)
+  expect(message).toMatch(/✗ the assertion at timeline\.test\.ts:\d+ fails/)
+})
+
+it('shows a lost reply without its envelope, and the timeout of its call', async () => {
+  const message = await explainFailure(
+    async (sim) => {
+      sim.node('bank', (node) =>
+        node.onMessage(() => new Promise((resolve) => setTimeout(resolve, 20, 8))),
+      )
+      await sim.call('bank', { amount: 8 }, ms(100))
+    },
+    { faults: [at(ms(10), isolate('bank'))] },
+  )
+  expect(message).toMatch(/^! .* test never gets reply 8 from bank/m)
+  expect(message).toMatch(/test: call to bank times out after 100 ms \(timeline\.test\.ts:\d+\)/)
+  expect(message).not.toContain('$')
+})
+
+it('shows the failing message whole, and a timer that changes only a variable', async () => {
+  const entries = Array.from({ length: 40 }, (_, index) => ({ index }))
+  const message = await explainFailure(async (sim) => {
+    sim.node('follower', (node) => {
+      let isReady = true
+      setTimeout(() => (isReady = false), 5)
+      node.onMessage(() => expect(isReady).toBe(true))
+    })
+    await sim.sleep(ms(10))
+    sim.send('follower', { body: { entries, committedUpTo: 4242 } })
+    await sim.sleep(ms(10))
+  })
+  expect(message).toMatch(/5 ms {2}follower: setTimeout expires \(.*\): no visible effect/)
+  const list = entries.map(({ index }) => `{index: ${index}}`).join(', ')
+  expect(message).toContain(`follower gets {body: {entries: [${list}], committedUpTo: 4242}}`)
+})
