@@ -10,7 +10,7 @@ import type { Pin, SentMessage } from '../../simulator/simulation/transport/pinn
 
 /** Removes the faults after a violation, and ends the run at the next round time. */
 export function cutAfterViolation(plan: Plan, at: Micros, end: Micros): Plan {
-  const unit = 10 ** (String(at).length - 1)
+  const unit = Number('1'.padEnd(String(at).length, '0'))
   const until = Math.max(1_000, (Math.floor(at / unit) + 1) * unit)
   const faults = plan.faults.filter((timed) => timed.at <= at || isRecovery(timed.fault))
   return { ...plan, faults, ...(until < end && { until }) }

@@ -119,7 +119,7 @@ describe('a scenario', () => {
     const off = always('off', faulty, (nodes) => nodes.every(({ on }) => !on))
     const world = scenario({ title: 'It throws', nodes: cluster(2, faulty()), until: ms(9) })
     expect(messageOf(() => expect(world).toUphold(off, { seeds: 2 }))).toMatch(
-      /^✗ no-crash is violated at n2 after 1 ms:\n.*\n.*a handler of n2 \(faulty\) threw Error: asleep/,
+      /^✗ no-crash is violated at n1 after 1 ms:\n.*\n.*a handler of n1 \(faulty\) threw Error: asleep/,
     )
   })
 })

@@ -45,7 +45,7 @@ it('follows a missing value through tasks and private fields in a long run', {
   expect(message).toMatch(/^\* .* agent starts a task with event = "e7" .*#buffer \+ "e7"$/m)
   expect(message).toMatch(/^\* .* agent gets the reply .*#buffer: \["e6", "e7"\] → \[\]$/m)
   expect(message.match(/sim\.sleep/g)).toHaveLength(1)
-  expect(message).toMatch(/✗ the assertion at timeline\.test\.ts:\d+ fails/)
+  expect(message).toMatch(/✗ the assertion at node-describer\.test\.ts:\d+ fails/)
 })
 
 it('shows a lost reply without its envelope, and the timeout of its call', async () => {
@@ -59,7 +59,7 @@ it('shows a lost reply without its envelope, and the timeout of its call', async
     { faults: [at(ms(10), isolate('bank'))] },
   )
   expect(message).toMatch(/^! .* test never gets reply 8 from bank/m)
-  expect(message).toMatch(/test: call to bank times out after 100 ms \(timeline\.test\.ts:\d+\)/)
+  expect(message).toMatch(/test: call to bank times out after 100 ms \(node-describer\.test\.ts:\d+\)/)
   expect(message).not.toContain('$')
 })
 
