@@ -1,3 +1,4 @@
+import { replayWithOriginal } from '../explore/replay/original-plan.ts'
 import { type ReplayOutcome, replay } from '../explore/replay/replay.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import type { Violation } from '../simulator/simulation/properties/violation.ts'
@@ -21,6 +22,8 @@ export interface SavedOutcome {
   readonly message: string | null
   /** If the replay throws, the error's type and source location. */
   readonly origin?: string
+  /** Says that only one of the shrunk plan and the original still fails. */
+  readonly note?: string
   /** True if the scenario expects this property to be violated. */
   readonly declared: boolean
 }
@@ -35,11 +38,17 @@ export function replaySaved(
   const common = { path, scenario: name, property }
   const declared = scenario.violates.some((other) => other.name === property)
   try {
-    const { outcome, run } = replay(scenario, failure, options)
+    const { result, note } = replayWithOriginal(
+      failure,
+      (record) => replay(scenario, record, options),
+      isStillFailing,
+    )
+    const { outcome, run } = result
     const message =
       run.violations.map((violation) => describeViolation(violation, property))[0] ?? null
     const origin = run.violations.find((violation) => violation.property === property)?.origin
-    return { ...common, outcome, message, ...(origin !== undefined && { origin }), declared }
+    const details = { ...(origin !== undefined && { origin }), ...(note !== null && { note }) }
+    return { ...common, outcome, message, ...details, declared }
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
     return { ...common, outcome: 'unfit', message: error.message, declared }
@@ -66,7 +75,7 @@ function describeViolation(violation: Violation, savedProperty: string): string 
     : `the run ends in another violation, ${property}: ${message}`
 }
 
-export function isStillFailing({ outcome }: SavedOutcome): boolean {
+export function isStillFailing({ outcome }: Pick<SavedOutcome, 'outcome'>): boolean {
   return outcome === 'reproduced' || outcome === 'drifted'
 }
 

@@ -9,6 +9,8 @@ import { Campaign, formatSeedCount, listSeeds, listUnmetExpectations } from '../
 import { hasAimableFaults } from '../explore/guided/allowed-faults.ts'
 import { findGuidedFailure } from '../explore/guided/guided-search.ts'
 import { formatRunName } from '../explore/guided/run-name.ts'
+import type { FailureRecord } from '../explore/replay/failure-record.ts'
+import { replayWithOriginal } from '../explore/replay/original-plan.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { type Plan, planOf, validatePlan } from '../simulator/simulation/scenario/plan.ts'
 import { type Run, Simulation, type SimulationOptions } from '../simulator/simulation/simulation.ts'
@@ -117,16 +119,24 @@ export class InlineCampaign {
 
   private replaySavedFailures(saved: readonly SavedFailure[]): void {
     for (const { path, failure } of saved) {
-      const { plan } = failure
-      try {
-        validatePlan(this.inline.scenario, plan)
-      } catch (error) {
-        if (!(error instanceof UsageError)) throw error
-        throw new UsageError(
-          `The saved failure ${path} no longer fits this test; delete it. ${error.message}`,
-        )
+      const replay = ({ plan }: FailureRecord) => {
+        try {
+          validatePlan(this.inline.scenario, plan)
+        } catch (error) {
+          if (!(error instanceof UsageError)) throw error
+          throw new UsageError(
+            `The saved failure ${path} no longer fits this test; delete it. ${error.message}`,
+          )
+        }
+        return this.execute({ plan })
       }
-      this.requirePass(this.execute({ plan }), `The saved failure ${path} still fails.`, true)
+      const { result, note } = replayWithOriginal(
+        failure,
+        replay,
+        (run) => run.verdict === 'violated',
+      )
+      const origin = `The saved failure ${path} still fails.${note === null ? '' : ` ${note}`}`
+      this.requirePass(result, origin, true)
     }
   }
 

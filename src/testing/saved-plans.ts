@@ -2,9 +2,11 @@
 // folder called the corpus.
 
 import { relative } from 'node:path'
+import { isStillFailing } from '../corpus/replay-saved.ts'
 import { formatCommand } from '../corpus/shell-command.ts'
 import { allowedFaults } from '../explore/batch.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
+import { replayWithOriginal } from '../explore/replay/original-plan.ts'
 import { replay, restrictToFailure } from '../explore/replay/replay.ts'
 import { faultLabel } from '../simulator/faults/label.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
@@ -23,15 +25,21 @@ export interface ReplayedPlan {
   readonly run: Run
   /** Whether the property held in the replay. */
   readonly finding: PropertyOutcome
+  /** Says that only one of the shrunk plan and the original still fails. */
+  readonly note: string | null
 }
 
 /**
  * Replays a saved failure.
  * @throws UsageError if its plan no longer fits the scenario.
  */
-export function replaySavedFailure(scenario: Scenario, failure: FailureRecord): ReplayedPlan {
-  const { run } = replay(scenario, failure)
-  return { failure, run, finding: getPropertyOutcome(run) }
+export function replaySavedFailure(scenario: Scenario, saved: FailureRecord): ReplayedPlan {
+  const { failure, result, note } = replayWithOriginal(
+    saved,
+    (record) => replay(scenario, record),
+    isStillFailing,
+  )
+  return { failure, run: result.run, finding: getPropertyOutcome(result.run), note }
 }
 
 /**
@@ -76,7 +84,8 @@ export function findFailingSavedFailure(
     const caveat = isCertain
       ? ''
       : ` It was saved for '${failure.scenario}'. If that is another scenario, pass { corpus: false } or another corpus.`
-    const found = `It is a failure that was saved before, as ${path}.${caveat}`
+    const note = replayed.note === null ? '' : ` ${replayed.note}`
+    const found = `It is a failure that was saved before, as ${path}.${caveat}${note}`
     return {
       ...replayed,
       found,

@@ -35,6 +35,24 @@ describe('a saved failure', () => {
     expect(hasExpectedOutcome(replaySaved(forgetfulVoters, mended))).toBe(false)
   })
 
+  it('fails while its shrunk or its original plan does, and says if only one of them does', () => {
+    const mended = { ...plan, faults: [] }
+    const replayWith = (changes: Partial<typeof failure>) =>
+      replaySaved(held, { ...saved, failure: { ...failure, ...changes } })
+    expect(replayWith({ original: plan })).not.toHaveProperty('note')
+    expect(replayWith({ plan: mended, original: mended }).outcome).toBe('passes')
+    expect(replayWith({ plan: mended, original: plan })).toMatchObject({
+      outcome: 'drifted',
+      note: expect.stringContaining('the original plan still fails'),
+    })
+    expect(replayWith({ original: mended })).toMatchObject({
+      outcome: 'reproduced',
+      note: expect.stringContaining('Only its shrunk plan still fails'),
+    })
+    const unfit = { ...plan, nodes: ['removed'] }
+    expect(replayWith({ plan: mended, original: unfit }).outcome).toBe('passes')
+  })
+
   it('is unfit, and never expected, if its property or nodes no longer exist', () => {
     const without = replaySaved({ ...held, holds: [] }, saved)
     expect(without).toMatchObject({

@@ -59,7 +59,9 @@ it('shows a lost reply without its envelope, and the timeout of its call', async
     { faults: [at(ms(10), isolate('bank'))] },
   )
   expect(message).toMatch(/^! .* test never gets reply 8 from bank/m)
-  expect(message).toMatch(/test: call to bank times out after 100 ms \(node-describer\.test\.ts:\d+\)/)
+  expect(message).toMatch(
+    /test: call to bank times out after 100 ms \(node-describer\.test\.ts:\d+\)/,
+  )
   expect(message).not.toContain('$')
 })
 

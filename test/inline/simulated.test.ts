@@ -58,8 +58,9 @@ describe('a failure', () => {
     const [file] = readdirSync(corpus, { recursive: true, encoding: 'utf8' }).filter((path) =>
       path.endsWith('.json'),
     )
-    const { plan } = JSON.parse(readFileSync(join(corpus, file!), 'utf8'))
+    const { plan, original } = JSON.parse(readFileSync(join(corpus, file!), 'utf8'))
     expect(plan.faults).toHaveLength(1)
+    expect(original.seed).toBe(error.seed)
     const replayed = await catchFailure(simulated({ ...options, budget: 0 }, takeTickets(true)))
     expect(replayed.message).toContain(`The saved failure ${join(corpus, file!)} still fails`)
     const alone = { ...crashing, corpus: false, budget: 0 } as const

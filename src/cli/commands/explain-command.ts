@@ -121,7 +121,11 @@ export async function explainCommand(
   if (options.corpus !== false) {
     const original =
       failure ?? createFailureRecord(scenario, planOf(scenario, seed!), property, origin)
-    const { path, isNew } = saveFailure(options.corpus, record)
+    const { path, isNew } = saveFailure(options.corpus, {
+      ...record,
+      // A failure that is shrunk once more keeps its first original.
+      ...(failure?.original && !usedOtherSeed && { original: failure.original }),
+    })
     if (isNew) console.log(`\nSaved as ${path}, to be replayed first from now on.`)
     const originalPath = locateFailure(options.corpus, original)
     // After a change to the code, a saved plan may throw another error than the one it recorded.

@@ -22,6 +22,7 @@ function formatUnexpectedOutcome({
   property,
   outcome,
   message,
+  note,
   declared,
 }: SavedOutcome): string[] {
   if (outcome === 'undecided') return [`${colorize('yellow', '?')} ${path}: ${message}`]
@@ -37,6 +38,8 @@ function formatUnexpectedOutcome({
     ...(message !== null && hasOwnMessage({ property, message })
       ? [message.replace(/^/gm, '  ')]
       : []),
-    `  ${formatCommand('replay', path)}`,
+    // `explain` takes whichever of the two plans fails.
+    ...(note === undefined ? [] : [`  ${note}`]),
+    `  ${formatCommand(note === undefined ? 'replay' : 'explain', path)}`,
   ]
 }

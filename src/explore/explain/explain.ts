@@ -57,6 +57,8 @@ export interface Explanation {
   readonly instead: string | null
   /** The smallest plan (faults, operations and delays) found that fails in the same way. */
   readonly plan: Plan
+  /** The plan from which `plan` was shrunk. */
+  readonly original: Plan
   /** The trace hash of the plan's run. */
   readonly hash: string
   /** Prefix hashes of the plan's run, used to locate a divergence on replay. */
@@ -205,6 +207,7 @@ export function explain(
     }),
     instead: shrunk.from === plan ? null : describeOrigin(shrunk.from),
     plan: shrunk.plan,
+    original: shrunk.from,
     hash: run.hash,
     trail: computeSavedPrefixHashes(run.trace!.events),
     before: shrunk.before,

@@ -1,3 +1,4 @@
+import { equal } from '../../simulator/data/equal.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -46,11 +47,12 @@ export function createFailureRecord(
   }
 }
 
-/** Creates a failure record from an explanation, with the shrunk plan. */
+/** Creates a failure record from an explanation, with the shrunk plan and the original. */
 export function createRecordFromExplanation(
-  { violation, plan, hash, trail }: Explanation,
+  { violation, plan, original, hash, trail }: Explanation,
   source: FailureSource,
 ): FailureRecord {
   const { property, message } = violation
-  return { format: failureFormat, ...source, property, plan, hash, message, trail }
+  const record = { format: failureFormat, ...source, property, plan, hash, message, trail } as const
+  return equal(original, plan) ? record : { ...record, original }
 }

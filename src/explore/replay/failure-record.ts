@@ -21,6 +21,8 @@ export interface FailureRecord {
   readonly property: string
   /** The run's inputs: its seed, faults, operations and fixed delays. */
   readonly plan: Plan
+  /** The plan from which `plan` was shrunk. Absent in tokens and in older records. */
+  readonly original?: Plan
   /** The trace hash of the plan's run, with only this property checked. */
   readonly hash: string
   /** The violation message. */
@@ -82,7 +84,8 @@ export function parseFailure(text: string, where: string): FailureRecord {
       throw new UsageError(
         `Expected "${field}" in ${where} to be a string, got ${JSON.stringify(record![field])}.`,
       )
-  validatePlan(record!.plan, where)
+  validatePlan(record!.plan, 'plan', where)
+  if (record!.original !== undefined) validatePlan(record!.original, 'original', where)
   if (record!.trail !== undefined && !isTrail(record!.trail))
     throw new UsageError(
       `Expected "trail" in ${where} to be { events, every, hashes } as it was saved, got ${JSON.stringify(record!.trail).slice(0, 100)}.`,
@@ -95,12 +98,12 @@ export function parseFailure(text: string, where: string): FailureRecord {
  * checked later, against the scenario. `chances` lists the times at which the random streams are
  * reseeded.
  */
-function validatePlan(plan: unknown, where: string): void {
+function validatePlan(plan: unknown, name: string, where: string): void {
   const { seed, faults, conditions, operations, nodes, network, pins, timers, chances } = (plan ??
     {}) as Record<string, unknown>
   const fail = (field: string, expected: string, got: unknown): never => {
     throw new UsageError(
-      `Expected plan.${field} in ${where} to be ${expected}, got ${JSON.stringify(got)}.`,
+      `Expected ${name}.${field} in ${where} to be ${expected}, got ${JSON.stringify(got)}.`,
     )
   }
   if (typeof seed !== 'string' || seed === '') fail('seed', 'a non-empty string', seed)

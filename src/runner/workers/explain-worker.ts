@@ -1,6 +1,8 @@
+import { isStillFailing } from '../../corpus/replay-saved.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
-import { restrictToFailure } from '../../explore/replay/replay.ts'
+import { replayWithOriginal } from '../../explore/replay/original-plan.ts'
+import { replay, restrictToFailure } from '../../explore/replay/replay.ts'
 import { measurePlan, type PlanSize } from '../../explore/shrink/plan-size.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
@@ -41,9 +43,16 @@ export interface ShrinkProgress {
  * is violated.
  */
 export default defineWorker(async (task: ExplainTask & ThreadTask): Promise<Explanation | null> => {
-  const { file, seed, failure, also, alone, budget, watchdogBuffer, port } = task
+  const { file, seed, also, alone, budget, watchdogBuffer, port } = task
   const scenario = await loadScenario(file)
   const progressCounters = new Int32Array(watchdogBuffer)
+  const failure =
+    task.failure &&
+    replayWithOriginal(
+      task.failure,
+      (record) => replay(scenario, record, { vitals: progressCounters }),
+      isStillFailing,
+    ).failure
   const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
   const plan = failure?.plan ?? planOf(scenario, seed!)
   // The `vitals` option receives the watchdog's progress counters.

@@ -154,7 +154,7 @@ function checkSaved(
       `Expected a saved run that violated '${property.name}', got one of '${failure.property}'.`,
     )
   const checked = withOnlyProperty(scenario, property)
-  const { finding, run } = replaySavedFailure(checked, failure)
+  const { finding, run, note } = replaySavedFailure(checked, failure)
   return {
     isMet: finding === (state.isNot ? 'violated' : 'upheld'),
     text: () => {
@@ -163,9 +163,9 @@ function checkSaved(
         return `Expected the saved run to violate '${property.name}' still, but the property holds in it now.`
       return explainInTest(state, options, {
         scenario: checked,
-        plan: failure.plan,
+        plan: run.plan,
         property: run.violations[0]!.property,
-        found: 'It is a failure that was saved before.',
+        found: `It is a failure that was saved before.${note === null ? '' : ` ${note}`}`,
         isDeclared: declaresProperty(scenario, property),
       }).text(getPalette(state))
     },

@@ -1,0 +1,44 @@
+// A saved failure keeps the plan from which it was shrunk. Once the code has changed, the two may
+// disagree: either the change has fixed only one of them, or shrinking had changed the bug.
+
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import type { FailureRecord } from './failure-record.ts'
+
+/** The replay that counts for a saved failure. */
+export interface CheckedReplay<Result> {
+  /** The saved failure, or its original if only that still fails. */
+  readonly failure: FailureRecord
+  readonly result: Result
+  /** Says that only one of the two plans fails; otherwise `null`. */
+  readonly note: string | null
+}
+
+/**
+ * Replays a saved failure and its original. It still fails if either does.
+ * @param replay Runs a record's plan. For the original, a `UsageError` means that it no longer fits.
+ * @param fails Whether a result shows the failure.
+ */
+export function replayWithOriginal<Result>(
+  failure: FailureRecord,
+  replay: (record: FailureRecord) => Result,
+  fails: (result: Result) => boolean,
+): CheckedReplay<Result> {
+  const shrunk = { failure, result: replay(failure), note: null }
+  const { original: plan, trail: _, ...rest } = failure
+  if (plan === undefined) return shrunk
+  const original = { ...rest, plan, hash: '' }
+  try {
+    const result = replay(original)
+    if (fails(result) === fails(shrunk.result)) return shrunk
+    return fails(result)
+      ? { failure: original, result, note: onlyOriginalFails }
+      : { ...shrunk, note: onlyShrunkFails }
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error
+    return shrunk
+  }
+}
+
+const onlyOriginalFails = 'Its shrunk plan passes now, but the original plan still fails.'
+const onlyShrunkFails =
+  'Only its shrunk plan still fails; the original plan does not. If your code is right in this run, shrinking had changed the bug, and the file can be deleted.'
