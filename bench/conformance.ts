@@ -3,9 +3,11 @@
 import { simulate } from '../src/index.ts'
 import { builtIns } from '../test/conformance/built-in-suites.ts'
 
-/** Bugs in features that no suite's client uses, and so cannot observe. */
+/** Bugs that need a request that no suite's client sends, or a fault that no seed draws. */
 const unobservable = new Set([
   'changes-membership-before-own-commit',
+  'removes-a-live-voter-first',
+  'deaf-leader-keeps-leading',
   'merges-commands-without-a-session',
 ])
 

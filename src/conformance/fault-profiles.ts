@@ -5,6 +5,11 @@ import { crashes } from '../simulator/faults/generators/crashes.ts'
 import { lateMessages } from '../simulator/faults/generators/late-messages.ts'
 import { partitions } from '../simulator/faults/generators/partitions.ts'
 import { pauses } from '../simulator/faults/generators/pauses.ts'
+import {
+  type PermanentFaultOptions,
+  permanentFaults,
+  permanentKinds,
+} from '../simulator/faults/generators/permanent-faults.ts'
 import { percent } from '../simulator/kernel/probability.ts'
 import type { Micros } from '../simulator/kernel/time.ts'
 import type { NodeId } from '../simulator/node/context.ts'
@@ -12,6 +17,7 @@ import * as is from '../simulator/options/checks.ts'
 import type { FaultSource } from '../simulator/simulation/scenario/scenario.ts'
 import { type AimedFaultKind, crashMinority, createAimedFaults } from './aimed-faults.ts'
 import { createFaultSequences, toleratesSomeSequence } from './fault-sequences.ts'
+import { createHandovers } from './handovers.ts'
 
 /** The faults that a protocol is meant to survive. Each defaults to true. */
 export interface Tolerance {
@@ -34,9 +40,16 @@ export interface Tolerance {
   readonly pauses?: boolean
   /** Clocks run fast or slow: by up to this many parts per million, or 10% if true. */
   readonly clockDrift?: boolean | number
+  /**
+   * The kinds of `permanentFaults` despite which a healthy majority makes progress. Add `partition`
+   * if leaders check their quorum, and `clockJump` if timers are `steady`.
+   * @defaultValue `['crash']`
+   */
+  readonly permanent?: PermanentFaultOptions['kinds']
 }
 
 export const checkTolerance = is.options<Tolerance>({
+  permanent: is.list(is.oneOf(permanentKinds)),
   loss: is.boolean(),
   duplicates: is.boolean(),
   delays: is.boolean(),
@@ -65,10 +78,13 @@ const kindsByProfile = {
  * A value of a suite's parameter `faults`. In `minority-down`, crashed nodes never restart. In
  * `sequences`, each fault strikes during the reaction to the previous one.
  */
-export type FaultProfile = 'none' | 'minority-down' | 'sequences' | keyof typeof kindsByProfile
+type SeededProfile = 'none' | 'minority-down' | 'sequences' | keyof typeof kindsByProfile
+
+/** `liveness` is `all` plus faults that never end, and `handovers` a rapid succession of quorums. */
+export type FaultProfile = SeededProfile | 'liveness' | 'handovers'
 
 /** The profiles, simplest first, with the relative number of seeds that each gets. */
-const shares: Readonly<Record<FaultProfile, number>> = {
+const shares: Readonly<Record<SeededProfile, number>> = {
   none: 1,
   lossy: 1,
   late: 1,
@@ -82,15 +98,32 @@ const shares: Readonly<Record<FaultProfile, number>> = {
 
 /** Lists the profiles that apply to a protocol, each repeated according to its share. */
 export function listProfiles(tolerates: Tolerance, survivesMinority: boolean): FaultProfile[] {
-  const applies = (profile: FaultProfile) => {
+  const applies = (profile: SeededProfile) => {
     if (profile === 'none') return true
     if (profile === 'minority-down') return survivesMinority
     if (profile === 'sequences') return toleratesSomeSequence((kind) => tolerates[kind] !== false)
     return kindsByProfile[profile].some((kind) => tolerates[kind] !== false)
   }
-  return (Object.keys(shares) as FaultProfile[])
+  return (Object.keys(shares) as SeededProfile[])
     .filter(applies)
     .flatMap((profile) => new Array<FaultProfile>(shares[profile]).fill(profile))
+}
+
+/** Lists the further profiles that only guided runs draw, so that seeds keep their runs. */
+export function listGuidedProfiles(
+  tolerates: Tolerance,
+  survivesMinority: boolean,
+): FaultProfile[] {
+  const hasLiveness = listPermanentKinds(tolerates, survivesMinority).length > 0
+  const hasHandovers = survivesMinority && tolerates.partitions !== false
+  return [
+    ...new Array<FaultProfile>(hasLiveness ? 5 : 0).fill('liveness'),
+    ...new Array<FaultProfile>(hasHandovers ? 20 : 0).fill('handovers'),
+  ]
+}
+
+function listPermanentKinds({ permanent = ['crash'] }: Tolerance, survivesMinority: boolean) {
+  return permanent.filter((kind) => survivesMinority || kind === 'clockJump')
 }
 
 /** What the faults of a profile are scaled to. Times are in µs. */
@@ -101,6 +134,7 @@ export interface FaultSettings {
   /** No fault begins after this time. */
   readonly stableAt: Micros
   readonly tolerates: Tolerance
+  readonly survivesMinority: boolean
 }
 
 const countMinority = (nodes: readonly NodeId[]) => (nodes.length - 1) >> 1
@@ -115,9 +149,20 @@ export function createFaults(profile: FaultProfile, settings: FaultSettings): Fa
   if (profile === 'none') return []
   if (profile === 'minority-down') return [crashMinority(targets, countMinority(targets), stableAt)]
   const crashTargets = listCrashTargets(targets, tolerates)
+  if (profile === 'liveness') {
+    // Without a disk, a restart is as bad as a permanent failure, so both hit the same minority.
+    const nodes = crashTargets.length > 0 ? crashTargets : targets
+    const kinds = listPermanentKinds(tolerates, settings.survivesMinority)
+    const permanent = permanentFaults({ nodes, kinds, atMost: countMinority(targets) })
+    return [...createFaults('all', settings), permanent]
+  }
+  const isTolerated = (kind: keyof Tolerance) => tolerates[kind] !== false
+  if (profile === 'handovers')
+    return targets.length < 3
+      ? []
+      : [createHandovers({ targets, crashTargets, timeout, isTolerated })]
   const drift = typeof tolerates.clockDrift === 'number' ? tolerates.clockDrift : percent(10)
   if (profile === 'sequences') {
-    const isTolerated = (kind: keyof Tolerance) => tolerates[kind] !== false
     if (targets.length === 1) return []
     return [createFaultSequences({ targets, crashTargets, timeout, drift, isTolerated })]
   }

@@ -16,6 +16,7 @@ import {
   createFaults,
   type FaultProfile,
   listCrashTargets,
+  listGuidedProfiles,
   listProfiles,
   type Tolerance,
 } from './fault-profiles.ts'
@@ -109,11 +110,12 @@ export function defineSuite(problem: Problem, options: SuiteOptions): Scenario {
     `Expected the deadline of a suite to be at least ${deadlineTimeoutsMin} times its timeout, because its clients pause and retry, got ${formatTime(deadline)} and ${formatTime(timeout)}.`,
   )
   const profiles = listProfiles(tolerates, problem.survivesMinority)
+  const guidedProfiles = [...profiles, ...listGuidedProfiles(tolerates, problem.survivesMinority)]
   const latencyMin = Math.round(timeout / 300)
   const defaults = { faults: profiles.at(-1) as string, servers: sizes[0]! }
   const boundedParameters = { faults: 'bounded', servers: Math.min(...(options.servers ?? [2])) }
   const checkProfile = is.oneOf([
-    ...new Set(profiles),
+    ...new Set(guidedProfiles),
     ...(problem.buildBounded ? ['bounded' as const] : []),
   ])
   const buildBounded = (servers: readonly NodeId[]) => {
@@ -130,17 +132,24 @@ export function defineSuite(problem: Problem, options: SuiteOptions): Scenario {
     const stableAt = Math.min(problem.faultTimeouts, timeoutsMax) * timeout
     const { nodes, holds } = problem.build({ profile, servers, timeout, deadline, stableAt })
     const targets = listServers(nodes)
-    const diskTime = profile === 'crashes' || profile === 'all' ? 2 * latencyMin : 0
+    const diskTime = ['crashes', 'all', 'liveness'].includes(profile) ? 2 * latencyMin : 0
     return {
       title,
       seeds: problem.seeds,
       unboundedOutages: true,
       // The parameter values from which each seed picks.
       swarm: { faults: profiles, servers: sizes },
+      guidedSwarm: { faults: guidedProfiles },
       nodes,
       network: { latency: uniform(latencyMin, 5 * latencyMin) },
       storage: { persist: diskTime, fsync: diskTime },
-      faults: createFaults(profile, { targets, timeout, stableAt, tolerates }),
+      faults: createFaults(profile, {
+        targets,
+        timeout,
+        stableAt,
+        tolerates,
+        survivesMinority: problem.survivesMinority,
+      }),
       ...(profile !== 'minority-down' && { healAt: stableAt }),
       until: stableAt + deadline + timeout,
       holds,

@@ -30,9 +30,13 @@ function define<Bug extends string>(
   }
 }
 
+const permanent = ['crash', 'partition', 'clockJump'] as const
+
 export const builtIns: Readonly<Record<string, BuiltIn>> = {
   raft: define(raftBugs, (planted) =>
-    replicatedLogSuite((options) => raft({ ...options, ...planted, snapshotThreshold: 30 })),
+    replicatedLogSuite((options) => raft({ ...options, ...planted, snapshotThreshold: 30 }), {
+      tolerates: { permanent },
+    }),
   ),
   // The algorithm of the paper's Figure 2, with one entry per message.
   'plain raft': define(raftBugs, (planted) =>
@@ -43,15 +47,17 @@ export const builtIns: Readonly<Record<string, BuiltIn>> = {
   'raft with leases': define(raftBugs, (planted) =>
     replicatedLogSuite(
       (options) => raft({ ...options, ...planted, reads: 'lease', driftBound: percent(30) }),
-      { tolerates: { clockDrift: percent(30) } },
+      { tolerates: { clockDrift: percent(30), permanent } },
     ),
   ),
   'multi-paxos': define(multiPaxosBugs, (planted) =>
-    replicatedLogSuite((options) => multiPaxos({ ...options, ...planted, snapshotThreshold: 30 })),
+    replicatedLogSuite((options) => multiPaxos({ ...options, ...planted, snapshotThreshold: 30 }), {
+      tolerates: { permanent },
+    }),
   ),
   'viewstamped replication': define(viewstampedReplicationBugs, (planted) =>
     replicatedLogSuite((options) => viewstampedReplication({ ...options, ...planted }), {
-      tolerates: { majorityCrashes: false },
+      tolerates: { majorityCrashes: false, permanent },
     }),
   ),
   paxos: define(paxosBugs, (planted) => consensusSuite(() => paxos({ values: [], ...planted }))),

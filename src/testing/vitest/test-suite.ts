@@ -47,7 +47,7 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
   )
   const seeds = options.seeds ?? suite.seeds ?? 100
   // `swarm` lists the values that seeds pick from; a suite's `faults` parameter is its profile.
-  const profiles = suite.swarm?.faults ?? []
+  const profiles = suite.guidedSwarm?.faults ?? suite.swarm?.faults ?? []
   describe(suite.title, () => {
     if (profiles.length === 0) it('upholds its properties', noTimeout, () => check(suite, seeds))
     for (const profile of new Set(profiles)) {

@@ -15,7 +15,7 @@ import {
   targetsShape,
 } from './options.ts'
 
-const allKinds = ['crash', 'partition', 'clockJump'] as const
+export const permanentKinds = ['crash', 'partition', 'clockJump'] as const
 
 /** Options for {@link permanentFaults}. */
 export interface PermanentFaultOptions extends Targets {
@@ -23,7 +23,7 @@ export interface PermanentFaultOptions extends Targets {
    * `crash` and `partition` affect at most `atMost` of the nodes; `clockJump` affects any of them.
    * @defaultValue all three
    */
-  readonly kinds?: readonly (typeof allKinds)[number][]
+  readonly kinds?: readonly (typeof permanentKinds)[number][]
   /**
    * The maximum number of nodes that stay down or lose links.
    * @defaultValue the most that leave a majority of `nodes`
@@ -38,7 +38,7 @@ export interface PermanentFaultOptions extends Targets {
 
 const checkOptions = is.options<PermanentFaultOptions>({
   ...targetsShape,
-  kinds: checkKinds(allKinds),
+  kinds: checkKinds(permanentKinds),
   atMost: checkNodeCount,
   between: is.range({ min: 0, example: '[0, seconds(1)]' }),
 })
@@ -52,7 +52,7 @@ const checkOptions = is.options<PermanentFaultOptions>({
  * faults: [chaos(), permanentFaults()], healAt: seconds(2), holds: [everyOperationReturns()]
  */
 export function permanentFaults(options: PermanentFaultOptions = {}): FaultGenerator {
-  const { kinds = allKinds, atMost, between } = checkOptions(options, 'permanentFaults()')
+  const { kinds = permanentKinds, atMost, between } = checkOptions(options, 'permanentFaults()')
   const nodeKinds = kinds.filter((kind) => kind !== 'clockJump')
   const countFaultyMax = ({ length }: readonly string[]) =>
     nodeKinds.length === 0 ? 0 : Math.min(length, atMost ?? (length - 1) >> 1)
