@@ -28,7 +28,9 @@ const unsupportedBugs = new Set([
   'changes-membership-before-own-commit',
   'echoes-rounds-of-older-terms',
   'votes-during-a-lease',
+  'removes-a-live-voter-first',
   'leader-learns-from-a-late-catch-up',
+  'deaf-leader-keeps-leading',
 ])
 
 /**

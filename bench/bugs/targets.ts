@@ -35,7 +35,7 @@ async function loadTargetScenario(bug: ZooEntry, world: ScenarioKind): Promise<S
     case 'crafted':
       return loadCraftedScenario(bug)
     case 'chaos':
-      return needsLateMessages.has(bug.name)
+      return needsSwarm.has(bug.name)
         ? plantInSwarm(bug)
         : createChaosScenario(bug.protocol, bug.name)
     case 'plain-3':
@@ -53,10 +53,12 @@ function loadCraftedScenario({ protocol, name }: ZooEntry): Promise<Scenario> {
 }
 
 /** Bugs that `chaos()` rarely triggers. Their protocol's swarm scenario is used instead. */
-const needsLateMessages = new Set([
+const needsSwarm = new Set([
   'echoes-rounds-of-older-terms',
   'votes-during-a-lease',
+  'removes-a-live-voter-first',
   'leader-learns-from-a-late-catch-up',
+  'deaf-leader-keeps-leading',
 ])
 
 async function plantInSwarm({ protocol, name }: ZooEntry): Promise<Scenario> {

@@ -2,11 +2,13 @@ import {
   chaos,
   cluster,
   crashes,
+  eventuallyAlways,
   everyKeyValueOperationReturns,
   keyValueClient,
   lateMessages,
   ms,
   percent,
+  permanentFaults,
   registerWorkload,
   scenario,
   seconds,
@@ -34,11 +36,20 @@ const defaults = {
   keys: 3,
   /** Which nodes may lose their disks: the first W − 1, or the last, which include the joiner. */
   wiped: 'first',
+  /** Clocks step, and a member dies for good and is told to leave. */
+  liveness: false,
   bug: '',
 }
 
+const everyChangeCompletes = eventuallyAlways(
+  'every change completes',
+  membershipService,
+  ([service]) => service!.view.complete && service!.queue.length === 0,
+)
+
 export default scenario(defaults, (parameters) => {
-  const { quorums, extraMembers, changes, virtualNodes, clients, keys, wiped } = parameters
+  const { quorums, extraMembers, changes, virtualNodes, clients, keys, wiped, liveness } =
+    parameters
   const [replicas, readQuorum, writeQuorum] = quorums.split('/').map(Number) as [
     number,
     number,
@@ -49,7 +60,13 @@ export default scenario(defaults, (parameters) => {
   const size = replicas + extraMembers
   const servers = Array.from({ length: size + 1 }, (_, index) => `n${index + 1}`)
   const [members, others] = [servers.slice(0, size), servers.slice(size)]
-  const victims = (wiped === 'first' ? servers : servers.toReversed()).slice(0, writeQuorum - 1)
+  // A dead member counts as a lost disk, and can leave only if neither R nor W is 1.
+  const dead =
+    liveness && Math.min(readQuorum, writeQuorum) > 1 && extraMembers > 0 ? members.slice(-1) : []
+  const victims = (wiped === 'first' ? servers : servers.toReversed()).slice(
+    0,
+    writeQuorum - 1 - dead.length,
+  )
   const wipes = { every: ms(300), downFor: [ms(1), ms(100)], wipe: percent(100) } as const
   const options = { replicas, readQuorum, writeQuorum, placement, virtualNodes, ...bug }
   const workload = registerWorkload({ keys })
@@ -69,12 +86,19 @@ export default scenario(defaults, (parameters) => {
       keys: [1, 3, 8],
       wiped: ['first', 'last'],
     },
+    guidedSwarm: { liveness: [false, true] },
     nodes: {
       membership: membershipService({ members, replicas, ...bug }),
       ...cluster(servers.length, storeNode({ membership: 'membership', ...options })),
       administrator: storeAdministrator({
         membership: 'membership',
-        changes: { members, others, least: replicas, count: changes, every: [ms(10), ms(600)] },
+        changes:
+          dead.length > 0
+            ? [
+                ...(changes > 0 ? [{ after: seconds(1), join: { id: others[0]! } }] : []),
+                { after: seconds(2), leave: dead[0]! },
+              ]
+            : { members, others, least: replicas, count: changes, every: [ms(10), ms(600)] },
       }),
       ...cluster(
         clients,
@@ -95,13 +119,16 @@ export default scenario(defaults, (parameters) => {
       ...(victims.length > 0
         ? [crashes({ nodes: victims, atMost: victims.length, ...wipes })]
         : []),
+      ...(liveness ? [permanentFaults({ kinds: ['clockJump'] })] : []),
+      ...dead.map((node) => permanentFaults({ nodes: [node], atMost: 1, kinds: ['crash'] })),
     ],
     healAt: seconds(2),
-    until: seconds(8),
+    until: seconds(liveness ? 16 : 8),
     holds: [
       ...storeSafety.filter((property) => movesFewKeys || property !== movementBounded),
       ...storeInvariants,
-      ...storeLiveness(),
+      ...(liveness ? [] : storeLiveness()),
+      everyChangeCompletes,
       everyKeyValueOperationReturns(),
     ],
   }

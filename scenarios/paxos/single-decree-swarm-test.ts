@@ -1,9 +1,11 @@
 import {
   chaos,
   cluster,
+  eventually,
   lateMessages,
   ms,
   percent,
+  permanentFaults,
   scenario,
   seconds,
   sometimes,
@@ -13,6 +15,10 @@ import { everyPaxosNodeDecides, paxos, paxosInvariants, paxosValidity } from 'li
 import { flexible } from 'lightcone/quorums'
 
 const values = ['apples', 'pears', 'plums']
+
+const everyRunningNodeDecides = eventually('every running node decides', paxos, (_states, nodes) =>
+  nodes.every(({ up, state }) => !up || state.decided !== null),
+)
 
 export default scenario(
   {
@@ -25,8 +31,10 @@ export default scenario(
     backOffMs: 50,
     diskMs: 0,
     lossPercent: 0,
+    /** Some faults stay for ever, and the healthy majority must decide. */
+    liveness: false,
   },
-  ({ bug, size, proposers, phase2Discount, backOffMs, diskMs, lossPercent }) => {
+  ({ bug, size, proposers, phase2Discount, backOffMs, diskMs, lossPercent, liveness }) => {
     const servers = Array.from({ length: size }, (_, index) => `n${index + 1}`)
     const phase2 = Math.max(1, Math.floor(size / 2) + 1 - phase2Discount)
     const quorums = flexible({ servers, phase1: size - phase2 + 1, phase2 })
@@ -37,6 +45,8 @@ export default scenario(
       values,
       backOff: [ms(backOffMs), ms(backOffMs + 200)],
     })
+    // As many nodes may die as leave a proposer and a phase 1 quorum.
+    const spares = Math.min(proposers - 1, phase2 - 1, size - phase2)
     return {
       title:
         'Single-decree Paxos is correct for random options and sizes, under chaos and late messages',
@@ -49,6 +59,7 @@ export default scenario(
         diskMs: [0, 2],
         lossPercent: [0, 10],
       },
+      guidedSwarm: { liveness: [false, true] },
       nodes: cluster(size, node),
       network: {
         latency: uniform(ms(1), ms(20)),
@@ -64,13 +75,15 @@ export default scenario(
           include: ['clockJump', 'clockDrift'],
         }),
         lateMessages({ every: ms(50), by: [ms(10), ms(500)] }),
+        ...(liveness ? [permanentFaults({ kinds: ['crash', 'clockJump'], atMost: spares })] : []),
       ],
       healAt: seconds(1),
       until: seconds(60),
       holds: [
         ...paxosInvariants(phase2Discount > 0 ? quorums : size),
         paxosValidity(values),
-        everyPaxosNodeDecides(),
+        ...(liveness ? [] : [everyPaxosNodeDecides()]),
+        everyRunningNodeDecides,
       ],
       reaches: [sometimes('a proposer tries a higher ballot')],
     }

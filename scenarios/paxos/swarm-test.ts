@@ -13,6 +13,7 @@ import {
   type NodeSpec,
   partitions,
   percent,
+  permanentFaults,
   scenario,
   seconds,
   sometimes,
@@ -71,6 +72,8 @@ export default scenario(
     diskMs: 0,
     lossPercent: 0,
     nemesis: 'chaos',
+    /** Some faults stay for ever, and the healthy majority must make progress. */
+    liveness: false,
   },
   ({
     bug,
@@ -83,6 +86,7 @@ export default scenario(
     diskMs,
     lossPercent,
     nemesis,
+    liveness,
   }) => {
     const servers = Array.from({ length: size }, (_, index) => `n${index + 1}`)
     const quorums = createQuorums(quorumKind, servers)
@@ -120,6 +124,7 @@ export default scenario(
         lossPercent: [0, 5, 5, 8],
         nemesis: ['chaos', 'stale leaders'],
       },
+      guidedSwarm: { liveness: [false, true] },
       nodes,
       network: {
         latency: uniform(ms(1), ms(5)),
@@ -140,13 +145,15 @@ export default scenario(
               partitions({ ...faultSchedule, every: ms(250) }),
             ]
           : createStaleLeaderFaults(servers)),
+        // The other quorum systems do not survive the loss of any minority.
+        ...(liveness ? [permanentFaults(quorums ? { atMost: 0 } : {})] : []),
       ],
       healAt: seconds(1.5),
-      until: seconds(4),
+      until: seconds(liveness ? 8 : 4),
       holds: [
         ...multiPaxosInvariants(quorums ?? size),
         linearizable(keyValueModel()),
-        multiPaxosLeader(),
+        ...(liveness ? [] : [multiPaxosLeader()]),
         everyOperationReturns(),
       ],
       reaches: [sometimes('a leader is replaced')],

@@ -35,8 +35,9 @@ const oneAtATime = eventually('the members are those asked for last', server, (s
   const changes = leader?.log.flatMap((entry) =>
     entry.type === 'configuration' ? [entry.configuration.voters.length] : [],
   )
-  // Learners are added first, and then the voters change by one at a time.
-  return `${changes}` === '3,4,5,4,3' || `the voter counts were ${changes}`
+  // Learners are added first, and then the voters change by one at a time. Each request
+  // ends with an entry that records it.
+  return `${changes}` === '3,4,5,5,4,3,3' || `the voter counts were ${changes}`
 })
 
 export default scenario({

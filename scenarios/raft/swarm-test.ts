@@ -12,6 +12,7 @@ import {
   logClient,
   ms,
   percent,
+  permanentFaults,
   scenario,
   seconds,
   sometimes,
@@ -48,6 +49,16 @@ const modes: Record<string, RaftOptions> = {
   lease: { reads: 'lease' },
 }
 
+/** Shrinks the cluster to its first server, grows it again, and transfers the leadership. */
+function listChanges(servers: readonly string[], count: number, start: number) {
+  const requests = [
+    { type: 'changeMembership', members: servers.slice(0, 1) },
+    { type: 'changeMembership', members: servers.slice(-2) },
+    { type: 'transferLeadership', to: servers.at(-1)! },
+  ] as const
+  return requests.slice(0, count).map((request) => ({ at: start, request }))
+}
+
 export default scenario(
   {
     /** A planted bug, to measure how soon it is found. */
@@ -64,6 +75,8 @@ export default scenario(
     diskMs: 0,
     lossPercent: 0,
     nemesis: 'chaos',
+    /** Some faults stay for ever, and the healthy majority must make progress. */
+    liveness: false,
   },
   ({
     bug,
@@ -79,6 +92,7 @@ export default scenario(
     diskMs,
     lossPercent,
     nemesis,
+    liveness,
   }) => {
     const server = raft({
       ...modes[mode],
@@ -99,8 +113,18 @@ export default scenario(
       thinkTime: [0, ms(thinkMs)],
       timeout: ms(50),
     })
-    // Leases assume that clocks never jump, and hardly drift.
+    // Leases assume that clocks hardly drift.
     const clockFaults = mode === 'lease' ? [] : (['clockJump', 'clockDrift'] as const)
+    // Only pre-vote and check-quorum together keep a half-connected server from disrupting the rest.
+    const cuts = preVote && mode !== 'plain' ? (['partition'] as const) : []
+    // A configuration is lost if its majority fails later, so changes come after the failures.
+    // Without either option, a removed server deposes one leader after another.
+    const failures = [0, ms(600)] as const
+    const steps = listChanges(
+      servers,
+      mode === 'plain' && !preVote ? 0 : adminRequests,
+      failures[1],
+    )
     return {
       title: 'Raft is correct for random options, sizes and loads, under chaos and late messages',
       unboundedOutages: true,
@@ -118,12 +142,13 @@ export default scenario(
         lossPercent: [0, 2],
         nemesis: ['chaos', 'slow links'],
       },
+      guidedSwarm: { liveness: [false, true] },
       nodes: {
         ...replicas,
         ...cluster(clients, client, 'c'),
         administrator: raftAdministrator({
           servers,
-          draws: adminRequests,
+          ...(liveness ? { steps } : { draws: adminRequests }),
           membersMin: 1,
           timeout: ms(150),
         }),
@@ -146,14 +171,17 @@ export default scenario(
             ]
           : slowLinks(servers)),
         lateMessages({ every: ms(100), by: [ms(20), ms(600)] }),
+        ...(liveness
+          ? [permanentFaults({ kinds: ['crash', 'clockJump', ...cuts], between: failures })]
+          : []),
       ],
       healAt: seconds(1.5),
-      until: seconds(4),
+      until: seconds(liveness ? 12 : 4),
       holds: [
         ...raftInvariants,
         linearizable(keyValueModel()),
         leaderIsElected(),
-        everyServerCatchesUp(),
+        ...(liveness ? [] : [everyServerCatchesUp()]),
         everyOperationReturns(),
         everyChangeIsAnswered(),
       ],

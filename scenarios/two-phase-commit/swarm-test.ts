@@ -4,6 +4,7 @@ import {
   lateMessages,
   listAppendTransactions,
   ms,
+  permanentFaults,
   scenario,
   seconds,
   serializable,
@@ -27,6 +28,8 @@ const defaults = {
   keys: 4,
   coordinatorTimeoutMs: 200,
   participantTimeoutMs: 200,
+  /** Clocks step for good. Two-phase commit has no quorum: it waits for every dead site. */
+  liveness: false,
   bug: '',
 }
 
@@ -57,6 +60,7 @@ export default scenario(defaults, (parameters) => {
       coordinatorTimeoutMs: [15, 50, 200],
       participantTimeoutMs: [15, 50, 200],
     },
+    guidedSwarm: { liveness: [false, true] },
     nodes: {
       ...cluster(
         coordinators.length,
@@ -70,7 +74,11 @@ export default scenario(defaults, (parameters) => {
         'client',
       ),
     },
-    faults: [chaos({ atMost: 3 }), lateMessages({ every: ms(100), by: [ms(10), seconds(1)] })],
+    faults: [
+      chaos({ atMost: 3 }),
+      lateMessages({ every: ms(100), by: [ms(10), seconds(1)] }),
+      ...(parameters.liveness ? [permanentFaults({ kinds: ['clockJump'] })] : []),
+    ],
     healAt: seconds(1.5),
     until: seconds(6),
     holds: [

@@ -4,6 +4,7 @@ import learner from '../../scenarios/paxos/a-learner-catches-up.ts'
 import minority from '../../scenarios/paxos/a-minority-of-acceptors-is-down.ts'
 import remembers from '../../scenarios/paxos/an-acceptor-remembers-its-promise.ts'
 import late from '../../scenarios/paxos/answers-come-a-ballot-late.ts'
+import deafLeader from '../../scenarios/paxos/bugs/deaf-leader-keeps-leading.ts'
 import consensus from '../../scenarios/paxos/consensus-under-chaos.ts'
 import noOps from '../../scenarios/paxos/leader-dies-and-gaps-become-no-ops.ts'
 import inStep from '../../scenarios/paxos/proposers-in-step-never-decide.ts'
@@ -12,6 +13,7 @@ import values from '../../scenarios/paxos/the-highest-accepted-value-is-kept.ts'
 import duel from '../../scenarios/paxos/two-proposers-duel.ts'
 import { type Scenario, simulate } from '../../src/index.ts'
 import { cases } from '../cases.ts'
+import { correctTwin } from './correct-twin.ts'
 
 const seedCounts: readonly (readonly [Scenario, number])[] = [
   [duel, 50],
@@ -42,6 +44,13 @@ test.each(seedCounts.map(([scenario, seeds]) => [scenario.title, scenario, seeds
     expect([...reached].sort()).toEqual(scenario.reaches.map(({ name }) => name).sort())
   },
 )
+
+test(deafLeader.title, () => {
+  expect(simulate(deafLeader, { seed: 1 }).violations).toMatchObject([
+    { property: 'every operation returns' },
+  ])
+  expect(simulate(correctTwin(deafLeader), { seed: 1 }).violations).toEqual([])
+})
 
 test(inStep.title, () => {
   for (let seed = 1; seed <= cases(20); seed++)

@@ -63,6 +63,7 @@ const definition = defineProgram<KeyValueClient, Message, KeyValueClientOptions>
   'key-value-client',
   {
     client: true,
+    steady: true,
     persistent: ['counter'],
     initial: ({ servers }) => ({ favourite: servers[0]!, counter: 0, over: 0, planned: 0 }),
     operations(options, random, { self }) {
@@ -86,7 +87,7 @@ const definition = defineProgram<KeyValueClient, Message, KeyValueClientOptions>
         yield* ctx.sleep(thinkTime)
         // Records the invocation in the history. Without `complete`, it stays indeterminate.
         const operation = ctx.invoke(input)
-        const output = yield* executeOperation(state, ctx, input, ctx.now + giveUpAfter)
+        const output = yield* executeOperation(state, ctx, input, ctx.steadyNow + giveUpAfter)
         state.over++
         if (output !== null) ctx.complete(operation, output.value)
       }
@@ -152,7 +153,7 @@ function* callWithRetries(
   deadline: Micros,
 ): Wait<KeyValueResponse | null> {
   const { servers, timeout = ms(300) } = ctx.options
-  while (ctx.now < deadline) {
+  while (ctx.steadyNow < deadline) {
     const response = (yield* ctx.call(state.favourite, request, timeout)) as KeyValueResponse | null
     if (response !== null && response.type !== 'unavailable') return response
     state.favourite = servers[(servers.indexOf(state.favourite) + 1) % servers.length]!

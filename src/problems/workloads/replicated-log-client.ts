@@ -63,6 +63,7 @@ const defaultWorkload: Workload = keyValueWorkload()
 
 const definition = defineProgram<LogClient, Message, LogClientOptions>('log-client', {
   client: true,
+  steady: true,
   initial: ({ servers }) => ({
     // The server currently used.
     favourite: servers[0] ?? '',
@@ -101,7 +102,7 @@ const definition = defineProgram<LogClient, Message, LogClientOptions>('log-clie
         reads === 'query' && workload.isRead(input)
           ? { type: 'query', command: input }
           : { type: 'command', session: state.session, sequence: ++state.sequence, command: input }
-      const response = yield* callWithRetries(state, ctx, request, ctx.now + giveUpAfter)
+      const response = yield* callWithRetries(state, ctx, request, ctx.steadyNow + giveUpAfter)
       state.over++
       if (response?.type === 'result') {
         if (workload.isRefused?.(input, response.output)) ctx.fail(operation, response.output)
@@ -167,7 +168,7 @@ function* callWithRetries(
   deadline: Micros,
 ): Wait<LogResponse | null> {
   const { servers, timeout = ms(300) } = ctx.options
-  while (ctx.now < deadline) {
+  while (ctx.steadyNow < deadline) {
     const response = (yield* ctx.call(state.favourite, request, timeout)) as LogResponse | null
     if (response !== null && isResponseTo(request, response)) return response
     const hint = response?.type === 'notLeader' ? response.leader : null

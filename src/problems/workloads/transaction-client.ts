@@ -58,6 +58,7 @@ const definition = defineProgram<
   TransactionClientOptions
 >('transaction-client', {
   client: true,
+  steady: true,
   persistent: ['request'],
   initial: () => ({ request: 0, committed: 0, aborted: 0, open: 0 }),
   operations(options, random, { self }) {

@@ -85,6 +85,7 @@ const server = defineNode<ChainServer, ChainMessage, ChainServerOptions, 'heartb
       sendHeartbeat(state, ctx)
     },
     on: { ...updateHandlers, ...linkHandlers },
+    steady: ['heartbeat'],
     timeout: { heartbeat: sendHeartbeat },
   },
 )

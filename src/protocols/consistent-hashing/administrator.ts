@@ -44,6 +44,7 @@ const definition = defineProgram<Administrator, StoreMessage, AdministratorOptio
   'administrator',
   {
     client: true,
+    steady: true,
     initial: () => ({ accepted: 0 }),
     // Generates the changes up front; `run` reads them as `ctx.operations`.
     operations({ changes }, random, { nodes }) {

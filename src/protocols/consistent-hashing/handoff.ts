@@ -32,8 +32,9 @@ import { isMember, isNewer, type View } from './view.ts'
  *    hands over no data, and so is one of the W − 1 that a transfer may miss. If W or more disks
  *    are lost at once, the transfer never ends: the store stops rather than serve stale data.
  *
- * The membership service starts a view only when the previous one is complete, so the argument
- * extends to all views by induction.
+ * The base of a view is the last complete one, so the argument extends to all views by induction.
+ * An incomplete view may be abandoned for another with the same base, because only the replicas of
+ * the base have served in it.
  */
 export function install(
   state: StoreNode,
@@ -48,7 +49,11 @@ export function install(
   // this incarnation was admitted earlier, the rebuild is for a dead one whose heartbeat (`hello`)
   // arrived late. This incarnation still has its keys, and must keep handing them over in case
   // another node really has lost its disk.
-  const hasKeptData = wasAdmitted && !view.complete && view.rebuilding.includes(state.id)
+  const hasKeptData =
+    wasAdmitted &&
+    !view.complete &&
+    view.rebuilding.includes(state.id) &&
+    !continuesRebuild(state, view)
   state.view = hasKeptData ? { ...view, rebuilding: [] } : view
   dropUnownedKeys(state, view)
   if (before?.number === view.number) return
@@ -59,6 +64,14 @@ export function install(
   // Operations that this node coordinates redo their current quorum phase in the new view.
   restartPhases(state, ctx)
   pull(state, ctx)
+}
+
+/** Whether the view replaces an abandoned one, in which this node was being rebuilt. */
+function continuesRebuild(
+  { id, view: before }: StoreNode,
+  { baseNumber = Infinity }: View,
+): boolean {
+  return before !== null && before.number > baseNumber && before.rebuilding.includes(id)
 }
 
 /**
@@ -118,7 +131,7 @@ function hasEnoughReplies(
  * disks first, so every member pulls from it.
  */
 function mustPull({ id, settings }: StoreNode, view: View): boolean {
-  const isLeave = view.members.length < view.base.length
+  const isLeave = view.base.some((member) => !isMember(view.members, member.id))
   const mustFenceLeaver = isLeave && settings.readQuorum === 1 && settings.writeQuorum > 1
   return mustFenceLeaver || mayReceiveKeys(settings, view, id)
 }

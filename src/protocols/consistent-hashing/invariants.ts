@@ -41,10 +41,10 @@ export const nodesServeOnlyAfterTransfer: Property = alwaysWithMemory(
  */
 function findServedView(
   { id }: StoreNode,
-  { number, members, base, rebuilding, complete }: View,
+  { number, members, base, baseNumber = number - 1, rebuilding, complete }: View,
 ): number {
   if (complete) return isMember(members, id) ? number : 0
-  return isMember(base, id) && !rebuilding.includes(id) ? number - 1 : 0
+  return isMember(base, id) && !rebuilding.includes(id) ? baseNumber : 0
 }
 
 /**

@@ -47,6 +47,8 @@ export interface MembershipService {
   admitted: Record<NodeId, number[]>
   /** The sequence number of each administrator's latest request. */
   sequences: Record<NodeId, number>
+  /** The number of hellos since the view began to wait for a member that is queued to leave. */
+  blockedHellos?: number
 }
 
 type Ctx = Context<StoreMessage, MembershipOptions>
@@ -81,6 +83,7 @@ const definition = defineNode<MembershipService, StoreMessage, MembershipOptions
     on: {
       hello(state, message, ctx) {
         admit(state, ctx.from, message.incarnation)
+        abandonBlockedView(state, ctx)
         advanceViews(state, ctx)
         if (isNewer(state.view, message) || !message.admitted) sendView(state, ctx.from, ctx)
       },
@@ -164,8 +167,35 @@ function advanceViews(state: MembershipService, ctx: Ctx): void {
     if (!state.view.complete && !tryToComplete(state, ctx)) return
     const next = state.queue.shift()
     if (next === undefined) return
-    if (beginChange(state, next, ctx.options.replicas ?? 3)) announce(state, ctx)
+    if (beginChange(state, next, ctx)) announce(state, ctx)
   }
+}
+
+/** For how many hellos of each member, about 3 s, a view waits for one that is queued to leave. */
+const blockedHellosMax = 12
+
+/**
+ * A dead member would block the view, and thus its own leave. So the view is replaced by one that
+ * also has the queued joins and leaves up to that one. This is safe even if the member is only slow.
+ */
+function abandonBlockedView(state: MembershipService, ctx: Ctx): void {
+  const { view, queue, transferred } = state
+  if (view.complete) return
+  let { members } = view
+  const last = queue.findIndex((change) => {
+    if ('rebuild' in change) return false
+    members = applyChange(members, change, ctx) ?? members
+    const isAwaited = ({ id }: Member) => !transferred.includes(id) && !isMember(members, id)
+    return view.members.some(isAwaited)
+  })
+  if (last === -1) return
+  state.blockedHellos = (state.blockedHellos ?? 0) + 1
+  if (state.blockedHellos < blockedHellosMax * view.members.length) return
+  ctx.note('a blocked view is abandoned')
+  state.queue = queue.filter((change, index) => index > last || 'rebuild' in change)
+  const { number, baseNumber = number - 1 } = view
+  beginView(state, cloneView({ ...view, number: number + 1, members, baseNumber }))
+  announce(state, ctx)
 }
 
 /** Completes the view if each member has either finished its transfer or provably lost its disk. */
@@ -188,47 +218,47 @@ function tryToComplete(state: MembershipService, ctx: Ctx): boolean {
 }
 
 /** Starts a new view for `change`. Returns false if the change needs none. */
-function beginChange(state: MembershipService, change: QueuedChange, replicas: number): boolean {
-  const { members } = cloneView(state.view)
-  if ('join' in change) {
-    const { id, weight = 1 } = change.join
-    if (isMember(members, id)) return false
-    beginView(state, [...members, { id, weight }], [])
-    return true
-  }
-  if ('leave' in change) {
-    if (!isMember(members, change.leave) || members.length <= replicas) return false
-    beginView(
-      state,
-      members.filter(({ id }) => id !== change.leave),
-      [],
-    )
-    return true
+function beginChange(state: MembershipService, change: QueuedChange, ctx: Ctx): boolean {
+  const { number, members: base } = state.view
+  const begin = (members: readonly Member[], rebuilding: readonly NodeId[]) =>
+    beginView(state, cloneView({ number: number + 1, members, base, rebuilding, complete: false }))
+  if (!('rebuild' in change)) {
+    const members = applyChange(base, change, ctx)
+    if (members !== null) begin(members, [])
+    return members !== null
   }
   const { rebuild, incarnation } = change
   state.admitted[rebuild] = [...(state.admitted[rebuild] ?? []), incarnation]
-  if (!isMember(members, rebuild)) return false
-  beginView(state, members, [rebuild])
+  if (!isMember(base, rebuild)) return false
+  begin(base, [rebuild])
   return true
 }
 
-function beginView(
-  state: MembershipService,
+/** Returns the members after a join or leave, or `null` if it is ignored. */
+function applyChange(
   members: readonly Member[],
-  rebuilding: readonly NodeId[],
-): void {
-  const { number, members: base } = cloneView(state.view)
-  state.view = { number: number + 1, members, base, rebuilding, complete: false }
-  state.transferred = []
+  change: MembershipChange,
+  ctx: Ctx,
+): Member[] | null {
+  if ('join' in change) return isMember(members, change.join.id) ? null : [...members, change.join]
+  const mayLeave = isMember(members, change.leave) && members.length > (ctx.options.replicas ?? 3)
+  return mayLeave ? members.filter(({ id }) => id !== change.leave) : null
 }
 
-function cloneView({ number, members, base, rebuilding, complete }: View): View {
+function beginView(state: MembershipService, view: View): void {
+  state.view = view
+  state.transferred = []
+  delete state.blockedHellos
+}
+
+function cloneView({ number, members, base, baseNumber, rebuilding, complete }: View): View {
   const cloneMembers = (list: readonly Member[]) =>
     list.map(({ id, weight = 1 }): Member => ({ id, weight }))
   return {
     number,
     members: cloneMembers(members),
     base: cloneMembers(base),
+    ...(baseNumber !== undefined && { baseNumber }),
     rebuilding: [...rebuilding],
     complete,
   }

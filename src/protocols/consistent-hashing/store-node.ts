@@ -74,6 +74,7 @@ const definition = defineNode<StoreNode, StoreMessage, StoreOptions, StoreTimeou
       if (!admitted) ctx.reply({ type: 'lossConfirmed', incarnation, admissions })
     },
   },
+  steady: ['hello', 'retry', 'pull', 'repair'],
   timeout: {
     hello(state, ctx) {
       sendHello(state, ctx)

@@ -12,6 +12,8 @@ export interface View {
   readonly members: readonly Member[]
   /** The members of the last complete view before this one. */
   readonly base: readonly Member[]
+  /** The number of that view, if it is not the previous one, which was then abandoned. */
+  readonly baseNumber?: number
   /** Members that lost their disk and receive all their data again in this view. */
   readonly rebuilding: readonly NodeId[]
   readonly complete: boolean

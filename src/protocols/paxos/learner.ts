@@ -68,6 +68,7 @@ const definition = defineNode<Learner, PaxosMessage, PaxosOptions, Timeout>('lea
   boot: (_state, ctx) => ctx.after(resolvePaxosOptions(ctx).inquireEvery, 'inquire'),
   on: learnerHandlers,
   // `propose` is the proposer's timer, which a learner never sets.
+  steady: ['inquire'],
   timeout: { inquire, propose() {} },
 })
 

@@ -44,6 +44,7 @@ const definition = defineNode<PaxosNode, PaxosMessage, PaxosOptions, Timeout>('p
       else ctx.reply({ type: 'decided', value: state.decided })
     },
   },
+  steady: ['propose', 'inquire'],
   timeout: { propose, inquire },
 })
 

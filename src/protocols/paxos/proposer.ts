@@ -128,6 +128,7 @@ const definition = defineNode<Proposer, PaxosMessage, PaxosOptions, Timeout>('pr
   boot: startProposing,
   // Unless `learners` is set, acceptors may send `accepted` here too.
   on: { ...proposerHandlers, accepted: ignore },
+  steady: ['propose'],
   timeout: { propose, inquire() {} },
 })
 

@@ -1,5 +1,6 @@
 // The properties of primary–backup replication.
 
+import { createLeaseInvariant } from '../../problems/leases.ts'
 import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
 import { eventually } from '../../simulator/checkers/eventually.ts'
 import {
@@ -10,7 +11,7 @@ import {
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { primaryBackupMaster } from './master.ts'
-import { type PrimaryBackupServer, primaryBackup } from './server.ts'
+import { type PrimaryBackupOptions, type PrimaryBackupServer, primaryBackup } from './server.ts'
 
 /** Whether this incarnation of the server is the primary in its latest `roles`. */
 function isPrimaryOfCurrentTerm(
@@ -78,10 +79,23 @@ export const backupCompleteness: Property = createMemoryProperty(
   },
 )
 
+/** No primary would respond once a later one has taken over. Checked while no clock drifts. */
+const leaseEndsBeforeTakeover = createLeaseInvariant<
+  PrimaryBackupServer,
+  PrimaryBackupOptions,
+  number
+>('no lease outlasts a takeover', primaryBackup, {
+  getEpoch: ({ id, state }) => (isPrimaryOfCurrentTerm(state, id) ? state.reign : null),
+  compare: (a, b) => a - b,
+  hasLease: ({ state }, { steadyNow }) => steadyNow < state.leaseUntil,
+  getDriftBound: () => 0,
+})
+
 /** The invariants of primary–backup replication. */
 export const primaryBackupInvariants: readonly Property[] = [
   onlyThePrimaryWrites,
   backupCompleteness,
+  leaseEndsBeforeTakeover,
 ]
 
 /**

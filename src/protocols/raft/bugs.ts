@@ -137,4 +137,11 @@ export const raftBugs = {
     violates: 'linearizability',
     rules: { mayVoteDespiteLease: () => true },
   },
+  'removes-a-live-voter-first': {
+    id: 'R19',
+    brokenRule:
+      'A membership change takes every voter to be up, and so passes through a configuration whose majority is down.',
+    violates: 'every operation returns',
+    rules: { isUp: () => true },
+  },
 } as const satisfies Readonly<Record<string, RaftBug>>

@@ -3,10 +3,16 @@ import type { Message } from './messages.ts'
 import type { Settings } from './options.ts'
 
 /**
- * The timers of a Raft server. `transfer` limits a leadership transfer, and `catchUp` limits how
- * long log compaction waits for a silent follower.
+ * The timers of a Raft server. `transfer` limits a leadership transfer. `change` and `catchUp`
+ * limit how long a membership change and log compaction wait for a silent server.
  */
-export type TimeoutName = 'election' | 'heartbeat' | 'checkQuorum' | 'transfer' | 'catchUp'
+export type TimeoutName =
+  | 'election'
+  | 'heartbeat'
+  | 'checkQuorum'
+  | 'transfer'
+  | 'change'
+  | 'catchUp'
 
 /** The context of a Raft server's handlers: its options, clock, timers and network. */
 export type Ctx = Context<Message, Settings, TimeoutName>

@@ -20,6 +20,7 @@ import { createProgress } from './progress.ts'
 import {
   becomeFollower,
   enterTerm,
+  finishHandover,
   getRemainingLease,
   hasRecentLeader,
   observeTerm,
@@ -31,6 +32,7 @@ import { findProgress, type Progress, type Server } from './state.ts'
 /** The election timeout elapsed with no message from a leader (§5.2). */
 export function handleElectionTimeout(server: Server, ctx: Ctx): void {
   if (server.role.type === 'leader') return
+  finishHandover(server, null, ctx)
   // A removed server gets no more messages, so it must stop redirecting clients to its old leader.
   if (server.role.type === 'follower') server.role.leader = null
   if (!mayCampaign(server, ctx.self)) {

@@ -45,7 +45,7 @@ export interface RaftOptions {
   readonly checkQuorum?: boolean
   /**
    * Whether queries wait for a round of heartbeats (dissertation §6.4) or use a lease (§6.4.1).
-   * Leases require clocks that never jump and drift by at most `driftBound`.
+   * Leases require clocks that drift by at most `driftBound`.
    * @defaultValue 'read-index'
    */
   readonly reads?: 'read-index' | 'lease'

@@ -3,15 +3,17 @@ import { defineNode } from '../../simulator/node/define-node.ts'
 import type { NodeFactory } from '../../simulator/node/definition.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import { handleCatchUpTimeout } from './catch-up.ts'
+import { readClock } from './clock.ts'
 import type { Ctx, TimeoutName } from './context.ts'
 import { handleCheckQuorumTimeout, handleElectionTimeout } from './election.ts'
 import { findLatestConfigurationIndex, lastIndex } from './log.ts'
 import { createConfiguration, createQuorumConfiguration } from './membership/configuration.ts'
-import { handleTransferTimeout } from './membership/membership.ts'
+import { handleTransferTimeout } from './membership/transfer.ts'
 import type { Message } from './messages.ts'
 import { type RaftOptions, resolveRaftOptions, type Settings } from './options.ts'
 import {
   handleChangeMembership,
+  handleChangeTimeout,
   handleCommand,
   handleQuery,
   handleTransferLeadership,
@@ -41,8 +43,10 @@ const definition = defineNode<Server, Message, Settings, TimeoutName>('raft', {
     heartbeat: handleHeartbeatTimeout,
     checkQuorum: handleCheckQuorumTimeout,
     transfer: handleTransferTimeout,
+    change: handleChangeTimeout,
     catchUp: handleCatchUpTimeout,
   },
+  steady: ['election', 'heartbeat', 'checkQuorum', 'transfer', 'change', 'catchUp'],
 })
 
 /**
@@ -75,7 +79,7 @@ function boot(server: Server, ctx: Ctx): void {
   server.configurationIndex = findLatestConfigurationIndex(server, lastIndex(server))
   // A server grants a read lease on each message from a leader. Assume that one arrived just before
   // the crash.
-  if (ctx.options.reads === 'lease') server.heardFromLeaderAt = ctx.now
+  if (ctx.options.reads === 'lease') server.heardFromLeaderAt = readClock(ctx)
   resetElectionTimer(ctx)
 }
 

@@ -1,6 +1,8 @@
 // Linearizable Raft reads that bypass the log: by read index, or under a lease (Ongaro's
 // dissertation, 2014, §6.4).
 
+import type { Micros } from '../../simulator/kernel/time.ts'
+import { readClock } from './clock.ts'
 import type { Ctx } from './context.ts'
 import { getCurrentConfiguration } from './log.ts'
 import { majoritySatisfies } from './membership/configuration.ts'
@@ -13,17 +15,19 @@ import { findProgress, type Leader, type Server } from './state.ts'
 export function serveReads(server: Server, leader: Leader, ctx: Ctx): void {
   const { machine, rules, reads } = ctx.options
   if (leader.reads.length === 0) return
-  const isLeased = reads === 'lease' && hasLease(server, leader, ctx)
+  const isLeased = reads === 'lease' && hasLease(server, leader, ctx, readClock(ctx))
   for (let read = leader.reads[0]; read !== undefined; read = leader.reads[0]) {
     if (server.lastApplied < read.readIndex) return
     // Whether a majority has acknowledged a heartbeat that was sent after the read arrived.
     const isConfirmed = rules.isConfirmed(read, server, leader, ctx.self)
     if (!isConfirmed && !isLeased) return
     if (!isConfirmed) ctx.note('a read is answered under a lease')
-    ctx.replyTo(read.caller, {
-      type: 'result',
-      output: machine.read(server.replica.machine, read.command),
-    })
+    if (read.isTransfer) ctx.replyTo(read.caller, { type: 'leadershipTransferred' })
+    else
+      ctx.replyTo(read.caller, {
+        type: 'result',
+        output: machine.read(server.replica.machine, read.command),
+      })
     leader.reads.shift()
   }
 }
@@ -32,7 +36,12 @@ export function serveReads(server: Server, leader: Leader, ctx: Ctx): void {
  * Returns whether no other leader can have been elected yet, assuming bounded clock drift
  * (dissertation §6.4.1).
  */
-export function hasLease(server: Server, leader: Leader, ctx: Ctx): boolean {
+export function hasLease(
+  server: Server,
+  leader: Leader,
+  ctx: Pick<Ctx, 'self' | 'options'>,
+  now: Micros,
+): boolean {
   const { electionTimeout, driftBound, rules } = ctx.options
   // No lease after a leadership transfer was triggered, or before the term's no-op is committed.
   if (!leader.mayUseLease || server.commitIndex < leader.noOpIndex) return false
@@ -41,6 +50,6 @@ export function hasLease(server: Server, leader: Leader, ctx: Ctx): boolean {
     const progress = findProgress(leader, id)
     // `round` and `sentAt` identify the latest broadcast that the follower has acknowledged.
     const hasResponded = progress !== undefined && progress.round > 0
-    return id === ctx.self || (hasResponded && ctx.now - progress.sentAt < leaseTime)
+    return id === ctx.self || (hasResponded && now - progress.sentAt < leaseTime)
   })
 }

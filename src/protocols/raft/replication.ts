@@ -119,7 +119,8 @@ export function handleAppendEntriesResponse(
   // Resumes log compaction if it was waiting for this follower.
   trackCatchUp(server, progress, ctx)
   // Most responses to heartbeats only confirm the leader.
-  if (progress.matchIndex !== previousMatchIndex) advanceCommitIndex(server, leader, ctx)
+  if (progress.matchIndex !== previousMatchIndex || leader.change !== null)
+    advanceCommitIndex(server, leader, ctx)
   else if (leader.reads.length > 0) serveReads(server, leader, ctx)
 }
 

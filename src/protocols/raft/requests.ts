@@ -2,13 +2,14 @@
 // (2014), and "dissertation" Ongaro (2014).
 
 import type { LogRequest } from '../../problems/replicated-log.ts'
-import { equal } from '../../simulator/data/equal.ts'
 import type { Caller, NodeId } from '../../simulator/node/context.ts'
 import type { SameKindCheck } from '../../simulator/node/parts/part-context.ts'
+import { readClock } from './clock.ts'
 import { advanceCommitIndex } from './commitment.ts'
 import type { Ctx } from './context.ts'
 import { getCurrentConfiguration, lastIndex } from './log.ts'
-import { isCompleted, isVoter } from './membership/configuration.ts'
+import { findRecordedResponse, isVoter } from './membership/configuration.ts'
+import { beginChange, checkPendingChange } from './membership/membership.ts'
 import type { Entry, Messages } from './messages.ts'
 import { hasLease } from './reads.ts'
 import { appendAndSend, broadcastEntries } from './sending.ts'
@@ -53,7 +54,7 @@ export function handleQuery(server: Server, message: Messages['query'], ctx: Ctx
     readIndex,
     round: leader.round + 1,
   })
-  if (ctx.options.reads !== 'lease' || !hasLease(server, leader, ctx))
+  if (ctx.options.reads !== 'lease' || !hasLease(server, leader, ctx, readClock(ctx)))
     broadcastEntries(server, leader, ctx)
   advanceCommitIndex(server, leader, ctx)
 }
@@ -73,10 +74,11 @@ export function handleChangeMembership(
   if (leader === null || isSuperseded(ctx.caller, leader)) return
   const { members, sequence } = message
   const id = sequence === undefined ? undefined : { administrator: ctx.from, sequence }
-  if (id !== undefined && isCompleted(getCurrentConfiguration(server), id)) {
+  const recorded = id && findRecordedResponse(getCurrentConfiguration(server), id)
+  if (recorded !== undefined) {
     // Respond only once the configuration that records the change is committed. Until then, the
     // administrator retries.
-    if (server.configurationIndex <= server.commitIndex) ctx.reply({ type: 'membershipChanged' })
+    if (server.configurationIndex <= server.commitIndex) ctx.reply(recorded)
     return
   }
   if (ctx.options.quorums !== undefined) {
@@ -91,14 +93,15 @@ export function handleChangeMembership(
     ctx.reply({ type: 'refused', reason: 'members must be distinct' })
     return
   }
-  // The membership change that the leader will work on.
-  const change = { members: [...members], caller: ctx.caller, ...(id && { id }) }
-  // Do not refuse the pending change if this request merely duplicates it: both have the same
-  // caller.
-  if (leader.change !== null && !equal(leader.change, change))
-    ctx.replyTo(leader.change.caller, { type: 'refused', reason: 'another change was asked for' })
-  leader.change = change
+  beginChange(leader, [...members], id, ctx)
   advanceCommitIndex(server, leader, ctx)
+}
+
+export function handleChangeTimeout(server: Server, ctx: Ctx): void {
+  const { role } = server
+  if (role.type !== 'leader') return
+  checkPendingChange(server, role, ctx)
+  advanceCommitIndex(server, role, ctx)
 }
 
 /**
@@ -121,7 +124,10 @@ export function handleTransferLeadership(
   const leader = getLeaderOrRedirect(server, ctx)
   if (leader === null) return
   if (to === ctx.self) {
-    ctx.reply({ type: 'leadershipTransferred' })
+    // Confirmed like a read, because this server may have been deposed without knowing it.
+    const round = leader.round + 1
+    leader.reads.push({ caller: ctx.caller, command: null, isTransfer: true, readIndex: 0, round })
+    advanceCommitIndex(server, leader, ctx)
     return
   }
   if (!isVoter(getCurrentConfiguration(server), to)) {

@@ -2,6 +2,7 @@
 // "dissertation" Ongaro (2014).
 
 import type { Micros } from '../../simulator/kernel/time.ts'
+import { readClock } from './clock.ts'
 import type { Ctx } from './context.ts'
 import type { Leader, Server } from './state.ts'
 
@@ -34,33 +35,37 @@ export function becomeFollower(
   ctx: Ctx,
 ): void {
   const { role } = server
-  if (role.type === 'leader') stepDown(role, term > server.currentTerm, ctx)
+  if (role.type === 'leader') stepDown(server, role, ctx)
   if (term > server.currentTerm) enterTerm(server, term)
   if (role.type === 'follower') role.leader = leader
   else server.role = { type: 'follower', leader }
 }
 
-/**
- * Cancels the leader's timers, and answers its pending commands (`waiting`), reads, membership
- * change (`change`) and leadership transfer. `isSuperseded` means that it has seen a higher term.
- */
-function stepDown(
-  { waiting, reads, change, transfer }: Leader,
-  isSuperseded: boolean,
-  ctx: Ctx,
-): void {
+/** Cancels the leader's timers, and redirects everyone who waits for it. */
+function stepDown(server: Server, leader: Leader, ctx: Ctx): void {
+  const { waiting, reads, change, refusals = [], transfer } = leader
   ctx.note('a leader steps down')
   ctx.cancel('heartbeat')
   ctx.cancel('checkQuorum')
   ctx.cancel('transfer')
+  ctx.cancel('change')
   resetElectionTimer(ctx)
-  for (const { caller } of [...waiting, ...reads, ...(change ? [change] : [])])
+  for (const { caller } of [...waiting, ...reads, ...(change ? [change] : []), ...refusals])
     ctx.replyTo(caller, { type: 'notLeader', leader: null })
   if (transfer === null) return
-  if (isSuperseded) ctx.note('leadership is transferred')
+  if (transfer.isAsked) server.handover = { to: transfer.to, caller: transfer.caller }
+  else ctx.replyTo(transfer.caller, { type: 'notLeader', leader: null })
+}
+
+/** Answers the transfer that deposed this server. It has succeeded only if its target now leads. */
+export function finishHandover(server: Server, leader: string | null, ctx: Ctx): void {
+  if (server.handover === undefined) return
+  const { to, caller } = server.handover
+  delete server.handover
+  if (leader === to) ctx.note('leadership is transferred')
   ctx.replyTo(
-    transfer.caller,
-    isSuperseded ? { type: 'leadershipTransferred' } : { type: 'notLeader', leader: null },
+    caller,
+    leader === to ? { type: 'leadershipTransferred' } : { type: 'notLeader', leader },
   )
 }
 
@@ -69,17 +74,9 @@ export function recordLeaderContact(server: Server, term: number, ctx: Ctx): voi
   const { role } = server
   if (term > server.currentTerm || role.type !== 'follower' || role.leader !== ctx.from)
     becomeFollower(server, term, ctx.from, ctx)
-  server.heardFromLeaderAt = readClockIfNeeded(ctx)
+  finishHandover(server, ctx.from, ctx)
+  server.heardFromLeaderAt = readClock(ctx)
   resetElectionTimer(ctx)
-}
-
-/**
- * Returns the time, or 0 if no enabled option needs a clock. Not reading the clock keeps such a
- * server model-checkable.
- */
-export function readClockIfNeeded(ctx: Ctx): Micros {
-  const { preVote, checkQuorum, reads } = ctx.options
-  return preVote || checkQuorum || reads === 'lease' ? ctx.now : 0
 }
 
 /**
@@ -88,7 +85,10 @@ export function readClockIfNeeded(ctx: Ctx): Micros {
  */
 export function hasRecentLeader({ role, heardFromLeaderAt }: Server, ctx: Ctx): boolean {
   if (role.type === 'leader') return true
-  return heardFromLeaderAt !== null && ctx.now - heardFromLeaderAt < ctx.options.electionTimeout[0]
+  return (
+    heardFromLeaderAt !== null &&
+    readClock(ctx) - heardFromLeaderAt < ctx.options.electionTimeout[0]
+  )
 }
 
 /**
@@ -99,5 +99,5 @@ export function hasRecentLeader({ role, heardFromLeaderAt }: Server, ctx: Ctx): 
 export function getRemainingLease({ heardFromLeaderAt }: Server, ctx: Ctx): Micros {
   const { reads, electionTimeout } = ctx.options
   if (reads !== 'lease' || heardFromLeaderAt === null) return 0
-  return Math.max(0, heardFromLeaderAt + electionTimeout[0] - ctx.now)
+  return Math.max(0, heardFromLeaderAt + electionTimeout[0] - readClock(ctx))
 }

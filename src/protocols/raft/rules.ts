@@ -87,6 +87,11 @@ export const rules = {
     return commitIndex >= noOpIndex
   },
 
+  /** Whether a membership change may count on a server: it has acknowledged a recent round. */
+  isUp(acknowledgedRound: number, recentRound: number): boolean {
+    return acknowledgedRound >= recentRound
+  },
+
   /**
    * Whether a majority has recognised the leader since it received the read (dissertation §6.4,
    * step 3).

@@ -2,12 +2,12 @@
 // broadcast has a number, `round`, which responses echo to confirm the leadership.
 
 import type { NodeId } from '../../simulator/node/context.ts'
+import { readClock } from './clock.ts'
 import type { Ctx } from './context.ts'
 import { append, entriesFrom, getCurrentConfiguration, lastIndex, termAt } from './log.ts'
 import { listServers } from './membership/configuration.ts'
 import type { AppendEntries, Entry } from './messages.ts'
 import { createProgress } from './progress.ts'
-import { readClockIfNeeded } from './roles.ts'
 import { findProgress, type Leader, type Progress, type Server } from './state.ts'
 
 /** Appends an entry and replicates it immediately. */
@@ -85,7 +85,7 @@ function createAppendEntries(
     leaderCommit: server.commitIndex,
     round: leader.round,
     // The send time, from which leases count. It is 0 if no enabled option needs a clock.
-    sentAt: readClockIfNeeded(ctx),
+    sentAt: readClock(ctx),
   }
 }
 
@@ -113,6 +113,6 @@ function sendSnapshot(
     data: data.slice(offset, end),
     done: end >= data.length,
     round,
-    sentAt: readClockIfNeeded(ctx),
+    sentAt: readClock(ctx),
   })
 }

@@ -30,6 +30,8 @@ export interface Server {
    * `snapshot.lastIndex` if none.
    */
   configurationIndex: number
+  /** A transfer that has deposed this server. It is answered once the next leader is known. */
+  handover?: { readonly to: NodeId; readonly caller: Caller }
   /** When the last message from a leader arrived, in µs on this server's clock. */
   heardFromLeaderAt: Micros | null
   /**
@@ -76,6 +78,8 @@ export interface Leader {
   reads: PendingRead[]
   /** The membership change in progress. */
   change: PendingChange | null
+  /** Numbered changes that are answered once their refusal is committed. */
+  refusals?: { readonly id: ChangeId; caller: Caller }[]
   /** The leadership transfer in progress. `isAsked` is set once TimeoutNow has been sent. */
   transfer: { readonly to: NodeId; readonly caller: Caller; isAsked: boolean } | null
   /** False once TimeoutNow is sent: another leader may be elected whenever that message arrives. */
@@ -88,6 +92,8 @@ export interface PendingChange {
   readonly caller: Caller
   /** Present if the request has a sequence number. */
   readonly id?: ChangeId
+  /** A server counts as up once it has acknowledged this broadcast or a later one. */
+  round: number
 }
 
 /** A leader's replication state for one other server. */
@@ -118,6 +124,8 @@ export interface Progress {
 export interface PendingRead {
   readonly caller: Caller
   readonly command: unknown
+  /** Set for a request to transfer the leadership to the leader itself. */
+  readonly isTransfer?: true
   readonly readIndex: number
   /** The broadcast that a majority must acknowledge: the first one after the read arrived. */
   readonly round: number

@@ -118,6 +118,7 @@ const definition = defineNode<
         recordRecoveredSite(site, transaction, { status, up: [...up] }, ctx)
     },
   },
+  steady: ['answers', 'coordinator', 'others', 'sending'],
   timeout: {
     /** The coordinator's wait for responses has timed out. */
     answers(site, ctx, transaction) {

@@ -49,6 +49,7 @@ const resourceManagerNode = defineNode<
     ctx.after(ctx.options.prepareAfter ?? [ms(10), ms(50)], 'prepare')
     ctx.after(ctx.options.abortAfter ?? [ms(40), ms(400)], 'chooseToAbort')
   },
+  steady: ['prepare', 'chooseToAbort'],
   timeout: {
     prepare(rm, ctx) {
       leaveWorking(rm, 'prepared', ctx)
@@ -130,6 +131,7 @@ const transactionManagerNode = defineNode<
         ctx.after(ctx.options.commitAfter ?? [ms(1), ms(5)], 'commit')
     },
   },
+  steady: ['commit', 'abort'],
   timeout: {
     commit: (tm, ctx) => decide(tm, 'commit', ctx),
     abort: (tm, ctx) => decide(tm, 'abort', ctx),

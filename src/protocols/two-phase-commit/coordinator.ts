@@ -107,6 +107,7 @@ const definition = defineNode<
       if (state.voting[transaction] === undefined) replyWithDecision(state, transaction, ctx)
     },
   },
+  steady: ['votes', 'acks'],
   timeout: {
     votes(state, ctx, transaction) {
       ctx.note('the coordinator gives up waiting for votes')

@@ -112,6 +112,7 @@ const definition = defineNode<Participant, TwoPhaseCommitMessage, ParticipantOpt
         if (status !== 'uncertain') ctx.reply({ type: status, transaction })
       },
     },
+    steady: ['decision'],
     timeout: {
       decision(state, ctx, transaction) {
         if (selectRules(ctx.options.bug).mayAbortAlone()) decide(state, transaction, 'abort', ctx)

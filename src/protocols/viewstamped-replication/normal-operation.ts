@@ -4,11 +4,12 @@ import { type LogRequest, toLoggedCommand } from '../../problems/replicated-log.
 import { selectRules } from './bugs.ts'
 import { commitUpTo } from './log.ts'
 import type { Messages } from './messages.ts'
-import { redirectClient, sendCommit } from './reads.ts'
+import { redirectClient } from './reads.ts'
 import {
   type Ctx,
   getHeartbeatInterval,
   getOpNumber,
+  getPrimaryTimeout,
   isMajority,
   type Primary,
   type ViewstampedReplica,
@@ -16,7 +17,7 @@ import {
 
 /** Restarts the timer whose expiry triggers a view change: 150 to 300 ms by default. */
 export function resetPrimaryTimer(ctx: Ctx): void {
-  ctx.after(ctx.options.primaryTimeout ?? [150_000, 300_000], 'primary')
+  ctx.after(getPrimaryTimeout(ctx.options), 'primary')
 }
 
 /** Becomes the primary of the current view. */
@@ -151,11 +152,4 @@ export const normalHandlers = {
     status.heard[ctx.from] = Math.max(status.heard[ctx.from] ?? 0, round)
     commitPrepared(state, status, ctx)
   },
-}
-
-/** Sends a Commit message as a heartbeat. */
-export function handleHeartbeatTimeout(state: ViewstampedReplica, ctx: Ctx): void {
-  if (state.status.type !== 'primary') return
-  sendCommit(state, state.status, ctx)
-  ctx.after(getHeartbeatInterval(ctx.options), 'commit')
 }

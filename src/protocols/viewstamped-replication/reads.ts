@@ -40,13 +40,17 @@ export function sendCommit(state: ViewstampedReplica, primary: Primary, ctx: Ctx
   serveReads(state, primary, ctx)
 }
 
+/** Whether a majority has acknowledged a round of Commit messages, or a later one. */
+export function isConfirmed({ heard }: Primary, round: number, ctx: Ctx): boolean {
+  return isMajority(1 + ctx.peers.filter((peer) => (heard[peer] ?? 0) >= round).length, ctx)
+}
+
 /** Serves, in arrival order, the reads whose round is confirmed and whose op-number is executed. */
 export function serveReads(state: ViewstampedReplica, primary: Primary, ctx: Ctx): void {
   const { machine = keyValueStore } = ctx.options
   for (let read = primary.reads[0]; read !== undefined; read = primary.reads[0]) {
     const { round, opNumber, caller, command } = read
-    const confirming = ctx.peers.filter((peer) => (primary.heard[peer] ?? 0) >= round)
-    if (state.commitNumber < opNumber || !isMajority(confirming.length + 1, ctx)) return
+    if (state.commitNumber < opNumber || !isConfirmed(primary, round, ctx)) return
     ctx.replyTo(caller, { type: 'result', output: machine.read(state.replica.machine, command) })
     primary.reads.shift()
   }

@@ -82,6 +82,12 @@ export interface ViewstampedReplica {
 }
 
 /** `primary` starts a view change, `commit` is the heartbeat, and `recovery` retries recovery. */
+export function getPrimaryTimeout({
+  primaryTimeout = [150_000, 300_000],
+}: ViewstampedReplicationOptions) {
+  return primaryTimeout
+}
+
 export type Timeout = 'primary' | 'commit' | 'recovery'
 
 export type Ctx = Context<ViewstampedReplicationMessage, ViewstampedReplicationOptions, Timeout>

@@ -1,13 +1,17 @@
 // The view change protocol of viewstamped replication. Sections cite Liskov & Cowling (2012).
 
+import { findDueRound } from '../../problems/quorums/quorum-check.ts'
 import { selectRules } from './bugs.ts'
 import { commitUpTo, getLogSuffix, getSuffixEnd, replaceLog } from './log.ts'
 import type { LogSuffix, Messages } from './messages.ts'
 import { resetPrimaryTimer, serveAsPrimary } from './normal-operation.ts'
+import { isConfirmed, sendCommit } from './reads.ts'
 import {
   type Ctx,
+  getHeartbeatInterval,
   getOpNumber,
   getPrimary,
+  getPrimaryTimeout,
   isMajority,
   type ViewChange,
   type ViewstampedReplica,
@@ -35,6 +39,20 @@ export function changeView(state: ViewstampedReplica, viewNumber: number, ctx: C
   ctx.broadcast({ type: 'startViewChange', viewNumber })
   resetPrimaryTimer(ctx)
   sendDoViewChange(state, status, ctx)
+}
+
+/** Sends a Commit message as a heartbeat, or starts a view change if no majority acknowledges them. */
+export function handleHeartbeatTimeout(state: ViewstampedReplica, ctx: Ctx): void {
+  const { status } = state
+  if (status.type !== 'primary') return
+  const interval = getHeartbeatInterval(ctx.options)
+  const round = findDueRound(status, interval, getPrimaryTimeout(ctx.options)[1])
+  if (!isConfirmed(status, round, ctx)) {
+    changeView(state, state.viewNumber + 1, ctx)
+    return
+  }
+  sendCommit(state, status, ctx)
+  ctx.after(interval, 'commit')
 }
 
 /** Becomes a backup of a view, with the log of its primary. */

@@ -10,7 +10,6 @@ import * as is from '../../simulator/options/checks.ts'
 import { selectRules, viewstampedReplicationBugs } from './bugs.ts'
 import type { ViewstampedReplicationMessage } from './messages.ts'
 import {
-  handleHeartbeatTimeout,
   handleRequest,
   normalHandlers,
   resetPrimaryTimer,
@@ -26,7 +25,7 @@ import {
   type ViewstampedReplicationOptions,
 } from './state.ts'
 import { stateTransferHandlers } from './state-transfer.ts'
-import { changeView, viewChangeHandlers } from './view-change.ts'
+import { changeView, handleHeartbeatTimeout, viewChangeHandlers } from './view-change.ts'
 
 const replica = defineNode<
   ViewstampedReplica,
@@ -71,6 +70,7 @@ const replica = defineNode<
     register: handleRequest,
     command: handleRequest,
   },
+  steady: ['primary', 'commit', 'recovery'],
   timeout: {
     // The primary has been silent, or a view change has stalled.
     primary: (state, ctx) => changeView(state, state.viewNumber + 1, ctx),

@@ -27,6 +27,19 @@ export interface ConfiguredNodeView<State, Options> extends NodeView<State> {
   readonly options: Options
 }
 
+/** A node whose clock a property can read. The model checker's nodes have no such method. */
+export interface ClockedNodeView {
+  inspectClock?(): ClockReading | undefined
+}
+
+export interface ClockReading {
+  /** The monotonic clock in µs, and how far it has advanced since the start of the run. */
+  readonly steadyNow: Micros
+  readonly uptime: Micros
+  /** The largest drift so far, in parts per million. */
+  readonly driftMax: number
+}
+
 /** A predicate's result: whether it holds, or a message that describes the violation. */
 export type Answer = boolean | string
 

@@ -12,6 +12,7 @@ import leaseIgnoresDrift from '../../../scenarios/raft/bugs/lease-ignores-drift.
 import matchIndexFromLastRequest from '../../../scenarios/raft/bugs/match-index-from-last-request.ts'
 import noSessions from '../../../scenarios/raft/bugs/no-sessions.ts'
 import readsWithoutConfirming from '../../../scenarios/raft/bugs/reads-without-confirming.ts'
+import removesALiveVoterFirst from '../../../scenarios/raft/bugs/removes-a-live-voter-first.ts'
 import votesDuringALease from '../../../scenarios/raft/bugs/votes-during-a-lease.ts'
 import { raft, raftBugs, type Scenario, simulate, UsageError } from '../../../src/lightcone.ts'
 import { rules } from '../../../src/protocols/raft/rules.ts'
@@ -32,6 +33,7 @@ const scenarios: Readonly<Record<keyof typeof raftBugs, Scenario>> = {
   'match-index-from-last-request': matchIndexFromLastRequest,
   'no-sessions': noSessions,
   'reads-without-confirming': readsWithoutConfirming,
+  'removes-a-live-voter-first': removesALiveVoterFirst,
   'votes-during-a-lease': votesDuringALease,
 }
 

@@ -109,7 +109,7 @@ describe('viewstamped replication (Liskov & Cowling 2012)', () => {
       'recovering',
       'recovering',
     ])
-    expect(responses(run)).toEqual([])
+    expect(responses(run)).toEqual([{ type: 'notLeader', leader: null }])
   })
 
   it.each([

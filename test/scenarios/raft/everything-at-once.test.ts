@@ -48,13 +48,7 @@ test('regression seeds: a server stops redirecting clients to a leader that it n
 test("the hash of a seed's run is stable, including states and messages", () => {
   expect(
     [1, 2, 3].map((seed) => simulate(everythingAtOnce, { seed, deepHash: true }).hash),
-  ).toEqual([
-    // Changed when servers that are being removed were allowed to campaign if no other could win
-    // (seed 5063 of joint-configuration-needs-both-majorities), which happens here.
-    'b0e925bf4b16555f',
-    'a0699b49b5780474',
-    'e06745770db0f85e',
-  ])
+  ).toEqual(['f71da08b6566b541', '66d1d15ff5e00cb0', '40cfe8c727fe2a91'])
 })
 
 test('plain, immutable and recorded runs have the same hash', { tags: 'long' }, () => {

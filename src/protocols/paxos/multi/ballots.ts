@@ -6,13 +6,19 @@
  * - A response, such as the heartbeat ack `heartbeatHeard`, counts only in the ballot and the role
  *   that requested it.
  * - `catchUp`, a request for chosen slots, and its response `known` have no ballot, because a
- *   chosen value stays chosen.
+ *   chosen value stays chosen. Nor has `probe`, which changes nothing.
  */
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { type Ballot, compareBallots } from '../ballot.ts'
 import { handleAcceptSlot, handleHeartbeat, handlePrepareAll } from './accepting.ts'
 import { selectRules } from './bugs.ts'
-import { becomeFollower, countAccepted, handleOutbid, handlePromiseAll } from './leading.ts'
+import {
+  becomeFollower,
+  countAccepted,
+  countProbeResponse,
+  handleOutbid,
+  handlePromiseAll,
+} from './leading.ts'
 import { handleCatchUp, learnAll } from './learning.ts'
 import { isBoundByLease } from './master-lease.ts'
 import type { Messages } from './messages.ts'
@@ -58,6 +64,14 @@ export const replicaMessageHandlers = {
 
   outbid(state: MultiPaxosNode, { promised }: Messages['outbid'], ctx: Ctx): void {
     if (compareBallots(promised, state.promised) > 0) handleOutbid(state, promised, ctx)
+  },
+
+  probe(state: MultiPaxosNode, _message: Messages['probe'], ctx: Ctx): void {
+    if (!isBoundByLease(state, ctx.from, ctx)) ctx.reply({ type: 'probeResponse' })
+  },
+
+  probeResponse(state: MultiPaxosNode, _message: Messages['probeResponse'], ctx: Ctx): void {
+    countProbeResponse(state, ctx.from, ctx)
   },
 
   catchUp: handleCatchUp,

@@ -10,6 +10,13 @@ export const multiPaxosBugs = {
     violates: 'state machine safety',
     rules: { mayCatchUp: () => true },
   },
+  'deaf-leader-keeps-leading': {
+    id: 'P7',
+    brokenRule:
+      'A leader that no quorum acknowledges keeps sending heartbeats, so no follower takes over.',
+    violates: 'every operation returns',
+    rules: { mayKeepLeading: () => true },
+  },
 } as const satisfies Readonly<Record<string, Mutant<Rules>>>
 
 export const selectRules = createRuleSelector(rules, multiPaxosBugs, 'multiPaxos({ bug })')

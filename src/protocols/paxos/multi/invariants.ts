@@ -1,8 +1,9 @@
+import { createLeaseInvariant } from '../../../problems/leases.ts'
 import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
 import type { Property } from '../../../simulator/checkers/property.ts'
 import { equal } from '../../../simulator/data/equal.ts'
 import { checkDeciders, type Deciders } from '../acceptor-quorums.ts'
-import { formatBallot } from '../ballot.ts'
+import { type Ballot, compareBallots, formatBallot } from '../ballot.ts'
 import { isKnownChosen } from './learning.ts'
 import { multiPaxos } from './multi-paxos.ts'
 import {
@@ -12,7 +13,7 @@ import {
   oneValueChosenPerSlot,
 } from './properties.ts'
 import { multiPaxosRules } from './proposal-properties.ts'
-import type { Leader, MultiPaxosNode } from './state.ts'
+import { getDriftBound, type Leader, type MultiPaxosNode, type MultiPaxosOptions } from './state.ts'
 
 /**
  * While it leads, a replica learns only that its own proposals are chosen. Its followers rely on
@@ -52,6 +53,19 @@ function findForeignSlot(
   return undefined
 }
 
+/** No replica holds a master lease once another has led a higher ballot (Chandra et al., §5.2). */
+const leaseEndsBeforeElection = createLeaseInvariant<MultiPaxosNode, MultiPaxosOptions, Ballot>(
+  'no master lease outlasts an election',
+  multiPaxos,
+  {
+    getEpoch: ({ state: { role, promised }, options: { masterLease } }) =>
+      role.type === 'leader' && masterLease !== undefined ? promised : null,
+    compare: compareBallots,
+    hasLease: ({ state }, { steadyNow }) => ((state.role as Leader).masterUntil ?? 0) > steadyNow,
+    getDriftBound,
+  },
+)
+
 /**
  * Every invariant of `multiPaxos()`: safety, and the steps of its proof (`multiPaxosRules`). A
  * violation is reported at the step that breaks a rule.
@@ -66,5 +80,6 @@ export function multiPaxosInvariants(replicas: Deciders): readonly Property[] {
     multiPaxosPromisesKept,
     oneValueChosenPerSlot(replicas),
     leaderLearnsOnlyOwnProposals,
+    leaseEndsBeforeElection,
   ]
 }

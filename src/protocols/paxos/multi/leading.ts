@@ -1,16 +1,18 @@
 // The proposer's side of Multi-Paxos: winning a ballot (phase 1) and proposing in slots (phase 2).
 
+import { findDueRound } from '../../../problems/quorums/quorum-check.ts'
 import { type LogRequest, toLoggedCommand } from '../../../problems/replicated-log.ts'
-import type { Micros } from '../../../simulator/kernel/time.ts'
 import { type Ballot, compareBallots } from '../ballot.ts'
+import { selectRules } from './bugs.ts'
 import { applyChosen, isKnownChosen, learn, learnAll } from './learning.ts'
 import { findLeaseEnd, isBoundByLease } from './master-lease.ts'
 import type { Messages, SlotValue } from './messages.ts'
-import { sendHeartbeat } from './reads.ts'
+import { listRoundAcks, sendHeartbeat } from './reads.ts'
 import {
   type Candidate,
   type Ctx,
   getHeartbeatInterval,
+  getLeaderTimeout,
   isPhaseQuorum,
   type Leader,
   listReplicas,
@@ -19,23 +21,46 @@ import {
 
 /** Restarts the timer on whose expiry this replica campaigns: 150 to 300 ms by default. */
 export function resetLeaderTimer(ctx: Ctx): void {
-  ctx.after(ctx.options.leaderTimeout ?? [150_000, 300_000], 'leader')
+  ctx.after(getLeaderTimeout(ctx.options), 'leader')
 }
 
-/** The leader timeout has elapsed: campaigns, unless a lease forbids it. */
+/** How often a candidate campaigns again before it falls back to probing. */
+const retriesMax = 3
+
+/**
+ * The leader timeout has elapsed: campaigns, unless a lease forbids it. A replica that keeps failing
+ * to reach a quorum probes first, because each of its ballots would depose a working leader.
+ */
 export function handleLeaderTimeout(state: MultiPaxosNode, ctx: Ctx): void {
+  const { role } = state
+  const failures = role.type === 'candidate' ? (role.failures ?? 0) + 1 : 0
   if (isBoundByLease(state, ctx.self, ctx)) resetLeaderTimer(ctx)
-  else campaign(state, (state.promised?.round ?? 0) + 1, undefined, ctx)
+  else if (failures <= retriesMax && !('reachable' in role))
+    campaign(state, (state.promised?.round ?? 0) + 1, failures > 0 ? { failures } : {}, ctx)
+  else {
+    state.role = { type: 'follower', leader: null, reachable: [] }
+    ctx.broadcast({ type: 'probe' })
+    resetLeaderTimer(ctx)
+    countProbeResponse(state, ctx.self, ctx)
+  }
+}
+
+/** Campaigns once a quorum is reachable. A late response at worst causes one more campaign. */
+export function countProbeResponse(state: MultiPaxosNode, from: string, ctx: Ctx): void {
+  const { role } = state
+  if (role.type !== 'follower' || role.reachable?.includes(from) !== false) return
+  role.reachable.push(from)
+  if (isPhaseQuorum(1, role.reachable, ctx) && !isBoundByLease(state, ctx.self, ctx))
+    campaign(state, (state.promised?.round ?? 0) + 1, {}, ctx)
 }
 
 /**
- * Phase 1a: one ballot for all slots not known to be chosen (Lamport 2001, §3). `masterUntil` is
- * the end of this replica's master (leader) lease, if it holds one.
+ * Phase 1a: one ballot for all slots not known to be chosen (Lamport 2001, §3).
  */
 function campaign(
   state: MultiPaxosNode,
   round: number,
-  masterUntil: Micros | undefined,
+  carried: Pick<Candidate, 'masterUntil' | 'failures'>,
   ctx: Ctx,
 ): void {
   const ballot = { round, proposer: ctx.self }
@@ -47,7 +72,7 @@ function campaign(
   state.role = {
     type: 'candidate',
     promises: [{ from: ctx.self, accepted: ownAccepted }],
-    ...(masterUntil !== undefined && { masterUntil }),
+    ...carried,
   }
   ctx.broadcast({ type: 'prepareAll', ballot, from: state.lastApplied + 1 })
   resetLeaderTimer(ctx)
@@ -93,7 +118,7 @@ export function handleOutbid(state: MultiPaxosNode, { round }: Ballot, ctx: Ctx)
     becomeFollower(state, null, ctx)
     if (leaseEnd !== undefined) {
       ctx.note('a master raises its ballot')
-      campaign(state, round + 1, leaseEnd, ctx)
+      campaign(state, round + 1, { masterUntil: leaseEnd }, ctx)
       return
     }
   }
@@ -188,10 +213,24 @@ export function handleClientRequest(
   proposeInSlot(state, slot, toLoggedCommand(message), ctx)
 }
 
+/** Returns false if no quorum has acknowledged a heartbeat for several leader timeouts. */
+function checkQuorum(leader: Leader, ctx: Ctx): boolean {
+  const { options } = ctx
+  const round = findDueRound(leader, getHeartbeatInterval(options), getLeaderTimeout(options)[1])
+  return selectRules(options.bug).mayKeepLeading(
+    isPhaseQuorum(2, listRoundAcks(leader, round, ctx), ctx),
+  )
+}
+
 /** Retransmits pending proposals and sends a heartbeat. */
 export function handleHeartbeatTimeout(state: MultiPaxosNode, ctx: Ctx): void {
   const { role } = state
   if (role.type !== 'leader') return
+  if (!checkQuorum(role, ctx)) {
+    becomeFollower(state, null, ctx)
+    state.role = { type: 'follower', leader: null, reachable: [] }
+    return
+  }
   const ballot = state.promised!
   for (const [key, { value, acceptedBy }] of Object.entries(role.pending)) {
     const missing = listReplicas(ctx).filter(

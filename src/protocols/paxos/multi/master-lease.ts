@@ -4,6 +4,7 @@ import type { Ballot } from '../ballot.ts'
 import {
   type Candidate,
   type Ctx,
+  getDriftBound,
   isPhaseQuorum,
   type Leader,
   type MultiPaxosNode,
@@ -55,7 +56,7 @@ export function requestLease(state: MultiPaxosNode, leader: Leader, ctx: Ctx): v
  * Extends the lease after a quorum has acknowledged `round`. `driftBound` is in parts per million.
  */
 export function extendLease(leader: Leader, round: number, ctx: Ctx): void {
-  const { masterLease, driftBound = 10_000 } = ctx.options
+  const { masterLease } = ctx.options
   const { asked: sentAtByRound } = leader
   if (
     masterLease === undefined ||
@@ -65,7 +66,7 @@ export function extendLease(leader: Leader, round: number, ctx: Ctx): void {
     return
   leader.masterUntil = Math.max(
     leader.masterUntil ?? 0,
-    sentAtByRound[round] + computeSafeLeaseDuration(masterLease, driftBound),
+    sentAtByRound[round] + computeSafeLeaseDuration(masterLease, getDriftBound(ctx.options)),
   )
   for (const key of Object.keys(sentAtByRound))
     if (Number(key) <= round) delete sentAtByRound[Number(key)]

@@ -62,6 +62,9 @@ export type MultiPaxosMessage =
     }
   /** Acknowledges a heartbeat. */
   | { readonly type: 'heartbeatHeard'; readonly ballot: Ballot; readonly round: number }
+  /** Asks whether a replica can be reached and would promise, without disturbing it. */
+  | { readonly type: 'probe' }
+  | { readonly type: 'probeResponse' }
   /** Rejects a request, because a higher ballot has been promised. */
   | { readonly type: 'outbid'; readonly promised: Ballot }
   /** A lagging replica requests the chosen slots from `from` on. */

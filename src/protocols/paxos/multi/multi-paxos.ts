@@ -57,6 +57,7 @@ const definition = defineNode<MultiPaxosNode, MultiPaxosMessage, MultiPaxosOptio
       command: handleClientRequest,
     },
     timeout: { leader: handleLeaderTimeout, heartbeat: handleHeartbeatTimeout },
+    steady: ['leader', 'heartbeat'],
   },
 )
 

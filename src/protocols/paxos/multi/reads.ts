@@ -57,7 +57,7 @@ export function handleHeartbeatAck(
 }
 
 /** Returns the leader and the replicas that have acknowledged `round` or a later one. */
-function listRoundAcks({ heard }: Leader, round: number, ctx: Ctx): NodeId[] {
+export function listRoundAcks({ heard }: Leader, round: number, ctx: Ctx): NodeId[] {
   return listReplicas(ctx).filter(
     (replica) => replica === ctx.self || (heard[replica] ?? 0) >= round,
   )

@@ -4,6 +4,8 @@ import type { MultiPaxosNode } from './state.ts'
 export interface Rules {
   /** Whether a replica in this role may adopt the chosen values that another replica reports. */
   readonly mayCatchUp: (role: MultiPaxosNode['role']) => boolean
+  /** Whether a leader stays one, given whether a quorum has acknowledged it recently. */
+  readonly mayKeepLeading: (isAcknowledged: boolean) => boolean
 }
 
 export const rules: Rules = {
@@ -11,4 +13,5 @@ export const rules: Rules = {
   // were chosen, and waiting clients get the result of their slot. Both would be wrong if a leader
   // learned a value chosen by a higher ballot.
   mayCatchUp: (role) => role.type !== 'leader',
+  mayKeepLeading: (isAcknowledged) => isAcknowledged,
 }

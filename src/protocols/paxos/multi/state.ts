@@ -56,6 +56,8 @@ export interface Candidate {
    * Until then it reacts to a rejection by campaigning again immediately.
    */
   readonly masterUntil?: Micros
+  /** How many campaigns in a row have timed out before this one, if any. */
+  readonly failures?: number
 }
 
 /** A replica whose phase 1 has succeeded, for all slots that are not chosen. */
@@ -93,6 +95,8 @@ export interface Leader {
 export interface Follower {
   readonly type: 'follower'
   leader: NodeId | null
+  /** Present after it has failed to reach a quorum: the replicas that answered its last probe. */
+  reachable?: NodeId[]
 }
 
 /** A replica is proposer, acceptor and learner of every slot. */
@@ -123,6 +127,14 @@ export function getMachine({ machine = keyValueStore }: MultiPaxosOptions): Stat
 
 export function getHeartbeatInterval({ heartbeat = ms(50) }: MultiPaxosOptions): Micros {
   return heartbeat
+}
+
+export function getDriftBound({ driftBound = 10_000 }: MultiPaxosOptions): number {
+  return driftBound
+}
+
+export function getLeaderTimeout({ leaderTimeout = [ms(150), ms(300)] }: MultiPaxosOptions) {
+  return leaderTimeout
 }
 
 /** Returns all replicas, including this one. */

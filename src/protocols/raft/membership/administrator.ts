@@ -35,8 +35,8 @@ export interface RaftAdministratorOptions {
   /** How long to wait for a response before trying another server, µs. @defaultValue 1 s */
   readonly timeout?: Micros
   /**
-   * Whether to number membership changes. The cluster then logs each one that it completes, so
-   * that no leader runs a late request again. @defaultValue false
+   * Whether to number membership changes. The cluster then logs each one that it answers, so
+   * that no leader runs a late request again. @defaultValue true
    */
   readonly numbered?: boolean
 }
@@ -58,6 +58,7 @@ const definition = defineProgram<RaftAdministrator, Message, RaftAdministratorOp
   'raft-administrator',
   {
     client: true,
+    steady: true,
     initial: ({ servers }) => ({
       favourite: servers[0] ?? '',
       fulfilled: 0,
@@ -83,7 +84,7 @@ const definition = defineProgram<RaftAdministrator, Message, RaftAdministratorOp
       state.planned = steps.length
       for (const [index, { at, request }] of steps.entries()) {
         yield* ctx.sleep(Math.max(0, at - ctx.now))
-        const isNumbered = ctx.options.numbered && request.type === 'changeMembership'
+        const isNumbered = ctx.options.numbered !== false && request.type === 'changeMembership'
         yield* callUntilDone(state, ctx, isNumbered ? { ...request, sequence: index + 1 } : request)
       }
     },

@@ -22,7 +22,7 @@ export interface Configuration {
   readonly learners: readonly NodeId[]
   /** A custom quorum system. Without one, majorities are used. */
   readonly quorums?: Quorums
-  /** For each administrator (a client that requests changes), its latest completed change. */
+  /** For each administrator (a client that requests changes), its latest change that is done or refused. */
   readonly completed?: readonly ChangeId[]
 }
 
@@ -32,15 +32,17 @@ export interface Configuration {
 export interface ChangeId {
   readonly administrator: NodeId
   readonly sequence: number
+  /** In `completed`, the reason why the change was refused, if it was. */
+  readonly refusal?: string
 }
 
-/**
- * Whether the configuration records this change, or a later one of its administrator, as complete.
- */
-export function isCompleted({ completed = [] }: Configuration, id: ChangeId): boolean {
-  return completed.some(
-    ({ administrator, sequence }) => administrator === id.administrator && sequence >= id.sequence,
-  )
+/** Returns the response to a change if the configuration records it, or a later one of its sender. */
+export function findRecordedResponse({ completed = [] }: Configuration, id: ChangeId) {
+  const record = completed.find(({ administrator }) => administrator === id.administrator)
+  if (record === undefined || record.sequence < id.sequence) return undefined
+  return record.sequence === id.sequence && record.refusal !== undefined
+    ? ({ type: 'refused', reason: record.refusal } as const)
+    : ({ type: 'membershipChanged' } as const)
 }
 
 /** Returns a copy of the configuration that records the change as complete. */
@@ -167,13 +169,14 @@ export function hasExactMembers(
 /**
  * Returns the next configuration on the way to `members`, or `null` if none is due yet. New servers
  * first become learners. Then either C_old,new and C_new follow, or servers are added and removed
- * one at a time.
+ * one at a time, the silent ones first. No step is taken to voters without a majority that `isUp`.
  */
 export function nextConfiguration(
   current: Configuration,
   members: readonly NodeId[] | null,
   strategy: MembershipChange,
   hasCaughtUp: (server: NodeId) => boolean,
+  isUp: (server: NodeId) => boolean,
 ): Configuration | null {
   const { voters, outgoing, learners } = current
   // Any leader completes a joint configuration, even one that it did not begin.
@@ -185,19 +188,21 @@ export function nextConfiguration(
   if (areSameServers(voters, members))
     return learners.length === 0 ? null : { voters: [...voters], outgoing: null, learners: [] }
   if (strategy === 'joint')
-    return added.every(hasCaughtUp)
+    return added.every(hasCaughtUp) && moreThanHalfSatisfy(members, isUp)
       ? { voters: [...members], outgoing: [...voters], learners: [] }
       : null
   const next = added.find(hasCaughtUp)
-  if (next !== undefined)
+  if (next !== undefined && moreThanHalfSatisfy([...voters, next], isUp))
     return {
       voters: [...voters, next],
       outgoing: null,
       learners: added.filter((server) => server !== next),
     }
-  const removed = added.length > 0 ? undefined : voters.find((server) => !members.includes(server))
-  if (removed === undefined) return null
-  return { voters: voters.filter((server) => server !== removed), outgoing: null, learners: [] }
+  if (added.length > 0 || !moreThanHalfSatisfy(members, isUp)) return null
+  const leaving = voters.filter((server) => !members.includes(server))
+  const removed = leaving.find((server) => !isUp(server)) ?? leaving[0]
+  const remaining = voters.filter((server) => server !== removed)
+  return moreThanHalfSatisfy(remaining, isUp) ? createConfiguration(remaining) : null
 }
 
 function areSameServers(a: readonly NodeId[], b: readonly NodeId[]): boolean {

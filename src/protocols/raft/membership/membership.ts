@@ -1,20 +1,81 @@
-// The leader's side of membership changes and leadership transfers (Ongaro & Ousterhout 2014;
-// "dissertation" is Ongaro 2014). `leader.change` is the change that an administrator has
-// requested, and a configuration's `outgoing` is C_old while it is joint.
+// The leader's side of membership changes (Ongaro & Ousterhout 2014; "dissertation" is Ongaro 2014).
+// A numbered change is answered only once a committed configuration records its outcome, so no
+// later leader runs a late copy of it, whether it was done or refused.
 
+import { equal } from '../../../simulator/data/equal.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import type { Ctx } from '../context.ts'
-import { getCurrentConfiguration, lastIndex } from '../log.ts'
+import { getCurrentConfiguration } from '../log.ts'
 import { becomeFollower } from '../roles.ts'
 import { appendAndSend } from '../sending.ts'
-import { findProgress, type Leader, type PendingChange, type Server } from '../state.ts'
+import { findProgress, type Leader, type Server } from '../state.ts'
 import {
+  type ChangeId,
   type Configuration,
+  createConfiguration,
+  findRecordedResponse,
   hasExactMembers,
-  isCompleted,
   isVoter,
+  majoritySatisfies,
   markCompleted,
   nextConfiguration,
 } from './configuration.ts'
+
+/** How many of the longest election timeouts a change waits for silent servers. */
+const silentTimeoutsMax = 10
+
+/** Starts a change in place of the pending one, unless it is a retry. */
+export function beginChange(
+  leader: Leader,
+  members: readonly NodeId[],
+  id: ChangeId | undefined,
+  ctx: Ctx,
+): void {
+  const { change, refusals } = leader
+  const { caller } = ctx
+  const refusal = refusals?.find(
+    ({ id: { administrator, sequence } }) =>
+      administrator === id?.administrator && sequence === id.sequence,
+  )
+  if (refusal !== undefined) refusal.caller = caller
+  else if (change?.caller.node === caller.node && equal([change.members, change.id], [members, id]))
+    leader.change = { ...change, caller }
+  else {
+    refuseChange(leader, 'another change was asked for', ctx)
+    leader.change = { members, caller, round: leader.round + 1, ...(id && { id }) }
+    ctx.after(silentTimeoutsMax * ctx.options.electionTimeout[1], 'change')
+  }
+}
+
+function refuseChange(leader: Leader, reason: string, ctx: Ctx): void {
+  if (leader.change === null) return
+  const { id, caller } = leader.change
+  leader.change = null
+  if (id === undefined) ctx.replyTo(caller, { type: 'refused', reason })
+  else leader.refusals = [...(leader.refusals ?? []), { id: { ...id, refusal: reason }, caller }]
+}
+
+/** Refuses a change whose new servers, or half of its members, stay silent (dissertation §4.2.1). */
+export function checkPendingChange(server: Server, leader: Leader, ctx: Ctx): void {
+  if (leader.change === null) return
+  const { members } = leader.change
+  const { voters, outgoing } = getCurrentConfiguration(server)
+  const isUp = (id: NodeId) => hasResponded(leader, id, ctx)
+  const canComplete =
+    members.every((id) => voters.includes(id) || isUp(id)) &&
+    majoritySatisfies(createConfiguration(members), isUp)
+  // A joint configuration can only be completed.
+  if (canComplete || outgoing !== null) {
+    leader.change.round = leader.round + 1
+    ctx.after(silentTimeoutsMax * ctx.options.electionTimeout[1], 'change')
+  } else refuseChange(leader, 'its members do not respond', ctx)
+}
+
+/** Whether a server has shown that it is up since the latest step of the pending change. */
+function hasResponded(leader: Leader, id: NodeId, ctx: Ctx): boolean {
+  const round = findProgress(leader, id)?.round ?? 0
+  return id === ctx.self || ctx.options.rules.isUp(round, leader.change?.round ?? 0)
+}
 
 /**
  * Takes the next step of a membership change once the previous one is committed, and returns
@@ -31,12 +92,14 @@ export function advanceMembershipChange(server: Server, leader: Leader, ctx: Ctx
     return false
   }
   // Fast path: no change is in progress.
-  if (leader.change === null && current.outgoing === null) return false
-  if (leader.change !== null && isDone(leader.change, current)) respondToAdministrator(leader, ctx)
+  if (leader.change === null && leader.refusals === undefined && current.outgoing === null)
+    return false
+  respondToAdministrators(leader, current, ctx)
   if (!rules.mayChangeMembership(server, leader)) return false
   const configuration = planConfiguration(server, leader, ctx)
   if (configuration === null) return false
   if (configuration.outgoing !== null) ctx.note('a joint configuration is used')
+  if (leader.change !== null) leader.change.round = leader.round + 1
   appendAndSend(
     server,
     leader,
@@ -46,10 +109,6 @@ export function advanceMembershipChange(server: Server, leader: Leader, ctx: Ctx
   return true
 }
 
-function isDone({ members, id }: PendingChange, committed: Configuration): boolean {
-  return id === undefined ? hasExactMembers(committed, members) : isCompleted(committed, id)
-}
-
 /**
  * Returns the configuration to append next, or `null`. A numbered change (one with an `id`, for
  * deduplication) always ends with a configuration that records it, even if the members already
@@ -57,7 +116,12 @@ function isDone({ members, id }: PendingChange, committed: Configuration): boole
  */
 function planConfiguration(server: Server, leader: Leader, ctx: Ctx): Configuration | null {
   const current = getCurrentConfiguration(server)
-  const { change } = leader
+  const { change, refusals } = leader
+  if (refusals !== undefined) {
+    // The learners of a refused change would get the log for ever.
+    const learners = current.learners.filter((id) => change?.members.includes(id))
+    return markCompleted({ ...current, learners }, refusals[0]!.id)
+  }
   const isReached = change !== null && hasExactMembers(current, change.members)
   if (isReached && change.id !== undefined) return markCompleted(current, change.id)
   const next = nextConfiguration(
@@ -65,15 +129,27 @@ function planConfiguration(server: Server, leader: Leader, ctx: Ctx): Configurat
     change?.members ?? null,
     ctx.options.membershipChange,
     (learner) => hasCaughtUp(server, leader, learner),
+    (id) => hasResponded(leader, id, ctx),
   )
   const { completed } = current
   return next === null || completed === undefined ? next : { ...next, completed }
 }
 
-function respondToAdministrator(leader: Leader, ctx: Ctx): void {
-  if (leader.change === null) return
+function respondToAdministrators(leader: Leader, committed: Configuration, ctx: Ctx): void {
+  const { change, refusals = [] } = leader
+  const unrecorded = refusals.filter(({ id, caller }) => {
+    const response = findRecordedResponse(committed, id)
+    if (response !== undefined) ctx.replyTo(caller, response)
+    return response === undefined
+  })
+  if (unrecorded.length > 0) leader.refusals = unrecorded
+  else delete leader.refusals
+  if (change === null) return
+  const { id, members, caller } = change
+  if (!(id ? findRecordedResponse(committed, id) : hasExactMembers(committed, members))) return
   ctx.note('a membership change is complete')
-  ctx.replyTo(leader.change.caller, { type: 'membershipChanged' })
+  ctx.replyTo(caller, { type: 'membershipChanged' })
+  ctx.cancel('change')
   leader.change = null
 }
 
@@ -93,27 +169,4 @@ function hasCaughtUp(
 ): boolean {
   const matchIndex = findProgress(leader, learner)?.matchIndex ?? 0
   return matchIndex - configurationIndex >= catchUpRounds * (commitIndex - matchIndex)
-}
-
-/**
- * Sends TimeoutNow once the transfer target has the whole log, and records that in `isAsked`. No
- * new commands are accepted meanwhile.
- */
-export function advanceLeadershipTransfer(server: Server, leader: Leader, ctx: Ctx): void {
-  if (leader.transfer === null || leader.transfer.isAsked) return
-  const { to } = leader.transfer
-  if ((findProgress(leader, to)?.matchIndex ?? 0) < lastIndex(server)) return
-  leader.transfer.isAsked = true
-  leader.mayUseLease = false
-  ctx.send(to, { type: 'timeoutNow', term: server.currentTerm })
-}
-
-/** The target did not take over in time, so the transfer is aborted. */
-export function handleTransferTimeout({ role }: Server, ctx: Ctx): void {
-  if (role.type !== 'leader' || role.transfer === null) return
-  ctx.replyTo(role.transfer.caller, {
-    type: 'refused',
-    reason: 'the target did not take over in time',
-  })
-  role.transfer = null
 }

@@ -1,10 +1,14 @@
 // Raft's invariants for reads and leases ("dissertation" is Ongaro 2014), and the list of all its
 // invariants. A round is one numbered heartbeat broadcast of a leader.
 
+import { createLeaseInvariant } from '../../../problems/leases.ts'
 import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
 import type { Property } from '../../../simulator/checkers/property.ts'
 import { formatTime } from '../../../simulator/kernel/time.ts'
+import type { Settings } from '../options.ts'
 import { raft } from '../raft.ts'
+import { hasLease } from '../reads.ts'
+import type { Leader, Server } from '../state.ts'
 import { latestConfigurationIsUsed, votesAreForCurrentLogs } from './follower-properties.ts'
 import {
   leadersAreMembers,
@@ -44,6 +48,20 @@ export const noVoteDuringLease: Property = alwaysWithMemory(
     `${id} votes for ${votedFor} in term ${currentTerm}, ${formatTime(leaseLeftAtVote)} before the lease that it granted ends`,
 )
 
+/** No server would serve a read under its lease once another has led a later term (§6.4.1). */
+const leaseEndsBeforeElection: Property = createLeaseInvariant<Server, Settings, number>(
+  'no lease outlasts an election',
+  raft,
+  {
+    getEpoch: ({ state: { role, currentTerm }, options: { reads } }) =>
+      role.type === 'leader' && reads === 'lease' ? currentTerm : null,
+    compare: (a, b) => a - b,
+    hasLease: ({ id, state, options }, { uptime }) =>
+      hasLease(state, state.role as Leader, { self: id, options }, uptime),
+    getDriftBound: ({ driftBound }) => driftBound,
+  },
+)
+
 /**
  * Every invariant of `raft()`. They hold for all options, and a violation is reported at the step
  * that breaks a rule.
@@ -61,4 +79,5 @@ export const raftInvariants: readonly Property[] = [
   commitIndexGrows,
   confirmedRoundsWereSent,
   noVoteDuringLease,
+  leaseEndsBeforeElection,
 ]

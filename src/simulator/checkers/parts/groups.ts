@@ -9,7 +9,7 @@
 import type { NodeId } from '../../node/context.ts'
 import type { NodeSpec } from '../../node/definition.ts'
 import { isTracked, requestTracking } from '../changes/change-tracking.ts'
-import type { NodeView, WatchedNodes } from '../property.ts'
+import type { ClockedNodeView, NodeView, WatchedNodes } from '../property.ts'
 import { listPartPaths, type PartPath } from './part-path.ts'
 
 /** The name of the group that has the standalone nodes. */
@@ -295,6 +295,10 @@ class PartView implements NodeView {
 
   get tracksChanges(): boolean {
     return isTracked(this.node)
+  }
+
+  inspectClock() {
+    return (this.node as ClockedNodeView).inspectClock?.()
   }
 
   trackChanges(): void {

@@ -52,11 +52,14 @@ export class NodeClock {
   private totalOffset: Micros
   /** In parts per million; negative if slow. */
   drift: number
+  /** The largest magnitude that `drift` has had. */
+  driftMax: number
 
   constructor(options: ClockOptions) {
     this.originLocal = options.offset ?? 0
     this.totalOffset = this.originLocal
     this.drift = options.drift ?? 0
+    this.driftMax = Math.abs(this.drift)
   }
 
   /** Converts true time to local time, in µs. */
@@ -97,5 +100,6 @@ export class NodeClock {
     this.originLocal = this.read(now)
     this.originTrue = now
     this.drift = drift
+    this.driftMax = Math.max(this.driftMax, Math.abs(drift))
   }
 }

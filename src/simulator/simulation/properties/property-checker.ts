@@ -460,6 +460,15 @@ class InstanceView {
     return this.instance.spec.options
   }
 
+  inspectClock() {
+    const { environment, clock } = this.instance
+    return {
+      steadyNow: environment.steadyNow(this.instance),
+      uptime: clock?.readMonotonic(environment.now) ?? environment.now,
+      driftMax: clock?.driftMax ?? 0,
+    }
+  }
+
   get tracksChanges(): boolean {
     return this.instance.tracking?.tracksState === true
   }

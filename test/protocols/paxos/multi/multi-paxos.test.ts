@@ -106,7 +106,7 @@ describe('Multi-Paxos (Paxos Made Simple, §3)', () => {
       ],
     )
     run.runUntil(ms(1_399))
-    expect(responses(run)).toHaveLength(2)
+    expect(responses(run).slice(2)).toMatchObject([{ type: 'notLeader' }, { type: 'notLeader' }])
     run.runUntil(ms(1_500))
     expect(responses(run).filter(({ type }) => type === 'result')).toEqual([
       { type: 'result', output: null },

@@ -24,7 +24,13 @@ function listTransitions(
 ): Configuration[] {
   const passed = [createConfiguration(from)]
   for (;;) {
-    const next = nextConfiguration(passed.at(-1)!, to, change, () => true)
+    const next = nextConfiguration(
+      passed.at(-1)!,
+      to,
+      change,
+      () => true,
+      () => true,
+    )
     if (next === null) return passed
     passed.push(next)
   }
@@ -70,14 +76,28 @@ test('from three servers to two of them and a new one: learner, joint, new (§6)
 test('a new server that has not caught up holds the change up, not the cluster (dissertation §4.2.1)', () => {
   const learning: Configuration = { voters: ['n1', 'n2', 'n3'], outgoing: null, learners: ['n4'] }
   for (const change of ['joint', 'single-server'] as const)
-    expect(nextConfiguration(learning, ['n1', 'n2', 'n3', 'n4'], change, () => false)).toBeNull()
+    expect(
+      nextConfiguration(
+        learning,
+        ['n1', 'n2', 'n3', 'n4'],
+        change,
+        () => false,
+        () => true,
+      ),
+    ).toBeNull()
 })
 
 test('any leader completes a joint configuration, whether or not it began it (§6)', () => {
   const joint: Configuration = { voters: ['n2', 'n3'], outgoing: ['n1', 'n2'], learners: [] }
-  expect(nextConfiguration(joint, null, 'joint', () => false)).toEqual(
-    createConfiguration(['n2', 'n3']),
-  )
+  expect(
+    nextConfiguration(
+      joint,
+      null,
+      'joint',
+      () => false,
+      () => true,
+    ),
+  ).toEqual(createConfiguration(['n2', 'n3']))
 })
 
 for (const change of ['joint', 'single-server'] as const)
