@@ -1,11 +1,13 @@
 // Gossip and failure detection. A heartbeat is a node's restart count and a counter. Messages also
 // carry the ring's epoch, so that a node with an older ring asks for the newer one.
 
+import type { Intervals } from '../../protocols/failure-detection/intervals.ts'
 import {
   addInterval,
   computeDistribution,
   createInitialIntervals,
 } from '../../protocols/failure-detection/intervals.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { deliverHints } from './hints.ts'
 import type { Heartbeat, Messages } from './messages.ts'
@@ -98,9 +100,13 @@ export function runGossipRound(state: CassandraNode, ctx: Ctx): void {
  */
 function isSuspected({ heard, awakeSince }: Gossip, node: NodeId, ctx: Ctx): boolean {
   const { last, intervals } = heard[node]!
-  const { gossipEvery, phiThreshold } = ctx.options
-  const { mean } = computeDistribution(intervals, gossipEvery)
-  return (ctx.steadyNow - Math.max(last, awakeSince)) / mean / LN_10 > phiThreshold
+  return isTooLong(ctx.steadyNow - Math.max(last, awakeSince), intervals, ctx)
+}
+
+function isTooLong(silence: Micros, intervals: Intervals, { options }: Ctx): boolean {
+  const { mean } = computeDistribution(intervals, options.gossipEvery)
+  // Heartbeats advance once per round. A far lower mean comes from a burst of late messages.
+  return silence / Math.max(mean, options.gossipEvery / 2) / LN_10 > options.phiThreshold
 }
 
 function markDown(gossip: Gossip, node: NodeId, ctx: Ctx): void {
@@ -164,12 +170,10 @@ function mergeHeartbeats(
     // A down node is marked up only after it responds to a direct echo.
     else if (gossip.down[node] !== undefined) ctx.send(node, { type: 'echo' })
     else {
-      // Intervals are stored as deviations from the nominal gossip interval.
-      addInterval(
-        peerState.intervals,
-        ctx.steadyNow - peerState.last - ctx.options.gossipEvery,
-        INTERVAL_WINDOW_SIZE,
-      )
+      // An interval that spans a long pause of this node would delay its verdicts for a whole window.
+      const interval = ctx.steadyNow - peerState.last
+      if (!isTooLong(interval, peerState.intervals, ctx))
+        addInterval(peerState.intervals, interval - ctx.options.gossipEvery, INTERVAL_WINDOW_SIZE)
       peerState.last = ctx.steadyNow
     }
   }
