@@ -6,6 +6,7 @@
 
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
+import type { SameKindCheck } from '../../simulator/node/parts/part-context.ts'
 import { initialStatus, type News, type Opinion } from './member-status.ts'
 import type { Ctx, Swim } from './state.ts'
 import { computeSuspicionTimeout, confirmationsMax } from './suspicion.ts'
@@ -95,7 +96,8 @@ export function confirmSuspicion(suspect: NodeId, witness: NodeId, state: Swim, 
 
 /** Adds a member that joined after this one started. */
 export function addNewcomer(member: NodeId, state: Swim, ctx: Ctx): void {
-  if (state.newcomers.includes(member) || ctx.peers.includes(member)) return
+  // Unlike a search of `ctx.peers`, this takes constant time, and every ping comes here.
+  if ((ctx as Ctx & SameKindCheck).isSameKind(member) || state.newcomers.includes(member)) return
   state.newcomers.push(member)
   queueUpdate(member, state)
 }
