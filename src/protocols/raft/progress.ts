@@ -34,3 +34,15 @@ export function recordResponse(leader: Leader, message: Round, ctx: Ctx): Progre
   }
   return progress
 }
+
+const missedBroadcastsMax = 10
+
+/**
+ * The followers that have stopped responding. Each check of the quorum clears `isActive`, so a
+ * follower must also have missed several broadcasts.
+ */
+export function findSilentFollowers({ progress, round }: Leader): NodeId[] {
+  return progress
+    .filter((follower) => !follower.isActive && round - follower.round > missedBroadcastsMax)
+    .map(({ server }) => server)
+}

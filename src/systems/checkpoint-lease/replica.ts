@@ -1,5 +1,6 @@
 import { withBug } from '../../problems/planted-bug.ts'
 import type { RaftOptions } from '../../protocols/raft/options.ts'
+import { findSilentFollowers } from '../../protocols/raft/progress.ts'
 import { raft } from '../../protocols/raft/raft.ts'
 import type { Server } from '../../protocols/raft/state.ts'
 import { type Micros, ms, seconds } from '../../simulator/kernel/time.ts'
@@ -93,7 +94,7 @@ function executeLeases(state: CheckpointingReplica, { role, replica }: Server, c
 /** The state of a replica's Raft server. */
 export const getRaftServer = (state: CheckpointingReplica): Server => log.at(state)
 
-/** The leader grants the lease to its followers in round-robin order. */
+/** The leader grants the lease to its responsive followers in round-robin order. */
 function grantNextLease(state: CheckpointingReplica, ctx: Ctx): void {
   ctx.after(grantInterval, 'grant')
   const { role, replica } = log.at(state)
@@ -103,9 +104,12 @@ function grantNextLease(state: CheckpointingReplica, ctx: Ctx): void {
   // `mayReplace` requires the last lease to be over, unless a deliberate bug overrides it.
   if (!options.rules.mayReplace(until <= now || number <= state.checkpointed, holder === self))
     return
+  // A lease for a dead follower would keep the others waiting until it expires.
+  const silent = findSilentFollowers(role)
+  const inTurn = peers.map((_, offset) => peers[(number + offset) % peers.length]!)
   const command: Lease = {
     number: number + 1,
-    holder: peers[number % peers.length]!,
+    holder: inTurn.find((peer) => !silent.includes(peer)) ?? inTurn[0]!,
     since: now,
     until: now + options.lease,
   }

@@ -3,6 +3,7 @@ import type { StateMachine } from '../../problems/state-machine.ts'
 import { getConfigurationAsOf, getCurrentConfiguration } from '../../protocols/raft/log.ts'
 import type { AdministratorResponse } from '../../protocols/raft/messages.ts'
 import type { RaftOptions } from '../../protocols/raft/options.ts'
+import { findSilentFollowers } from '../../protocols/raft/progress.ts'
 import { seedInitialSnapshot } from '../../protocols/raft/snapshots.ts'
 import type { Leader, Server } from '../../protocols/raft/state.ts'
 import { clone } from '../../simulator/data/clone.ts'
@@ -250,8 +251,6 @@ function handleReportTimeout(state: RangeStore, ctx: Ctx): void {
   ctx.after(ctx.options.reportEvery, 'report')
 }
 
-const missedBroadcastsMax = 10
-
 function report(state: RangeStore, id: string, ctx: Ctx): void {
   const group = getLedGroup(state, id)
   if (group === null || getRange(group).isOver) return
@@ -266,13 +265,6 @@ function report(state: RangeStore, id: string, ctx: Ctx): void {
     requests,
     ...(silent.length > 0 && { silent }),
   })
-}
-
-/** Each check of the quorum clears `isActive`, so a follower must also have missed broadcasts. */
-function findSilentFollowers({ progress, round }: Leader): NodeId[] {
-  return progress
-    .filter((follower) => !follower.isActive && round - follower.round > missedBroadcastsMax)
-    .map(({ server }) => server)
 }
 
 function createRoute(group: Server, leader: NodeId): Route {
