@@ -34,7 +34,8 @@ export function findAnchors(graph: StepGraph, writers: WriterIndex, findings: Fi
   const faults = graph.steps.filter(({ event, fault }) => (fault ?? event).kind === 'fault')
   for (const step of faults.slice(-faultsMax)) add([step, ...findAffected(step, graph)], 'fault')
   const anomalies = graph.steps.filter(
-    ({ description, scriptEntries }) => description?.isAnomaly || scriptEntries.length > 0,
+    ({ event, description, scriptEntries }) =>
+      event.kind === 'crash' || description?.isAnomaly || scriptEntries.length > 0,
   )
   add(anomalies.slice(-faultsMax), 'fault')
   return { required, optional }
