@@ -1,15 +1,23 @@
 import { describe, expect, it } from 'vitest'
 import {
+  at,
   cluster,
+  constant,
   crash,
   isolate,
+  keyValueClient,
   membershipService,
   ms,
+  registerWorkload,
   restart,
+  Simulation,
   scenario,
   seconds,
   simulate,
+  storeAdministrator,
+  storeInvariants,
   storeNode,
+  storeSafety,
   UsageError,
   wipe,
 } from '../../../src/lightcone.ts'
@@ -201,4 +209,38 @@ describe('the membership service', () => {
       message: expect.stringContaining("got 'n9'"),
     })
   })
+})
+
+it.each([
+  ['the rebuild of another member', [], [at(ms(900), wipe('n1', { lasts: ms(10) }))], 5],
+  ['its own rebuild', [], [at(ms(497), wipe('n6', { lasts: ms(1) }))], 5],
+  ['a join', [{ after: seconds(1), join: { id: 'n7' } }], [], 6],
+  ['the leave of another member', [{ after: seconds(1), leave: 'n5' }], [], 4],
+])('a dead store node leaves although it blocks %s', (_name, earlier, faults, size) => {
+  const members = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6']
+  const quorums = { replicas: 4, readQuorum: 2, writeQuorum: 3 }
+  const world = scenario({
+    title: 'A member dies during a change',
+    network: { latency: constant(ms(1)) },
+    nodes: {
+      membership: membershipService({ members, replicas: 4 }),
+      ...cluster(7, storeNode({ membership: 'membership', ...quorums, virtualNodes: 2 })),
+      admin: storeAdministrator({
+        membership: 'membership',
+        changes: [...earlier, { after: seconds(1), leave: 'n6' }],
+      }),
+      client: keyValueClient({
+        servers: ['n1', 'n2', 'n3'],
+        workload: registerWorkload({ keys: 3 }),
+        operations: 12,
+      }),
+    },
+    faults: [...faults, at(ms(501), crash('n6'))],
+    until: seconds(7),
+    holds: [...storeSafety, ...storeInvariants],
+  })
+  const simulation = new Simulation(world, { seed: 1 })
+  expect(simulation.run().violations).toEqual([])
+  expect(getView(simulation)).toMatchObject({ complete: true, baseNumber: 1 })
+  expect(getView(simulation).members).toHaveLength(size)
 })
