@@ -44,6 +44,11 @@ function describeRun(nodes: Record<string, NodeSpec>, faults: FaultSource[] = []
 }
 
 describe('the description of a Node.js program', () => {
+  it('has a timer that changes only a variable', () => {
+    const { lines } = describeRun({ app: inlineProgram('let n = 1; setTimeout(() => n--, 5)') })
+    expect(lines).toContain('app: setTimeout(5 ms) fires | main.js:1')
+  })
+
   it('has HTTP requests, their responses and the file calls between them', () => {
     const { lines } = describeRun({
       server: inlineProgram(

@@ -238,9 +238,9 @@ function selectCausalTrace(
   const anchors = brief.steps.filter(({ reasons }) => reasons.some((reason) => reason !== 'fault'))
   const inBrief = new Set(anchors.flatMap((step) => step.events))
   const isInSlice = createSliceTest(graph, slice)
-  return events.filter(({ event: { index, kind, at }, scriptEntry }) => {
+  return events.filter(({ event: { index, kind, at, detail }, scriptEntry }) => {
     if (inBrief.has(index) || scriptEntry !== null || alwaysTracedKinds.has(kind)) return true
-    if (kind === 'boot' && at > 0) return true
+    if (kind === 'boot' && (at > 0 || detail === 'added')) return true
     const step = graph.byEvent.get(index)
     if (step === undefined) return false
     return slice === undefined ? hasEffect(step) || step.origin !== undefined : isInSlice(step)

@@ -9,6 +9,7 @@ export interface EventRef {
 export interface Action {
   readonly text: string
   readonly origin?: Origin | undefined
+  readonly isTimer?: boolean
 }
 
 export function formatAction({ text, origin }: Action): string {

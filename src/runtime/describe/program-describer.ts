@@ -68,7 +68,11 @@ export class ProgramDescriber implements EventDescriber {
     const origin = this.notes.captureOrigin()
     return (earliness) => {
       const early = earliness > 0 ? ` ${formatTime(earliness)} early` : ''
-      this.notes.addCause({ text: `${name}(${delay / 1_000} ms) fires${early}`, origin })
+      this.notes.addCause({
+        text: `${name}(${delay / 1_000} ms) fires${early}`,
+        origin,
+        isTimer: true,
+      })
     }
   }
 
@@ -109,6 +113,7 @@ export class ProgramDescriber implements EventDescriber {
       ...(site && { source: formatCallSite(site) }),
       effects: [...causes, ...effects].map(formatAction),
       isRoutine,
+      isIo: cause !== undefined && cause.isTimer !== true,
       isAnomaly,
       dependsOn,
       isUnresolved: () => this.listUnresolvedEvents().includes(current),

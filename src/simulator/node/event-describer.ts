@@ -34,6 +34,8 @@ export interface EventDescription {
    * Whether the event is a low-level detail, such as a TCP handshake, that the timeline leaves out.
    */
   readonly isRoutine?: boolean
+  /** Whether the event reports I/O, such as a finished file call, rather than a timer. */
+  readonly isIo?: boolean
   /** Whether something went wrong in the event, such as a connection that broke. */
   readonly isAnomaly?: boolean
   /** A few words for a diagram, such as `rename`. */

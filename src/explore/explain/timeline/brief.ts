@@ -90,10 +90,11 @@ export function createBrief(
   const { required, optional } = anchors
   const hasFaults = graph.steps.some(({ event, fault }) => (fault ?? event).kind === 'fault')
   const candidates = graph.steps.filter((step) => {
-    const { kind, at } = step.event
+    const { kind, at, detail } = step.event
     const isIdleStart =
       kind === 'boot' &&
       at === 0 &&
+      detail !== 'added' &&
       !hasEffect(step) &&
       (!findings.isLiveness || step.timersSet.length > 0)
     return (

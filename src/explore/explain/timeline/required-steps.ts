@@ -91,9 +91,9 @@ export function findRequiredSteps(
   // Prefer the fields whose values stand out among similar ones that the property read.
   const outliers = findOutliers(propertyReads)
   const fields = outliers.length > 0 ? outliers : listFieldsRead(propertyReads)
-  // The last addition to a list is progress, which is not what a liveness failure lacks.
+  // A liveness failure lacks a value, if it names one, and not the progress that a list shows.
   const isProgress = ({ changes }: Step) =>
-    isLiveness && changes.every((text) => text.includes(' + '))
+    isLiveness && (findings.values.size > 0 || changes.every((text) => text.includes(' + ')))
   const readWriters = fields
     .flatMap(({ node, path }) => writers.find(node, path) ?? [])
     .filter((step) => !isProgress(step))

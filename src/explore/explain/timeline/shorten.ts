@@ -1,10 +1,14 @@
+import { append } from '../effect-recorder.ts'
+
 /** A longer string loses its middle. */
 const stringLengthMax = 60
+/** A list with no more plain items is a tuple, in which each has its own meaning. */
+const tupleLengthMax = 8
 
 /**
  * Shortens a text with JSON-like data to about `length` characters. Long strings go first, then the
  * oldest items of lists and tables. The last occurrence of every field remains, and so does every
- * item for which `isImportant` is true, as long as the result is at most three times as long.
+ * item near one for which `isImportant` is true, as long as the result is at most three times as long.
  */
 export function shortenData(
   text: string,
@@ -25,16 +29,26 @@ export function shortenData(
     open = listUnmatched(open + item)
     return field
   })
-  const lastOfField = new Map(fields.map((field, index) => [field, index]))
+  const positions = new Map<string | null, number[]>()
+  for (const [index, field] of fields.entries()) append(positions, field, index)
+  const isDispensable = (index: number) => {
+    const [field = null, all] = [fields[index], positions.get(fields[index]!)!]
+    const isRepeated = field !== null && all.at(-1) !== index
+    return (
+      isRepeated &&
+      (/\w/.test(field) || all.length > tupleLengthMax) &&
+      !items.slice(Math.max(0, index - 2), index + 2).some(isImportant)
+    )
+  }
   let excess = items.join('').length - length
   let [shortened, dropped] = ['', '']
   for (const [index, item] of items.entries()) {
-    const isRepeated = fields[index] !== null && lastOfField.get(fields[index]!)! > index
-    if (excess > 0 && isRepeated && !isImportant(item)) {
+    if (excess > 0 && isDispensable(index)) {
       excess -= item.length
       dropped += item
     } else {
-      shortened += dropped === '' ? item : ` …${listUnmatched(dropped)},${item}`
+      shortened +=
+        dropped === '' ? item : ` …${listUnmatched(dropped).replace(/^[\]}]*/, '$&,')}${item}`
       dropped = ''
     }
   }

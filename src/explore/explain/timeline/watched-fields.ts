@@ -47,8 +47,9 @@ export function findOutliers(reads: PropertyReads): FieldRead[] {
 
 function findDisagreements(reads: PropertyReads): FieldRead[] {
   const byPath = new Map<string, FieldRead[]>()
+  // Two lists that differ in one item disagree at every later index.
   for (const field of listFieldsRead(reads))
-    if (!/^[[{]/.test(field.value)) append(byPath, field.path, field)
+    if (!/^[[{]/.test(field.value) && !field.path.endsWith(']')) append(byPath, field.path, field)
   return [...byPath.values()]
     .filter((all) => all.some(({ value }) => value !== all[0]!.value))
     .flat()

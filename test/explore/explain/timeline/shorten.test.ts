@@ -19,3 +19,7 @@ it('cuts the middle out of a long string', () => {
   expect(short).toMatch(/^\{"body":"a-+…-+z","id":7\}$/)
   expect(short.length).toBeLessThan(100)
 })
+
+it('keeps the items of a tuple', () => {
+  expect(shortenData(`["sync",48,7,[${entries}]]`, 40, () => false)).toMatch(/^\["sync",48,7,/)
+})
