@@ -27,6 +27,7 @@ import {
   chubbyLock,
   everyFileOperationReturns,
 } from 'lightcone/chubby'
+import { permanentFaultsAmong } from '../replicas/group-faults.ts'
 import { fileOwner, listOwnerProperties } from './file-owner.ts'
 import { candidate, candidateProperties, clientLeasesEndFirst } from './primary-candidate.ts'
 import { listEchoes, listFaults } from './swarm-faults.ts'
@@ -50,6 +51,8 @@ export default scenario(
     lossPercent: 0,
     echoMs: 0,
     nemesis: 'restarts',
+    /** Adds faults that never end, to a minority of the replicas. */
+    liveness: false,
   },
   (parameters) => {
     const { bug, size, busyFrom, retryMs, load, thinkMs, writes, lockDelayMs } = parameters
@@ -127,6 +130,7 @@ export default scenario(
           'delays',
         ],
       },
+      guidedSwarm: { liveness: [false, true] },
       nodes: { ...nodes, ...clients, store: guardedStore() } as typeof nodes,
       network: { latency: uniform(ms(1), ms(5)) },
       storage: { persist: ms(diskMs) },
@@ -141,6 +145,7 @@ export default scenario(
           drift: 10_000,
         }),
         lateMessages({ every: ms(200), by: [ms(20), seconds(1)] }),
+        ...(parameters.liveness ? [permanentFaultsAmong(servers)] : []),
       ],
       healAt,
       until: healAt + seconds(5),

@@ -22,6 +22,7 @@ import {
   uniform,
 } from 'lightcone'
 import { type LeaseLockBug, leaseLock, leaseLockCluster } from 'lightcone/lease-lock'
+import { permanentFaultsAmong } from '../replicas/group-faults.ts'
 import { leasesAreHonoured } from './lease-properties.ts'
 
 const worker = lockWorker(leaseLock)
@@ -46,6 +47,8 @@ export default scenario(
     latencyMs: 5,
     diskMs: 0,
     lossPercent: 0,
+    /** Adds faults that never end, to a minority of the servers. */
+    liveness: false,
   },
   (parameters) => {
     const { bug, size, workers, hasSecondLock, writes, latencyMs, diskMs } = parameters
@@ -89,6 +92,7 @@ export default scenario(
         diskMs: [0, 0, 2],
         lossPercent: [0, 3],
       },
+      guidedSwarm: { liveness: [false, true] },
       nodes: {
         ...nodes,
         ...clients,
@@ -122,6 +126,7 @@ export default scenario(
           drift,
         }),
         lateMessages({ every: ms(100), by: [ms(20), ms(800)] }),
+        ...(parameters.liveness ? [permanentFaultsAmong(servers)] : []),
       ],
       healAt: seconds(2.5),
       until: seconds(8),

@@ -26,6 +26,7 @@ import {
   rangeClient,
   rangeCluster,
 } from 'lightcone/ranges'
+import { permanentFaultsAmong } from '../replicas/group-faults.ts'
 import { everyKeyIsFinallyRead, sessionUser } from './session-user.ts'
 
 const accounts = { k1: 10, k3: 10, k5: 10 }
@@ -75,11 +76,13 @@ export default scenario(
     repeated: 'merged',
     diskMs: 0,
     lossPercent: 0,
+    /** Adds faults that never end, to one store if every range has three replicas. */
+    liveness: false,
   },
   (parameters) => {
     const { bug, size, replicas, leaseReads, snapshotThreshold, numbered, clients } = parameters
     const loss = percent(parameters.lossPercent)
-    const { nodes, servers, client, safety, liveness } = rangeCluster({
+    const { nodes, servers, stores, client, safety, liveness } = rangeCluster({
       servers: size,
       replicas,
       splits: ['k3', 'k5'].slice(0, parameters.ranges - 1),
@@ -124,6 +127,7 @@ export default scenario(
         diskMs: [0, 0, 0, 2],
         lossPercent: [0, 2],
       },
+      guidedSwarm: { liveness: [false, true] },
       nodes: { ...nodes, ...users },
       network: { latency: uniform(ms(1), ms(5)), loss, duplication: loss },
       storage: { persist: ms(parameters.diskMs) },
@@ -155,6 +159,9 @@ export default scenario(
         ...(isBank
           ? []
           : [crashes({ nodes: ['c1', 'app'], atMost: 1, every: seconds(1), downFor })]),
+        ...(parameters.liveness
+          ? [permanentFaultsAmong(stores, { atMost: Math.min(size, replicas) === 3 ? 1 : 0 })]
+          : []),
       ],
       healAt,
       // Placement by load never stops, and an operation may wait for an election after each move.
