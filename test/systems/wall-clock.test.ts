@@ -24,11 +24,9 @@ it('only timers for a time of day follow the wall clock', { tags: 'long' }, asyn
   const found = new Set<string>()
   for (const name of modules) {
     const exports = await import(/* @vite-ignore */ `../../src/entries/${name}.ts`)
-    // A nested protocol's timers have its name as a prefix, and are tested with that protocol.
     for (const value of Object.values<{ kind?: string; definition?: NodeDefinition }>(exports))
       for (const timer of value.definition?.timeout.keys() ?? [])
-        if (!value.definition!.steady(timer) && !timer.includes('.'))
-          found.add(`${value.kind} ${timer}`)
+        if (!value.definition!.steady(timer)) found.add(`${value.kind} ${timer}`)
   }
   expect([...found].sort()).toEqual([
     'cassandra purge',

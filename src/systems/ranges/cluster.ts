@@ -1,4 +1,5 @@
 import type { SystemCluster } from '../../problems/system-cluster.ts'
+import { leaseEndsBeforeElection } from '../../protocols/raft/properties/invariants.ts'
 import { raftSafety, raftStatesAgree } from '../../protocols/raft/properties/properties.ts'
 import { restrictToHost } from '../../simulator/checkers/parts/part-properties.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
@@ -52,7 +53,7 @@ export function rangeCluster(
     stores,
     client: { driver: 'driver', ...bugOption },
     safety: [
-      ...restrictToHost(rangeStore, [...raftSafety, raftStatesAgree]),
+      ...restrictToHost(rangeStore, [...raftSafety, raftStatesAgree, leaseEndsBeforeElection]),
       eachKeyHasOneRange,
       foundingMembersAgree,
       movesWaitForSplits,

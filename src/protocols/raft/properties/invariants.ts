@@ -49,7 +49,7 @@ export const noVoteDuringLease: Property = alwaysWithMemory(
 )
 
 /** No server would serve a read under its lease once another has led a later term (§6.4.1). */
-const leaseEndsBeforeElection: Property = createLeaseInvariant<Server, Settings, number>(
+export const leaseEndsBeforeElection: Property = createLeaseInvariant<Server, Settings, number>(
   'no lease outlasts an election',
   raft,
   {
