@@ -20,6 +20,8 @@ const load = async (path: string) =>
 const paths = scenarioPaths.filter(
   (path) =>
     path.includes('/bugs/') &&
+    // Without the option, its quorums are refused.
+    !path.endsWith('quorums/bugs/sizes-add-up-to-all.ts') &&
     readSource(path).match(bugOption) !== null &&
     !/from '\.|import\.meta/.test(readSource(path)),
 )

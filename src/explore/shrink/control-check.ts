@@ -61,10 +61,7 @@ export class ControlCheck {
   failsByOmission(): boolean {
     if (this.isLiveness) return true
     const { plan, at } = this.original
-    const nodes = this.listNodes(plan)
-    const isolation = nodes.map(
-      (node): Fault => ({ type: 'partition', cut: { shape: 'isolate', node } }),
-    )
+    const isolation = this.isolateAll(plan)
     const outage = this.listServers(plan).map((node): Fault => ({ type: 'crash', node }))
     const control = this.withoutFaults(plan, plan)
     const failsAt = (faults: readonly Fault[], start: Micros) =>
@@ -83,6 +80,13 @@ export class ControlCheck {
   allows(current: FailingPlan, candidate: FailingPlan): boolean {
     const { plan, at } = candidate
     const original = this.original.plan
+    // A property may presuppose a fault that the scenario prescribes, such as a member's departure.
+    const removesPremise = () =>
+      this.countScripted(plan) < this.countScripted(current.plan) &&
+      this.failsByOmission() &&
+      this.controls.fails(this.withoutFaults(original, plan))
+    const removesServer = this.listServers(plan).length < this.listServers(current.plan).length
+    if (removesPremise() || (removesServer && this.namesRemovedNode(plan))) return false
     const isCutShort = at === plan.until
     if (!isCutShort && this.hasSameWorkload(plan, original)) return true
     // The control need only pass up to the violation.
@@ -91,12 +95,36 @@ export class ControlCheck {
     // If the original workload passes without faults, the removals are the cause.
     if (!this.controls.fails(this.withoutFaults(original, plan))) return false
     // The bug needs no fault. A server may go if the failure takes no notice.
-    const removesServer = this.listServers(plan).length < this.listServers(current.plan).length
-    if (removesServer && at !== current.at) return false
+    if (removesServer && (at !== current.at || !this.hasSameMessage(plan, current.plan)))
+      return false
     const isShorter = isCutShort && at < current.at
     if (!isShorter && this.hasSameWorkload(plan, current.plan)) return true
     const isCheckedAtEnd = at === (plan.until ?? this.scenario.until)
     return !(isCheckedAtEnd || this.failsByOmission()) || !this.failsWithoutClients(plan)
+  }
+
+  /** Corrected code gets further, and may then turn to a node that the failing run never needed. */
+  private namesRemovedNode(plan: Plan): boolean {
+    const { until: _, ...control } = this.withoutFaults(plan, plan)
+    const faults = this.isolateAll(plan).map((fault) => ({ at: 0, fault }))
+    return this.probes.namesRemovedNode({ ...control, faults })
+  }
+
+  /** A thrown error is identified by its place, so its values may change. */
+  private hasSameMessage(...plans: Plan[]): boolean {
+    const [a, b] = plans.map((plan) => this.controls.run(plan)?.violations[0])
+    return a?.origin !== undefined || a?.message === b?.message
+  }
+
+  private countScripted({ faults }: Plan): number {
+    return faults.filter((timed) => this.scenario.faults.some((each) => equal(each, timed))).length
+  }
+
+  private isolateAll(plan: Plan): Fault[] {
+    return this.listNodes(plan).map((node) => ({
+      type: 'partition',
+      cut: { shape: 'isolate', node },
+    }))
   }
 
   private failsWithoutClients(plan: Plan): boolean {

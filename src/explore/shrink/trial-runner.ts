@@ -74,13 +74,23 @@ export class TrialRunner {
 
   /** The run of a plan, if the failure occurs in it. */
   run(plan: Plan, options: SimulationOptions = {}): Run | null {
+    const run = this.simulate(plan, options)
+    return run?.violations.some((violation) => this.isSameFailure(violation)) ? run : null
+  }
+
+  /** Whether a handler in the plan's run sends to a node that the plan has removed. */
+  namesRemovedNode(plan: Plan): boolean {
+    return this.simulate(plan, {})?.violations.some((each) => this.isOfRemovedNode(each)) === true
+  }
+
+  private simulate(plan: Plan, options: SimulationOptions): Run | null {
     this.count++
     this.cost += runOverhead
     try {
       const bounded = { ...this.scenario, events: Math.min(this.scenario.events, this.eventLimit) }
       const run = simulate(bounded, { ...this.watchdogOptions, ...options, plan })
       this.cost += run.events
-      return run.violations.some((violation) => this.isSameFailure(violation)) ? run : null
+      return run
     } catch (error) {
       // An invalid candidate (such as one whose condition reads a removed node) does not count as a
       // failure.
@@ -99,12 +109,15 @@ export class TrialRunner {
   }
 
   private isSameFailure(violation: Violation): boolean {
-    const { property, unknownNode } = violation
     // Sending to a node that the plan removed is not the original bug, even from the same line.
-    if (unknownNode !== undefined && unknownNode in this.scenario.nodes) return false
+    if (this.isOfRemovedNode(violation)) return false
     return this.identity === null
-      ? property === this.property
+      ? violation.property === this.property
       : identifyFailure(violation) === this.identity
+  }
+
+  private isOfRemovedNode({ unknownNode }: Violation): boolean {
+    return unknownNode !== undefined && unknownNode in this.scenario.nodes
   }
 }
 
