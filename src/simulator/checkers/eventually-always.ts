@@ -92,7 +92,7 @@ function monitorEnd(createEvaluation: () => Evaluation): Monitor {
       const failureReason = toViolationMessage(createEvaluation().answer(null))
       return failureReason === null
         ? null
-        : addReason(`false at the end of the run (${formatTime(at)})`, failureReason)
+        : addReason(`the goal is not met when the run ends (${formatTime(at)})`, failureReason)
     },
     // The number of checks that could have failed: none unless some node changed.
     exercised: () => (hasChanged ? 1 : 0),
