@@ -106,8 +106,8 @@ const flagsByGroup: Readonly<Record<string, readonly Flag[]>> = {
     ],
     [
       '--budget <time>',
-      'with --queue: time limit for shrinking a failure; 0s disables it',
-      { default: '30s', needs: queueExample },
+      'with --queue: time limit for shrinking, as for explain; 0s disables it',
+      { needs: queueExample },
     ],
     [
       '--for <time>',

@@ -10,8 +10,8 @@ import { fromJson, toJson } from './json-lines.ts'
 /** A failure to shrink. `stall` is the watchdog timeout, in wall-clock ms. */
 export interface ShrinkRequest extends Pick<WorkItem, 'stall' | 'nodes'> {
   readonly failure: FailureRecord
-  /** Shrinking budget, in wall-clock ms. */
-  readonly budget: number
+  /** Shrinking budget, in µs of real time; `null` for the default amount of work. */
+  readonly budget: number | null
 }
 
 /** A shrunk failure and its explanation. If `failure` is `null`, `text` says why. */

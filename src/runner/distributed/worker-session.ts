@@ -179,7 +179,6 @@ async function shrinkFailure(
   request: ShrinkRequest,
   kill: AbortSignal,
 ): Promise<ShrinkResult> {
-  // `budget` limits shrinking and `stall` is the watchdog timeout, both in wall-clock ms.
   const { failure, budget, stall, nodes } = request
   const { engine, scenario, property } = failure
   const task = {
@@ -189,7 +188,7 @@ async function shrinkFailure(
     property,
     also: [],
     alone: true,
-    budget: 1_000 * budget,
+    budget: budget ?? undefined,
   }
   try {
     const explanation = await runInWorker<ExplainTask, ShrinkProgress, Explanation>(

@@ -2,7 +2,6 @@ import { version } from '../../corpus/version.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import { type Recording, recordRun } from '../../explore/recording/recording.ts'
 import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
-import type { Micros } from '../../simulator/kernel/time.ts'
 import { createRunCharts } from '../../simulator/metrics/run-charts.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -30,8 +29,6 @@ export interface RenderTask {
 export interface RenderOptions {
   /** Progress counters read by the watchdog. */
   readonly vitals: Int32Array
-  /** A limit for explaining a failure, in µs of real time, instead of the default. */
-  readonly budget?: Micros
   /** Whether the report may connect to its server for live reload. */
   readonly isServed?: boolean
 }
@@ -43,7 +40,7 @@ export interface RenderOptions {
 export async function runAndRenderReport(
   scenario: Scenario,
   task: RenderTask,
-  { vitals, budget, isServed = false }: RenderOptions,
+  { vitals, isServed = false }: RenderOptions,
 ): Promise<{ readonly html: string; readonly problem: string | null }> {
   const { file, plan, property, commands } = task
   const checkedScenario = property === null ? scenario : restrictToProperty(scenario, property)
@@ -53,7 +50,7 @@ export async function runAndRenderReport(
   const explanation =
     task.explanation ??
     (recording.verdict === 'violated' && violated !== undefined
-      ? explainWithinBudget(scenario, plan, violated, { budget, vitals })
+      ? explainWithinBudget(scenario, plan, violated, { vitals })
       : null)
   const failure =
     explanation && toViewerExplanation(explanation, recording, await findImportedFiles(file.path))

@@ -24,9 +24,6 @@ export interface UiResult {
   readonly isThreadReusable: boolean
 }
 
-/** Shrinking budget, in µs of real time. It is short because the user is waiting. */
-const SHRINK_BUDGET = 2_000_000
-
 /**
  * Runs seeds until one fails and renders its report. The `vitals` options receive the watchdog's
  * progress counters.
@@ -48,7 +45,7 @@ export default defineWorker(async (task: UiTask & ThreadTask): Promise<UiResult>
       explanation: null,
       commands,
     },
-    { vitals: progressCounters, budget: SHRINK_BUDGET, isServed: true },
+    { vitals: progressCounters, isServed: true },
   )
   const count = seeds.last - seeds.first + 1
   const summary = failing

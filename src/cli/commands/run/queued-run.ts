@@ -3,10 +3,10 @@ import { saveFailure } from '../../../corpus/corpus.ts'
 import { formatCommand } from '../../../corpus/shell-command.ts'
 import { version } from '../../../corpus/version.ts'
 import type { Failure } from '../../../explore/batch.ts'
+import { formatRunName } from '../../../explore/guided/run-name.ts'
 import { createFailureRecord } from '../../../explore/replay/create-failure-record.ts'
 import { encodeToken } from '../../../explore/replay/token.ts'
 import { isKnown } from '../../../runner/campaign/saved-failures.ts'
-import { formatRunName } from '../../../runner/distributed/failure-line.ts'
 import { QueueWorkers } from '../../../runner/distributed/queue-workers.ts'
 import type { LoadedScenario } from '../../../runner/loader/scenario-loader.ts'
 import { parseTime } from '../../../simulator/kernel/time.ts'
@@ -26,7 +26,7 @@ export async function runOnQueue(
 ): Promise<ExitCode> {
   const { scenarios, options, session, settings } = request
   const { signal, stall } = session
-  const shrinkBudgetMs = parseTime(options.budget) / 1000
+  const budget = options.budget === undefined ? null : parseTime(options.budget)
   const files = scenarios.map(({ file }) => file)
   const workers = await QueueWorkers.open({
     url,
@@ -46,7 +46,7 @@ export async function runOnQueue(
       })
       const shrinkRequest = {
         failure: original,
-        budget: shrinkBudgetMs,
+        budget,
         stall,
         nodes: Object.keys(scenario.nodes),
       }
@@ -64,7 +64,7 @@ export async function runOnQueue(
   const shrinking = new Set<Promise<unknown>>()
   const onFailure = (failure: Failure, loaded: LoadedScenario) => {
     // A failure is known if a saved failure already reproduces it.
-    if (shrinkBudgetMs === 0 || isKnown(session.replayed, loaded.file.name, failure)) return
+    if (budget === 0 || isKnown(session.replayed, loaded.file.name, failure)) return
     const pending: Promise<unknown> = shrink(failure, loaded).then(() => shrinking.delete(pending))
     shrinking.add(pending)
   }

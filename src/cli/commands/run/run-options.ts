@@ -27,7 +27,7 @@ export interface RunCommandOptions extends ReportingOptions {
   /** With `--queue`: how long to wait for a worker. */
   readonly wait: string
   /** With `--queue`: the time limit for shrinking a failure. */
-  readonly budget: string
+  readonly budget?: string
   /** Run new seeds for this wall-clock duration. */
   readonly for?: string
   /** With `--for`: the path of the campaign log. */
