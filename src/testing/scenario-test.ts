@@ -36,8 +36,8 @@ export interface ScenarioTest {
 }
 
 interface TestPolicy extends CampaignPolicy {
-  readonly mustExercise: 'each' | 'some'
   readonly isOfOneProperty?: boolean
+  readonly warnsOfVacuity?: boolean
   /** False if the test expects a failure, so that the `save` option does not apply. */
   readonly savesFailures?: boolean
 }
@@ -56,10 +56,13 @@ export function testScenario(test: ScenarioTest, policy: TestPolicy): TestOutcom
   if (result.failures.length > 0) return reportFailures(test, result, policy)
   // A test of one property tolerates the errors that the scenario expects, but does not need them.
   const expectations = policy.isOfOneProperty ? { ...scenario, violates: [] } : scenario
-  const unmet = listUnmetExpectations(expectations, result.batch, policy.mustExercise)
-  const isViolated = evaluateBatch(scenario, result.batch).violated.length > 0
+  const unmet = listUnmetExpectations(expectations, result.batch, 'some')
+  const { violated, notExercised } = evaluateBatch(scenario, result.batch)
+  const vacuous = scenario.holds.filter(({ name }) => notExercised.includes(name))
+  if (unmet.length === 0 && policy.warnsOfVacuity)
+    for (const { name } of vacuous) console.warn(`${scenario.title}: not exercised: '${name}'`)
   return {
-    verdict: isViolated ? 'violated' : unmet.length > 0 ? 'undecided' : 'passed',
+    verdict: violated.length > 0 ? 'violated' : unmet.length > 0 ? 'undecided' : 'passed',
     text: () => unmet.join('\n'),
   }
 }

@@ -70,6 +70,12 @@ const table = [
     seeds: 3,
     code: 2,
   },
+  {
+    name: 'partly',
+    source: createScenario('holds: [kept, linearizable(registerModel())]'),
+    seeds: 3,
+    code: 0,
+  },
   { name: 'undecided', source: createScenario('holds: [kept], events: 4'), seeds: 3, code: 2 },
 ]
 
@@ -101,7 +107,8 @@ describe('the front ends', { tags: 'long' }, () => {
   let command: BuiltCommand
   /** What vitest printed for each failed test. */
   let failures: string[]
-  const findPrinted = (test: string) => failures.find((text) => text.includes(`> ${test}`))
+  const findPrinted = (test: string) =>
+    failures.find((text) => new RegExp(`FAIL .*> ${test}`).test(text))
   const cli = (...args: string[]) => command.run([...args, '--no-corpus'])
   /** The paragraphs up to the hints, without the one that says how the failure was found. */
   const getExplanation = (text = '') =>
@@ -142,7 +149,9 @@ describe('the front ends', { tags: 'long' }, () => {
   it.each(table)(
     'agree on the verdict and the counterexample: $name',
     async ({ name, seeds, code }) => {
-      const run = await cli('run', name, '--seeds', `${seeds}`, '--strict', '--json', '--jobs', '1')
+      // Tests fail if no property was exercised, and --strict if any was not.
+      const flags = name === 'partly' ? ['--json'] : ['--json', '--strict']
+      const run = await cli('run', name, '--seeds', `${seeds}`, '--jobs', '1', ...flags)
       expect(run.code).toBe(code)
       const frontEnds = ['toUphold', 'testSuite', ...(name === 'guided' ? [] : ['check'])]
       const printed = frontEnds.map((frontEnd) => findPrinted(`${frontEnd} ${name}`))
@@ -160,6 +169,19 @@ describe('the front ends', { tags: 'long' }, () => {
       }
     },
   )
+
+  it('warn of a property that was not exercised beside one that was', () => {
+    expect(failures[0]).toContain("not exercised: 'linearizability'")
+  })
+
+  it('accept the displayed name of a guided run as a seed', async () => {
+    const { out } = await cli('run', 'guided', '--seeds', '30', '--jobs', '1')
+    const [name, number] = /guided run (\d+)/.exec(out)!
+    expect(out).toContain(`explain guided --seed "game ${number}"`)
+    expect((await command.run(['replay', 'guided', '--seed', name])).code).toBe(1)
+    const diff = await command.run(['diff', 'guided', name, `game ${number}`])
+    expect(diff.out).toMatch(/violates kept[\s\S]*They are the same run/)
+  })
 
   it('print the same full timeline', async () => {
     const { out } = await cli('explain', 'second', '--seed', '1', '--full')

@@ -5,7 +5,7 @@ import { serialize } from '../../simulator/data/serialize.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { formatTime, parseTime } from '../../simulator/kernel/time.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
-import { parseSavedFailure } from '../options/run-selection.ts'
+import { parseSavedFailure, recordGuidedRun } from '../options/run-selection.ts'
 import { console } from '../output/console.ts'
 import { formatDivergence } from '../output/divergence-text.ts'
 import { pluralize } from '../output/number-format.ts'
@@ -25,11 +25,16 @@ export async function diffCommand(
   b: string,
   options: DiffCommandOptions,
 ): Promise<ExitCode> {
-  const { scenario, file } = await loadSingleScenario(name)
+  const loaded = await loadSingleScenario(name)
+  const { scenario, file } = loaded
+  const parseComparedRun = async (argument: string): Promise<ComparedRun> => {
+    const failure = parseSavedFailure(argument) ?? (await recordGuidedRun(loaded, argument))
+    return failure ? { failure } : { seed: argument }
+  }
   const task: DiffTask = {
     file,
-    a: parseComparedRun(a),
-    b: parseComparedRun(b),
+    a: await parseComparedRun(a),
+    b: await parseComparedRun(b),
     context: parseContextLines(options.context),
   }
   const result = await runInlineOrInWorker<DiffTask, never, DiffResult>('diff-worker', task, {
@@ -42,11 +47,6 @@ export async function diffCommand(
       : formatDiff(a, b, result),
   )
   return exitCodes.ok
-}
-
-function parseComparedRun(argument: string): ComparedRun {
-  const failure = parseSavedFailure(argument)
-  return failure ? { failure } : { seed: argument }
 }
 
 function parseContextLines(context: string): number {

@@ -86,7 +86,7 @@ export async function selectRun(
  * Returns the failure of the guided run that a seed label names; `null` for an ordinary seed.
  * @throws UsageError if the guided run does not fail, because only then does it have a plan.
  */
-async function recordGuidedRun({ file, scenario }: LoadedScenario, seed: string) {
+export async function recordGuidedRun({ file, scenario }: LoadedScenario, seed: string) {
   if (parseGuidedRunNumber(seed) === null) return null
   const { findGuidedFailure } = await import('../../explore/guided/guided-search.ts')
   const run = findGuidedFailure(scenario, seed)

@@ -3,6 +3,7 @@
 // coverage.
 
 import { formatCommand } from '../../corpus/shell-command.ts'
+import { formatRunName } from '../../explore/guided/run-name.ts'
 import { countSeeds, mergeRanges } from '../../runner/campaign/seed-range.ts'
 import { CoverageSketch } from '../../runner/campaign-log/coverage-sketch.ts'
 import {
@@ -11,7 +12,6 @@ import {
   type LogEntry,
   type LoggedFailure,
 } from '../../runner/campaign-log/log-file.ts'
-import { formatRunName } from '../../runner/distributed/failure-line.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import { formatColumns } from './columns.ts'
 import { formatCount, pluralize } from './number-format.ts'

@@ -258,11 +258,11 @@ export function formatFailureReport(
   })
 }
 
-/** Says how to get at the failure of a guided run, which cannot be replayed unless it is saved. */
-export function formatUnsavedHint({ batch }: ScenarioOutcome): string[] {
-  return firstFailures(batch).some(({ plan }) => plan)
-    ? ['  To replay or explain a guided run, run again without --no-corpus, which saves it.']
-    : []
+/** Gives the command for each failure of a guided run that has no saved file to name. */
+export function formatUnsavedHint({ file, batch }: ScenarioOutcome): string[] {
+  return firstFailures(batch)
+    .filter(({ plan }) => plan)
+    .map(({ seed }) => `  ${formatCommand('explain', ...getSeedArgs(file, seed))}`)
 }
 
 /**

@@ -28,10 +28,10 @@ export function formatPlanOrigin({
 }
 
 /**
- * Returns the number in the seed label of a guided run, whose faults are chosen as it executes
- * (the label is stored in saved failures); `null` for an ordinary seed.
+ * Returns the number in the seed label or the displayed name of a guided run;
+ * `null` for an ordinary seed.
  */
 export function parseGuidedRunNumber(seed: string | number): number | null {
-  const digits = /^game (\d+)$/.exec(`${seed}`)?.[1]
+  const digits = /^(?:game|guided run) (\d+)$/.exec(`${seed}`)?.[1]
   return digits === undefined ? null : Number(digits)
 }

@@ -62,7 +62,7 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
     const location = locateScenario(suite, { test: expect.getState().testPath })
     const { verdict, text } = testScenario(
       { scenario, location, isDeclared: true, options },
-      { seeds: listSeeds(1, seedCount), failuresMax: 1, firstGuidedRun: 1, mustExercise: 'some' },
+      { seeds: listSeeds(1, seedCount), failuresMax: 1, firstGuidedRun: 1 },
     )
     if (verdict !== 'passed') throw new Error(text(plainPalette))
   }

@@ -191,8 +191,8 @@ function checkScenario(
   const { verdict, text } = testScenario(test, {
     seeds: listSeeds(first, last),
     firstGuidedRun: isGuided ? first : null,
-    mustExercise: 'each',
     isOfOneProperty: property !== null,
+    warnsOfVacuity: true,
     savesFailures: !state.isNot,
   })
   return {

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { requireWritable, writeFileAtomically } from '../../../corpus/atomic-write.ts'
 import { formatCommand } from '../../../corpus/shell-command.ts'
+import { formatRunName } from '../../../explore/guided/run-name.ts'
 import { Dispatcher } from '../../../runner/campaign/dispatcher.ts'
 import type { Generation } from '../../../runner/campaign/generations.ts'
 import {
@@ -9,7 +10,7 @@ import {
 } from '../../../runner/campaign/parallel-campaign.ts'
 import { countSeeds } from '../../../runner/campaign/seed-range.ts'
 import { computeCodeVersion } from '../../../runner/distributed/code-version.ts'
-import { formatFailureLine, formatRunName } from '../../../runner/distributed/failure-line.ts'
+import { formatFailureLine } from '../../../runner/distributed/failure-line.ts'
 import {
   type ShardedRun,
   type Slice,
