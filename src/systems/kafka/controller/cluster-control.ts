@@ -222,10 +222,13 @@ export function createPartitions(
         { length: replicationFactor },
         (_, index) => brokers[(getPartitionIndex(partition) + index) % brokers.length]!,
       )
+      // A fenced broker would become eligible, and the partition might later wait for it for ever.
+      const live = replicas.filter((broker) => isUnfenced(active.image, broker))
+      const isShort = live.length > 0 && live.length < minIsr
       const initialState = {
         replicas,
         leader: replicas[0]!,
-        isr: replicas,
+        isr: isShort ? live : replicas,
         elr: [],
         lastKnownLeader: null,
         leaderEpoch: 0,

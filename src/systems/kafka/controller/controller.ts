@@ -4,6 +4,7 @@
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import { createEmptyLog } from '../log/log.ts'
 import type { Message } from '../messages.ts'
+import { isUnfenced } from '../metadata.ts'
 import type { Settings } from '../options.ts'
 import {
   alterPartition,
@@ -85,9 +86,11 @@ export const controller = defineNode<KafkaController, Message, Settings, Timer>(
       },
       registerBroker: ifActive(registerBroker),
       brokerHeartbeat: ifActive(handleBrokerHeartbeat),
-      createPartition: ifActive((state, active, { partition }, ctx) =>
-        createPartitions(state, active, [partition], ctx),
-      ),
+      createPartition: ifActive((state, active, { partition }, ctx) => {
+        // The next lookup asks again. Without a live broker, dead ones would become eligible.
+        if (ctx.options.brokers.some((broker) => isUnfenced(active.image, broker)))
+          createPartitions(state, active, [partition], ctx)
+      }),
       alterPartition: ifActive(alterPartition),
       administer: ifActive(handleAdminCommand),
     },
