@@ -56,8 +56,12 @@ export type StoreMessage =
       readonly into: string
       readonly version: number
       readonly source: Range
+      /** Asks every store to repeat the request, in case the two leaders have no link. */
+      readonly needsRelay?: true
+      /** In a repeated request and its result: the store that made the request. */
+      readonly origin?: NodeId
     }
-  | MergeResult
+  | (MergeResult & { readonly origin?: NodeId })
   /** `range` has been merged away. `absorbed` lists the ranges that had been merged into it. */
   | { readonly type: 'rangeIsOver'; readonly range: string; readonly absorbed: readonly string[] }
 

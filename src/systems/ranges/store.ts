@@ -33,6 +33,8 @@ export interface RangeStore {
   over: Record<string, readonly string[]>
   /** Number of requests since the last report, by range. */
   requests: Record<string, number>
+  /** Number of unanswered requests for each pending merge that this store leads, if any. */
+  mergeRequests?: Record<string, number>
   /** The initial state of split-off ranges whose replica on this store is still empty, if any. */
   unseeded: readonly Seed[] | undefined
 }
@@ -56,7 +58,11 @@ type Messages = MessagesByType<RangesMessage>
  * The client or store that gets a group's response, if any. `echo` is a request id that the
  * response repeats.
  */
-type ReplyTarget = { readonly caller: Caller; readonly echo?: number } | null
+type ReplyTarget = {
+  readonly caller: Caller
+  readonly echo?: number
+  readonly origin?: NodeId
+} | null
 
 /**
  * One nested Raft group per range. `answered` receives a group's responses to `groups.ask`,
@@ -202,7 +208,9 @@ function handleRangeOutput(
   if (output.type === 'done' || output.type === 'epochNotMatch') respond(replyTarget, output, ctx)
   else if (output.type === 'merged') {
     if (output.isMerged) report(state, id, ctx)
-    if (replyTarget !== null) ctx.replyTo(replyTarget.caller, output)
+    if (replyTarget === null) return
+    const { caller, origin } = replyTarget
+    ctx.replyTo(caller, origin === undefined ? output : { ...output, origin })
   } else if (output.type === 'moveBegun') changeMembers(state, id, output.members, ctx)
   else if (output.isChanged) report(state, id, ctx)
 }
@@ -243,11 +251,17 @@ function getLedGroup(state: RangeStore, id: string): Server | null {
 
 function handleReportTimeout(state: RangeStore, ctx: Ctx): void {
   seedEmptyGroups(state, ctx)
+  const counts: Record<string, number> = {}
   for (const id of groups.ids(state)) {
     report(state, id, ctx)
     const group = getLedGroup(state, id)
-    if (group !== null && getRange(group).merging !== null) requestMerge(getRange(group), ctx)
+    if (group === null || getRange(group).merging === null) continue
+    const count = (state.mergeRequests?.[id] ?? 0) + 1
+    counts[id] = count
+    requestMerge(getRange(group), count > 2 * ctx.options.reportsPerElection, ctx)
   }
+  if (Object.keys(counts).length > 0) state.mergeRequests = counts
+  else delete state.mergeRequests
   ctx.after(ctx.options.reportEvery, 'report')
 }
 
@@ -277,17 +291,18 @@ function createRoute(group: Server, leader: NodeId): Route {
  * Broadcasts the request, because any store may lead the neighbour. Committing a merge is
  * idempotent.
  */
-function requestMerge(source: Range, ctx: Ctx): void {
+function requestMerge(source: Range, needsRelay: boolean, ctx: Ctx): void {
   const { into, version } = source.merging!
   ctx.broadcast(
     // Asks the range `into` to absorb `source` by committing the merge.
-    { type: 'takeOver', into, version, source: clone(source) },
+    { type: 'takeOver', into, version, source: clone(source), ...(needsRelay && { needsRelay }) },
     ctx.nodes.filter((node) => node === ctx.self || ctx.peers.includes(node)),
   )
 }
 
 function handleMergeRequest(state: RangeStore, message: Messages['takeOver'], ctx: Ctx): void {
-  const { into, version, source } = message
+  const { into, version, source, needsRelay, origin } = message
+  const relayed = origin === undefined ? {} : { origin }
   // If the target has itself been merged away, its tombstone says whether it absorbed the source.
   const absorbed = state.over[into]
   if (absorbed !== undefined)
@@ -296,9 +311,18 @@ function handleMergeRequest(state: RangeStore, message: Messages['takeOver'], ct
       source: source.id,
       sourceVersion: source.version,
       isMerged: absorbed.includes(source.id),
+      ...relayed,
     })
   else if (getLedGroup(state, into) !== null)
-    propose(state, into, { type: 'commitMerge', version, source }, { caller: ctx.caller }, ctx)
+    propose(
+      state,
+      into,
+      { type: 'commitMerge', version, source },
+      { caller: ctx.caller, ...relayed },
+      ctx,
+    )
+  else if (needsRelay && ctx.from !== ctx.self)
+    ctx.broadcast({ type: 'takeOver', into, version, source, origin: ctx.from })
 }
 
 /**
@@ -306,7 +330,9 @@ function handleMergeRequest(state: RangeStore, message: Messages['takeOver'], ct
  * back a later attempt that may still succeed.
  */
 function handleMergeResult(state: RangeStore, message: Messages['merged'], ctx: Ctx): void {
-  const { source, sourceVersion: version, isMerged } = message
+  const { origin, ...result } = message
+  if (origin !== undefined && origin !== ctx.self) ctx.send(origin, result)
+  const { source, sourceVersion: version, isMerged } = result
   const group = getLedGroup(state, source)
   if (group === null || getRange(group).merging === null || getRange(group).version !== version)
     return
