@@ -18,7 +18,7 @@ export default defineConfig(({ mode }) => ({
     // Prints failures and a summary.
     reporters: ['minimal'],
     globalSetup: mode === 'installed' ? ['test/installed/tarball.ts'] : [],
-    tags: [{ name: 'long', description: 'Takes seconds: left to npm run test:slow.' }],
+    tags: [{ name: 'slow', description: 'Takes seconds: left to npm run test:slow.' }],
     // Commands that fail on purpose must not print annotations when the tests run in CI.
     env: { GITHUB_ACTIONS: 'false' },
     setupFiles: ['test/fast-check.ts'],

@@ -130,7 +130,7 @@ describe('a misspelt option', () => {
     )
   })
 
-  it('is tried on every exported function that takes options', { tags: 'long' }, async () => {
+  it('is tried on every exported function that takes options', { tags: 'slow' }, async () => {
     const tried = new Set([...functions.map(([name]) => name), ...withoutOptions])
     expect((await findFunctionsWithOptions()).filter((name) => !tried.has(name))).toEqual([])
   })

@@ -288,7 +288,7 @@ describe('each property detects the bug that it targets', () => {
       skipFieldUpdate('cells', 'handedOver'),
     ],
     ['the members are as asked', 'a queue lost in a crash', disks, makeVolatile('queue')],
-  ])('%s: %s', { tags: 'long' }, (name, _, scenario, mutation) => {
+  ])('%s: %s', { tags: 'slow' }, (name, _, scenario, mutation) => {
     const holds = scenario.holds.filter((property) => property.name === name)
     expect(isViolated(applyMutation({ ...scenario, holds }, mutation))).toBe(true)
   })

@@ -47,7 +47,7 @@ describe.each(['5c2a81a', '522248f'])('the interface of %s', (release) => {
   afterAll(() => command.remove())
 
   test('keeps every value, type, member and argument of every entry point', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const { reportApi } = await import('./released/api-report.ts')
     const released: ApiReport = JSON.parse(read('api.json', release))
@@ -113,7 +113,7 @@ describe('the stored files of 522248f', () => {
     expect((await command.run(['replay', path])).err).toContain('npx vitest run inline.test.ts')
   })
 
-  test('a saved inline failure is replayed before any seed', { tags: 'long' }, () => {
+  test('a saved inline failure is replayed before any seed', { tags: 'slow' }, () => {
     command.link('node_modules/lightcone', builtPackage())
     command.link('node_modules/vitest', 'node_modules/vitest')
     command.write('package.json', '{ "type": "module" }')

@@ -86,12 +86,12 @@ describe('lightcone run', () => {
     ['clock/it-shows-nothing', 1],
     ['odd/throws.ts', 1],
     ['odd/too-few-events.ts', 2],
-  ])('of %s exits with %i', { tags: 'long' }, async (scenario, code) => {
+  ])('of %s exits with %i', { tags: 'slow' }, async (scenario, code) => {
     expect((await command.run(['run', scenario, '--seeds', '3', '--jobs', '1'])).code).toBe(code)
   })
 
   it('--json prints an object per scenario and failing seed, and the report to standard error', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const { out, err } = await command.run([
       'run',
@@ -128,7 +128,7 @@ describe('lightcone run', () => {
   })
 
   it('produces the same hash for any number of threads and on every run', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const outs = await Promise.all(
       ['1', '3', '1'].map(async (jobs) => {
@@ -141,7 +141,7 @@ describe('lightcone run', () => {
   })
 
   it('--check-determinism reports the first differing event of the lowest seed, regardless of thread timing', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const differing = ['run', 'odd/leaks.ts', '--seeds', '40', '--jobs', '3', '--check-determinism']
     const { code, out } = await command.run(differing)
@@ -151,7 +151,7 @@ describe('lightcone run', () => {
     )
   })
 
-  it('--check-determinism passes a deterministic scenario', { tags: 'long' }, async () => {
+  it('--check-determinism passes a deterministic scenario', { tags: 'slow' }, async () => {
     const { code } = await command.run([
       'run',
       'clock/it-draws',
@@ -163,7 +163,7 @@ describe('lightcone run', () => {
   })
 
   it('names scenario, seed and node of a handler that never returns', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const { code, out } = await command.run([
       'run',
@@ -178,7 +178,7 @@ describe('lightcone run', () => {
   })
 
   it('names scenario, seed and node of a run whose virtual time does not advance', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const { code, out } = await command.run(['run', 'odd/stands-still.ts', '--seeds', '1'])
     expect(code).toBe(1)
@@ -270,7 +270,7 @@ describe('a project', () => {
   })
 
   it('without scenarios gets suggestions and can use the built-in ones', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const project = new BuiltCommand()
     const none = await project.run(['run'])
@@ -299,7 +299,7 @@ describe('a project', () => {
 })
 
 describe('--help', () => {
-  it('does not load the engine', { tags: 'long' }, async () => {
+  it('does not load the engine', { tags: 'slow' }, async () => {
     const { code, out } = await command.run(['--help'], { coverage: 'coverage' })
     expect(code).toBe(0)
     expect(out).toContain('verify')
@@ -318,7 +318,7 @@ describe('a closed pipe', () => {
     [['list', 'clock', '--json'], /^\{"scenario"/],
   ] as const)(
     'on standard output (| head) is not an error for %j',
-    { tags: 'long' },
+    { tags: 'slow' },
     async (args, seen) => {
       const { code, out, err } = await command.run(args, { head: true })
       expect(out).toMatch(seen)
@@ -333,14 +333,14 @@ describe('a closed pipe', () => {
       2,
       ['run', 'clock/it-draws', 'odd/loops.ts', '--json'],
     ],
-  ])('on standard output %s (exit code %i)', { tags: 'long' }, async (_what, code, args) => {
+  ])('on standard output %s (exit code %i)', { tags: 'slow' }, async (_what, code, args) => {
     const ended = await command.run([...args, '--seeds', '2', '--stall', '10m', '--no-corpus'], {
       closesStdout: true,
     })
     expect(ended.code).toBe(code)
   })
 
-  it('on standard error does not change the result', { tags: 'long' }, async () => {
+  it('on standard error does not change the result', { tags: 'slow' }, async () => {
     const args = ['run', 'clock/it-ticks-too-often', '--seeds', '2', '--json', '--no-corpus']
     const { code, out } = await command.run(args, { closesStderr: true })
     expect(code).toBe(1)
@@ -349,7 +349,7 @@ describe('a closed pipe', () => {
 })
 
 describe('Ctrl-C', () => {
-  it('pressed twice terminates a command that hangs', { tags: 'long' }, async () => {
+  it('pressed twice terminates a command that hangs', { tags: 'slow' }, async () => {
     let sent = 0
     const timers: NodeJS.Timeout[] = []
     const { code } = await command.run(
@@ -403,7 +403,7 @@ describe('bad input', () => {
       'histories/bad.json: line 2: expected `type`',
     ],
     [['check-history', 'histories/stale.edn', '--model', 'set'], 'got write by process 0'],
-  ])('%j prints an error and exits with 64', { tags: 'long' }, async (args, message) => {
+  ])('%j prints an error and exits with 64', { tags: 'slow' }, async (args, message) => {
     const { code, out, err } = await command.run(args)
     expect(err).toContain(message)
     expect(err).not.toMatch(/^ {4}at /m)
@@ -448,7 +448,7 @@ describe('lightcone check-history', () => {
   })
 
   it('asks for --order only if the verdict depends on times that go backwards', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const byClient = (read: string) =>
       [
@@ -487,7 +487,7 @@ describe('lightcone check-history', () => {
     ['"nemesis"', 'start', 'The history has no client operations'],
   ])(
     'exits with 2 if there is nothing to check: process %s, %s',
-    { tags: 'long' },
+    { tags: 'slow' },
     async (process, f, why) => {
       const event = (type: string) =>
         `{"process":${process},"type":"${type}","f":"${f}","value":[["r","x",null]]}\n`
@@ -500,7 +500,7 @@ describe('lightcone check-history', () => {
 })
 
 it('run does not load the model checker, protocols or history checkers unless the scenario uses them', {
-  tags: 'long',
+  tags: 'slow',
 }, async () => {
   command.write('first-lock.ts', readFileSync('templates/lock.ts', 'utf8'))
   await command.run(['run', 'first-lock.ts', '--no-corpus'], { coverage: 'of-lock' })

@@ -39,11 +39,11 @@ async function run(folder: string): Promise<unknown> {
 }
 
 describe.each(Object.entries(projects))('%s', (_name, { files, options, result }) => {
-  it('behave the same in scenarios and in programs', { tags: 'long' }, async () => {
+  it('behave the same in scenarios and in programs', { tags: 'slow' }, async () => {
     expect(await run(write(files, options))).toEqual(result)
   })
 
-  it('behave the same under tsc and Node.js', { tags: 'long' }, () => {
+  it('behave the same under tsc and Node.js', { tags: 'slow' }, () => {
     const cwd = write(files, options)
     const node = (...args: string[]) =>
       execFileSync(process.execPath, args, { cwd, encoding: 'utf8' })
@@ -73,7 +73,7 @@ describe('the configuration', () => {
       export const result = [size, depth, deep.depth]`,
   }
 
-  it('has paths, relative to the file that declares them', { tags: 'long' }, async () => {
+  it('has paths, relative to the file that declares them', { tags: 'slow' }, async () => {
     expect(await run(write(aliased))).toEqual([3, 2, 2])
   })
 
@@ -163,7 +163,7 @@ describe('what tsc rejects, but has only one meaning', () => {
 
 describe('nothing stale is run', () => {
   it('after a change of an import, of its target or of the configuration', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const folder = write({
       'main.ts': `export { result } from './value.js'`,

@@ -34,7 +34,7 @@ it('missing and contradictory outputs fail', () => {
   ).toBe('agreement')
 })
 
-it('two-phase commit fails if it is declared non-blocking', { tags: 'long' }, () => {
+it('two-phase commit fails if it is declared non-blocking', { tags: 'slow' }, () => {
   const { coordinator, participant } = twoPhase
   const suite = atomicCommitSuite({ coordinator, participant }, { nonBlocking: true })
   expect(findViolation(suite, 100, { faults: 'minority-down' })).toBe(

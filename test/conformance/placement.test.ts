@@ -37,7 +37,7 @@ it.each<[string, PlacementFactory, PlacementSuiteOptions]>([
   ['Maglev, which trades movement for balance,', maglevPlacement, moves],
   ['bounded loads', (members) => boundedLoadsPlacement(members, storedKeys), moves],
   ['modulo hashing', moduloPlacement, moves],
-])('%s passes', { tags: 'long' }, (_name, create, options) => {
+])('%s passes', { tags: 'slow' }, (_name, create, options) => {
   expect(findViolation(placementSuite(adapt(create), options), 4)).toBeNull()
 })
 
@@ -53,7 +53,7 @@ it('each property rejects a placement that breaks it', () => {
   expect(find((members) => (_key, count) => members.toSorted().slice(0, count))).toBe('balance')
 })
 
-it('runs under fast-check, which shrinks a failure', { tags: 'long' }, () => {
+it('runs under fast-check, which shrinks a failure', { tags: 'slow' }, () => {
   const options = { seed: 1, runs: 5, corpus: false } as const
   expect(() => check(placementSuite(adapt(rendezvousPlacement)), options)).not.toThrow()
   expect(() => check(modulo, options)).toThrow(/minimal movement/)

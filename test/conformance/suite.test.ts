@@ -7,7 +7,7 @@ import { builtIns } from './built-in-suites.ts'
 import { findViolation } from './runs.ts'
 
 describe('a built-in protocol passes the suite of its problem', () => {
-  it.each(Object.entries(builtIns))('%s', { tags: 'long' }, (_name, { createSuite }) => {
+  it.each(Object.entries(builtIns))('%s', { tags: 'slow' }, (_name, { createSuite }) => {
     const suite = createSuite()
     expect(findViolation(suite, suite.seeds! / 25)).toBeNull()
   })
@@ -35,13 +35,13 @@ it('refuses a node in place of a node definition', () => {
   expect(() => replicatedLogSuite((() => paxos) as never)).toThrow(/to return a node/)
 })
 
-it('verify checks the small variant of a suite', { tags: 'long' }, () => {
+it('verify checks the small variant of a suite', { tags: 'slow' }, () => {
   expect(verify(builtIns['three-phase commit']!.createSuite()).verdict).toBe('verified')
   const paxos = builtIns.paxos!.createSuite()
   expect(verify(paxos, { bounds: { crashes: 0 } }).verdict).toBe('verified')
 })
 
-it('a counterexample from the small variant replays in the suite', { tags: 'long' }, () => {
+it('a counterexample from the small variant replays in the suite', { tags: 'slow' }, () => {
   const suite = builtIns.paxos!.createSuite('majority-off-by-one')
   const [counterexample] = verify(suite).violations
   const { violations } = simulate(suite, { plan: counterexample!.plan })

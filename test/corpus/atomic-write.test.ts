@@ -50,7 +50,7 @@ describe('writeFileAtomically', () => {
     expect(readdirSync(folder)).toEqual(['kept'])
   })
 
-  it('keeps the previous file if a size limit interrupts the write', { tags: 'long' }, () => {
+  it('keeps the previous file if a size limit interrupts the write', { tags: 'slow' }, () => {
     writeFileSync(path, old)
     const node = script(
       `writeFileAtomically(path, [new Uint8Array(3000), new Uint8Array(900_000)], 'the search')`,
@@ -87,7 +87,7 @@ describe('writeFileAtomically', () => {
   })
 
   it('keeps the previous file if the process is killed, and later overwrites the temporary file', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     writeFileSync(path, old)
     const tempPath = `${path}.unfinished`
@@ -155,7 +155,7 @@ describe('requireWritable', () => {
     )
   })
 
-  it('rejects a read-only folder', { tags: 'long' }, () => {
+  it('rejects a read-only folder', { tags: 'slow' }, () => {
     // Root ignores permissions, so drop its privileges first.
     const code = `
       const { chmodSync } = await import('node:fs')

@@ -65,7 +65,7 @@ describe.each([
     ),
   )(
     '%s: replacing %s by %s is caught by %s',
-    { tags: 'long' },
+    { tags: 'slow' },
     async (region, right, wrong, caughtBy) => {
       expect(findViolations(await edition.mutate(region, right, wrong), 60)).toContain(caughtBy)
     },

@@ -13,7 +13,7 @@ function countFailures(scenario: Scenario): number {
 
 it.each(readdirSync(folder))(
   '%s: many runs violate the naive version, and none the fixed one',
-  { tags: 'long' },
+  { tags: 'slow' },
   async (file) => {
     const program = (await import(new URL(file, folder).href)) as {
       default: Scenario

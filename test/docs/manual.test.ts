@@ -18,7 +18,7 @@ afterAll(() => {
   for (const command of commands) command.remove()
 })
 
-it('has examples that compile', { tags: 'long' }, () => {
+it('has examples that compile', { tags: 'slow' }, () => {
   const { folder, main } = newFolder()
   mkdirSync(join(folder, 'node_modules'))
   for (const name of ['vitest', 'fast-check', '@types'])
@@ -62,7 +62,7 @@ describe.each(
   const command = newFolder()
   for (const { name, text } of extractFiles(page)) command.write(name, text)
 
-  it('shows what its commands print', { tags: 'long' }, async () => {
+  it('shows what its commands print', { tags: 'slow' }, async () => {
     for (const { args, shown } of extractSessions(page)) {
       const { out } = await command.run(args)
       // A line with only an ellipsis matches any lines.
@@ -72,7 +72,7 @@ describe.each(
     }
   })
 
-  it('has scenarios that pass, except those whose output it shows', { tags: 'long' }, async () => {
+  it('has scenarios that pass, except those whose output it shows', { tags: 'slow' }, async () => {
     const mentioned = extractSessions(page).flatMap(({ args }) => args)
     for (const { name, text } of extractFiles(page)) {
       if (mentioned.includes(name) || !text.includes('export default scenario(')) continue

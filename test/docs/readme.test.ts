@@ -5,7 +5,7 @@ import { BuiltCommand } from '../cli/built-command.ts'
 import { builtPackage } from '../cli/built-package.ts'
 import { extractFiles, readManual } from './pages.ts'
 
-test('the test in the README passes in a project that has the package', { tags: 'long' }, () => {
+test('the test in the README passes in a project that has the package', { tags: 'slow' }, () => {
   const project = new BuiltCommand()
   project.link('node_modules/lightcone', builtPackage())
   project.link('node_modules/vitest', 'node_modules/vitest')

@@ -97,7 +97,7 @@ it('covers the fields of nested protocols', () => {
   )
 })
 
-it('warns if clients finished before the faults ended', { tags: 'long' }, () => {
+it('warns if clients finished before the faults ended', { tags: 'slow' }, () => {
   const caller = defineProgram('caller', {
     client: true,
     initial: () => ({}),
@@ -112,7 +112,7 @@ it('warns if clients finished before the faults ended', { tags: 'long' }, () => 
   )
 })
 
-it('counts messages in flight on connections', { tags: 'long' }, () => {
+it('counts messages in flight on connections', { tags: 'slow' }, () => {
   const talker = defineNode<{ to: string | null }, { type: 'word' }, Record<never, never>, 'talk'>(
     'talker',
     {

@@ -29,7 +29,7 @@ function difference(left: Entry | null, right: Entry | null) {
 }
 
 describe('two runs', () => {
-  it('of one seed are the same', { tags: 'long' }, () => {
+  it('of one seed are the same', { tags: 'slow' }, () => {
     const [a, b] = [1, 1].map((seed) => simulate(forgetfulVoters, { seed, record: true }).trace!)
     expect(differenceOf(a!, b!)).toBeNull()
   })

@@ -18,7 +18,7 @@ describe('work that the body does not await', () => {
     ['a sleep', (sim) => sim.sleep(seconds(30))],
     ['a timer', () => delay(5)],
     ['several waits', (sim) => delay(5).then(() => sim.call('echo', 1))],
-  ])('fails on a check after %s', { tags: 'long' }, async (_, wait) => {
+  ])('fails on a check after %s', { tags: 'slow' }, async (_, wait) => {
     const body = (sim: Sim) => {
       declareEcho(sim)
       return [99].map(async (value) => expect(await wait(sim)).toBe(value))
@@ -46,7 +46,7 @@ describe('work that the body does not await', () => {
     expect(run!.endedAt).toBe(ms(1))
   })
 
-  it('may be assert.rejects, which sees the true outcome', { tags: 'long' }, async () => {
+  it('may be assert.rejects, which sees the true outcome', { tags: 'slow' }, async () => {
     const body = (sim: Sim) => [assert.rejects(sim.node('a', () => 0).run(() => delay(5)))]
     await expect(runOnce(body, { budget: 0 })).rejects.toThrow(/Missing expected/)
   })

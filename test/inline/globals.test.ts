@@ -9,7 +9,7 @@ import { clockJump, defineNode, ms } from 'lightcone'
 import { describe, expect, it, vi } from 'vitest'
 import { runOnce } from './run-once.ts'
 
-describe('inside a node', { tags: 'long' }, () => {
+describe('inside a node', { tags: 'slow' }, () => {
   it.each<[string, () => Promise<unknown>]>([
     ['setTimeout', () => new Promise((resolve) => setTimeout(resolve, 5_000))],
     ['timers/promises', () => delay(5_000)],
@@ -125,7 +125,7 @@ describe('outside async nodes', () => {
     expect(new Date().constructor).toBe(Date)
   })
 
-  it('a handler node still may not use Math.random', { tags: 'long' }, async () => {
+  it('a handler node still may not use Math.random', { tags: 'slow' }, async () => {
     const gambler = defineNode('gambler', { initial: () => ({}), boot: () => Math.random() })()
     const test = runOnce((sim) => Promise.all([sim.node('a', gambler), sim.sleep(1)]))
     await expect(test).rejects.toThrow(/called Math.random/)

@@ -24,7 +24,7 @@ class Shipper {
 }
 
 it('follows a missing value through tasks and private fields in a long run', {
-  tags: 'long',
+  tags: 'slow',
 }, async () => {
   const events = Array.from({ length: 60 }, (_, index) => `e${index}`)
   const message = await explainFailure(async (sim) => {

@@ -45,7 +45,7 @@ const crashing = { network, faults, until: seconds(1), seeds: 20 }
 
 describe('a failure', () => {
   it('is shrunk, explained, saved and replayed first, until it is fixed', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const corpus = mkdtempSync(join(tmpdir(), 'lightcone-inline-'))
     onTestFinished(() => rmSync(corpus, { recursive: true }))
@@ -71,7 +71,7 @@ describe('a failure', () => {
     expect(await simulated(options, takeTickets(false))).toHaveLength(20)
   })
 
-  it('that no seed shows is found by the guided search', { tags: 'long' }, async () => {
+  it('that no seed shows is found by the guided search', { tags: 'slow' }, async () => {
     // The server is inconsistent for only 20 µs, which a crash at a random time rarely hits.
     const body = async (sim: Sim) => {
       const server = sim.node('server', (node) => {
@@ -96,7 +96,7 @@ describe('a failure', () => {
   })
 
   it('has the async callers in its stack trace, and no frames of lightcone', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     async function inner() {
       await delay(1)
@@ -109,7 +109,7 @@ describe('a failure', () => {
     expect(stack).toMatch(/at inner .*\n\s+at (async )?outer .*$/)
   })
 
-  it('lists the awaits of a deadlock', { tags: 'long' }, async () => {
+  it('lists the awaits of a deadlock', { tags: 'slow' }, async () => {
     const outside = new Promise(() => {})
     const { message } = await catchFailure(
       runOnce(async (sim) => {
@@ -124,7 +124,7 @@ describe('a failure', () => {
   })
 })
 
-describe('properties', { tags: 'long' }, () => {
+describe('properties', { tags: 'slow' }, () => {
   const names = Object.keys(cluster(3, raft()))
   const hasLeader = eventually('a leader', raft, (all) =>
     all.some(({ role }) => role.type === 'leader'),
@@ -162,7 +162,7 @@ describe('properties', { tags: 'long' }, () => {
   })
 })
 
-describe('a test does not pass', { tags: 'long' }, () => {
+describe('a test does not pass', { tags: 'slow' }, () => {
   it('if no property is exercised', async () => {
     const test = simulated({ seeds: 2, holds: [linearizable(counterModel())] }, () => {})
     await expect(test).rejects.toThrow(/vacuously/)
@@ -207,7 +207,7 @@ describe('a test does not pass', { tags: 'long' }, () => {
   })
 })
 
-it('concurrent tests give one hash among real timers', { tags: 'long' }, async () => {
+it('concurrent tests give one hash among real timers', { tags: 'slow' }, async () => {
   const noise = setInterval(() => Promise.resolve().then(Math.random), 1)
   onTestFinished(() => clearInterval(noise))
   const tests = [1, 2, 3].map(() => runOnce(takeTickets(false), crashing))

@@ -19,7 +19,7 @@ import { runOnce } from './run-once.ts'
 describe('an async node', () => {
   it(
     'loses its memory and continuations in a crash, and keeps what it saved',
-    { tags: 'long' },
+    { tags: 'slow' },
     () =>
       runOnce(async (sim) => {
         const seen: string[] = []
@@ -49,7 +49,7 @@ describe('an async node', () => {
       }),
   )
 
-  it('runs nothing while it is paused', { tags: 'long' }, () =>
+  it('runs nothing while it is paused', { tags: 'slow' }, () =>
     runOnce(async (sim) => {
       const a = sim.node('a', () => Date.now())
       const waited = a.run((start) => delay(5).then(() => Date.now() - start))
@@ -59,7 +59,7 @@ describe('an async node', () => {
     }),
   )
 
-  it('exchanges copies of any data, and times out behind a partition', { tags: 'long' }, () =>
+  it('exchanges copies of any data, and times out behind a partition', { tags: 'slow' }, () =>
     runOnce(async (sim) => {
       sim.node('echo', (node) => node.onMessage(async (message) => message))
       for (const value of [undefined, 'a', { type: 'x', $: 1 }, Buffer.of(1), new Map([[1, 2n]])])
@@ -75,7 +75,7 @@ describe('an async node', () => {
     }),
   )
 
-  it('ignores the reply to a call of its previous incarnation', { tags: 'long' }, () =>
+  it('ignores the reply to a call of its previous incarnation', { tags: 'slow' }, () =>
     runOnce(async (sim) => {
       sim.node('slow', (node) => node.onMessage((value) => delay(50, value)))
       const a = sim.node('a', (node) => node)
@@ -86,7 +86,7 @@ describe('an async node', () => {
     }),
   )
 
-  it('keeps AsyncLocalStorage values across timers', { tags: 'long' }, () =>
+  it('keeps AsyncLocalStorage values across timers', { tags: 'slow' }, () =>
     runOnce(async () => {
       const storage = new AsyncLocalStorage<number>()
       const read = () => new Promise((resolve) => setTimeout(() => resolve(storage.getStore()), 1))
@@ -96,7 +96,7 @@ describe('an async node', () => {
   )
 })
 
-describe('a test', { tags: 'long' }, () => {
+describe('a test', { tags: 'slow' }, () => {
   it('ends when its body returns, whatever timers remain', async () => {
     const [run] = await runOnce(async (sim) => {
       sim.node('a', () => setInterval(() => {}, 10))
@@ -222,7 +222,7 @@ describe('a test', { tags: 'long' }, () => {
   })
 })
 
-describe('a test fails', { tags: 'long' }, () => {
+describe('a test fails', { tags: 'slow' }, () => {
   it.each(['two leaders', new Error('two leaders')])('if sim.always returns %s', (result) =>
     expect(runOnce((sim) => sim.always(() => result), { budget: 0 })).rejects.toThrow(
       /^two leaders/,

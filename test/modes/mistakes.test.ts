@@ -34,7 +34,7 @@ const runOracle = (mistake, kind, shape) =>
 const forEachShape = (check) =>
   fc.assert(fc.property(shapes, check), { numRuns: cases(25, 2), examples: [[smallest]] })
 
-describe.for(Object.keys(nodeKinds))('%s', { tags: 'long' }, (kind) => {
+describe.for(Object.keys(nodeKinds))('%s', { tags: 'slow' }, (kind) => {
   test.for(Object.entries(mistakes))('no mode passes if %s', ([, mistake]) => {
     const { isFalseAlarm, isInvisibleToOracle } = mistake()
     forEachShape((shape) => {

@@ -149,7 +149,7 @@ describe('non-blocking, in the model checker', () => {
   const threePhaseProperty = threePhaseCommitProperties.nonBlocking()
 
   it('is violated by two-phase commit while its coordinator is down, even if it could come back (BHG 1987, §7.4)', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     const { verdict, violations } = verify(
       twoPhaseCommit(twoPhaseProperty, { crashes: 1, mayCrash: ['coordinator'] }),
@@ -174,7 +174,7 @@ describe('non-blocking, in the model checker', () => {
     ).toEqual(['deliver alice', 'deliver bob', 'timeout alice', 'timeout bob'])
   })
 
-  it('holds for two-phase commit if nothing fails, or only a participant', { tags: 'long' }, () => {
+  it('holds for two-phase commit if nothing fails, or only a participant', { tags: 'slow' }, () => {
     expect(verify(twoPhaseCommit(twoPhaseProperty, {})).verdict).toBe('verified')
     expect(
       verify(twoPhaseCommit(twoPhaseProperty, { crashes: 1, mayCrash: ['alice'] })).verdict,
@@ -182,7 +182,7 @@ describe('non-blocking, in the model checker', () => {
   })
 
   it('holds for three-phase commit in a synchronous system as long as one site does not fail (Skeen 1981)', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     expect(verify(threeSites(threePhaseProperty, { crashes: 2, restarts: 0 })).verdict).toBe(
       'verified',
@@ -191,7 +191,7 @@ describe('non-blocking, in the model checker', () => {
   })
 
   it('is violated by three-phase commit if all fail, and one comes back alone', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     const { violations } = verify(threeSites(threePhaseProperty, { crashes: 3, restarts: 1 }))
     expect(violations).toMatchObject([{ property: 'non-blocking', replays: true }])
@@ -262,7 +262,7 @@ describe('AC5, in the model checker', () => {
   const twoPhaseProperty = twoPhaseCommitProperties.allDecideAfterRepair()
 
   it('holds for two-phase commit whichever node fails, because it requires nothing while a node is down', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     expect(verify(twoPhaseCommit(twoPhaseProperty, { crashes: 1 })).verdict).toBe('verified')
     expect(verify(twoPhaseCommit(twoPhaseProperty, { crashes: 1, restarts: 0 })).verdict).toBe(

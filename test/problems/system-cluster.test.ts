@@ -78,7 +78,7 @@ describe('several systems on Raft in one scenario', () => {
     return Object.fromEntries(entries)
   }
 
-  it('the leaders and logs of different systems do not conflict', { tags: 'long' }, () => {
+  it('the leaders and logs of different systems do not conflict', { tags: 'slow' }, () => {
     expect(run({}).verdict).toBe('passed')
   })
 

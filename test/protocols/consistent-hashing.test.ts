@@ -104,7 +104,7 @@ describe("a dead incarnation's late hello", () => {
   }
 
   it('does not let a node serve before its rebuild is over; with the planted bug a client reads null', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     expect(staleReads()).toEqual([])
     expect(staleReads('trusts-a-late-hello')).not.toEqual([])

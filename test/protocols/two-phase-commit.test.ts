@@ -170,7 +170,7 @@ describe('bank transfers', () => {
     expect((run.states.c as Coordinator).begun).toBe(10)
   })
 
-  it('give the same hash with plain, immutable and recorded states', { tags: 'long' }, () => {
+  it('give the same hash with plain, immutable and recorded states', { tags: 'slow' }, () => {
     const subject = createBankScenario()
     for (const seed of [1, 2, 3]) {
       const { hash } = simulate(subject, { seed, deepHash: true })
@@ -179,7 +179,7 @@ describe('bank transfers', () => {
     }
   })
 
-  it('lose money when a prepared participant aborts alone (T3)', { tags: 'long' }, () => {
+  it('lose money when a prepared participant aborts alone (T3)', { tags: 'slow' }, () => {
     const subject = createBankScenario('aborts-when-uncertain')
     const found = new Set<string>()
     for (let seed = 1; seed <= 20; seed++)

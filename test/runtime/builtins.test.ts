@@ -12,7 +12,7 @@ const files = readdirSync('test/runtime', { recursive: true, encoding: 'utf8' })
 
 it.each(files)(
   '%s prints the same in the simulator as in Node, run after run',
-  { tags: 'long' },
+  { tags: 'slow' },
   (file) => {
     const path = resolve('test/runtime', file)
     const [args, env, stdin] = [['--port=7'], { GIVEN: 'yes', TZ: 'UTC' }, 'one\r\n\ntwo é']

@@ -146,7 +146,7 @@ it.each([
 
 describe('explain', () => {
   it('shows the write that a crash lost, and the read that failed after the restart', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     const n1 = inlineProgram(
       `JSON.parse(fs.readFileSync('a', 'utf8')); setTimeout(() => fs.writeFileSync('a', '[1]'), 5)`,

@@ -66,7 +66,7 @@ describe('a crash leaves', () => {
     ])
   })
 
-  it('an empty file where one was renamed before it was synced', { tags: 'long' }, () => {
+  it('an empty file where one was renamed before it was synced', { tags: 'slow' }, () => {
     const replace = (flush: boolean) =>
       `fs.writeFileSync('b', 'new', { flush: ${flush} }); fs.renameSync('b', 'a');`
     expect(possibleContents(replace(false))).toEqual(['', 'new', 'old'])
@@ -92,7 +92,7 @@ describe('a crash leaves', () => {
     ])
   })
 
-  it('the effects of disk faults', { tags: 'long' }, () => {
+  it('the effects of disk faults', { tags: 'slow' }, () => {
     expect(
       possibleContents(`fs.appendFileSync('a', '12')`, [diskFault('n1', 'torn-write')]),
     ).toEqual(['old', 'old1', 'old12'])

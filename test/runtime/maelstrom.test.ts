@@ -7,7 +7,7 @@ import { createScenario, solutions } from './solutions.ts'
 const seeds = [1, 2, 3]
 
 describe.each(solutions)('the workload $workload', (solution) => {
-  it('passes with a correct program', { tags: 'long' }, () => {
+  it('passes with a correct program', { tags: 'slow' }, () => {
     for (const seed of [1, 2]) {
       const { violations, properties } = simulate(createScenario(solution), { seed })
       expect(violations).toEqual([])
@@ -17,7 +17,7 @@ describe.each(solutions)('the workload $workload', (solution) => {
     }
   })
 
-  it.each(solution.bugs)('catches %j', { tags: 'long' }, (bug) => {
+  it.each(solution.bugs)('catches %j', { tags: 'slow' }, (bug) => {
     const isCaught = (seed: number) =>
       simulate(createScenario(solution, bug), { seed }).violations[0]?.property ===
       solution.property
@@ -25,7 +25,7 @@ describe.each(solutions)('the workload $workload', (solution) => {
   })
 })
 
-it('a lost broadcast shrinks to one operation and one fault', { tags: 'long' }, () => {
+it('a lost broadcast shrinks to one operation and one fault', { tags: 'slow' }, () => {
   const solution = solutions.find(({ workload }) => workload === 'broadcast')!
   const world = createScenario(solution, solution.bugs[0], 4)
   const failed = seeds
@@ -143,7 +143,7 @@ describe('a log', () => {
     expect(listViolations(createLog(kept))).toEqual([expect.stringMatching(/^intact logs: unseen/)])
   })
 
-  it('that returns one log at a time is polled to its end', { tags: 'long' }, () => {
+  it('that returns one log at a time is polled to its end', { tags: 'slow' }, () => {
     const world = createSingleNode(
       { workload: 'kafka', clientsPerNode: 4 },
       `body.type === 'send' ? { offset: (state[body.key] ??= []).push([state[body.key].length, body.msg]) - 1 }

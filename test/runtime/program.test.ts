@@ -95,7 +95,7 @@ describe('a Node.js program', () => {
     ).toEqual(['old'])
   })
 
-  it('imports by the paths of its tsconfig.json', { tags: 'long' }, () => {
+  it('imports by the paths of its tsconfig.json', { tags: 'slow' }, () => {
     const file = writeTempFile(`import '@/other'`, 'main.ts')
     writeFileSync(resolve(file, '../other.ts'), `console.log('found')`)
     writeFileSync(
@@ -105,7 +105,7 @@ describe('a Node.js program', () => {
     expect(runAndGetOutput(singleNodeScenario(program(file)))).toEqual(['found'])
   })
 
-  it('is TypeScript, and its stacks have its lines', { tags: 'long' }, () => {
+  it('is TypeScript, and its stacks have its lines', { tags: 'slow' }, () => {
     const file = writeTempFile(
       `enum Role { Leader }\ninterface A {\n}\nawait 0\nthrow new Error(Role[0] as string)`,
       'typed.ts',
@@ -185,7 +185,7 @@ describe('the tools of the simulator', () => {
       },
     )
 
-  it('rewind and replay a program', { tags: 'long' }, () => {
+  it('rewind and replay a program', { tags: 'slow' }, () => {
     const world = singleNodeScenario(counting(), { until: seconds(2) })
     expect(rewind(simulate(world, { seed: 1, record: true }).trace!, ms(1_800))).toEqual({
       n1: { count: 1_800 },

@@ -58,7 +58,7 @@ describe('a program sees nothing of this machine', () => {
     ).toMatch(/^Error: a, {4}at inner \(\/app\/main.js:2:\d+\), {4}at \/app\/main.js:3:\d+$/)
   })
 
-  it('in its time zone and its locale', { tags: 'long' }, () => {
+  it('in its time zone and its locale', { tags: 'slow' }, () => {
     const seen = `[structuredClone([new Date(0)])[0].getHours(), new Function('return new Date(0).getHours()')(),
       'ä'.localeCompare('z'), (1.5).toLocaleString(), Intl.NumberFormat().format(1.5)].join(' ')`
     const file = writeTempFile(`require('lightcone/probe').invoke(${seen})`)

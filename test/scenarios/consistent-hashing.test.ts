@@ -39,7 +39,7 @@ function runSeeds(scenario: Scenario, seeds: number) {
 const files = readdirSync(folder).filter((name) => name.endsWith('.ts'))
 
 describe.each(files)('%s', (file) => {
-  it('holds, violates and reaches what it declares', { tags: 'long' }, async () => {
+  it('holds, violates and reaches what it declares', { tags: 'slow' }, async () => {
     const scenario = await load(file)
     const { undeclared, shown, reached } = runSeeds(scenario, 10)
     expect(undeclared).toEqual([])
@@ -50,7 +50,7 @@ describe.each(files)('%s', (file) => {
 
 describe.each(Object.entries(consistentHashingBugs))('bugs/%s', (bug, { violates }) => {
   it(`is caught by the property '${violates}' within 10 seeds, and by no other`, {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const scenario = await load(`bugs/${bug}.ts`)
     expect(scenario.violates.map(({ name }) => name)).toEqual([violates])

@@ -9,7 +9,7 @@ const names = [
   'who-hears-nothing-doubts-itself',
 ]
 
-test.each(names)('failure-detection/%s', { tags: 'long' }, async (name) => {
+test.each(names)('failure-detection/%s', { tags: 'slow' }, async (name) => {
   const { default: scenario }: { default: Scenario } = await import(
     `../../scenarios/failure-detection/${name}.ts`
   )

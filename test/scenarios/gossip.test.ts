@@ -2,7 +2,7 @@ import { type Scenario, simulate } from 'lightcone'
 import { expect, it } from 'vitest'
 import told from '../../scenarios/gossip/a-rumour-dies-out.ts'
 
-it('a rumour dies out in every run, and is never made up', { tags: 'long' }, () => {
+it('a rumour dies out in every run, and is never made up', { tags: 'slow' }, () => {
   const runs = Array.from({ length: 50 }, (_, seed) =>
     simulate(told as Scenario, { seed: seed + 1 }),
   )

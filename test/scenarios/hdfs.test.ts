@@ -20,6 +20,6 @@ test.for([
   ['a lease recovery is interrupted', 205],
   ['another client takes the lease', 674],
   ['the first DataNode crashes while a pipeline is rebuilt', 1_309],
-] as const)('the swarm test tolerates a refusal if %s', { tags: 'long' }, ([, seed]) => {
+] as const)('the swarm test tolerates a refusal if %s', { tags: 'slow' }, ([, seed]) => {
   expect(simulate(swarm, { seed }).violations).toEqual([])
 })

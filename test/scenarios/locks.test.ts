@@ -4,7 +4,7 @@ import { formatGuaranteeTable } from '../../bench/locks/promises.ts'
 import type { Scenario } from '../../src/index.ts'
 import { cases } from '../cases.ts'
 
-it('the table of lock services matches the simulation results', { tags: 'long' }, async () => {
+it('the table of lock services matches the simulation results', { tags: 'slow' }, async () => {
   const scenarios: Scenario[] = []
   for (const file of readdirSync('scenarios/locks').sort()) {
     if (file === 'lock-services.ts') continue

@@ -30,7 +30,7 @@ const seedCounts: readonly (readonly [Scenario, number])[] = [
 
 test.each(seedCounts.map(([scenario, seeds]) => [scenario.title, scenario, seeds] as const))(
   '%s',
-  { tags: 'long' },
+  { tags: 'slow' },
   (_title, scenario, seeds) => {
     const reached = new Set<string>()
     const isEnough = (seed: number) =>
@@ -61,7 +61,7 @@ test(inStep.title, () => {
 
 test.each([consensus, log].map((scenario) => [scenario.title, scenario] as const))(
   'plain, immutable and recorded: %s',
-  { tags: 'long' },
+  { tags: 'slow' },
   (_title, scenario) => {
     for (let seed = 1; seed <= cases(3); seed++) {
       const { hash } = simulate(scenario, { seed, deepHash: true })

@@ -63,7 +63,7 @@ describe('queues match the Erlang C formula', () => {
     [2, 1, 0.333_333, 1.333_333],
     [3, 2, 0.444_444, 1.444_444],
     [4, 3.2, 0.596_4, 1.746],
-  ])('%i clerks with a load of %f', { tags: 'long' }, (clerks, load, delayed, timeInSystem) => {
+  ])('%i clerks with a load of %f', { tags: 'slow' }, (clerks, load, delayed, timeInSystem) => {
     const subject = scenario({
       title: 'An office',
       nodes: { office: office({ clerks, load }) },
@@ -84,7 +84,7 @@ it.each([
   [0.7, 40, 1.614_45],
 ])(
   'two choices at a load of %f match the mean-field equations',
-  { tags: 'long' },
+  { tags: 'slow' },
   (load, servers, timeInSystem) => {
     const subject = withParameters(twoChoices, { load, servers })
     expect(

@@ -33,7 +33,7 @@ const scenarios: Readonly<Record<keyof typeof quorumBugs, readonly [Scenario, Sc
 
 it.each(Object.entries(scenarios))(
   '%s lets two values be chosen',
-  { tags: 'long' },
+  { tags: 'slow' },
   (name, [scenario, small]) => {
     const { violates } = quorumBugs[name as keyof typeof quorumBugs]
     const found = seeds.flatMap((seed) => simulate(scenario, { seed }).violations)

@@ -15,7 +15,7 @@ test.each(
   [leaderCrashes, stale, split, lagging, grows, transferred, reads, leases, preVote].map(
     (it) => [it.title, it] as const,
   ),
-)('%s', { tags: 'long' }, (_title, scenario) => {
+)('%s', { tags: 'slow' }, (_title, scenario) => {
   const reached = new Set<string>()
   const isEnough = (seed: number) => seed > cases(20) && reached.size === scenario.reaches.length
   for (let seed = 1; seed <= 20 && !isEnough(seed); seed++) {

@@ -75,7 +75,7 @@ describe('a clone', () => {
   })
 
   it('that shares with an earlier one is identical to the original, and leaves the earlier intact', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     fc.assert(
       fc.property(anyValue, anyValue, anyValue, (common, first, second) => {

@@ -234,7 +234,7 @@ it.each<[string, SystemCluster<object>, Record<string, NodeSpec>]>([
   expect(listViolations({ alice: unrelated(), bob: unrelated() })).toEqual([])
 })
 
-it('the systems keep their properties in one scenario', { tags: 'long' }, () => {
+it('the systems keep their properties in one scenario', { tags: 'slow' }, () => {
   const renamed: Record<string, SystemCluster<object>> = {
     cassandraCluster: cassandraCluster({ prefix: 'cassandra' }),
     chubbyCluster: chubbyCluster({ prefix: 'chubby', servers: 3 }),

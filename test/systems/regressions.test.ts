@@ -10,7 +10,7 @@ const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(
   file.endsWith('.ts'),
 )
 
-it.for(files)('%s', { tags: 'long' }, async (file) => {
+it.for(files)('%s', { tags: 'slow' }, async (file) => {
   const scenario: Scenario = (await import(/* @vite-ignore */ new URL(file, folder).href)).default
   for (let seed = 1; seed <= cases(3, 1); seed++)
     expect(simulate(scenario, { seed }).violations).toEqual([])

@@ -20,7 +20,7 @@ const modules =
     /\s+/,
   )
 
-it('only timers for a time of day follow the wall clock', { tags: 'long' }, async () => {
+it('only timers for a time of day follow the wall clock', { tags: 'slow' }, async () => {
   const found = new Set<string>()
   for (const name of modules) {
     const exports = await import(/* @vite-ignore */ `../../src/entries/${name}.ts`)

@@ -21,7 +21,7 @@ const code = (number: number) => (text: string) => `\x1b[${number}m${text}\x1b[0
 const palette = { violated: code(31), heading: code(1), faint: code(2) }
 
 it('colours highlight headings, times and violations without changing the text', {
-  tags: 'long',
+  tags: 'slow',
 }, async () => {
   const coloured = explainFailure(failing).text(palette)
   await expect(withoutTokens(coloured)).toMatchFileSnapshot('lock-in-colours.txt')
@@ -51,7 +51,7 @@ it('a long script is truncated to fit a screen, and a long trace keeps its last 
 })
 
 it('a scenario without a file of its own needs one for the command line, and says so', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   const text = explainFailure({ ...failing, file: null }).text()
   expect(withoutTokens(text)).toContain(
@@ -60,7 +60,7 @@ it('a scenario without a file of its own needs one for the command line, and say
 })
 
 it('an undeclared property must be added for the command line, and is passed directly in a test', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   const text = explainFailure({ ...failing, isDeclared: false }).text()
   expect(text).toContain(

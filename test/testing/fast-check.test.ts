@@ -27,7 +27,7 @@ test.prop({ plan: plans(persistentLock), seed: seeds() })('whatever the plan', (
 })
 
 it('plain fc.assert ends in the script of the smallest plan, and its cause is the explanation', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   const faults = faultSchedules(['server', 'c1', 'c2'], { until: lock.until, victims: ['server'] })
   const property = fc.property(plans(lock, { faults }), (plan) => {
@@ -171,7 +171,7 @@ const laws: Record<Exclude<keyof typeof exported, 'check'>, () => void> = {
 }
 
 describe("fast-check's contract holds for", () => {
-  it.each(Object.entries(laws))('%s', { tags: 'long' }, (_name, expectLaws) => expectLaws())
+  it.each(Object.entries(laws))('%s', { tags: 'slow' }, (_name, expectLaws) => expectLaws())
 })
 
 it('faultSchedules shrinks an example that meets its constraints', () => {

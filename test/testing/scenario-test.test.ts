@@ -103,7 +103,7 @@ it('inline (a+b)', () =>
     expect(boots).toBe(1)
   }))`
 
-describe('the front ends', { tags: 'long' }, () => {
+describe('the front ends', { tags: 'slow' }, () => {
   let command: BuiltCommand
   /** What vitest printed for each failed test. */
   let failures: string[]

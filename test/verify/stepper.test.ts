@@ -6,7 +6,7 @@ import { cases } from '../cases.ts'
 import { createScenario, randomProtocol, tableNode } from './random-protocol.ts'
 
 describe('the stepper', () => {
-  it('reaches only states that a search visits, and can undo its steps', { tags: 'long' }, () => {
+  it('reaches only states that a search visits, and can undo its steps', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(randomProtocol, fc.array(fc.nat(20), { maxLength: 12 }), (protocol, picks) => {
         const walked = createScenario(protocol)

@@ -131,7 +131,7 @@ describe('verify', () => {
     expect(lost.violations[0]!.steps.some(({ type }) => type === 'drop')).toBe(true)
   })
 
-  it('replays every counterexample it finds, in every kind of network', { tags: 'long' }, () => {
+  it('replays every counterexample it finds, in every kind of network', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(3), (protocol, sum) => {
         const modes = always(
@@ -148,7 +148,7 @@ describe('verify', () => {
     )
   })
 
-  it('visits every state that random simulations reach', { tags: 'long' }, () => {
+  it('visits every state that random simulations reach', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(1_000), (protocol, seed) => {
         const { bounds } = protocol
@@ -189,7 +189,7 @@ describe('verify', () => {
     )
   })
 
-  it('shrinks a counterexample to the timers of two proposers', { tags: 'long' }, () => {
+  it('shrinks a counterexample to the timers of two proposers', { tags: 'slow' }, () => {
     const bug = 'accepts-below-its-promise'
     const model = scenario({
       title: 'An acceptor accepts below its promise',
@@ -237,7 +237,7 @@ describe('verify', () => {
   })
 
   it('counts node states and caches towards its memory bound, and stops with a partial result', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     // A global state is only the id of this node's state.
     const logger = defineNode<{ log: string[] }, { type: 'none' }, Record<never, never>, 'a' | 'b'>(

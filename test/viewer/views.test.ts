@@ -97,7 +97,7 @@ test.each<[view: string, Scenario, at: number, shown: string[]]>([
   ],
 ])(
   "the %s view shows the protocol's state",
-  { tags: 'long' },
+  { tags: 'slow' },
   async (view, scenario, at, shown) => {
     const text = await renderViewAsText(view, scenario, at)
     for (const part of shown) expect(text).toContain(part)

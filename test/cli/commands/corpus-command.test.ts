@@ -58,7 +58,7 @@ const files = () =>
 
 describe('the corpus', () => {
   it('saves, shrinks and replays a failure, keeps it after the fix, and prunes it once obsolete', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const first = await command.run(['run', 'lock.ts', '--seeds', '5'])
     expect(first.code).toBe(1)
@@ -107,7 +107,7 @@ describe('the corpus', () => {
     expect(files()).toHaveLength(0)
   })
 
-  it('keeps a saved failure whose plan now throws another error', { tags: 'long' }, async () => {
+  it('keeps a saved failure whose plan now throws another error', { tags: 'slow' }, async () => {
     const write = (error: string) =>
       command.write(
         'throws.ts',
@@ -142,7 +142,7 @@ describe('the corpus', () => {
     expect(existsSync(join(command.folder, 'odd/newer.json'))).toBe(true)
   })
 
-  it('is neither read nor written with --no-corpus', { tags: 'long' }, async () => {
+  it('is neither read nor written with --no-corpus', { tags: 'slow' }, async () => {
     command.write('lock.ts', lock(false))
     const { out } = await command.run(['run', 'lock.ts', '--seeds', '3', '--no-corpus'])
     expect(out).not.toContain('Saved')
@@ -151,7 +151,7 @@ describe('the corpus', () => {
   })
 
   it('reports a saved failure that hangs and continues with the next', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const loops = lock(false).replace(
       'state.holder ??= ctx.from',

@@ -4,7 +4,7 @@ import { findBrowserCommand } from '../../../src/cli/pages/browser.ts'
 import { BuiltCommand } from '../built-command.ts'
 
 it('lightcone demo finds a stale read and explains it on one screen', {
-  tags: 'long',
+  tags: 'slow',
 }, async () => {
   const command = new BuiltCommand()
   const { code, out } = await command.run(['demo'])

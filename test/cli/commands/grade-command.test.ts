@@ -12,7 +12,7 @@ const course = ['--course', 'course']
 const volatile = solution.replace("persistent: ['count'],", '')
 const read = (path: string) => command.read(path).toString()
 
-describe('a course with a lab', { tags: 'long' }, () => {
+describe('a course with a lab', { tags: 'slow' }, () => {
   it('gives every student a row, whatever the others hand in', async () => {
     command.write('class/=ann/small/count.ts', `\uFEFF${solution.replaceAll('\n', '\r\n')}`)
     command.write('class/=ann/labs/counter/index.ts', "export * from './lib/server.js'")

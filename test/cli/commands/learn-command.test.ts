@@ -53,7 +53,7 @@ const course = ['--course', 'lamps']
 const starterCode = 'export const isLit = () => {\n  return false\n}\n'
 
 describe('lightcone learn', () => {
-  it('grades an exercise and moves on once it passes', { tags: 'long' }, async () => {
+  it('grades an exercise and moves on once it passes', { tags: 'slow' }, async () => {
     const first = await command.run(['learn', ...course, '--folder', 'mine'])
     expect(first).toMatchObject({
       code: 1,
@@ -71,7 +71,7 @@ describe('lightcone learn', () => {
     expect(out).toMatch(/1 of 2 done[\s\S]*✓ light\/one[\s\S]*→ {3}light\/two/)
   })
 
-  it('accepts a course folder that is a symlink', { tags: 'long' }, async () => {
+  it('accepts a course folder that is a symlink', { tags: 'slow' }, async () => {
     command.write('real/course.md', '# Lamps\n\n## Light\n\n- [One](light/one)\n')
     command.write('real/light/checker.ts', checkerSource)
     command.write('real/light/one/judge.ts', "export { default } from '../checker.ts'\n")
@@ -84,7 +84,7 @@ describe('lightcone learn', () => {
     expect(await command.run([...linked, '--site', 'linked-site'])).toMatchObject({ code: 0 })
   })
 
-  it('reports type errors first if TypeScript is installed', { tags: 'long' }, async () => {
+  it('reports type errors first if TypeScript is installed', { tags: 'slow' }, async () => {
     command.write('typed/package.json', '{ "type": "module" }')
     for (const name of ['typescript', '@typescript'])
       command.link(`typed/node_modules/${name}`, `node_modules/${name}`)
@@ -95,7 +95,7 @@ describe('lightcone learn', () => {
     expect(out).toMatch(/Type errors:\n {2}line 2: Conversion of type/)
   })
 
-  it('grades again on save and responds to key presses', { tags: 'long' }, async () => {
+  it('grades again on save and responds to key presses', { tags: 'slow' }, async () => {
     const typed = new Set<string>()
     const { code, screen } = await inTerminal(
       command,
@@ -132,7 +132,7 @@ describe('lightcone learn', () => {
 })
 
 describe('lightcone grade', () => {
-  it('grades a class, including malicious and broken answers', { tags: 'long' }, async () => {
+  it('grades a class, including malicious and broken answers', { tags: 'slow' }, async () => {
     const answers = {
       ann: starterCode.replace('false', 'true'),
       ben: `${starterCode}// mine`,

@@ -31,7 +31,7 @@ it.each([
   ['measuring', 2, 3, '"measures"', [0, 0, 0]],
 ])(
   'reports and saves the same as one machine: %s, %i seeds, %i shards',
-  { tags: 'long' },
+  { tags: 'slow' },
   async (name, seeds, shards, shown, codes) => {
     const run = `run ${name} --seeds ${seeds} --jobs 1 --json`
     for (let shard = 1; shard <= shards; shard++) {
@@ -130,7 +130,7 @@ describe('shard result files', () => {
   })
 })
 
-it('a run on one machine loads none of the distributed code', { tags: 'long' }, async () => {
+it('a run on one machine loads none of the distributed code', { tags: 'slow' }, async () => {
   await command.run(['run', 'small', '--seeds', '2'], { coverage: 'coverage' })
   const loaded = command.loadedSources('coverage')
   expect(loaded).toContain('runner/campaign/parallel-campaign.ts')

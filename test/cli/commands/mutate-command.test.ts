@@ -107,7 +107,7 @@ afterAll(() => command.remove())
 const quick = ['--seeds', '3', '--jobs', '1', '--stall', '500ms']
 
 describe('lightcone mutate', () => {
-  it('lists the surviving mutants of an imported protocol by line', { tags: 'long' }, async () => {
+  it('lists the surviving mutants of an imported protocol by line', { tags: 'slow' }, async () => {
     const { code, out } = await command.run(['mutate', 'counting/two-count.ts', ...quick])
     expect(out).toMatchInlineSnapshot(`
       "Survived (the trace changed, but no property failed):
@@ -132,7 +132,7 @@ describe('lightcone mutate', () => {
   })
 
   it('gives the same results on any number of threads, and reports what killed each mutant', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const args = ['mutate', 'counting/two-count.ts', ...quick, '--json']
     const [one, two] = [await command.run(args), await command.run([...args, '--jobs', '2'])]
@@ -167,7 +167,7 @@ describe('lightcone mutate', () => {
       'scenario({ size: 0 }, () => ({ ...create(), swarm: { size: [1, 2] } }))',
       100_000,
     ],
-  ])('kills a flood of events at %s', { tags: 'long' }, async (_name, ticks, scenario, limit) => {
+  ])('kills a flood of events at %s', { tags: 'slow' }, async (_name, ticks, scenario, limit) => {
     const source = tickingProtocol.replace('TICKS', `${ticks}`).replace('SCENARIO', scenario)
     command.write('ticking/ticker.ts', source)
     const { out } = await command.run(['mutate', 'ticking/ticker.ts', ...quick, '--json'])
@@ -176,13 +176,13 @@ describe('lightcone mutate', () => {
     expect(out).toMatch(/"changed":"\+\+state.ticks <= \d+","fate":"(?!killed)/)
   })
 
-  it('mutates code whose result is cached at module level', { tags: 'long' }, async () => {
+  it('mutates code whose result is cached at module level', { tags: 'slow' }, async () => {
     command.write('keeping/square.ts', cachingProtocol)
     const { out } = await command.run(['mutate', 'keeping/square.ts', ...quick, '--json'])
     expect(out).toMatch(/"original":"value \* value","changed":"value \/ value","fate":"killed"/)
   })
 
-  it('mutates a placement in its suite, but not the checks', { tags: 'long' }, async () => {
+  it('mutates a placement in its suite, but not the checks', { tags: 'slow' }, async () => {
     command.write('placing/modulo.ts', placement)
     const args = ['mutate', 'placing/modulo.ts', '--seeds', '1', '--jobs', '1', '--json']
     const lines = (await command.run(args)).out.trim().split('\n')
@@ -193,14 +193,14 @@ describe('lightcone mutate', () => {
     expect(mutants.filter(({ place }) => !place.startsWith('placing/'))).toEqual([])
   })
 
-  it('also adds guided runs if the scenario has random faults', { tags: 'long' }, async () => {
+  it('also adds guided runs if the scenario has random faults', { tags: 'slow' }, async () => {
     command.write('counting/under-chaos.ts', counting(100, 'chaos()'))
     const { code, out } = await command.run(['mutate', 'counting/under-chaos.ts', ...quick])
     expect(out).toMatch(/of 10 mutants killed/)
     expect(code).toBe(0)
   })
 
-  it('runs only the selected files, lines or sample', { tags: 'long' }, async () => {
+  it('runs only the selected files, lines or sample', { tags: 'slow' }, async () => {
     const mutate = async (...extraArgs: string[]) => {
       const { out } = await command.run(['mutate', 'counting/two-count.ts', ...quick, ...extraArgs])
       return out.trim().split('\n').at(-1)
@@ -216,7 +216,7 @@ describe('lightcone mutate', () => {
       /^Expected --only to name files or lines .* such as counting\/counter.ts:\d+, got 'unter.ts'/,
     ],
     [['--sample', '0'], /^Expected --sample to be a number of mutants, 1 or more, got '0'/],
-  ])('exits 64 for %j', { tags: 'long' }, async (extraArgs, message) => {
+  ])('exits 64 for %j', { tags: 'slow' }, async (extraArgs, message) => {
     const { code, err } = await command.run([
       'mutate',
       'counting/two-count.ts',
@@ -227,13 +227,13 @@ describe('lightcone mutate', () => {
     expect(code).toBe(64)
   })
 
-  it('exits with 1 if the baseline violates a property', { tags: 'long' }, async () => {
+  it('exits with 1 if the baseline violates a property', { tags: 'slow' }, async () => {
     const { code, err } = await command.run(['mutate', 'counting/broken.ts', ...quick])
     expect(err).toMatch(/fails without mutations, in seed 1 \(each is told once\)/)
     expect(code).toBe(1)
   })
 
-  it('mutates only the built-in system whose entry point is named', { tags: 'long' }, async () => {
+  it('mutates only the built-in system whose entry point is named', { tags: 'slow' }, async () => {
     const scenario = resolve('scenarios/lease-lock/swarm-test.ts')
     const { out } = await command.run([
       ...['mutate', 'lightcone/lease-lock', scenario],
@@ -243,7 +243,7 @@ describe('lightcone mutate', () => {
     expect(out.match(/systems\/lease-lock\//g)).toHaveLength(3)
   })
 
-  it('mutates the client library of a built-in system', { tags: 'long' }, async () => {
+  it('mutates the client library of a built-in system', { tags: 'slow' }, async () => {
     const { out } = await command.run([
       ...['mutate', 'lightcone/caching', resolve('scenarios/caching/swarm-test.ts')],
       ...['--seeds', '1', '--only', 'web-server.ts', '--sample', '8', '--jobs', '1', '--json'],

@@ -12,7 +12,7 @@ describe('lightcone new', () => {
 
   afterEach(() => project.remove())
 
-  it('creates a protocol whose bug the printed commands find', { tags: 'long' }, async () => {
+  it('creates a protocol whose bug the printed commands find', { tags: 'slow' }, async () => {
     const { code, out } = await project.run(['new', 'two-leaders'])
     expect(code).toBe(0)
     const commands = [...out.matchAll(/^ {2}npx lightcone (.*)$/gm)].map(([, words]) =>

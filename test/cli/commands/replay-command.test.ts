@@ -218,7 +218,7 @@ describe('lightcone replay --expect-pass', () => {
     expect(codes).toEqual([0, 1, 1, 0, 1])
   })
 
-  it('exits with 125 if the result cannot be determined', { tags: 'long' }, async () => {
+  it('exits with 125 if the result cannot be determined', { tags: 'slow' }, async () => {
     command.write('broken.ts', 'export default scenario({ title: \n')
     command.write(
       'lost.ts',
@@ -249,7 +249,7 @@ describe('lightcone replay --expect-pass', () => {
   })
 
   it('lets git find the commit that broke it, past one that does not load', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const git = (...args: string[]) =>
       execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@b', ...args], {
@@ -281,14 +281,14 @@ describe('lightcone replay --expect-pass', () => {
 })
 
 describe('lightcone explain', () => {
-  it('explains the failure in a token', { tags: 'long' }, async () => {
+  it('explains the failure in a token', { tags: 'slow' }, async () => {
     const { code, out } = await command.run(['explain', token])
     expect(code).toBe(1)
     expect(out).toContain('! fault#1: at 20 ms crash n2 for 1 ms\n')
     expect(out).toContain(token)
   })
 
-  it('reports a failure that no longer occurs', { tags: 'long' }, async () => {
+  it('reports a failure that no longer occurs', { tags: 'slow' }, async () => {
     command.write('mended.ts', createScenarioSource(10, 'count'))
     const { code, out } = await command.run(['explain', token, 'mended.ts'])
     expect([code, out]).toEqual([

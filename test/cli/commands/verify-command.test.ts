@@ -68,7 +68,7 @@ afterAll(() => command.remove())
 
 describe('lightcone verify', () => {
   it('checks the scenarios that have bounds, and exits 0 if all pass', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const { code, out } = await command.run(['verify'])
     expect(out).toMatch(/✓ counters\/get-high {2}expected failure: 'below 2'/)
@@ -83,7 +83,7 @@ describe('lightcone verify', () => {
   })
 
   it('exits 1 with a violation that it explains, and a token that replays it', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const { code, out } = await command.run(['verify', 'odd/broken.ts'])
     expect(code).toBe(1)
@@ -97,7 +97,7 @@ describe('lightcone verify', () => {
   })
 
   it('exits 2 and names the exhausted bound instead of reporting verified', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     for (const [option, value, name] of [
       ['--depth', '4', 'depth'],
@@ -158,7 +158,7 @@ describe('lightcone verify', () => {
   })
 
   it('uses the given search order, and reports random walks as undecided', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     for (const order of ['depth', 'deepening']) {
       const { code, out } = await command.run(['verify', 'counters/stay-low', '--order', order])
@@ -189,7 +189,7 @@ describe('lightcone verify', () => {
     expect(broken.code).toBe(2)
   })
 
-  it('reports a partial result on Ctrl-C and exits 130', { tags: 'long' }, async () => {
+  it('reports a partial result on Ctrl-C and exits 130', { tags: 'slow' }, async () => {
     const { code, out, err } = await command.run(['verify', 'odd/telling.ts'], {
       onStderr: (kill) => setTimeout(() => kill('SIGINT'), 500),
     })
@@ -198,7 +198,7 @@ describe('lightcone verify', () => {
     expect(code).toBe(130)
   })
 
-  it('gives the same result for a large search on several threads', { tags: 'long' }, async () => {
+  it('gives the same result for a large search on several threads', { tags: 'slow' }, async () => {
     const results: unknown[] = []
     for (const jobs of ['1', '3']) {
       const { out } = await command.run(['verify', 'odd/large.ts', ...quick, '--jobs', jobs])
@@ -210,7 +210,7 @@ describe('lightcone verify', () => {
   })
 
   it('resumes from a checkpoint on any number of threads with the same result', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const uninterrupted = await command.run(['verify', 'odd/large.ts', ...quick, '--jobs', '1'])
     const partialArgs = [
@@ -253,7 +253,7 @@ describe('lightcone verify', () => {
   })
 
   it('keeps the previous checkpoint and reports the error if the disk is full', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const partialArgs = [
       'verify',
@@ -290,7 +290,7 @@ describe('lightcone verify', () => {
   })
 
   it('checkpoints on Ctrl-C, and refuses to resume if the code has changed', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const stopped = await command.run(
       ['verify', 'odd/telling.ts', '--checkpoint', 'endless.kept'],
@@ -309,7 +309,7 @@ describe('lightcone verify', () => {
     expect(other.code).toBe(64)
   })
 
-  it('names the node whose handler hangs in a shard worker', { tags: 'long' }, async () => {
+  it('names the node whose handler hangs in a shard worker', { tags: 'slow' }, async () => {
     const { code, err } = await command.run([
       'verify',
       'odd/loops-late.ts',
@@ -322,7 +322,7 @@ describe('lightcone verify', () => {
     expect(code).toBe(64)
   })
 
-  it('names the node whose handler does not return', { tags: 'long' }, async () => {
+  it('names the node whose handler does not return', { tags: 'slow' }, async () => {
     const { code, err } = await command.run(['verify', 'odd/loops.ts', '--stall', '1s'])
     expect(err).toMatch(/Expected the run to finish, but n[12] has been busy/)
     expect(code).toBe(64)

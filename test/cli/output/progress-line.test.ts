@@ -25,7 +25,7 @@ function getProgressLines(screen: string): string[] {
 describe('in a terminal, a long run', () => {
   const many = ['run', 'ball.ts', '--seeds', '100000000', '--no-corpus']
 
-  it('shows progress on one line, and prints the report on Ctrl-C', { tags: 'long' }, async () => {
+  it('shows progress on one line, and prints the report on Ctrl-C', { tags: 'slow' }, async () => {
     let isStopped = false
     const { code, screen } = await inTerminal(command, many, {
       onScreen: (screenSoFar, type) => {
@@ -50,7 +50,7 @@ describe('in a terminal, a long run', () => {
     expect(report).toMatch(/Stopped: \d+ of 100000000 runs were done\./)
   })
 
-  it('truncates the progress line to the terminal width', { tags: 'long' }, async () => {
+  it('truncates the progress line to the terminal width', { tags: 'slow' }, async () => {
     let isStopped = false
     const { screen } = await inTerminal(command, many, {
       columns: 30,
@@ -66,7 +66,7 @@ describe('in a terminal, a long run', () => {
     }
   })
 
-  it('prints no progress line if standard error is not a terminal', { tags: 'long' }, async () => {
+  it('prints no progress line if standard error is not a terminal', { tags: 'slow' }, async () => {
     const { err } = await command.run(['run', 'ball.ts', '--seeds', '300', '--no-corpus'])
     expect(err).toBe('')
   })

@@ -44,7 +44,7 @@ describe('--report', () => {
     expect(err).toBe("Expected --report to name an HTML file, such as run.html, got 'run.txt'.\n")
   })
 
-  it('says that a file cannot be written', { tags: 'long' }, async () => {
+  it('says that a file cannot be written', { tags: 'slow' }, async () => {
     const { code, err } = await command.run([
       'replay',
       'clock',
@@ -59,7 +59,7 @@ describe('--report', () => {
     )
   })
 
-  it('run shows the first failing seed, shrunk and explained', { tags: 'long' }, async () => {
+  it('run shows the first failing seed, shrunk and explained', { tags: 'slow' }, async () => {
     const { out } = await command.run([
       'run',
       '--seeds',
@@ -82,7 +82,7 @@ describe('--report', () => {
     })
   })
 
-  it('has no explanation for a passing run', { tags: 'long' }, async () => {
+  it('has no explanation for a passing run', { tags: 'slow' }, async () => {
     const { out } = await command.run(['run', '--seeds', '30', '--json', '--no-corpus'])
     const failed = new Set(
       out.split('\n').flatMap((line) => (line.includes('"failure"') ? JSON.parse(line).seed : [])),

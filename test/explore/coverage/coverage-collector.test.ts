@@ -43,7 +43,7 @@ describe('the abstract states of a run', () => {
     expect(reached).toEqual(['leaderless', 'led', ...Object.keys(notes)].map(hashText))
   })
 
-  it('are bounded, so that later seeds find fewer new ones', { tags: 'long' }, () => {
+  it('are bounded, so that later seeds find fewer new ones', { tags: 'slow' }, () => {
     const known = new Set<number>()
     const fresh = Array.from({ length: 120 }, (_, seed) => {
       const before = known.size

@@ -56,7 +56,7 @@ describe('explain', () => {
     )
   })
 
-  it('marks no entry that it had no time to test', { tags: 'long' }, () => {
+  it('marks no entry that it had no time to test', { tags: 'slow' }, () => {
     let trials = 0
     const hurried = explain(forgetfulVoters, planOf(forgetfulVoters, 11), 'one leader a term', {
       stop: () => ++trials > 20,
@@ -139,7 +139,7 @@ describe('a causal trace', () => {
   })
 
   it('includes the write that was lost and the other lock holder, even though their requests are retried', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     const { story } = explain(testScenario, planOf(testScenario, 1), 'exclusion')
     const position = (pattern: RegExp) => story.findIndex((line) => pattern.test(line))
@@ -153,7 +153,7 @@ describe('a causal trace', () => {
   })
 })
 
-it('names the seed that it used instead of a longer failure', { tags: 'long' }, () => {
+it('names the seed that it used instead of a longer failure', { tags: 'slow' }, () => {
   const others = () => [failingAfter(5)]
   const text = explanationText(explain(countedBoots, failingAfter(8), fewBoots.name, { others }))
   expect(text).toContain(

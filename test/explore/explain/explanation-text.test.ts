@@ -399,7 +399,7 @@ describe('the analysis is bounded', () => {
     expect(text).toContain('The events were not minimized')
   })
 
-  it('a long run with a growing state is compared only near its end', { tags: 'long' }, () => {
+  it('a long run with a growing state is compared only near its end', { tags: 'slow' }, () => {
     const script: Script = Array.from({ length: 3_000 }, (_, id) => [0, 's', put(id)])
     const small = always('small', store, ([state]) => state!.puts < script.length)
     const { story, notes, text } = explainUnshrunk(createWorld(script, { holds: [small] }))
@@ -414,6 +414,6 @@ it.each([
   'paxos/bugs/forgets-its-promise',
   'two-phase-commit/bugs/aborts-when-uncertain',
   'caching/bugs/stores-without-a-token',
-])('the timeline of the planted bug %s is complete', { tags: 'long' }, (name) =>
+])('the timeline of the planted bug %s is complete', { tags: 'slow' }, (name) =>
   expectCompleteTimeline(`scenarios/${name}.ts`, 3_000),
 )

@@ -69,13 +69,13 @@ test('delivers a message of a dead incarnation, in a plan that replays', () => {
   })
 })
 
-test('delays no message longer than lateMessages does', { tags: 'long' }, () => {
+test('delays no message longer than lateMessages does', { tags: 'slow' }, () => {
   const faults = [restarts, lateMessages({ by: [ms(100), ms(300)] })]
   expect(search(build(faults, ({ delayMax }) => delayMax <= ms(100)))).not.toBeNull()
   expect(search(build(faults, ({ delayMax }) => delayMax <= ms(310)))).toBeNull()
 })
 
-test('duplicates no message unless the scenario does', { tags: 'long' }, () => {
+test('duplicates no message unless the scenario does', { tags: 'slow' }, () => {
   const withDuplicates = (duplicates) =>
     build(
       [restarts, lateMessages({ duplicates, by: [ms(1), seconds(9)] })],
@@ -85,7 +85,7 @@ test('duplicates no message unless the scenario does', { tags: 'long' }, () => {
   expect(search(withDuplicates(false))).toBeNull()
 })
 
-test('reorders no messages on a FIFO link', { tags: 'long' }, () => {
+test('reorders no messages on a FIFO link', { tags: 'slow' }, () => {
   const unordered = build([chaos()], ({ setback }) => setback === 0)
   expect(search(unordered)).not.toBeNull()
   expect(search({ ...unordered, network: { order: 'fifo' } })).toBeNull()
@@ -116,7 +116,7 @@ test('terminates even if every late message changes a role', () => {
 })
 
 test("duplicates no message on a link that overrides the network's duplication", {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   const base = build([restarts], ({ duplicates }) => duplicates === 0)
   const network = { duplication: 1, links: { 'w>registry': { duplication: 0 } } }
@@ -124,7 +124,7 @@ test("duplicates no message on a link that overrides the network's duplication",
   expect(search({ ...base, network })).toBeNull()
 })
 
-test('delivers nothing over a link that loses every message', { tags: 'long' }, () => {
+test('delivers nothing over a link that loses every message', { tags: 'slow' }, () => {
   const base = build([restarts, lateMessages()], ({ seen }) => seen.length === 0)
   expect(search({ ...base, network: { links: { 'w>registry': { loss: 1_000_000 } } } })).toBeNull()
 })

@@ -34,7 +34,7 @@ function record(faults: Scenario['faults'], count: number, options = {}) {
   })
 }
 
-it('ends all faults and delivers all late messages by healAt', { tags: 'long' }, () => {
+it('ends all faults and delivers all late messages by healAt', { tags: 'slow' }, () => {
   const runs = record([chaos()], 20)
   expect(runs.flatMap(({ plan }) => plan.pins ?? []).length).toBeGreaterThan(100)
   for (const { scenario, plan } of runs) {
@@ -50,7 +50,7 @@ it('ends all faults and delivers all late messages by healAt', { tags: 'long' },
 })
 
 it('lists its decisions in a plan that gives the same steps, also within a microsecond', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   const listSteps = ({ trace }) =>
     [...trace.events]

@@ -24,7 +24,7 @@ function findFirstFailure(search: GuidedSearch, runsMax: number) {
   throw new Error(`Expected one of ${runsMax} guided runs to find a violation, got none.`)
 }
 
-it('finds a bug that the first seeds miss, and returns an ordinary plan', { tags: 'long' }, () => {
+it('finds a bug that the first seeds miss, and returns an ordinary plan', { tags: 'slow' }, () => {
   const testScenario = plainRaft('compares-length-before-term')
   for (let seed = 1; seed <= 30; seed++)
     expect(simulate(testScenario, { seed }).violations).toEqual([])
@@ -37,7 +37,7 @@ it('finds a bug that the first seeds miss, and returns an ordinary plan', { tags
   expect(new GuidedSearch(testScenario).run(number).failingRun?.hash).toBe(failingRun.hash)
 })
 
-it('finds no violation in a correct system', { tags: 'long' }, () => {
+it('finds no violation in a correct system', { tags: 'slow' }, () => {
   const search = new GuidedSearch(plainRaft())
   for (let number = 1; number <= 40; number++) expect(search.run(number).failingRun).toBeNull()
 })

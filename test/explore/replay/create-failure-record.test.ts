@@ -8,7 +8,7 @@ import { forgetfulVoters } from '../shrink/forgetful-voters.ts'
 const names = { engine: '0.1.0', scenario: 'voters/forget' }
 
 describe('createFailureRecord', () => {
-  it('creates a record that replays identically after a JSON round trip', { tags: 'long' }, () => {
+  it('creates a record that replays identically after a JSON round trip', { tags: 'slow' }, () => {
     const record = createFailureRecord(
       forgetfulVoters,
       planOf(forgetfulVoters, 11),

@@ -49,7 +49,7 @@ const createScenario = (faults: readonly FaultSource[]) =>
   })
 
 it('keeps operations whose removal alone would violate the property, and shows the crash', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   const dies = createScenario([at(ms(12), crash('server'))])
   const { plan, story } = explain(dies, planOf(dies, 1), allServed.name)
@@ -177,7 +177,7 @@ describe('a shrunk plan passes once the bug is fixed', () => {
     expect(expectFixToPass(buggy, fixed).operations.client).toHaveLength(5)
   })
 
-  it('for a program that stops sending', { tags: 'long' }, () => {
+  it('for a program that stops sending', { tags: 'slow' }, () => {
     const listener = inlineProgram(
       `const timer = setTimeout(() => probe.expose({ lonely: true }), 50)
       require('dgram').createSocket('udp4').on('message', () => timer.refresh()).bind(5000)`,

@@ -8,7 +8,7 @@ import { forgetfulVoters } from './forgetful-voters.ts'
 const property = 'one leader a term'
 const own = planOf(forgetfulVoters, 11)
 
-it('finds the failures of the next seeds', { tags: 'long' }, () => {
+it('finds the failures of the next seeds', { tags: 'slow' }, () => {
   const found = findOtherFailures(forgetfulVoters, own, property)
   expect(found).toHaveLength(4)
   for (const plan of found) {
@@ -17,7 +17,7 @@ it('finds the failures of the next seeds', { tags: 'long' }, () => {
   }
 })
 
-it('searches further guided runs for a plan from a guided run', { tags: 'long' }, () => {
+it('searches further guided runs for a plan from a guided run', { tags: 'slow' }, () => {
   const found = findOtherFailures(forgetfulVoters, { ...own, seed: 'game 1' }, property)
   expect(found.length).toBeGreaterThan(0)
   for (const { seed } of found) expect(seed).toMatch(/^game /)

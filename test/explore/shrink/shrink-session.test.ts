@@ -9,7 +9,7 @@ function createSession(stop = () => false) {
   })
 }
 
-it('gives the same result and trial count with and without interruptions', { tags: 'long' }, () => {
+it('gives the same result and trial count with and without interruptions', { tags: 'slow' }, () => {
   const [uninterrupted, interrupted] = [createSession(), createSession()]
   uninterrupted.resume()
   for (let budget = 50_000; !interrupted.isDone; budget *= 2) interrupted.resume(budget)

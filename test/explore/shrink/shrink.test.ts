@@ -44,7 +44,7 @@ describe('shrink', () => {
     }
   })
 
-  it('is deterministic', { tags: 'long' }, () => {
+  it('is deterministic', { tags: 'slow' }, () => {
     const again = shrink(forgetfulVoters, planOf(forgetfulVoters, failingSeed), property)
     expect(again.plan).toEqual(shrunk.plan)
   })
@@ -63,7 +63,7 @@ describe('shrink', () => {
   })
 
   it('switches to a smaller failure, and searches for none if the plan is already small', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     const others = () => [failingAfter(7), failingAfter(4), failingAfter(8)]
     const least = shrink(countedBoots, failingAfter(9), fewBoots.name, { others })

@@ -28,7 +28,7 @@ it("fetch reaches Node's own HTTP server, whose Date header is virtual", () =>
     expect(response.headers.get('date')).toBe('Wed, 01 Jan 2025 00:00:00 GMT')
   }))
 
-describe('HTTP', { tags: 'long' }, () => {
+describe('HTTP', { tags: 'slow' }, () => {
   it('to an https URL reaches port 443, or else port 80', () =>
     runOnce(async (sim) => {
       declareServer(sim, 'api.example.invalid')

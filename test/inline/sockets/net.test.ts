@@ -25,7 +25,7 @@ it('a socket reaches the node of its host name', () =>
     expect(await text(socket)).toBe('é')
   }))
 
-describe('a socket', { tags: 'long' }, () => {
+describe('a socket', { tags: 'slow' }, () => {
   it('delivers all bytes in order despite loss', () =>
     runOnce(
       async (sim) => {

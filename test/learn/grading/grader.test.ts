@@ -20,7 +20,7 @@ const grade = async (target, source: string, options = {}) =>
   (await grader.grade(target, { 'index.ts': source }, { effort: 0, ...options })).verdict
 const withStatement = (code: string) => solution.replace('state.unused = 0', code)
 
-describe('the grader', { tags: 'long' }, () => {
+describe('the grader', { tags: 'slow' }, () => {
   const reply = (count: string) => `ctx.reply({ type: 'pong', count: ${count} })`
   const handlers = (count: string) =>
     `defineNode('server', { initial: () => ({ shared }), on: { ping(state, _, ctx) { ${reply(count)} } } })`

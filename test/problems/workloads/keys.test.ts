@@ -52,7 +52,7 @@ describe('createKeyChooser', () => {
     }
   })
 
-  it('draws among a million keys', { tags: 'long' }, () => {
+  it('draws among a million keys', { tags: 'slow' }, () => {
     const choose = createKeyChooser({ keys: 1_000_000, skew: 1 })
     const random = new Random('many')
     const drawn = Array.from({ length: 2_000 }, () => Number(choose(random).slice(1)))
@@ -67,7 +67,7 @@ describe('createKeyChooser', () => {
     { keys: 100_000, skew: 2 },
   ] as const)('draws the keys that a full table would give for %o', expectFullTableDraws)
 
-  it('draws the keys that a full table would give under Zipf’s law', { tags: 'long' }, () => {
+  it('draws the keys that a full table would give under Zipf’s law', { tags: 'slow' }, () => {
     expectFullTableDraws({ keys: 1_500_000, skew: 1 })
   })
 

@@ -144,7 +144,7 @@ it.each(['n1', 'n2'])('keeps answering queries while %s is removed (§4)', (dead
   }
 })
 
-it('RP1 is detected immediately even if states are large', { tags: 'long' }, () => {
+it('RP1 is detected immediately even if states are large', { tags: 'slow' }, () => {
   const machine = { ...keyValueStore, initial: () => ({ ballast: ['x'.repeat(200_000)] }) }
   const heavy = cluster(3, chainServer({ master: 'master', bug: 'sends-nothing-again', machine }))
   const [light] = simulate(forgetful, { seed: 1 }).violations

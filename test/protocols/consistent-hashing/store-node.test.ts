@@ -87,12 +87,12 @@ function findFailures(subject: Scenario, seeds: number, from = 0): string[] {
 
 describe('the store without planted bugs', () => {
   it('keeps its properties while nodes join, leave, crash and are partitioned', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     expect(findFailures(createStressScenario({ faults: chaos() }), 60)).toEqual([])
   })
 
-  it('keeps them with message loss and disks lost one at a time', { tags: 'long' }, () => {
+  it('keeps them with message loss and disks lost one at a time', { tags: 'slow' }, () => {
     expect(
       findFailures(createStressScenario({ faults: disksLostOneByOne(servers), loss: 5 }), 30),
     ).toEqual([])
@@ -101,7 +101,7 @@ describe('the store without planted bugs', () => {
   // This exercises each step of the argument in handoff.ts: a handoff that waits for one response
   // fewer, receivers that serve before the view is complete, and unnoticed disk loss are each
   // caught by several of 300 seeds.
-  it('keeps them with one third message loss, lost disks and hot keys', { tags: 'long' }, () => {
+  it('keeps them with one third message loss, lost disks and hot keys', { tags: 'slow' }, () => {
     const subject = scenario({
       title: 'a stress',
       nodes: {
@@ -141,7 +141,7 @@ describe('the store without planted bugs', () => {
   })
 
   it('stays safe by stopping if more disks are lost at once than it tolerates', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     const faults = crashes({
       every: ms(500),
@@ -164,14 +164,14 @@ describe('the store without planted bugs', () => {
     ['a single replica', { replicas: 1 }],
     ['two replicas, both written', { replicas: 2 }],
     ['rendezvous hashing', { placement: 'rendezvous' }],
-  ])('keeps them with %s', { tags: 'long' }, (_what, store) => {
+  ])('keeps them with %s', { tags: 'slow' }, (_what, store) => {
     expect(findFailures(createStressScenario({ store, faults: chaos({ atMost: 1 }) }), 25)).toEqual(
       [],
     )
   })
 
   it('is linearizable with any placement, even one that moves more keys than necessary', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     for (const placement of ['jump', 'maglev', 'modulo'] as const) {
       const holds = storeSafety.filter(
@@ -183,7 +183,7 @@ describe('the store without planted bugs', () => {
     }
   })
 
-  it('gives the same hash with plain, immutable and recorded states', { tags: 'long' }, () => {
+  it('gives the same hash with plain, immutable and recorded states', { tags: 'slow' }, () => {
     for (const faults of [chaos(), disksLostOneByOne(servers)]) {
       const subject = createStressScenario({ faults })
       for (let seed = 0; seed < 3; seed++) {

@@ -3,7 +3,7 @@ import { detectorTrial, heartbeats } from '../../../src/entries/failure-detectio
 import { cluster, constant, ms, scenario, seconds, simulate, uniform } from '../../../src/index.ts'
 
 it('detects a failure one timeout after the last heartbeat, among a hundred members', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   const members = Array.from({ length: 100 }, (_, index) => `n${index + 1}`)
   const subject = scenario({
@@ -25,7 +25,7 @@ it('detects a failure one timeout after the last heartbeat, among a hundred memb
   expect(stats.notes['a false verdict']).toBeUndefined()
 })
 
-it('at phi = 1, about one in ten verdicts is a false positive', { tags: 'long' }, () => {
+it('at phi = 1, about one in ten verdicts is a false positive', { tags: 'slow' }, () => {
   const subject = scenario({
     title: 'Heartbeats come irregularly',
     nodes: cluster(

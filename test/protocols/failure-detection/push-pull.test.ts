@@ -44,7 +44,7 @@ it('a member that was partitioned while another joined and left learns of it onl
   expect(opinion({ pushPullEvery: seconds(30) })).toEqual([['guest'], 'faulty'])
 })
 
-it('members with push-pull consider each other alive again after chaos', { tags: 'long' }, () => {
+it('members with push-pull consider each other alive again after chaos', { tags: 'slow' }, () => {
   const nodes = cluster(7, swim({ period: ms(200), pushPullEvery: seconds(1) }))
   for (let seed = 1; seed <= cases(60); seed++)
     expect(simulate({ ...chaotic, nodes }, { seed }).violations).toEqual([])

@@ -20,7 +20,7 @@ it('is the minimum if no confirmations are expected', () => {
 })
 
 it('keeps a member that receives nothing from getting live members declared faulty', {
-  tags: 'long',
+  tags: 'slow',
 }, async () => {
   const { default: scenario }: { default: Scenario } = await import(
     '../../../scenarios/failure-detection/who-hears-nothing-doubts-itself.ts'

@@ -32,7 +32,7 @@ function trial(size: number, victims: number, until: number): Scenario {
 }
 
 it('first probes a crashed member after e/(e − 1) periods on average, among a thousand members (§3.1)', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   const periods = [1, 2].flatMap((seed) =>
     [...simulate(trial(1_000, 50, seconds(9)), { seed }).measures['time to suspicion']!.values].map(
@@ -52,7 +52,7 @@ it('suspects nobody falsely where no message is lost', () => {
 })
 
 it('probes fail with probability (1 − p²)(1 − p⁴)^k under message loss (§3.1)', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   const subject = scenario({
     title: 'One message of five is lost',

@@ -23,7 +23,7 @@ it.each(scenarios)(
 
 it.each(scenarios)(
   'the correct twin of %s is clean',
-  { tags: 'long' },
+  { tags: 'slow' },
   (_name, _violates, scenario) => {
     for (const { options, definition } of Object.values(scenario.nodes))
       if (!definition.client) expect(options).toMatchObject({ bug: _name })

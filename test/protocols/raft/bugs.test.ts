@@ -41,7 +41,7 @@ for (const [name, scenario] of Object.entries(scenarios)) {
   const { id, violates } = raftBugs[name as keyof typeof raftBugs]
 
   test(`${id} ${name}: ${violates} is violated within 50 seeds, and nothing else`, {
-    tags: 'long',
+    tags: 'slow',
     timeout: 20_000,
   }, () => {
     expect(scenario.violates.map((property) => property.name)).toEqual([violates])
@@ -54,7 +54,7 @@ for (const [name, scenario] of Object.entries(scenarios)) {
     expect.unreachable('no seed showed it')
   })
 
-  test(`${id} ${name}: without the bug, seeds are clean`, { tags: 'long' }, () => {
+  test(`${id} ${name}: without the bug, seeds are clean`, { tags: 'slow' }, () => {
     const twin = correctTwin(scenario, rules)
     for (let seed = 1; seed <= cases(20); seed++)
       expect(simulate(twin, { seed }).violations).toEqual([])

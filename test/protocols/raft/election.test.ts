@@ -74,16 +74,16 @@ function expectAbout(actual: number, published: number): void {
   expect(actual).toBeLessThanOrEqual(published * 2)
 }
 
-test('timeouts of 150–155 ms: the median downtime is about 287 ms (§9.3)', { tags: 'long' }, () => {
+test('timeouts of 150–155 ms: the median downtime is about 287 ms (§9.3)', { tags: 'slow' }, () => {
   expectAbout(median(downtimes([ms(150), ms(155)])), 287)
 })
 
-test('timeouts of 150–200 ms: the worst downtime is about 513 ms (§9.3)', { tags: 'long' }, () => {
+test('timeouts of 150–200 ms: the worst downtime is about 513 ms (§9.3)', { tags: 'slow' }, () => {
   expectAbout(worst(downtimes([ms(150), ms(200)])), 513)
 })
 
 test('timeouts of 12–24 ms: the mean downtime is about 35 ms, the worst about 152 ms (§9.3)', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   const times = downtimes([ms(12), ms(24)])
   expectAbout(mean(times), 35)
@@ -91,7 +91,7 @@ test('timeouts of 12–24 ms: the mean downtime is about 35 ms, the worst about 
 })
 
 test('without randomness an election takes longer than 10 s, as votes are split again and again (§9.3)', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   expect(median(downtimes([ms(150), ms(150)], 20))).toBeGreaterThan(10_000)
 })
@@ -126,7 +126,7 @@ test.each([
 )
 
 test('a server that has granted a vote waits for an election timeout before it campaigns (Figure 2)', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   const subject = scenario({
     title: 'Servers that restart elect leaders over a slow network',

@@ -46,7 +46,7 @@ describe('the invariants of two-phase commit', () => {
     expect(verify(subject).violations).toMatchObject([{ property: invariant.name, depth }])
   })
 
-  it('hold in every state when messages are replayed and a node crashes', { tags: 'long' }, () => {
+  it('hold in every state when messages are replayed and a node crashes', { tags: 'slow' }, () => {
     expect(verify(crashes)).toMatchObject({ verdict: 'verified', states: 1_709 })
   })
 })
@@ -59,7 +59,7 @@ describe('the invariants of three-phase commit', () => {
     ])
   })
 
-  it('hold in every state of a synchronous system with restarts', { tags: 'long' }, () => {
+  it('hold in every state of a synchronous system with restarts', { tags: 'slow' }, () => {
     expect(verify(restarts)).toMatchObject({ verdict: 'verified', states: 368_526 })
   })
 })

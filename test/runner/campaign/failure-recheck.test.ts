@@ -50,7 +50,7 @@ afterAll(() => command.remove())
 
 it.each(['outlives', 'global', 'imports-ts', 'imports-mjs'])(
   'a failure caused by state left from an earlier run is reported as such: %s',
-  { tags: 'long' },
+  { tags: 'slow' },
   async (name) => {
     const { code, out } = await command.run([
       'run',
@@ -77,7 +77,7 @@ it('a reproducible failure gets no warning', async () => {
 })
 
 it('--check-determinism compares the states of nodes, and names the first that differs', {
-  tags: 'long',
+  tags: 'slow',
 }, async () => {
   const { code, out } = await command.run([
     'run',

@@ -58,7 +58,7 @@ const run = (...args: string[]) => command.run(['run', ...args, '--no-corpus', '
 
 describe('lightcone run --strategy', () => {
   it('adds guided runs after the seeds, with the same results on any number of threads', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const outs = await Promise.all(
       ['1', '3'].map(async (jobs) => (await run('lamps', '--seeds', '20', '--jobs', jobs)).out),
@@ -68,7 +68,7 @@ describe('lightcone run --strategy', () => {
   })
 
   it('gives the same results in the same order when work is split by folder', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const folders = [...'abcdefgh'].map((letter) => `room-${letter}`)
     for (const [index, folder] of folders.entries())
@@ -79,7 +79,7 @@ describe('lightcone run --strategy', () => {
     expect(await run(...folders, '--seeds', '3', '--jobs', '2')).toEqual(alone)
   })
 
-  it('random runs the same seeds without guided runs', { tags: 'long' }, async () => {
+  it('random runs the same seeds without guided runs', { tags: 'slow' }, async () => {
     const [random, guided] = await Promise.all([
       run('lamps/blink', '--seeds', '20', '--strategy', 'random'),
       run('lamps/blink', '--seeds', '20'),
@@ -88,7 +88,7 @@ describe('lightcone run --strategy', () => {
     expect(guided.out.replace(/"games":\d+/, '"games":0')).toBe(random.out)
   })
 
-  it('saves a failure found by a guided run and replays it', { tags: 'long' }, async () => {
+  it('saves a failure found by a guided run and replays it', { tags: 'slow' }, async () => {
     const found = await command.run(['run', 'raft/compares-length', '--seeds', '300'])
     expect(found.code).toBe(1)
     expect(found.out).toMatch(
@@ -110,7 +110,7 @@ describe('lightcone run --strategy', () => {
 
 describe('lightcone run --until-quiet', () => {
   it('stops when coverage saturates, after the same seeds on any number of threads', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const outs = await Promise.all(
       ['1', '3'].map(
@@ -125,7 +125,7 @@ describe('lightcone run --until-quiet', () => {
     expect(asDeclared).toBe(true)
   })
 
-  it('reports the probability of new coverage', { tags: 'long' }, async () => {
+  it('reports the probability of new coverage', { tags: 'slow' }, async () => {
     const { err } = await run('lamps/blink', '--seeds', '100', '--until-quiet')
     expect(err).toMatch(
       /lamps\/blink: 100 seeds reached \d+ abstract states; a further seed would reach a new one with a probability of about [\d.]+%, any of the next 1,000 with at most [\d.]+%/,

@@ -40,7 +40,7 @@ export default scenario({ title: 'Echo', nodes: { n1: echo() }, until: seconds(1
 afterAll(() => rmSync(folder, { recursive: true }))
 
 describe('SourceLocator', () => {
-  it("locates the handlers in a user's TypeScript file", { tags: 'long' }, async () => {
+  it("locates the handlers in a user's TypeScript file", { tags: 'slow' }, async () => {
     const { nodes } = await loadScenario({ name: 'echo', path })
     const lines = new SourceLocator()
     const { on } = nodes.n1!.definition
@@ -56,7 +56,7 @@ describe('SourceLocator', () => {
     lines.close()
   })
 
-  it('returns null for anything but a function defined in a file', { tags: 'long' }, () => {
+  it('returns null for anything but a function defined in a file', { tags: 'slow' }, () => {
     const lines = new SourceLocator()
     for (const thing of [null, 7, 'text', {}, Math.max]) expect(lines.locate(thing)).toBeNull()
     lines.close()

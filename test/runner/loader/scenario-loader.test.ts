@@ -5,7 +5,7 @@ const command = new BuiltCommand()
 afterAll(() => command.remove())
 
 it('does not build a scenario with --param for each batch of runs', {
-  tags: 'long',
+  tags: 'slow',
 }, async () => {
   command.write(
     'counted.ts',

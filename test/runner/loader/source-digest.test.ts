@@ -25,7 +25,7 @@ const files = {
 
 const digest = (folder: string) => sourceDigest({ name: 'world', path: join(folder, 'world.ts') })
 
-it('changes with each file that a scenario or its programs may run', { tags: 'long' }, async () => {
+it('changes with each file that a scenario or its programs may run', { tags: 'slow' }, async () => {
   const folder = writeProject(files)
   const edits: Files = {
     'app/main.ts': `${files['app/main.ts']}\nconsole.log(2)`,

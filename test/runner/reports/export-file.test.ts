@@ -28,7 +28,7 @@ async function exported(path: string, ...args: string[]): Promise<string> {
 
 describe('run --export', () => {
   it('writes the events as JSON Lines, as many as the transcript has', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const lines = (await exported('run.jsonl')).trim().split('\n')
     const { out } = await command.run(['replay', 'ball.ts', '--seed', '7'])
@@ -39,7 +39,7 @@ describe('run --export', () => {
   })
 
   it('writes a ShiViz log whose every event the default parser reads', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const [parser, delimiter, ...log] = (await exported('run.log')).trim().split('\n')
     expect(delimiter).toBe('')
@@ -47,25 +47,25 @@ describe('run --export', () => {
     expect(matches.length).toBe(log.length / 2)
   })
 
-  it('writes a trace for Chrome and Perfetto', { tags: 'long' }, async () => {
+  it('writes a trace for Chrome and Perfetto', { tags: 'slow' }, async () => {
     const { traceEvents } = JSON.parse(await exported('run.trace.json'))
     expect(traceEvents.length).toBeGreaterThan(100)
     expect(traceEvents.flatMap(formatComplaints)).toEqual([])
   })
 
-  it('writes a diagram that Mermaid reads', { tags: 'long' }, async () => {
+  it('writes a diagram that Mermaid reads', { tags: 'slow' }, async () => {
     const text = await exported('run.mmd', '--until', '100ms')
     await expect(mermaid.parse(text)).resolves.toMatchObject({ diagramType: 'sequence' })
   })
 
-  it('writes the history in EDN, which check-history reads', { tags: 'long' }, async () => {
+  it('writes the history in EDN, which check-history reads', { tags: 'slow' }, async () => {
     expect(readHistory(await exported('run.edn')).length).toBeGreaterThan(50)
     const args = ['check-history', 'run.edn', '--model', 'register', '--json']
     expect(JSON.parse((await command.run(args)).out)).toMatchObject({ verdict: 'invalid' })
   })
 
   it('rejects a history that Jepsen cannot represent, and leaves the file unchanged', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     command.write('kept.edn', 'before')
     const { code, err } = await command.run([
@@ -100,11 +100,11 @@ export default scenario({ title: 'Somebody throws a die', nodes: { p: player() }
     expect(read('run.svg')).toMatch(/^<svg .*eyes.*median.*<\/svg>\n$/s)
   })
 
-  it('takes the format from --format, whatever the name', { tags: 'long' }, async () => {
+  it('takes the format from --format, whatever the name', { tags: 'slow' }, async () => {
     expect(await exported('run.txt', '--format', 'mermaid')).toMatch(/^sequenceDiagram\n/)
   })
 
-  it('writes the first failing seed of many', { tags: 'long' }, async () => {
+  it('writes the first failing seed of many', { tags: 'slow' }, async () => {
     const args = ['run', 'ball.ts', '--seeds', '4..9', '--export', 'many.jsonl', '--json']
     const { out, err } = await command.run(args)
     expect(err).toContain('Exported seed 4 of ball')
@@ -113,7 +113,7 @@ export default scenario({ title: 'Somebody throws a die', nodes: { p: player() }
 })
 
 describe('replay --export', () => {
-  it('writes the same file as run does', { tags: 'long' }, async () => {
+  it('writes the same file as run does', { tags: 'slow' }, async () => {
     const { out } = await command.run([
       'replay',
       'ball.ts',

@@ -15,7 +15,7 @@ function bundleSource(code: string) {
 
 const getBundleError = async (code: string) => (await bundleSource(code)).problem
 
-it('bundles every protocol and system for the browser', { tags: 'long' }, async () => {
+it('bundles every protocol and system for the browser', { tags: 'slow' }, async () => {
   const lines = Object.keys(browserModules).map(
     (id, index) => `export * as entry${index} from '${id}'`,
   )
@@ -29,7 +29,7 @@ it.each([
     "\nexport { nothing } from 'lightcone/raft'",
     /page: in world\.ts: "nothing" is not exported .*\(line 2, column 10\)\.$/,
   ],
-])('explains why %j cannot be bundled', { tags: 'long' }, async (code, message) => {
+])('explains why %j cannot be bundled', { tags: 'slow' }, async (code, message) => {
   expect(await getBundleError(code)).toMatch(message)
 })
 

@@ -12,7 +12,7 @@ it('work on the main thread returns its result and propagates its errors', () =>
 })
 
 it('an endless run times out and restores the real clock, timers and Math.random', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   const ambient = () => [Math.random, Date, Date.now, setTimeout, process.hrtime, queueMicrotask]
   const before = ambient()

@@ -41,7 +41,7 @@ describe('a run that did not finish is never green', () => {
       64,
     ],
     ['through a saved reference', ticking('quit(0)', '', 'const quit = process.exit'), '1', 64],
-  ])('with process.exit %s', { tags: 'long' }, async (_where, text, jobs, code) => {
+  ])('with process.exit %s', { tags: 'slow' }, async (_where, text, jobs, code) => {
     command.write('exit.ts', text)
     const ended = await command.runInNewProcess(['run', 'exit.ts', '--jobs', jobs, '--no-corpus'])
     expect(ended.out).not.toContain('✓')
@@ -49,7 +49,7 @@ describe('a run that did not finish is never green', () => {
     expect(ended.code).toBe(code)
   })
 
-  it('with Ctrl-C before any run has finished', { tags: 'long' }, async () => {
+  it('with Ctrl-C before any run has finished', { tags: 'slow' }, async () => {
     command.write('slow.ts', ticking("writeSync(2, '.'); block(60_000)"))
     const args = ['run', 'slow.ts', '--seeds', '2', '--jobs', '2', '--no-corpus']
     const { code, out } = await command.run(args, { onStderr: (kill) => kill('SIGINT') })
@@ -57,7 +57,7 @@ describe('a run that did not finish is never green', () => {
     expect(code).toBe(130)
   })
 
-  it('with a saved failure that still fails, though all seeds pass', { tags: 'long' }, async () => {
+  it('with a saved failure that still fails, though all seeds pass', { tags: 'slow' }, async () => {
     const unlucky = "holds: [always('lucky', clock, ([{ luck }]) => luck !== 1)]"
     command.write(
       'rare.ts',
@@ -75,7 +75,7 @@ describe('a run that did not finish is never green', () => {
     expect((await run('--seed', passing, '--json')).out).toContain('"asDeclared":false')
   })
 
-  it('with a message storm', { tags: 'long' }, async () => {
+  it('with a message storm', { tags: 'slow' }, async () => {
     const echo =
       "on: { echo(_state, message, ctx) { for (let i = 0; i < 9; i++) ctx.send('n1', message) } },"
     const text = ticking("ctx.send('n2', { type: 'echo' })").replace('boot:', `${echo} boot:`)
@@ -99,7 +99,7 @@ describe('the watchdog', () => {
     '--no-corpus',
   ]
 
-  it("does not count lightcone's own work after an event", { tags: 'long' }, async () => {
+  it("does not count lightcone's own work after an event", { tags: 'slow' }, async () => {
     const watchdogBuffer = createWatchdogBuffer()
     new Int32Array(watchdogBuffer).set([7, 0, 1])
     const stalls: unknown[] = []
@@ -109,14 +109,14 @@ describe('the watchdog', () => {
     expect(stalls).toEqual([])
   })
 
-  it('blames no node for a generator that loops', { tags: 'long' }, async () => {
+  it('blames no node for a generator that loops', { tags: 'slow' }, async () => {
     command.write('draws.ts', ticking('').replace('boot:', 'operations() { for (;;); }, boot:'))
     const { code, out } = await command.run(['run', 'draws.ts', ...watched])
     expect(out).toContain('seed 1: drawing the faults and operations')
     expect(code).toBe(1)
   })
 
-  it.each(['run', 'explain'])('survives suspending %s', { tags: 'long' }, async (name) => {
+  it.each(['run', 'explain'])('survives suspending %s', { tags: 'slow' }, async (name) => {
     // The handler is in the middle of one event before, during and after the suspension.
     const pause =
       "if (!isMainThread && !hasPaused) { hasPaused = true; writeSync(2, '.'); block(3_900) }"
@@ -139,7 +139,7 @@ describe('the watchdog', () => {
   it.each([
     ['replay', '--seed', '1', '--stall', '500ms'],
     ['run', ...watched],
-  ])('lets %s pause for any time under a debugger', { tags: 'long' }, async (name, ...options) => {
+  ])('lets %s pause for any time under a debugger', { tags: 'slow' }, async (name, ...options) => {
     command.write('paused.ts', ticking('if (state.ticks === 1) block(1_500)'))
     const child = spawn(
       process.execPath,

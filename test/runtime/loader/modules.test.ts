@@ -53,7 +53,7 @@ it('an unsupported call names its package, and the option modules replaces what 
   expect(() => run(main, { modules: { tls: './none.js' } })).toThrow(/replacement of tls/)
 })
 
-it('coverage tools do not take the rewritten code for the file', { tags: 'long' }, () => {
+it('coverage tools do not take the rewritten code for the file', { tags: 'slow' }, () => {
   const main = join(writeProject({ 'uncovered.js': 'console.log(1)' }), 'uncovered.js')
   const urls: string[] = []
   const session = new Session()

@@ -18,7 +18,7 @@ export default { test: { pool: ${pool}, server: { deps: { external: [/lightcone-
 
 it.each(["'forks'", 'warmThreads'])(
   'saving a program re-runs its test in the pool %s',
-  { tags: 'long' },
+  { tags: 'slow' },
   async (pool) => {
     const project = new BuiltCommand()
     project.link('node_modules/lightcone', resolve(dirname(project.main), '../..'))

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import diskIsLost from '../../../scenarios/consistent-hashing/a-disk-is-lost-while-nodes-join.ts'
 import swarm from '../../../scenarios/consistent-hashing/swarm-test.ts'
 
-it('the swarm finds the late hello within 1,000 seeds', { tags: 'long' }, () => {
+it('the swarm finds the late hello within 1,000 seeds', { tags: 'slow' }, () => {
   const planted = withParameters(swarm, { bug: 'trusts-a-late-hello' })
   const seeds = Array.from({ length: 1_000 }, (_, index) => index + 1)
   const seed = seeds.find((seed) => simulate(planted, { seed }).violations.length > 0)

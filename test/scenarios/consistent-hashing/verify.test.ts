@@ -17,7 +17,7 @@ const bugs = [
 describe('small stores', () => {
   it.each(bugs)(
     '%s %s violates %s after %i steps, and not in any of %i states without the bug',
-    { tags: 'long' },
+    { tags: 'slow' },
     async (_, name, property, depth, states) => {
       const scenario = await loadScenario(name)
       const { verdict, violations } = verify(scenario)

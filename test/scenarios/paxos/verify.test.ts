@@ -22,7 +22,7 @@ const quick = 4
 
 describe('Paxos of three acceptors', () => {
   it('chooses one value of two proposers in all 18,276 states (up to acceptor symmetry)', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const all = await loadScenario('two-proposers-three-acceptors')
     expect(verify(all)).toMatchObject({ verdict: 'verified', states: 18_276, depth: 19 })
@@ -36,7 +36,7 @@ describe('Paxos of three acceptors', () => {
 
   it.each(bugs.slice(0, cases(bugs.length, quick)))(
     '%s %s: two values are chosen after %i steps',
-    { tags: 'long' },
+    { tags: 'slow' },
     async (_, name, depth) => {
       const { verdict, violations } = verify(await loadScenario(name))
       expect(verdict).toBe('shown')
@@ -52,14 +52,14 @@ describe('Paxos of three acceptors', () => {
 })
 
 describe('Multi-Paxos, without a clock', () => {
-  it('keeps its invariants with two leaders and two commands', { tags: 'long' }, async () => {
+  it('keeps its invariants with two leaders and two commands', { tags: 'slow' }, async () => {
     expect(verify(await loadScenario('two-leaders-of-a-log'))).toMatchObject({
       verdict: 'verified',
       states: 73_090,
     })
   })
 
-  it('P6 is found after 21 steps, and not without the bug', { tags: 'long' }, async () => {
+  it('P6 is found after 21 steps, and not without the bug', { tags: 'slow' }, async () => {
     const scenario = await loadScenario('leader-learns-from-a-late-catch-up')
     const property = 'a leader learns only its own proposals'
     expect(verify(scenario).violations).toMatchObject([{ property, depth: 21, replays: true }])

@@ -15,7 +15,7 @@ function countEvents(runs: readonly Run[], of: 'notes' | 'faults'): Map<string, 
 }
 
 test(`${seeds} seeds of everything at once: Figure 3, linearizability and liveness after healing`, {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   const runs = Array.from({ length: seeds }, (_, seed) =>
     simulate(everythingAtOnce, { seed: seed + 1 }),
@@ -39,7 +39,7 @@ test(`${seeds} seeds of everything at once: Figure 3, linearizability and livene
 })
 
 test('regression seeds: a server stops redirecting clients to a leader that it no longer hears', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   for (const seed of [59, 68, 69, 155, 209])
     expect(simulate(everythingAtOnce, { seed }).violations).toEqual([])
@@ -51,7 +51,7 @@ test("the hash of a seed's run is stable, including states and messages", () => 
   ).toEqual(['f71da08b6566b541', '66d1d15ff5e00cb0', '40cfe8c727fe2a91'])
 })
 
-test('plain, immutable and recorded runs have the same hash', { tags: 'long' }, () => {
+test('plain, immutable and recorded runs have the same hash', { tags: 'slow' }, () => {
   for (const seed of [1, 2, 3]) {
     const plain = simulate(everythingAtOnce, { seed, deepHash: true })
     expect(simulate(everythingAtOnce, { seed, deepHash: true, states: 'immutable' }).hash).toBe(

@@ -8,6 +8,6 @@ itPassesScenarios('raft', { 'swarm-test': 60 })
 test.each([
   ['echoes-rounds-of-older-terms', 'confirmed rounds were sent'],
   ['votes-during-a-lease', 'no vote during a lease'],
-])('the swarm finds %s', { tags: 'long' }, (bug, property) => {
+])('the swarm finds %s', { tags: 'slow' }, (bug, property) => {
   expect(findPlantedBug(swarm, bug)).toEqual([property, property, property])
 })

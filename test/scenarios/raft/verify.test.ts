@@ -22,7 +22,7 @@ const quick = 2
 describe('small clusters of Raft', () => {
   it.each(bugs.slice(0, cases(bugs.length, quick)))(
     '%s %s violates %s after %i steps, and not without the bug',
-    { tags: 'long' },
+    { tags: 'slow' },
     async (_, name, property, depth) => {
       const scenario = await loadScenario(name)
       const { verdict, violations } = verify(scenario)
@@ -43,7 +43,7 @@ describe('small clusters of Raft', () => {
     ['votes-during-a-lease', 'no vote during a lease', 14],
   ] as const)(
     '%s violates %s after %i steps, and not without the bug',
-    { tags: 'long' },
+    { tags: 'slow' },
     async (name, property, depth) => {
       const scenario = await loadScenario(name)
       expect(verify(scenario, { bounds: { depth } }).violations).toMatchObject([
@@ -56,7 +56,7 @@ describe('small clusters of Raft', () => {
   )
 
   it('without a bug breaks none of the properties of Figure 3 in two elections and one command', {
-    tags: 'long',
+    tags: 'slow',
   }, async () => {
     const scenario = await loadScenario('three-servers-two-terms-two-commands')
     const timeouts = { n1: 1, n2: 1, client: 1 }

@@ -13,7 +13,7 @@ describe.each([
   ['craq', 6, 2],
   ['primary-backup', 4, 2],
 ])('%s', (protocol, write, read) => {
-  it('is linearizable while servers crash', { tags: 'long' }, () => {
+  it('is linearizable while servers crash', { tags: 'slow' }, () => {
     const subject = withParameters(oneCopy, { protocol })
     for (let seed = 1; seed <= cases(30, 4); seed++) {
       const { verdict, violations } = simulate(subject, { seed })

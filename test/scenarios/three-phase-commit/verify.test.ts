@@ -23,7 +23,7 @@ describe('three-phase commit without a bug', () => {
   })
 
   it('neither blocks nor splits in a synchronous system in which one of four sites lives (Skeen 1981)', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     const all = { verdict: 'verified', states: 9_794, depth: 39 }
     expect(verify(messagesFirst)).toMatchObject(all)
@@ -60,7 +60,7 @@ describe('the bugs of three-phase commit, in a synchronous system of three sites
 
   it.each(bugs)(
     '%s %s violates %s after %i steps',
-    { tags: 'long' },
+    { tags: 'slow' },
     (_, bug, property, depth, restarts) => {
       expect(verify(createScenario(restarts, bug)).violations).toMatchObject([
         { property, depth, replays: true },

@@ -21,7 +21,7 @@ const bugs = [
 describe('the bugs of two-phase commit', () => {
   it.each(bugs)(
     '%s %s violates AC1 after %i steps, and not without the bug',
-    { tags: 'long' },
+    { tags: 'slow' },
     async (_, name, depth) => {
       const url = new URL(`../../../scenarios/two-phase-commit/bugs/${name}.ts`, import.meta.url)
       const { default: subject } = (await import(/* @vite-ignore */ url.href)) as {

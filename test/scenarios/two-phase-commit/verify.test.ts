@@ -5,7 +5,7 @@ import whileDown from '../../../scenarios/two-phase-commit/verify/blocks-while-t
 import decides from '../../../scenarios/two-phase-commit/verify/decides-if-who-crashes-recovers.ts'
 
 describe('two-phase commit of two participants', () => {
-  it('eventually decides if no node fails, or if crashed nodes recover', { tags: 'long' }, () => {
+  it('eventually decides if no node fails, or if crashed nodes recover', { tags: 'slow' }, () => {
     expect(verify(decides, { bounds: { crashes: 0 } })).toMatchObject({
       verdict: 'verified',
       states: 237,
@@ -18,7 +18,7 @@ describe('two-phase commit of two participants', () => {
   })
 
   it('T4: blocks if the coordinator fails permanently, with the participants asking each other forever', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     const { verdict, violations } = verify(blocks)
     expect(verdict).toBe('shown')
@@ -37,7 +37,7 @@ describe('two-phase commit of two participants', () => {
   })
 
   it('T4: blocks while the coordinator is down, and decides when it is back', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     const { verdict, violations } = verify(whileDown)
     expect(verdict).toBe('shown')

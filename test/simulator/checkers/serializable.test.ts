@@ -183,7 +183,7 @@ describe('serializable under model checking', () => {
   })
 
   it('depends only on real-time precedence, which the model checker preserves', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     const levels = ['serializable', 'strong-session-serializable', 'strict-serializable'] as const
     const sentences = new Set<string>()

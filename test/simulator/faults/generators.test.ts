@@ -104,14 +104,14 @@ describe.each(generators)('%s', (_name, make) => {
       }
   })
 
-  it('generates exactly the kinds that it declares', { tags: 'long' }, () => {
+  it('generates exactly the kinds that it declares', { tags: 'slow' }, () => {
     const labels = new Set<string>()
     for (let seed = 0; seed < 300; seed++)
       for (const { fault } of schedule(generator, seed)) labels.add(faultLabel(fault))
     expect([...labels].sort()).toEqual([...generator.kinds].sort())
   })
 
-  it('works with any number of nodes', { tags: 'long' }, () => {
+  it('works with any number of nodes', { tags: 'slow' }, () => {
     for (const nodes of [[], ['n1'], ['n1', 'n2'], ['n1', 'n2', 'n3']])
       for (const seed of seeds.slice(0, 20))
         for (const { fault } of schedule(generator, seed, nodes)) {

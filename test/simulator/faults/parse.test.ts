@@ -126,7 +126,7 @@ const fault = fc.oneof(
 ) as fc.Arbitrary<Fault>
 
 describe('a fault', () => {
-  it('round-trips through its description', { tags: 'long' }, () => {
+  it('round-trips through its description', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(fault, (given) => {
         expect(parseFault(describeFault(given))).toEqual(given)

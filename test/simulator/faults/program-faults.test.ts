@@ -72,7 +72,7 @@ describe('lost-names', () => {
   const create = `for (const path of ['d/new', 'e/new']) fs.writeFileSync(path, '1', { flush: true });`
   const read = `'' + has('d/new') + has('e/new')`
 
-  it('loses a synced file unless its own directory was synced', { tags: 'long' }, () => {
+  it('loses a synced file unless its own directory was synced', { tags: 'slow' }, () => {
     expect(listCrashOutcomes(create, read, [])).toEqual(['11'])
     expect(listCrashOutcomes(create, read, faults)).toEqual(['00', '01', '10', '11'])
     expect(listCrashOutcomes(`${create} sync('e')`, read, faults)).toEqual(['01', '11'])

@@ -152,7 +152,7 @@ describe.each([
     expect(queue.pop()).toBe(2)
   })
 
-  it('keeps the order of ties over two million pushes', { tags: 'long' }, () => {
+  it('keeps the order of ties over two million pushes', { tags: 'slow' }, () => {
     const queue = newQueue()
     let expected = 0
     let wrong = 0

@@ -150,7 +150,7 @@ describe('the trace hash', () => {
     )
   })
 
-  it('has no collision among a hundred thousand similar traces', { tags: 'long' }, () => {
+  it('has no collision among a hundred thousand similar traces', { tags: 'slow' }, () => {
     const digests = new Set<string>()
     const hash = new TraceHash()
     for (let i = 0; i < 50_000; i++) {

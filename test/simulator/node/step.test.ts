@@ -205,7 +205,7 @@ describe('a nested part', () => {
   })
 })
 
-it('the inlined delivery of a message behaves like step', { tags: 'long' }, () => {
+it('the inlined delivery of a message behaves like step', { tags: 'slow' }, () => {
   const acts = {
     count: (state) => state.count++,
     reply: (_state, { fuel }, ctx) => ctx.reply({ type: 'work', fuel: fuel - 1 }),

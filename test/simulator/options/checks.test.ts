@@ -184,7 +184,7 @@ describe('an absurd size is refused', () => {
     expect(create).toThrow(/at most 10+, got/)
   })
 
-  it('for faults', { tags: 'long' }, () => {
+  it('for faults', { tags: 'slow' }, () => {
     const faults = [crashes({ every: 1, downFor: [1, 1] })]
     const model = scenario({
       title: 'Crashes',

@@ -59,7 +59,7 @@ function getOutcome({ events, endedAt, hash, stats, history }: Run): unknown {
 }
 
 describe('a checkpoint', () => {
-  it('resumes like the original run, any number of times', { tags: 'long' }, () => {
+  it('resumes like the original run, any number of times', { tags: 'slow' }, () => {
     let taken = 0
     fc.assert(
       fc.property(
@@ -104,7 +104,7 @@ describe('a checkpoint', () => {
     ['messages on their way over connections', oldConnection],
     ['somebody in the network', orderComesAgain],
     ['programs that wait for an answer over a connection', askingOverConnections],
-  ])('preserves %s', { tags: 'long' }, (_what, testScenario) => {
+  ])('preserves %s', { tags: 'slow' }, (_what, testScenario) => {
     const scenario: Scenario = { ...testScenario, holds: [], violates: [noCrash], reaches: [] }
     const simulation = new Simulation(scenario, { seed: 1, rewindable: true, deepHash: true })
     const checkpoints: Checkpoint[] = []
@@ -119,7 +119,7 @@ describe('a checkpoint', () => {
 })
 
 describe('the checkpoints of a run', () => {
-  it('are spaced further apart as it gets longer', { tags: 'long' }, () => {
+  it('are spaced further apart as it gets longer', { tags: 'slow' }, () => {
     const positions: number[] = []
     const checkpoints = new Checkpoints(2)
     const [drawn] = fc.sample(randomScenarioSpec, { numRuns: 1, seed: 1 })

@@ -20,7 +20,7 @@ function withoutTrace(run: Run): Omit<Run, 'trace'> {
 const seed = fc.integer({ min: 1, max: 1_000_000 })
 
 it('a random protocol gives the same run for a seed, whatever is recorded', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   const seen = new Set<string>()
   fc.assert(
@@ -41,7 +41,7 @@ it('a random protocol gives the same run for a seed, whatever is recorded', {
   expect(seen.size).toBeGreaterThan(cases(35))
 })
 
-it('ordinary messages behave the same on the fast and slow paths', { tags: 'long' }, () => {
+it('ordinary messages behave the same on the fast and slow paths', { tags: 'slow' }, () => {
   fc.assert(
     fc.property(randomScenarioSpec, seed, (drawn, seed) => {
       const world = buildRandomScenario(drawn)
@@ -78,7 +78,7 @@ it('a random protocol runs the same step by step', () => {
   )
 })
 
-it('a lazy trace equals an eagerly recorded one, however the run ended', { tags: 'long' }, () => {
+it('a lazy trace equals an eagerly recorded one, however the run ended', { tags: 'slow' }, () => {
   let stopped = 0
   fc.assert(
     fc.property(
@@ -127,7 +127,7 @@ it('a lazy trace throws if the rerun diverges', () => {
 })
 
 it('every message of a random protocol is accounted for: sent + duplicated = delivered + dropped + in flight', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   let sent = 0
   const dropped = new Set<string>()

@@ -197,13 +197,13 @@ describe('a run', () => {
     )
   })
 
-  it('whose time stops advancing throws an error that names the node', { tags: 'long' }, () => {
+  it('whose time stops advancing throws an error that names the node', { tags: 'slow' }, () => {
     expect(() => simulate(game({ network: { latency: constant(0) } }), { seed: 1 })).toThrow(
       /^Expected time to advance, but 1000000 events happened at 0 µs, the last at n[12] \(deliver {"type":"ball","hits":\d+}\); does a handler send or set a timer without delay/,
     )
   })
 
-  it('of a million events retains none of them', { tags: 'long' }, () => {
+  it('of a million events retains none of them', { tags: 'slow' }, () => {
     setFlagsFromString('--expose-gc')
     const collect = runInNewContext('gc') as () => void
     const simulation = new Simulation(
@@ -396,7 +396,7 @@ describe('stepping', () => {
 })
 
 describe('rewinding', () => {
-  it('gives at every moment the states that a stepped run has there', { tags: 'long' }, () => {
+  it('gives at every moment the states that a stepped run has there', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(randomScenarioSpec, fc.nat(), (drawn, seed) => {
         const world = buildRandomScenario(drawn)

@@ -423,7 +423,7 @@ it.each([
   ['responses meet their consistency level', 'counts-hints'],
   ['responses meet their consistency level', 'repairs-behind-the-answer'],
   ['transactions follow Paxos', 'overlooks-accepted-proposals'],
-])("'%s' detects the bug %s", { tags: 'long' }, async (name, bug) => {
+])("'%s' detects the bug %s", { tags: 'slow' }, async (name, bug) => {
   const url = new URL(`../../../scenarios/cassandra/bugs/${bug}.ts`, import.meta.url)
   const module: { default: Scenario } = await import(/* @vite-ignore */ url.href)
   const holds = cassandraCluster().safety.filter((property) => property.name === name)

@@ -134,7 +134,7 @@ it("'a master serves' fails without a majority", () => {
 
 it.for(['answers-after-its-lease', 'shortens-leases'])(
   "'masters honour leases' fails with the bug %s",
-  { tags: 'long' },
+  { tags: 'slow' },
   async (bug) => {
     const planted = await importScenario(`chubby/bugs/${bug}`)
     const watched = { ...planted, holds: [mastersHonourLeases], violates: [] }

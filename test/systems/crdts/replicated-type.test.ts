@@ -46,7 +46,7 @@ describe.each(types.map(([type, update]) => [type.name, type, update] as const))
     const valueIn = (...merged: unknown[]) => type.value(merged.reduce((a, b) => type.merge(a, b)))
 
     it('matches its specification, evaluated in one batch or incrementally', {
-      tags: 'long',
+      tags: 'slow',
     }, () => {
       fc.assert(
         fc.property(

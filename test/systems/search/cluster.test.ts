@@ -58,7 +58,7 @@ it.each([
   },
 )
 
-it('tied requests take a third off the time at two busy replicas', { tags: 'long' }, () => {
+it('tied requests take a third off the time at two busy replicas', { tags: 'slow' }, () => {
   const latency = (tied: boolean) =>
     run(
       { shards: 1, work: exponential({ mean: ms(10) }), deadline: seconds(5), tied },

@@ -26,12 +26,12 @@ const usual = (scenario: typeof lock) =>
   })
 
 describe('check', () => {
-  it('explains a failure with a minimal script', { tags: 'long' }, async () => {
+  it('explains a failure with a minimal script', { tags: 'slow' }, async () => {
     const text = messageOf(() => check(lock, { seed: 1, runs: 100, budget }))
     await expect(withoutTokens(text)).toMatchFileSnapshot('lock-check.txt')
   })
 
-  it('passes when every run does, and runs the requested number of plans', { tags: 'long' }, () => {
+  it('passes when every run does, and runs the requested number of plans', { tags: 'slow' }, () => {
     let runs = 0
     check(persistentLock, { runs: 7, assert: () => ++runs > 0 })
     expect(runs).toBe(7)
@@ -39,7 +39,7 @@ describe('check', () => {
   })
 
   it('checks a single property or a function of each run, and resumes from a failing path', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     const byProperty = messageOf(() => check(lock, { seed: 1, budget, assert: mutualExclusion }))
     expect(byProperty).toMatch(/^✗ mutual exclusion is violated at c\d after /)
@@ -52,7 +52,7 @@ describe('check', () => {
     )
   })
 
-  it('reports the message of the assertion along with the violation', { tags: 'long' }, () => {
+  it('reports the message of the assertion along with the violation', { tags: 'slow' }, () => {
     const assert = (run: Run) => expect(run.violations, 'what is violated').toEqual([])
     const text = messageOf(() => check(lock, { seed: 1, assert }))
     expect(text).toMatch(
@@ -108,12 +108,12 @@ describe('check', () => {
     expect(runs).toBe(fc.readConfigureGlobal().numRuns)
   })
 
-  it('runs until a failure if the number of runs is unlimited', { tags: 'long' }, () => {
+  it('runs until a failure if the number of runs is unlimited', { tags: 'slow' }, () => {
     const options = { assert: () => false, corpus: false, budget: 1 } as const
     expect(() => check(lock, { ...options, runs: Number.POSITIVE_INFINITY })).toThrow(/^✗/)
   })
 
-  it('reports a counterexample that meets fc.pre', { tags: 'long' }, () => {
+  it('reports a counterexample that meets fc.pre', { tags: 'slow' }, () => {
     const assert = (run: Run) => {
       fc.pre(run.plan.faults.length >= 3)
       return run.violations.length === 0
@@ -127,7 +127,7 @@ describe('check', () => {
     expect(() => check(lock, { numRuns: 5 } as never)).toThrow("Did you mean 'runs'?")
   })
 
-  it('fails if fc.pre rejects every plan', { tags: 'long' }, () => {
+  it('fails if fc.pre rejects every plan', { tags: 'slow' }, () => {
     expect(() => check(persistentLock, { runs: 1, assert: () => fc.pre(false) })).toThrow(
       /too many pre-condition failures/,
     )
@@ -135,7 +135,7 @@ describe('check', () => {
 })
 
 it('names the scenario file that the test imports, or the one in the file option', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   const scenarioOf = (options: CheckOptions) =>
     parseToken(/replay (lc1_\S+)/.exec(messageOf(() => check(lock, { seed: 1, ...options })))![1]!)
@@ -148,7 +148,7 @@ describe('the corpus', () => {
   const corpus = mkdtempSync(join(tmpdir(), 'lightcone-corpus-'))
   afterAll(() => rmSync(corpus, { recursive: true }))
 
-  it('saves a new failure on request, and is replayed before any plan', { tags: 'long' }, () => {
+  it('saves a new failure on request, and is replayed before any plan', { tags: 'slow' }, () => {
     check(persistentLock, { runs: 1, corpus, file: 'lock' })
     const saving = messageOf(() => check(lock, { seed: 1, corpus, file: 'lock', save: true }))
     const [{ path }] = readCorpus(corpus).saved as [SavedFailure]
@@ -180,7 +180,7 @@ it('passes if a scenario behaves as it declares', () => {
 })
 
 describe('the default faults find', () => {
-  it('voters that forget their vote when they crash', { tags: 'long' }, () => {
+  it('voters that forget their vote when they crash', { tags: 'slow' }, () => {
     const text = messageOf(() =>
       check(forgetfulVoters, {
         seed: 1,
@@ -194,7 +194,7 @@ describe('the default faults find', () => {
   })
 
   it('that a Raft server which does not persist its vote elects two leaders (§5.2)', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     const plan = usual(forgetsItsVote)
     const text = messageOf(() =>

@@ -30,7 +30,7 @@ it('schedules stay within their budget and their time limit', () => {
 })
 
 it('every kind of fault is generated, is valid and has a duration in the requested range', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   const drawn = fc.sample(faultSchedules(nodes, { ...all, lastFor: [ms(2), ms(90)] }), 60).flat()
   const labels = new Set(drawn.map(({ fault }) => faultLabel(fault)))

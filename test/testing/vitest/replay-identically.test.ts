@@ -54,7 +54,7 @@ it('state that leaks between runs is detected, with the first divergence', () =>
   expect({ scenario: leaking, seed: 1 }).not.toReplayIdentically()
 })
 
-it('a saved failure replays identically until the code changes', { tags: 'long' }, () => {
+it('a saved failure replays identically until the code changes', { tags: 'slow' }, () => {
   const { plan, hash } = explain(lock, planOf(lock, 1), 'mutual exclusion')
   const record = {
     format: failureFormat,

@@ -47,12 +47,12 @@ describe('a scenario', () => {
     }
   })
 
-  it('that is correct upholds its property in all seeds', { tags: 'long' }, () => {
+  it('that is correct upholds its property in all seeds', { tags: 'slow' }, () => {
     expect(persistentLock).toUphold(mutualExclusion, { seeds: 50 })
     expect(persistentLock).toUphold('mutual exclusion', { seeds: [51, 60] })
   })
 
-  it('that is broken does not uphold it', { tags: 'long' }, () => {
+  it('that is broken does not uphold it', { tags: 'slow' }, () => {
     expect(lock).not.toUphold(mutualExclusion)
     expect(
       messageOf(() => expect(persistentLock).not.toUphold(mutualExclusion, { seeds: 9 })),
@@ -125,7 +125,7 @@ describe('a scenario', () => {
 })
 
 describe('a run', () => {
-  it('that fails is explained', { tags: 'long' }, async () => {
+  it('that fails is explained', { tags: 'slow' }, async () => {
     const run = simulate(lock, { seed: 1 })
     const text = messageOf(() => expect(run).toUphold(mutualExclusion, { budget: seconds(60) }))
     await expect(withoutTokens(text)).toMatchFileSnapshot('lock-run.txt')
@@ -160,7 +160,7 @@ describe('a run', () => {
   })
 
   it('is explained only when the message is read, because fast-check tries many failing runs', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     const failing = fc.check(
       fc.property(fc.nat(), (seed) => {
@@ -181,7 +181,7 @@ describe('a saved failure', () => {
     })
   })
 
-  it('fails while the bug exists, and passes once it is fixed', { tags: 'long' }, () => {
+  it('fails while the bug exists, and passes once it is fixed', { tags: 'slow' }, () => {
     expect(lock).not.toUphold('mutual exclusion', { token })
     expect(persistentLock).toUphold('mutual exclusion', { token })
     expect(messageOf(() => expect(lock).toUphold('mutual exclusion', { token }))).toMatch(
@@ -228,7 +228,7 @@ describe('the corpus', () => {
     expect(readCorpus(corpus).saved[0]!.failure.plan.faults).toHaveLength(1)
   })
 
-  it('is replayed before any seed, and names the file that fails', { tags: 'long' }, () => {
+  it('is replayed before any seed, and names the file that fails', { tags: 'slow' }, () => {
     const text = messageOf(() => expect(lock).toUphold(mutualExclusion, { seeds: 1, corpus, file }))
     expect(text).toContain(`It is a failure that was saved before, as ${path()}.`)
     expect(text).not.toContain('Saved as')

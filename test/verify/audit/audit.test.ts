@@ -196,7 +196,7 @@ describe('a search in which the order of keys matters', () => {
 
   it.each([0, 2, 4])(
     'finds any key at position %i when there are too many orders to keep them all',
-    { tags: 'long' },
+    { tags: 'slow' },
     (position) => {
       const kind = collector(5, (state) => (state.result = Object.keys(state.seen)[position]))
       for (const key of ['n1', 'n5']) {
@@ -258,7 +258,7 @@ describe('a search in which the order of keys matters', () => {
     expect(unordered(7, () => {}, { states: 200 }).verdict).toBe('verified')
   })
 
-  it('searches without merging for as long as it takes', { tags: 'long' }, () => {
+  it('searches without merging for as long as it takes', { tags: 'slow' }, () => {
     const kind = collector(
       7,
       (state) => (state.result = Object.keys(state.seen).slice(0, 3).join()),

@@ -409,7 +409,7 @@ describe('a liveness property', () => {
     expect(verify(model, { reductions: { symmetry: false } }).verdict).toBe('violated')
   })
 
-  it('has counterexamples that satisfy the definition of weak fairness', { tags: 'long' }, () => {
+  it('has counterexamples that satisfy the definition of weak fairness', { tags: 'slow' }, () => {
     let cycles = 0
     fc.assert(
       fc.property(randomProtocol, fc.nat(3), fc.boolean(), (protocol, sum, heals) => {
@@ -514,7 +514,7 @@ describe('a liveness property', () => {
     })
   })
 
-  it('has lassos as short as those found by brute force', { tags: 'long' }, () => {
+  it('has lassos as short as those found by brute force', { tags: 'slow' }, () => {
     const seen = new Set<string>()
     fc.assert(
       fc.property(
@@ -556,7 +556,7 @@ describe('a liveness property', () => {
     for (const length of lengths.slice(0, cases(6, 4))) expect(seen).toContain(length)
   })
 
-  it('has the same verdict in every search order', { tags: 'long' }, () => {
+  it('has the same verdict in every search order', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(3), fc.boolean(), (protocol, sum, heals) => {
         const model = tableScenario(protocol, modesAre(sum), heals ? { healAt: ms(900) } : {})
@@ -579,7 +579,7 @@ describe('a liveness property', () => {
   })
 
   it('can become undecided with fewer timeouts, but never gets the opposite verdict', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     const seen = new Set<string>()
     fc.assert(
@@ -599,7 +599,7 @@ describe('a liveness property', () => {
     expect(seen).toContain('violated, violated with fewer')
   })
 
-  it('holds in all random runs if it is verified', { tags: 'long' }, () => {
+  it('holds in all random runs if it is verified', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(3), fc.nat(1_000), (protocol, sum, seed) => {
         const model = tableScenario(protocol, modesAre(sum))

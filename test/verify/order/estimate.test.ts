@@ -40,7 +40,7 @@ describe('the state count estimate', () => {
 
   it.each((['breadth', 'deepening'] as const).slice(0, cases(2, 1)))(
     'uses all levels of a search: %s',
-    { tags: 'long' },
+    { tags: 'slow' },
     (order: OrderName) => {
       const managers = 6
       const resourceManagers = Array.from({ length: managers }, (_, index) => `rm${index + 1}`)

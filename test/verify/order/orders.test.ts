@@ -33,7 +33,7 @@ function toStateKey({ nodes, messages }: VisitedState): string {
 }
 
 describe('the search orders', () => {
-  it('visit the same states, steps and terminal states', { tags: 'long' }, () => {
+  it('visit the same states, steps and terminal states', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(randomProtocol, fc.boolean(), (protocol, isReduced) => {
         const search = (order: OrderName) => {
@@ -55,7 +55,7 @@ describe('the search orders', () => {
   })
 
   it('visit everything within a depth bound, even if they first reach it by a longer path', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(8), (protocol, depth) => {
@@ -76,7 +76,7 @@ describe('the search orders', () => {
   })
 
   it('give the same verdict with replayable counterexamples, and deepening finds shortest ones', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(3), (protocol, sum) => {
@@ -123,7 +123,7 @@ describe('the search orders', () => {
     )
   })
 
-  it.each(exhaustive)('give the published state counts: %s', { tags: 'long' }, (order) => {
+  it.each(exhaustive)('give the published state counts: %s', { tags: 'slow' }, (order) => {
     for (const [model, states] of [
       [abdRegister(), 544],
       [paxosRegister(), 16_668],
@@ -132,7 +132,7 @@ describe('the search orders', () => {
   })
 
   it('need less queue memory with deepening than breadth-first when a level is large', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     const model = paxosRegister()
     const bytes = (order: OrderName) => {

@@ -93,7 +93,7 @@ describe('steps classified as independent', () => {
     ['under a property that remembers and looks around', failingProtocol, [forgetful]],
   ] as const)(
     'lead to the same state in both orders, and none disables another: %s',
-    { tags: 'long' },
+    { tags: 'slow' },
     (_, protocols, holds) => {
       const counts: Record<string, number> = {}
       const walk = fc.array(fc.nat(30), { maxLength: 9 })

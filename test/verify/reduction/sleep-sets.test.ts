@@ -63,7 +63,7 @@ describe('sleep sets', () => {
     ['of what clients saw', callingProtocol, () => [linearizable(registerModel({ initial: 0 }))]],
   ] as [string, typeof randomProtocol, (sum: number) => Property[]][])(
     'save steps without changing states, terminal states, depths or verdicts, under a property %s',
-    { tags: 'long' },
+    { tags: 'slow' },
     (_, protocols, properties) => {
       let savedInAll = 0
       fc.assert(
@@ -84,7 +84,7 @@ describe('sleep sets', () => {
     },
   )
 
-  it('preserve deadlocks', { tags: 'long' }, () => {
+  it('preserve deadlocks', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(failingProtocol, fc.nat(4), reduction, (protocol, sum, reductions) => {
         const mayEnd = (states: Readonly<Record<string, unknown>>) =>
@@ -95,7 +95,7 @@ describe('sleep sets', () => {
     )
   })
 
-  it('combine with symmetry', { tags: 'long' }, () => {
+  it('combine with symmetry', { tags: 'slow' }, () => {
     let savedInAll = 0
     fc.assert(
       fc.property(symmetricProtocol, fc.nat(4), reduction, (protocol, sum, reductions) => {
@@ -129,7 +129,7 @@ describe('sleep sets', () => {
     ['two-phase commit with exchangeable managers', twoPhase(4, true), 100],
     ['a register of one copy', singleCopyRegister(), 0],
     ['the register of Attiya, Bar-Noy & Dolev', abdRegister(), 90],
-  ])('reach the same states in %s', { tags: 'long' }, (_, model, savingMin) => {
+  ])('reach the same states in %s', { tags: 'slow' }, (_, model, savingMin) => {
     const { symmetry = [] } = model.verify!
     expect(
       saved(model, {}, { states: 100_000, ...(symmetry.length > 0 && { symmetry }) }),

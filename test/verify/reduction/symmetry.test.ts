@@ -14,7 +14,7 @@ import { createScenario, symmetricProtocol, tableNode } from '../random-protocol
 
 describe('symmetry', () => {
   it('gives the same verdict at the same depth, and visits at least one state of each orbit', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     fc.assert(
       fc.property(symmetricProtocol, fc.nat(4), (protocol, sum) => {

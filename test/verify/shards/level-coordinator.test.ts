@@ -7,7 +7,7 @@ import { referenceSearch } from '../reference-search.ts'
 
 describe('breadth-first search', () => {
   it('visits exactly the states of the reference search, in every kind of network', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     fc.assert(
       fc.property(randomProtocol, (protocol) => {
@@ -50,7 +50,7 @@ describe('breadth-first search', () => {
 
   it.each(['idle', 'unheard'] as const)(
     'gives the same verdict and reaches the same node states with the reduction %s',
-    { tags: 'long' },
+    { tags: 'slow' },
     (reduction) => {
       let cuts = 0
       fc.assert(

@@ -130,7 +130,7 @@ describe('shards', () => {
     )
   })
 
-  it('merge symmetric states', { tags: 'long' }, () => {
+  it('merge symmetric states', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(symmetricProtocol, fc.nat(2), (protocol, half) => {
         const one = createModel(protocol, 2 * half)
@@ -158,7 +158,7 @@ describe('shards', () => {
     )
   })
 
-  it('keep their sleep sets across a checkpoint, and save as many steps', { tags: 'long' }, () => {
+  it('keep their sleep sets across a checkpoint, and save as many steps', { tags: 'slow' }, () => {
     let saved = 0
     fc.assert(
       fc.property(failingProtocol, fc.nat(5), fc.nat(4), (protocol, sum, every) => {
@@ -176,7 +176,7 @@ describe('shards', () => {
   })
 
   it('give the same findings with sleep sets under symmetry, which checkpoints do not keep', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     fc.assert(
       fc.property(symmetricProtocol, fc.nat(2), fc.nat(4), (protocol, half, every) => {
@@ -207,7 +207,7 @@ describe('shards', () => {
 
   it.each([16, 100_000])(
     'hand states to idle shards, in rounds of %d',
-    { tags: 'long' },
+    { tags: 'slow' },
     (pace) => {
       const shards = new Shards(3, twoPhase(5) as Scenario, {}, {}, [])
       shards.levels.statesPerRound = pace
@@ -218,7 +218,7 @@ describe('shards', () => {
   )
 
   it("support client histories: Stateright's models have 544 and 16,668 states", {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     expect(verifyWithShards(3, abdRegister())).toMatchObject({ verdict: 'verified', states: 544 })
     expect(verifyWithShards(2, paxosRegister())).toMatchObject({

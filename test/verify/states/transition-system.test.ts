@@ -56,7 +56,7 @@ describe('the states of a scenario', () => {
     })
   })
 
-  it('are 80 and 314 under symmetry of the 3 and 5 resource managers', { tags: 'long' }, () => {
+  it('are 80 and 314 under symmetry of the 3 and 5 resource managers', { tags: 'slow' }, () => {
     // These are the true orbit counts. Stateright gets 665 because its representative is not
     // canonical.
     expect(verify(twoPhase(3, true))).toMatchObject({ verdict: 'verified', states: 80 })

@@ -42,7 +42,7 @@ const gossip = scenario({
 })
 
 it('the timeline of twenty gossiping nodes has at most 60 lines, unless full output is requested', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   let trials = 0
   const explanation = explain(gossip, planOf(gossip, 1), secret.name, { stop: () => ++trials > 20 })

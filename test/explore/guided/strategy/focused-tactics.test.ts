@@ -48,7 +48,7 @@ it.for([
   ['refusal-not-saved', drawRestartsDuringDelays, createCommit],
 ])(
   '%s is found, by a plan that is harmless without it',
-  { tags: 'long' },
+  { tags: 'slow' },
   ([bug, kind, create]) => {
     const faulty = create(bug)
     const allowedFaults = new AllowedFaults(faulty)

@@ -73,7 +73,7 @@ describe('snapshots (Chandy & Lamport 1985)', () => {
     expect(simulate(subject, { seed: 1 }).stats.messages.marker).toMatchObject({ sent: 5 * 4 })
   })
 
-  it('is consistent in every order of two snapshots', { tags: 'long' }, () => {
+  it('is consistent in every order of two snapshots', { tags: 'slow' }, () => {
     const bounds = { ...everyOrder.verify!, timeouts: cases(3, 2) }
     expect(verify({ ...everyOrder, verify: bounds })).toMatchObject({ verdict: 'verified' })
   })

@@ -113,7 +113,7 @@ test('the order of insertions does not matter', () => {
 })
 
 test('an insertion moves fewer than 1/ε² other keys on average, however many there are', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   const means = [500, 2_000].map((count) => {
     const options = { balance: 1.25, virtualNodes: 1 }

@@ -61,7 +61,7 @@ describe.each(Object.keys(placementBugs) as PlacementBug[])('%s', (bug) => {
   })
 })
 
-test('the correct twin violates none of them', { tags: 'long' }, () => {
+test('the correct twin violates none of them', { tags: 'slow' }, () => {
   fc.assert(
     fc.property(members, (some) => {
       for (const check of Object.values(checks))

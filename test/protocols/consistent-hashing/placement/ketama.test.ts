@@ -47,7 +47,7 @@ test('eight equal servers take the keys that libketama gives them', () => {
   }
 })
 
-test('equal servers have 160 points each, however the share is rounded', { tags: 'long' }, () => {
+test('equal servers have 160 points each, however the share is rounded', { tags: 'slow' }, () => {
   for (let count = 1; count <= 60; count++)
     expect(ketama(nodes(count)).virtualNodeCount).toBe(160 * count)
 })

@@ -81,7 +81,7 @@ test.each([3, 5, 10, 20, 100])(
   },
 )
 
-test('the larger the table, the smaller the disruption (§5.3)', { tags: 'long' }, () => {
+test('the larger the table, the smaller the disruption (§5.3)', { tags: 'slow' }, () => {
   const small = disruptedShare(maglev(nodes(100), { tableSize: 65_537 }), 'n2')
   const large = disruptedShare(maglev(nodes(100), { tableSize: 655_373 }), 'n2')
   expect(large).toBeLessThan(small / 2)

@@ -12,7 +12,7 @@ import { algorithms, keySets, keys, memberships, nodes } from './memberships.ts'
 const replicas = fc.integer({ min: 1, max: 5 })
 
 describe.each(Object.entries(algorithms))('%s', (algorithm, { build, weighted }) => {
-  test('same members, same placement', { tags: 'long' }, () => {
+  test('same members, same placement', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(
         memberships(8, { weighted }),

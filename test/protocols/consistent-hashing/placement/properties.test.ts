@@ -135,7 +135,7 @@ describe('jump', () => {
 
 describe('maglev', () => {
   test('of the default size, a join or leave moves K/n of the keys and less than 1 % besides', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     for (const count of [2, 3, 5, 10, 30, 100]) {
       const withMember = maglev(nodes(count))

@@ -102,7 +102,7 @@ test('any leader completes a joint configuration, whether or not it began it (§
 
 for (const change of ['joint', 'single-server'] as const)
   test(`${change}: any change arrives, and any majorities before and after a step overlap (§6; dissertation §4.1)`, {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     fc.assert(
       fc.property(someServers, someServers, (from, to) => {

@@ -133,7 +133,7 @@ test('state machine safety: entries are compared as data, whether or not they ar
 
 test.each([commitsOlderTermByCount, countsVotesAsAList, matchIndexFromLastRequest])(
   'skipping unchanged servers does not change the results of the Figure 3 properties: $title',
-  { tags: 'long' },
+  { tags: 'slow' },
   (scenario) => {
     const watched: Scenario = { ...scenario, holds: [], violates: raftSafety }
     const always = raftSafety.map(({ news: _, ...property }) => property)

@@ -234,7 +234,7 @@ function run(
 describe.each(subjects.map((subject) => [subject.property.name, subject] as const))(
   "'%s'",
   (_name, subject) => {
-    it('has the same results with and without change tracking', { tags: 'long' }, () => {
+    it('has the same results with and without change tracking', { tags: 'slow' }, () => {
       for (const mistake of [null, ...subject.mistakes]) {
         const tracked = run(subject, mistake, true)
         expect(tracked).toEqual(run(subject, mistake, false))

@@ -69,7 +69,7 @@ it('a history in EDN is read back as the same history as one in JSON', () => {
   expect(read[2]!.output).toBe('a "b"\n')
 })
 
-it('every JSON value round-trips through EDN', { tags: 'long' }, () => {
+it('every JSON value round-trips through EDN', { tags: 'slow' }, () => {
   fc.assert(
     fc.property(fc.jsonValue({ noUnicodeString: false }), fc.string(), (value, f) => {
       const operation = { process: 'a', input: { f, value }, outcome: 'indeterminate' } as const

@@ -127,7 +127,7 @@ describe('an EDN text', () => {
     )
   })
 
-  it('reads every JSON value, commas and colons replaced', { tags: 'long' }, () => {
+  it('reads every JSON value, commas and colons replaced', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(fc.jsonValue({ noUnicodeString: false }), (value) => {
         const edn = (each: unknown): string => {

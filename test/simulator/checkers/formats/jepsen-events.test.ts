@@ -87,7 +87,7 @@ it.each(['cassandra/two-compare-and-sets', 'crdts/a-counter-that-agrees-refuses-
 
 it.for(scenarioPaths.map((path) => path.slice('./scenarios/'.length, -'.ts'.length)))(
   'the history of %s is exported without loss, or refused',
-  { tags: 'long' },
+  { tags: 'slow' },
   async (name) => {
     await expectSameVerdicts(name)
   },

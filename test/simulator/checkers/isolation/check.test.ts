@@ -47,7 +47,7 @@ describe.each(checkers)('a database of %s', (data, check) => {
   })
 
   it('of snapshot isolation is valid at strong snapshot isolation and shows only write skew', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     fc.assert(
       fc.property(plans, (plan) => {
@@ -64,7 +64,7 @@ describe.each(checkers)('a database of %s', (data, check) => {
   })
 
   it('at read committed is valid at strong read committed and shows only the allowed anomalies', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     fc.assert(
       fc.property(plans, (plan) => {
@@ -80,20 +80,20 @@ describe.each(checkers)('a database of %s', (data, check) => {
     expect(found).toEqual(new Set(['internal', 'lost-update', 'G-single', 'G2-item']))
   })
 
-  it('without conflict checks loses updates', { tags: 'long' }, () => {
+  it('without conflict checks loses updates', { tags: 'slow' }, () => {
     expect(
       collectAnomalies(data, 'snapshot isolation', 'lost update', 'snapshot-isolation'),
     ).toContain('lost-update')
   })
 
-  it('with dirty reads has aborted, intermediate and circular reads', { tags: 'long' }, () => {
+  it('with dirty reads has aborted, intermediate and circular reads', { tags: 'slow' }, () => {
     const found = collectAnomalies(data, 'read committed', 'dirty read', 'read-committed')
     for (const name of ['G1a', 'G1b', 'G1c']) expect(found).toContain(name)
   })
 })
 
 describe('a stale read', () => {
-  it('of a list is read skew only under session or real-time order', { tags: 'long' }, () => {
+  it('of a list is read skew only under session or real-time order', { tags: 'slow' }, () => {
     expect(collectAnomalies('lists', 'serial', 'stale read', 'serializable')).toEqual(new Set())
     const found = collectAnomalies('lists', 'serial', 'stale read', 'strict-serializable')
     for (const name of found) expect(name).toMatch(/-(process|realtime)$/)
@@ -101,7 +101,7 @@ describe('a stale read', () => {
     expect(found).toContain('G-single-realtime')
   })
 
-  it('of a register contradicts per-key linearizability', { tags: 'long' }, () => {
+  it('of a register contradicts per-key linearizability', { tags: 'slow' }, () => {
     expect(collectAnomalies('registers', 'serial', 'stale read', 'strict-serializable')).toContain(
       'cyclic-versions',
     )

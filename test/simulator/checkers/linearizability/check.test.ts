@@ -9,7 +9,7 @@ describe.each(subjects)('$name', (subject) => {
   const { model } = subject
 
   test('the verdict matches the definition on histories with corrupted outputs', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     const seen = { linearizable: 0, 'not-linearizable': 0, unknown: 0 }
     fc.assert(

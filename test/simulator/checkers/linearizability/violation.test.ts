@@ -18,7 +18,7 @@ describe.each(subjects)('$name', (subject) => {
     isLinearizableByDefinition(history, model)
 
   test('a violation has a correct minimal history, stuck operation and partial linearizations', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     let violations = 0
     fc.assert(

@@ -78,7 +78,7 @@ test('the queue decision procedure matches the definition for unique values, and
 })
 
 test('the dequeues of a drain are linearized in order, regardless of interleaving', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   const seen = { yes: 0, no: 0 }
   const drains = fc.tuple(histories, fc.nat({ max: 4 })).map(([history, size]) => {

@@ -147,7 +147,7 @@ it.each([
   expect(verify(createScenario(steps, { reaches })).verdict).toBe(verdict)
 })
 
-it('run and verify agree on random sequences of steps', { tags: 'long' }, () => {
+it('run and verify agree on random sequences of steps', { tags: 'slow' }, () => {
   const command = fc
     .tuple(
       fc.constantFrom('add', 'add', 'remove', 'serve', 'rest', 'advance', 'regress'),

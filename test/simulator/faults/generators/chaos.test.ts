@@ -74,7 +74,7 @@ const pinger = defineNode<{ sent: number }, Ping, Record<never, never>, 'tick'>(
 })
 
 describe('chaos', () => {
-  it('keeps a run within its budget, and all nodes are up after healing', { tags: 'long' }, () => {
+  it('keeps a run within its budget, and all nodes are up after healing', { tags: 'slow' }, () => {
     const include = [
       'wipe',
       'upgrade',
@@ -165,7 +165,7 @@ describe('chaos', () => {
     expect(drawn).toContain('"type":"upgrade"')
   })
 
-  it('takes down at most a minority by default, and reaches that limit', { tags: 'long' }, () => {
+  it('takes down at most a minority by default, and reaches that limit', { tags: 'slow' }, () => {
     for (const [nodes, atMost] of [
       [five, 2],
       [five.slice(0, 3), 1],
@@ -178,7 +178,7 @@ describe('chaos', () => {
     expect(Math.max(...schedules({ atMost: 0 }).map(countMaxDown))).toBe(0)
   })
 
-  it('keeps its budget with any included faults', { tags: 'long' }, () => {
+  it('keeps its budget with any included faults', { tags: 'slow' }, () => {
     const include = ['wipe', 'upgrade', ...diskFaultKinds] as const
     for (const countPartitions of [false, true])
       for (const schedule of schedules(
@@ -191,7 +191,7 @@ describe('chaos', () => {
       }
   })
 
-  it('leaves a majority available most of the time, but not always', { tags: 'long' }, () => {
+  it('leaves a majority available most of the time, but not always', { tags: 'slow' }, () => {
     for (const nodes of [five, five.slice(0, 3)]) {
       const shares = schedules({}, nodes, 100).map((schedule) => shareWithMajority(schedule, nodes))
       const mean = shares.reduce((sum, share) => sum + share, 0) / shares.length

@@ -236,7 +236,7 @@ describe('a generator node', () => {
     expect(violations[0]!.message).toContain(message)
   })
 
-  it('that forgets yield* gets an error with the location', { tags: 'long' }, () => {
+  it('that forgets yield* gets an error with the location', { tags: 'slow' }, () => {
     const forgets: Record<string, Body> = {
       'ends without having waited': function* (_, ctx) {
         yield* ctx.sleep(1)

@@ -269,7 +269,7 @@ describe('files', () => {
   ])
 
   it('of checksummed records survive crashes that tear what was not synced', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     let tore = 0
     for (let seed = 1; seed <= 50; seed++) {

@@ -231,7 +231,7 @@ it("a recreated instance has none of its predecessor's timers", () => {
 })
 
 it('runs are the same with immutable states, and resume from a checkpoint', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   for (const testScenario of [lateReads, forgetfulReplica]) {
     const seed = 2

@@ -183,7 +183,7 @@ it('attacks are drawn from the seed, and the run is the same in every simulation
   expect(simulate(overheard, { seed: 4 }).hash).not.toBe(hash)
 })
 
-it('a bank that checks sequence numbers pays once under any attack', { tags: 'long' }, () => {
+it('a bank that checks sequence numbers pays once under any attack', { tags: 'slow' }, () => {
   for (let seed = 1; seed <= 20; seed++) {
     const { violations, properties } = simulate(orderComesAgain, { seed })
     expect(violations.map(({ property }) => property)).toEqual([

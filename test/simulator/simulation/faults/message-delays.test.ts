@@ -164,7 +164,7 @@ describe('lateMessages', () => {
   )
   const world = build([lateMessages({ every: ms(20), by: [ms(20), ms(50)] })], { holds: [inOrder] })
 
-  test('reorders messages, and the failure shrinks to one delay', { tags: 'long' }, () => {
+  test('reorders messages, and the failure shrinks to one delay', { tags: 'slow' }, () => {
     const plans = Array.from({ length: 20 }, (_, seed) => planOf(world, seed))
     const plan = plans.find((plan) => simulate(world, { plan }).verdict === 'violated')
     expect(explain(world, plan, 'in order').plan.faults).toMatchObject([

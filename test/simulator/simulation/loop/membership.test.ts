@@ -290,7 +290,7 @@ describe('properties under membership changes', () => {
     ])
   })
 
-  it('see them also if they only observe changes', { tags: 'long' }, () => {
+  it('see them also if they only observe changes', { tags: 'slow' }, () => {
     const most = always(
       'most',
       member,
@@ -369,7 +369,7 @@ it('the model checker rejects membership changes', () => {
   )
 })
 
-it('an explanation names the node that added or removed another', { tags: 'long' }, () => {
+it('an explanation names the node that added or removed another', { tags: 'slow' }, () => {
   const boss = defineNode<{ has: string | null }, never>('boss', {
     initial: () => ({ has: null }),
     boot(state, ctx) {

@@ -16,7 +16,7 @@ const gossip = defineNode<object, typeof rumour | { type: 'hello' }>('gossip', {
 const storm = { title: 'Storm', nodes: cluster(60, gossip()), until: seconds(10) }
 
 describe('a message storm', () => {
-  it('ends with an error that names the multiplying message type', { tags: 'long' }, () => {
+  it('ends with an error that names the multiplying message type', { tags: 'slow' }, () => {
     expect(() => simulate(scenario(storm), { seed: 1 })).toThrow(
       expect.objectContaining({
         name: 'UsageError',
@@ -42,7 +42,7 @@ describe('a message storm', () => {
     return scenario({ ...storm, nodes: cluster(5, node()), events: 3_000 })
   }
 
-  it('of large messages ends when they take too much memory', { tags: 'long' }, () => {
+  it('of large messages ends when they take too much memory', { tags: 'slow' }, () => {
     const testScenario = createHeavyStorm(() => new Uint8Array(1_000_000))
     expect(() => simulate(testScenario, { seed: 1 })).toThrow(
       /'sync' messages .* the limit is 400 MB/,
@@ -67,7 +67,7 @@ describe('a message storm', () => {
   })
 })
 
-it('timers that multiply end a run too', { tags: 'long' }, () => {
+it('timers that multiply end a run too', { tags: 'slow' }, () => {
   const rabbit = defineNode<{ born: number }, never, object, 'breed'>('rabbit', {
     initial: () => ({ born: 0 }),
     boot: (_state, ctx) => ctx.after(ms(1), 'breed'),
@@ -82,7 +82,7 @@ it('timers that multiply end a run too', { tags: 'long' }, () => {
   expect(() => simulate(testScenario, { seed: 1 })).toThrow('pending timers')
 })
 
-it('a handler that sends without end fails its run', { tags: 'long' }, () => {
+it('a handler that sends without end fails its run', { tags: 'slow' }, () => {
   const babbler = defineNode<object, typeof rumour>('babbler', {
     initial: () => ({}),
     boot(_state, ctx) {

@@ -59,7 +59,7 @@ test('a timer can aim at the node with the latest output', () => {
 })
 
 test('a failure replays from its plan, and shrinks to the one timed fault that it needs', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   const world = createScenario(
     { onOutput: ({ node, value }) => value.count === (node === 'n1' ? 1 : 4) && stop(node) },

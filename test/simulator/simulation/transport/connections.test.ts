@@ -180,7 +180,7 @@ describe('a connection', () => {
   })
 
   it('never delivers after a newer connection has started, under any faults', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     fc.assert(
       fc.property(fc.nat(), (seed) => {

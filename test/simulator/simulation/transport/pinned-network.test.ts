@@ -10,7 +10,7 @@ import { rumourWorld } from '../../../browser/rumour-world.ts'
 
 describe('a pinned network', () => {
   it('reproduces a run without network randomness if every message is pinned', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     for (let seed = 1; seed <= 20; seed++) {
       const plan = planOf(rumourWorld, seed)
@@ -23,7 +23,7 @@ describe('a pinned network', () => {
   })
 
   it('may pin single messages of a random network without affecting the others', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     for (let seed = 1; seed <= 20; seed++) {
       const plan = planOf(rumourWorld, seed)

@@ -348,7 +348,7 @@ describe('invalid sizes and hardware', () => {
 })
 
 describe('a run with flows', () => {
-  it('resumes identically from a checkpoint', { tags: 'long' }, () => {
+  it('resumes identically from a checkpoint', { tags: 'slow' }, () => {
     const sends = Array.from(
       { length: 2_000 },
       (_, index): PlannedSend => [0, `${index}`, 12_500, 'b'],

@@ -162,7 +162,7 @@ describe('a node with logs', () => {
     return { hash, violations, state: structuredClone(simulation.states.n1) }
   }
 
-  it('may copy one with structuredClone, which still refuses functions', { tags: 'long' }, () => {
+  it('may copy one with structuredClone, which still refuses functions', { tags: 'slow' }, () => {
     const copying = run({ logs: ['log'] }, (log) =>
       expect(structuredClone({ log })).toEqual({ log: [...log] }),
     )

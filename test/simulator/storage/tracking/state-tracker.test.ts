@@ -88,7 +88,7 @@ function compareWithPlainSnapshots(seed: number): number {
 
 describe('a state tracker', () => {
   it('gives the same writes and the same restored states as plain snapshots', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     const shares = Array.from({ length: 60 }, (_, seed) => compareWithPlainSnapshots(seed))
     expect(shares.reduce((sum, share) => sum + share) / shares.length).toBeGreaterThan(0.7)
@@ -241,7 +241,7 @@ describe('a run with long persistent collections', () => {
       },
     })()
 
-  it('is the same with and without tracking, also when copied', { tags: 'long' }, () => {
+  it('is the same with and without tracking, also when copied', { tags: 'slow' }, () => {
     let trackedCount = 0
     for (let seed = 1; seed <= 3; seed++) {
       const simulation = start(createWriter({}), seed)

@@ -27,7 +27,7 @@ async function read(lines: Iterable<string>) {
 }
 
 it('Mermaid reads a diagram with all nodes and all events, in order', {
-  tags: 'long',
+  tags: 'slow',
 }, async () => {
   const { actors, messages } = await read(mermaidDiagram(events, nodes))
   expect(actors).toEqual(nodes)

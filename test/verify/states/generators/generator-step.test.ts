@@ -262,7 +262,7 @@ describe('random generators', () => {
   const fault = fc.constantFrom('none', 'none', 'crash', 'drop', 'duplicate', 'ordered')
 
   it('reach in a search whatever they reach in a run, with any reductions and threads', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     let found = 0
     const property = fc.property(steps, steps, fault, fc.nat(), (first, second, kind, seed) => {

@@ -70,7 +70,7 @@ function pair(a: WatcherOptions, b: WatcherOptions, parts: Partial<Scenario> = {
 
 describe('a search with a clock', () => {
   it('reaches every state of simulations in which all events are at whole ticks', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     fc.assert(
       fc.property(watching, watching, ticks, ticks, (a, b, there, back) => {
@@ -106,7 +106,7 @@ describe('a search with a clock', () => {
     }
   })
 
-  it('fires a timer at any tick within its range, and at no other', { tags: 'long' }, () => {
+  it('fires a timer at any tick within its range, and at no other', { tags: 'slow' }, () => {
     const options = {
       waits: [[ms(15), ms(45)], ms(10)],
       silenceTimeout: ms(10),

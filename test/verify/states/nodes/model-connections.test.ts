@@ -139,7 +139,7 @@ describe('in a search, a connection', () => {
 
 describe.each(['+AB-', '+A-+B', '+A+B'])('of %s', (script) => {
   it('a run reproduces every outcome that a search finds', {
-    tags: 'long',
+    tags: 'slow',
     timeout: 600_000,
   }, () => {
     const bounds = { breaks: 1, crashes: 1 }
@@ -157,7 +157,7 @@ describe.each(['+AB-', '+A-+B', '+A+B'])('of %s', (script) => {
     }
   })
 
-  it('a search finds every outcome that runs produce', { tags: 'long' }, () => {
+  it('a search finds every outcome that runs produce', { tags: 'slow' }, () => {
     const searched = new Set(outcomes(script, { breaks: 2, crashes: 1 }))
     const holds = [
       always(
@@ -189,7 +189,7 @@ it('in a run too, a closed connection that arrives after the next delivers nothi
   expect(simulate(model, { plan }).violations).toHaveLength(1)
 })
 
-it('a counterexample shrinks to the connection that fails', { tags: 'long' }, () => {
+it('a counterexample shrinks to the connection that fails', { tags: 'slow' }, () => {
   const model = scenario({ ...talk('+AB', { breaks: 1 }), holds: [never('a b timed out|A B')] })
   const { plan, property, replays } = verify(model).violations[0]!
   expect(replays).toBe(true)

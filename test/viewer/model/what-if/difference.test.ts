@@ -41,7 +41,7 @@ const crash = (node: string, at: number): Change => ({
   timed: { at, fault: { type: 'crash', node } },
 })
 
-it('reports that a property now holds, and the change of leader', { tags: 'long' }, () => {
+it('reports that a property now holds, and the change of leader', { tags: 'slow' }, () => {
   expect(differenceAfter(raftWorld, crash('n1', ms(230)), ms(230)).slice(0, 2)).toEqual([
     'Nothing is violated any more.',
     'n3 becomes leader in term 3 instead of n1.',

@@ -18,7 +18,7 @@ const run = createShownRun('', live.record(planOf(raftWorld, 1)), live)
 const [violation] = run.recording.violations
 
 it('finds when the failure became inevitable, and the most decisive event', {
-  tags: 'long',
+  tags: 'slow',
 }, async () => {
   let known: readonly FailureSample[] = []
   for await (const samples of sampleFailureProbability(run, live, async (plans) =>

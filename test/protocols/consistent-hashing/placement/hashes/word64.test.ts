@@ -26,7 +26,7 @@ function modulo64(value: bigint): bigint {
 }
 
 test('sums, differences and products are those of the integers modulo 2^64', {
-  tags: 'long',
+  tags: 'slow',
 }, () => {
   fc.assert(
     fc.property(unsigned, unsigned, (a, b) => {

@@ -71,7 +71,7 @@ function listSimpleCycles(steps: readonly Step[]): Cycle[] {
 
 describe('the search for cycles', () => {
   it('finds in each component the smallest cycle of every anomaly that no other implies', {
-    tags: 'long',
+    tags: 'slow',
   }, () => {
     fc.assert(
       fc.property(randomGraphs, ({ windows, data }) => {

@@ -40,7 +40,7 @@ describe('strongly connected components', () => {
     )
   })
 
-  it('are found along a path of a million vertices', { tags: 'long' }, () => {
+  it('are found along a path of a million vertices', { tags: 'slow' }, () => {
     const count = 1_000_000
     const graph = new DependencyGraphBuilder(count)
     for (let i = 0; i < count; i++) graph.add(i, (i + 1) % count, WW)

@@ -32,7 +32,7 @@ function createPartialViews(seed: number): History {
   return inSequence(...lines)
 }
 
-it('the verdicts equal those of trying every commit order', { tags: 'long' }, () => {
+it('the verdicts equal those of trying every commit order', { tags: 'slow' }, () => {
   const size = { transactions: 5, keys: 2, operations: 3, processes: 3, lies: 0.3 }
   const histories = Array.from({ length: cases(1_500, 120) }, (_, seed) =>
     seed % 4 === 0 ? generateRegisterHistory(seed, size) : createPartialViews(seed),

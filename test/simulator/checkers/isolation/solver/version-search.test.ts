@@ -29,7 +29,7 @@ describe('a register history is valid exactly if some version order has no forbi
     ['serializable', 'none', 'data'],
     ['strong-session-serializable', 'none', 'sessions'],
     ['strict-serializable', 'none', 'real time'],
-  ])('%s: %s, by %s', { tags: 'long' }, (level, cycles, ordering) => {
+  ])('%s: %s, by %s', { tags: 'slow' }, (level, cycles, ordering) => {
     const verdicts = new Set<string>()
     for (const [seed, history] of smallHistories.entries()) {
       const { verdict } = check(history, { level })
