@@ -89,7 +89,8 @@ export default scenario(
     liveness,
   }) => {
     const servers = Array.from({ length: size }, (_, index) => `n${index + 1}`)
-    const quorums = createQuorums(quorumKind, servers)
+    // Only majorities survive the loss of any minority.
+    const quorums = liveness ? undefined : createQuorums(quorumKind, servers)
     const replica = multiPaxos({
       ...(bug !== '' && { bug }),
       ...(quorums && { quorums }),
@@ -102,7 +103,8 @@ export default scenario(
       servers,
       workload,
       operations: 12,
-      thinkTime: [0, ms(thinkMs)],
+      // In the liveness mode, the operations outlast the healing.
+      thinkTime: [0, ms(liveness ? 500 : thinkMs)],
       timeout: ms(40),
     })
     const nodes: Record<string, NodeSpec> = {
@@ -145,11 +147,11 @@ export default scenario(
               partitions({ ...faultSchedule, every: ms(250) }),
             ]
           : createStaleLeaderFaults(servers)),
-        // The other quorum systems do not survive the loss of any minority.
-        ...(liveness ? [permanentFaults(quorums ? { atMost: 0 } : {})] : []),
+        // Late, so that the other faults do not replace a leader that these have hit.
+        ...(liveness ? [permanentFaults({ between: [ms(1400), ms(1500)] })] : []),
       ],
       healAt: seconds(1.5),
-      until: seconds(liveness ? 8 : 4),
+      until: seconds(liveness ? 7 : 4),
       holds: [
         ...multiPaxosInvariants(quorums ?? size),
         linearizable(keyValueModel()),

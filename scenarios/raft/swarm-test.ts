@@ -110,13 +110,15 @@ export default scenario(
       servers,
       workload,
       operations: 10,
-      thinkTime: [0, ms(thinkMs)],
+      // In the liveness mode, the operations outlast the healing.
+      thinkTime: [0, ms(liveness ? 500 : thinkMs)],
       timeout: ms(50),
     })
     // Leases assume that clocks hardly drift.
     const clockFaults = mode === 'lease' ? [] : (['clockJump', 'clockDrift'] as const)
     // Only pre-vote and check-quorum together keep a half-connected server from disrupting the rest.
-    const cuts = preVote && mode !== 'plain' ? (['partition'] as const) : []
+    // A leader cannot see whether new members reach each other, so cuts exclude changes.
+    const cuts = preVote && mode !== 'plain' && adminRequests === 0 ? (['partition'] as const) : []
     // A configuration is lost if its majority fails later, so changes come after the failures.
     // Without either option, a removed server deposes one leader after another.
     const failures = [0, ms(600)] as const

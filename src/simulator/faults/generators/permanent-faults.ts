@@ -53,7 +53,7 @@ const checkOptions = is.options<PermanentFaultOptions>({
  */
 export function permanentFaults(options: PermanentFaultOptions = {}): FaultGenerator {
   const { kinds = permanentKinds, atMost, between } = checkOptions(options, 'permanentFaults()')
-  const nodeKinds = kinds.filter((kind) => kind !== 'clockJump')
+  const nodeKinds = [...new Set(kinds)].filter((kind) => kind !== 'clockJump')
   const countFaultyMax = ({ length }: readonly string[]) =>
     nodeKinds.length === 0 ? 0 : Math.min(length, atMost ?? (length - 1) >> 1)
   const labels = kinds.map((kind) => (kind === 'clockJump' ? kind : `permanent-${kind}`))
@@ -73,10 +73,17 @@ export function permanentFaults(options: PermanentFaultOptions = {}): FaultGener
       )
       const faultyMax = countFaultyMax(nodes)
       const faulty = faultyMax > 0 ? random.sample(nodes, random.int(1, faultyMax)) : []
-      const stepped = kinds.includes('clockJump') ? nodes.filter(() => random.chance(1, 2)) : []
+      // A timer that is pending at a step is usually set again soon, so steps matter most when they
+      // hit every clock at the moment of another fault.
+      const isSimultaneous = random.chance(1, 2)
+      const stepped = kinds.includes('clockJump')
+        ? nodes.filter(() => isSimultaneous || random.chance(1, 2))
+        : []
       const faults = [
         ...faulty.flatMap((node): Fault[] => {
-          if (random.pick(nodeKinds) === 'crash') return [{ type: 'crash', node, permanent: true }]
+          const kind =
+            nodeKinds.length === 1 ? nodeKinds[0] : random.chance(1, 3) ? 'crash' : 'partition'
+          if (kind === 'crash') return [{ type: 'crash', node, permanent: true }]
           const peers = context.nodes.filter((peer) => peer !== node)
           return peers.length > 0 ? [drawCut(random, node, peers)] : []
         }),
@@ -87,7 +94,12 @@ export function permanentFaults(options: PermanentFaultOptions = {}): FaultGener
         }),
       ]
       const timeMax = Math.min(latest, context.until - 1)
-      return sortByTime(faults.map((fault) => timed(random.int(earliest, timeMax), fault)))
+      const common = random.int(earliest, timeMax)
+      return sortByTime(
+        faults.map((fault) =>
+          timed(isSimultaneous ? common : random.int(earliest, timeMax), fault),
+        ),
+      )
     },
   }
 }
