@@ -100,3 +100,16 @@ test.each([
   const admin = [{ at: ms(500), request: { type: 'transferLeadership', to: 'n3' } }]
   expect(runRaft({}, { admin }, faults)).toMatchObject({ admin: { fulfilled: 0, refused: 1 } })
 })
+
+test('a transfer that outlasts the timeout of its administrator is still answered', () => {
+  const steps = [{ at: ms(500), request: { type: 'transferLeadership', to: 'n3' } }] as const
+  const { admin } = run({
+    nodes: {
+      ...cluster(3, raft()),
+      admin: raftAdministrator({ servers: three, steps, timeout: ms(300) }),
+    },
+    faults: [at(0, crash('n3'))],
+    until: seconds(4),
+  })
+  expect(admin).toMatchObject({ refused: 1 })
+})

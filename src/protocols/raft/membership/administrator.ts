@@ -137,8 +137,11 @@ export const raftAdministrator: NodeFactory<RaftAdministrator, RaftAdministrator
 
 function* callUntilDone(state: RaftAdministrator, ctx: Ctx, request: AdministratorRequest) {
   const { servers, timeout = seconds(1) } = ctx.options
-  for (;;) {
-    const response = yield* ctx.call(state.favourite, request, timeout)
+  for (let timeouts = 0; ; ) {
+    // Each retry of a transfer starts it again, so the wait grows until it outlasts the leader's.
+    const rounds = request.type === 'transferLeadership' ? Math.floor(timeouts / servers.length) : 0
+    const response = yield* ctx.call(state.favourite, request, (1 + rounds) * timeout)
+    if (response === null) timeouts++
     if (response?.type === 'membershipChanged' || response?.type === 'leadershipTransferred') {
       state.fulfilled++
       return
