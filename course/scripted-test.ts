@@ -18,11 +18,13 @@ import {
 import type { Test } from 'lightcone/course'
 
 const names = 'alice bob carol dave erin frank grace heidi ivan judy kim leo mia noah'.split(' ')
+/** These contain each other, differ in case, and sort differently as text and as numbers. */
+const similarNames = 'n n1 N1 n10 n100 n101 n11 n110 n2 n21 n210 n9 nn1 nn10'.split(' ')
 const variants = Array.from({ length: 1_000 }, (_, index) => index)
 
-/** Draws distinct node names, in random order. */
+/** Draws distinct node names, in random order. Half of the time, they are easily confused. */
 export function drawNames(random: Random, count: number): NodeId[] {
-  return random.sample(names, count)
+  return random.sample(random.pick([names, similarNames]), count)
 }
 
 /** A scenario that each seed builds differently. Equal labels must give equal scenarios. */
@@ -62,14 +64,14 @@ export interface ScriptedTestOptions {
   readonly others?: readonly NodeId[]
   /** Properties to check besides the script. */
   readonly holds?: readonly Property[]
-  /** @defaultValue 2 */
+  /** @defaultValue 3 for each cluster size */
   readonly seeds?: number
 }
 
 /** Returns a function that defines scripted tests of one node, which `createNode` builds. */
 export function defineScriptedTests<A>(createNode: (answer: A, peers: NodeId[]) => NodeSpec) {
   return (name: string, script: TestScript, options: ScriptedTestOptions = {}): Test<A> => {
-    const { sizes = [3, 4, 5, 6, 7], others = [], holds = [], seeds = 2 } = options
+    const { sizes = [3, 4, 5, 6, 7], others = [], holds = [], seeds = 3 * sizes.length } = options
     const build = (answer: A, label: string) => {
       const random = new Random(`${name}/${label}`)
       const size = random.pick(sizes)

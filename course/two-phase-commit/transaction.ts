@@ -13,8 +13,8 @@ import {
   traceProperty,
   uniform,
 } from 'lightcone'
-import * as reference from '../editions/two-phase-commit.ts'
 import { drawNames, varyBySeed } from '../scripted-test.ts'
+import * as counterparts from './counterparts.ts'
 
 const healAt = ms(300)
 
@@ -51,8 +51,8 @@ interface TransactionOptions {
 
 /** A coordinator and two to six participants, on a network that loses and duplicates messages. */
 export function createTransaction({
-  coordinator = reference.coordinator,
-  participant = reference.participant,
+  coordinator = counterparts.coordinator,
+  participant = counterparts.participant,
   hasCrashes,
 }: TransactionOptions): Scenario {
   return varyBySeed((label) => {

@@ -46,7 +46,10 @@ function checkPlacement({ preferenceList }: Answer, layOut: Layout) {
   })
 }
 
-/** A test of one ring. In `picture`, digits are the points of nodes and `k` is the key. */
+/**
+ * A test of one ring. In `picture`, digits are the points of nodes and `k` is the key. With `K`,
+ * the key is exactly on the next point.
+ */
 function test(name: string, picture: string, fixedNames?: readonly NodeId[]): Test<Answer> {
   const layOut: Layout = (random) => {
     const names = fixedNames ?? drawNames(random, 5)
@@ -55,13 +58,13 @@ function test(name: string, picture: string, fixedNames?: readonly NodeId[]): Te
     do key = `key ${random.int(1, 1_000_000)}`
     while (Math.abs(ketamaHash(key) - circumference / 2) > circumference / 4)
     const spacing = random.int(1_000, 500_000)
-    const start = ketamaHash(key) - picture.indexOf('k') * spacing
-    const ring = [...picture].flatMap((symbol, index) =>
+    const start = ketamaHash(key) - picture.search(/k/i) * spacing
+    const ring = [...picture.replace('K', '')].flatMap((symbol, index) =>
       symbol === 'k' ? [] : { position: start + index * spacing, node: names[Number(symbol)]! },
     )
     return { ring, keys: [key] }
   }
-  return { name, seeds: 2, scenario: (answer) => checkPlacement(answer, layOut) }
+  return { name, seeds: 4, scenario: (answer) => checkPlacement(answer, layOut) }
 }
 
 export default fillIn<Answer>({
@@ -76,6 +79,9 @@ export default fillIn<Answer>({
     test('passes any number of points after wrapping around', `${'10'.repeat(600)}23k0`),
     test('finds the key among many points', `${'34'.repeat(600)}k012`),
     test('works with one point for each of three nodes', '01k2'),
+    test('starts with a point exactly at the key', '01K234'),
+    test('starts with the first point if the key is on it', 'K01234'),
+    test('starts with the last point if the key is on it', '0123K4'),
     test('tells similar names apart', '4k0123', ['n10', 'n1', 'N1', 'n', 'n2']),
   ],
   seeds: 6,

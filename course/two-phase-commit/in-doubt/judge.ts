@@ -1,6 +1,6 @@
 import { constant, eventually, type Fault, ms, scenario, seconds, UsageError } from 'lightcone'
 import { breakIt } from 'lightcone/course'
-import { coordinator, participant } from '../../editions/two-phase-commit.ts'
+import { coordinator, participant } from '../counterparts.ts'
 
 /** The run lasts 1 s, so it cannot show the recovery from a longer outage. */
 const downtimeMax = ms(500)

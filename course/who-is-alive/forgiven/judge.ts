@@ -31,7 +31,8 @@ const member = defineNode<{ suspects: string[] }, Message, { forgives: boolean }
 
 /** Isolates a correct member, if there is one, for long enough that all others suspect it. */
 function isolateOne(property: Property, random: Random, forgives: readonly boolean[]) {
-  const names = drawNames(random, forgives.length)
+  // One run that exposes a bug is enough, so a name that an answer hard-codes must never occur.
+  const names = drawNames(random, forgives.length).map((name) => `${name}-${random.int(100, 999)}`)
   const isolated = names[Math.max(0, forgives.indexOf(true))]!
   return scenario({
     title: 'Members monitor each other, and one is isolated for a while',

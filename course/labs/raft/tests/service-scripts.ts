@@ -9,6 +9,9 @@ import { ScriptedLeader } from './scripted-leader.ts'
 
 type Append = ReturnType<typeof createAppend>
 
+/** Exceeds the table sizes at which a wrong answer might expire sessions. */
+const laterSessions = 1_100
+
 /** Requires `response` to be the list that `appends` produce. */
 function checkList(
   cluster: ScriptedCluster,
@@ -68,6 +71,19 @@ export const serviceScripts = [
     yield* cluster.restart()
     for (const peer of cluster.peers) peer.follow(old.log)
     yield* cluster.elect()
+    yield* cluster.call(append)
+    yield* expectList(cluster, [append])
+  }),
+
+  scriptTest('a session outlasts many others (§8)', { seeds: 1 }, function* (cluster) {
+    const append = createAppend(cluster, firstSession, 1)
+    const old = new ScriptedLeader(cluster, cluster.peer(0)).extend(1).add(append)
+    for (let count = 0; count < laterSessions; count++) {
+      old.add({ type: 'register' })
+      old.add(createCommand(1, { f: 'read', key: 'list' }, `s${old.log.length}`))
+    }
+    yield* old.add(append).replicate()
+    yield* establish(cluster, old.log)
     yield* cluster.call(append)
     yield* expectList(cluster, [append])
   }),

@@ -8,11 +8,11 @@ import {
   ScriptedParticipants,
   type ScriptedVote,
 } from './scripted-participants.ts'
-import { drawSites, limits, listSequences, longWait } from './setup.ts'
+import { drawSites, limits, listSequences, longWait, similarSites } from './setup.ts'
 
 interface Cast {
   readonly script: ScriptedParticipants
-  /** Three participants. A fourth exists, and takes part in nothing. */
+  /** Three participants. Others exist, and take part only where a test names them. */
   readonly sites: readonly [NodeId, NodeId, NodeId]
   /** Gives the votes to the first participants, in order. */
   assign(...votes: ScriptedVote[]): Record<NodeId, ScriptedVote>
@@ -26,7 +26,7 @@ function testCoordinator(name: string, play: (cast: Cast) => ScriptWait<void>) {
     return {
       node: answer.coordinator(),
       name: 'coordinator',
-      others: [outsider, ...sites, 'c1', 'c2'],
+      others: [outsider, ...sites, ...similarSites, 'c1', 'c2'],
       script: (ctx) => play({ script: new ScriptedParticipants(ctx), sites, assign }),
     }
   })
@@ -83,6 +83,36 @@ export const votingScripts = [
         yield* script.serve(ms(200), () => countYesVotes(request) > 0)
         script.sendQueries()
         yield* script.expectOutcome(request)
+      }
+    },
+  ),
+  testCoordinator(
+    'the coordinator needs each vote of up to seven participants (§7.3, AC3)',
+    function* ({ script }) {
+      for (const count of [4, 5, 6, 7]) {
+        const sites = similarSites.slice(0, count)
+        const unanimous = Object.fromEntries(sites.map((id) => [id, 'yes' as const]))
+        for (const last of sites)
+          for (const vote of ['yes', 'no', 'none'] as const) {
+            const request = script.begin('c1', { ...unanimous, [last]: vote }, { [last]: ms(30) })
+            yield* script.expectOutcome(request, vote === 'yes' ? 'commit' : 'abort')
+          }
+      }
+    },
+  ),
+  testCoordinator(
+    'a request commits once, however late its copy arrives',
+    function* ({ script, sites, assign }) {
+      const requests: Request[] = []
+      for (const client of ['c1', 'c2']) {
+        requests.push(script.begin(client, assign('yes', 'yes')))
+        yield* script.expectOutcome(requests.at(-1)!, 'commit')
+      }
+      yield* script.runManyTransactions('c1', sites[0])
+      yield* script.serve(longWait)
+      for (const request of requests) {
+        script.repeat('begin', request)
+        yield* script.serve(limits.response)
       }
     },
   ),
@@ -203,6 +233,18 @@ export const coordinatorConcurrencyScripts = [
         yield* script.expectOutcome(other, vote === 'yes' ? 'commit' : 'abort')
         yield* script.expectOutcome(slow, 'abort')
       }
+    },
+  ),
+  testCoordinator(
+    'the coordinator keeps a decision for an absent participant during many other transactions',
+    function* ({ script, sites, assign }) {
+      const request = script.begin('c2', assign('yes', 'yes'), { [sites[1]]: ms(30) })
+      yield* script.serve(seconds(1), () => countYesVotes(request) > 0)
+      script.unreachable.add(sites[0])
+      yield* script.expect(request, 'a decision', () => isDecided(request))
+      yield* script.runManyTransactions('c1', sites[2])
+      script.unreachable.clear()
+      yield* script.expectAllInformed(request)
     },
   ),
 ]

@@ -68,6 +68,20 @@ export const participantVotingScripts = [
       }
     },
   ),
+  testParticipant(
+    'a participant applies the work once, however late the copies arrive',
+    function* ({ script, x }) {
+      const transaction = yield* script.prepare({ [x]: 5 })
+      yield* script.finish(transaction, 'commit')
+      yield* script.runManyTransactions()
+      yield* script.serve(longWait)
+      script.sendPrepare(transaction)
+      yield* script.serve(limits.response)
+      script.sendDecision(transaction, 'commit')
+      yield* script.serve(settleTime)
+      yield* script.audit([x])
+    },
+  ),
 ]
 
 export const participantRecoveryScripts = [
@@ -184,6 +198,19 @@ export const terminationScripts = [
           script.sendPrepare(transaction)
           yield* script.serve(limits.response)
         }
+    },
+  ),
+  testParticipant(
+    'a participant keeps to its answers after many other transactions (§7.4)',
+    function* ({ script, peers, x, y }) {
+      const committed = yield* script.prepare({ [x]: 5 })
+      yield* script.finish(committed, 'commit')
+      const refused = script.create({ [y]: 1 })
+      yield* expectAnswer(script, peers[0], refused)
+      yield* script.runManyTransactions()
+      yield* expectAnswer(script, peers[1], committed)
+      script.sendPrepare(refused)
+      yield* script.serve(limits.response)
     },
   ),
 ]

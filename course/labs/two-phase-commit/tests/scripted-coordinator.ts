@@ -14,7 +14,7 @@ import {
 } from 'lightcone'
 import type { Decision } from '../starter/messages.ts'
 import type { Accounts, Bank, BankWork } from './bank.ts'
-import { formatData, isSameData, limits } from './setup.ts'
+import { fillingTimeMax, formatData, isSameData, limits, manyTransactions } from './setup.ts'
 
 export interface Transaction {
   readonly id: string
@@ -116,6 +116,16 @@ export class ScriptedCoordinator {
     this.check(transaction, outputs.has('prepared'), "the output 'prepared' is missing")
     // The output may precede the release of the locks.
     yield* this.serve(limits.response)
+  }
+
+  /** Runs many transactions that need no lock, most of which commit. */
+  *runManyTransactions(): ScriptWait<void> {
+    for (let count = 0; count < manyTransactions && this.ctx.now < fillingTimeMax; count++) {
+      const transaction = yield* this.prepare({})
+      this.sendDecision(transaction, count % 16 === 0 ? 'abort' : 'commit')
+      const isDecided = () => transaction.outputs.has('decided')
+      yield* this.expect(transaction, "the output 'decided'", isDecided)
+    }
   }
 
   /** Commits a transaction on the accounts, which shows their balances and that they are free. */

@@ -13,7 +13,7 @@ import {
   type Send,
 } from 'lightcone'
 import type { Decision, Message } from '../starter/messages.ts'
-import { formatData, isSameData, limits } from './setup.ts'
+import { fillingTimeMax, formatData, isSameData, limits, manyTransactions } from './setup.ts'
 
 /** A participant's answer to `prepare`. `none` stands for a vote that is lost every time. */
 export type ScriptedVote = 'yes' | 'no' | 'none'
@@ -107,6 +107,12 @@ export class ScriptedParticipants {
     yield* this.expect(request, expectation, isInformed, limits.recovery)
   }
 
+  /** Commits many requests of one client, at one participant. */
+  *runManyTransactions(client: NodeId, participant: NodeId): ScriptWait<void> {
+    for (let count = 0; count < manyTransactions && this.ctx.now < fillingTimeMax; count++)
+      yield* this.expectOutcome(this.begin(client, { [participant]: 'yes' }), 'commit')
+  }
+
   /** Crashes the coordinator now, and returns when it has restarted. */
   *restartCoordinator(): ScriptWait<void> {
     this.ctx.inject(crash('coordinator', { lasts: ms(20) }))
@@ -155,7 +161,7 @@ export class ScriptedParticipants {
     const { to } = prepare
     const { transaction: id, work, participants } = prepare.message
     this.ctx.check(typeof id === 'string', `the prepare to ${to} has no string in 'transaction'`)
-    const request = this.requests.find(
+    const request = this.requests.findLast(
       (each) => to in each.votes && isSameData(work, createWork(each, to)),
     )!
     const problem = `the work ${formatData(work)} is not ${to}'s share of any request`

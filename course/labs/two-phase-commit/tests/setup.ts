@@ -21,6 +21,15 @@ export const limits = {
 /** Outlasts the timeouts after which a wrong answer might guess or forget a decision. */
 export const longWait = seconds(130)
 
+/** Exceeds the table sizes at which a wrong answer might drop old transactions. */
+export const manyTransactions = 1_100
+
+/** A test stops adding transactions at this time, so that a slow answer still finishes it. */
+export const fillingTimeMax = seconds(300)
+
+/** As many participants as the handout allows, with names that contain each other. */
+export const similarSites = ['s100', 's10', 's1', 'S1', 's11', 's2', 's21']
+
 /** Makes `persistent` fields and `fsync` take equally long. */
 export function createStorage(latency: Micros) {
   return { persist: latency, fsync: latency }
