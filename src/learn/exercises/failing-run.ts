@@ -1,6 +1,7 @@
 import type { AnnotatedEvent } from '../../explore/explain/causal-trace.ts'
 import { explain } from '../../explore/explain/explain.ts'
 import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
+import { InternalError } from '../../simulator/kernel/errors.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -87,8 +88,16 @@ export function describeViolation({ property, message }: Violation): string {
   return `'${property}' does not hold${formatMessageSuffix({ property, message }).replace(/\.$/, '')}.`
 }
 
-/** A failing verdict without a run, whose feedback is a text or the message of an error. */
+/**
+ * A failing verdict without a run, whose feedback is a text or the message of an error.
+ * @throws the reason if it is a bug in lightcone, which says nothing about the answer.
+ */
 export function createFailure(reason: unknown): Verdict {
-  const found = reason instanceof Error ? reason.message : String(reason)
-  return { passed: false, found, run: null }
+  if (reason instanceof InternalError) throw reason
+  try {
+    const found = String(reason instanceof Error ? reason.message : reason)
+    return { passed: false, found, run: null }
+  } catch {
+    return createFailure('It throws a value that is not an error.')
+  }
 }

@@ -97,7 +97,8 @@ export function describeFailure(
     const { plan, property } = failing
     const { run, reason } = explainFailure(namedScenario, plan, property, grading)
     const count = runs === 1 ? '' : `It failed in ${failures} of ${runs} runs. `
-    const found = `${reason}\n${count}Minimal counterexample, from ${formatRunName(plan.seed)}:`
+    const origin = grading.salt === null ? formatRunName(plan.seed) : 'the private tests'
+    const found = `${reason}\n${count}Minimal counterexample, from ${origin}:`
     return { passed: false, found, run }
   }
   if (missed.length === 0) return null

@@ -1,5 +1,6 @@
 import { runCampaign } from '../../explore/campaign.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import { Random } from '../../simulator/kernel/random.ts'
 import type { Plan, Seed } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
@@ -85,6 +86,7 @@ export function runTrials(
   }
 }
 
+/** A seed reveals neither the salt nor the other seeds. */
 function deriveSeed(runNumber: number, salt: string | null): Seed {
-  return salt === null ? runNumber : `${salt}/${runNumber}`
+  return salt === null ? runNumber : new Random(`${salt}/${runNumber}`).int(1, 2 ** 48)
 }

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Exercise, Grading, Verdict } from '../exercises/exercise.ts'
 import { createFailure } from '../exercises/failing-run.ts'
@@ -5,8 +6,9 @@ import { combineParts } from '../exercises/lab.ts'
 import { type CompiledAnswer, compileAnswer } from './answer-compiler.ts'
 import { type AnswerFiles, ENTRY_FILE } from './answer-files.ts'
 import type { ExerciseFolder } from './exercise-folder.ts'
+import { GraderError } from './sandbox.ts'
 import { bundleJudge, createAttemptScript } from './sandbox-bundles.ts'
-import { type SandboxPool, SandboxStartError } from './sandbox-pool.ts'
+import type { SandboxPool } from './sandbox-pool.ts'
 
 /** An attempt's verdict and console output. */
 export interface Attempt {
@@ -46,14 +48,15 @@ export class Grader {
    * Grades an answer. Each part of a lab runs in its own sandbox, so that an infinite loop costs
    * only that part's points.
    * @param files the answer, or the error that occurred while reading it
-   * @throws UsageError if the judge is broken or has no such part, or no sandbox starts.
+   * @throws UsageError if the judge is broken or has no such part, or a sandbox fails.
    */
   async grade(
     exercise: ExerciseFolder,
     files: AnswerFiles | Error,
     { salt: secret, effort = EXPLAIN_EVENT_BUDGET, part, signal }: GradeOptions = {},
   ): Promise<Attempt> {
-    const salt = secret ?? null
+    // Only a digest enters the sandbox, so that nothing that comes out can contain the secret.
+    const salt = secret === undefined ? null : createHash('sha256').update(secret).digest('hex')
     const judge = await this.getJudge(exercise)
     const parts = await this.getParts(exercise, part)
     const answer = files instanceof Error ? files : await compileAnswer(files).catch(toError)
@@ -63,12 +66,16 @@ export class Grader {
         if (answer instanceof Error) throw answer
         const script = createAttemptScript(judge, answer.expression, { imports, isLab }, grading)
         const cpuSecondsMax = isLab ? CPU_SECONDS_MAX.labPart : CPU_SECONDS_MAX.exercise
-        const result: Attempt = JSON.parse(await this.sandboxes.run(script, cpuSecondsMax, signal))
+        const result: Attempt & { graderError?: string } = JSON.parse(
+          await this.sandboxes.run(script, cpuSecondsMax, signal),
+        )
+        if (result.graderError !== undefined)
+          throw new GraderError(`The judge of ${exercise.name} failed: ${result.graderError}`)
         const missing = findMissingExport(exercise, answer, result.verdict)
         if (missing === undefined) return result
         return { ...result, verdict: createFailure(`It does not export '${missing}'.`) }
       } catch (error) {
-        if (error instanceof SandboxStartError && !signal?.aborted) throw error
+        if (error instanceof GraderError && !signal?.aborted) throw error
         return { verdict: createFailure(error), printed: [] }
       }
     }
@@ -130,7 +137,7 @@ function findMissingExport(
 }
 
 function throwBrokenJudge({ name }: ExerciseFolder, error: Error): never {
-  if (error instanceof SandboxStartError) throw error
+  if (error instanceof GraderError) throw error
   throw new UsageError(`The judge of ${name} cannot be loaded: ${error.message}`)
 }
 

@@ -76,7 +76,8 @@ export async function bundleSandbox(): Promise<string> {
 }
 
 /**
- * Builds a script that grades an answer and evaluates to the `Attempt` as JSON.
+ * Builds a script that grades an answer. It evaluates to JSON: the `Attempt`, or `{ graderError }`
+ * if the judge cannot be loaded or the engine fails.
  * @param judge the result of `bundleJudge`
  * @param answer the source of an `AnswerModule`. It is passed as an argument, so that the script's
  *   variables are out of its scope.
@@ -93,7 +94,13 @@ const { stringify } = JSON
 printed.length = 0
 ${FREEZE_BUILT_INS}
 const load = (countStep) => loadAnswer(answer, ${JSON.stringify(rules)}, countStep)
-return stringify({ verdict: graded(${judge}, load, ${JSON.stringify(grading)}), printed })
+let verdict
+try {
+  verdict = graded(${judge}, load, ${JSON.stringify(grading)})
+} catch (error) {
+  return stringify({ graderError: String(error) })
+}
+return stringify({ verdict, printed })
 })(${answer})`
 }
 
@@ -112,7 +119,7 @@ for (const one of [
 for (const one of [JSON, Math, Reflect]) Object.freeze(one)`
 
 /** Keep function names, because they appear in messages. */
-const MINIFY_OPTIONS = {
+export const MINIFY_OPTIONS = {
   compress: { keepNames: { function: true, class: true } },
   mangle: { keepNames: true },
 }

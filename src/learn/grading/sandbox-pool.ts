@@ -1,5 +1,4 @@
-import { UsageError } from '../../simulator/kernel/errors.ts'
-import { Sandbox } from './sandbox.ts'
+import { GraderError, Sandbox } from './sandbox.ts'
 
 export interface PoolOptions {
   /** The most scripts that run at once. */
@@ -10,9 +9,6 @@ export interface PoolOptions {
    */
   readonly reuse?: boolean
 }
-
-/** A failure of the machine, which says nothing about the answer that was to be graded. */
-export class SandboxStartError extends UsageError {}
 
 /** Runs scripts in sandboxes, in the order in which they are submitted. */
 export class SandboxPool {
@@ -28,7 +24,7 @@ export class SandboxPool {
 
   /**
    * Runs a script as {@link Sandbox.run} does.
-   * @throws Error also if `signal` aborts, and SandboxStartError if no sandbox starts.
+   * @throws Error also if `signal` aborts, and GraderError if no sandbox starts.
    */
   async run(script: string, cpuSecondsMax: number, signal?: AbortSignal): Promise<string> {
     if (this.freeSlots > 0) this.freeSlots--
@@ -68,7 +64,7 @@ export class SandboxPool {
 }
 
 function throwStartError({ message }: Error): never {
-  throw new SandboxStartError(
+  throw new GraderError(
     `Could not start the process in which answers are graded (${message}). Check this machine's limits on memory and processes, or use fewer --jobs.`,
   )
 }

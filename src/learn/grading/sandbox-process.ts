@@ -1,24 +1,73 @@
+// The sandbox process. A worker thread runs untrusted scripts in a `vm` context that has only the
+// JavaScript built-ins. No object is passed in, since any object could be used to escape. The
+// thread may not access files, or start processes or threads. The main thread stays free to measure
+// CPU time and memory, with calls that Node.js has on every system.
+
 import { createInterface } from 'node:readline'
-import { createContext, runInContext } from 'node:vm'
+import { Worker } from 'node:worker_threads'
 
-// The sandbox process. It runs untrusted scripts in a `vm` context that has only the JavaScript
-// built-ins. No object is passed in, since any object could be used to escape. The process itself
-// may not access files or spawn children.
+export interface SandboxRequest {
+  readonly script: string
+  readonly cpuSecondsMax: number
+  readonly megabytesMax: number
+}
+
+/** The script's value if that is a string, the error that it threw, or the limit that it hit. */
+export interface SandboxReply {
+  readonly value?: string
+  readonly error?: string
+  readonly exceeded?: 'memory' | 'time'
+}
+
+const POLL_INTERVAL_MS = 100
+
+const evaluator = `
+const { createContext, runInContext } = require('node:vm')
+const { parentPort } = require('node:worker_threads')
 const context = createContext(Object.create(null), { codeGeneration: { strings: false } })
-
 // An answer's asynchronous code may fail after it has been graded.
 process.on('unhandledRejection', () => {})
+parentPort.on('message', (script) => {
+  try {
+    const value = runInContext(script, context, { filename: 'attempt.js' })
+    parentPort.postMessage({ value: typeof value === 'string' ? value : '' })
+  } catch (error) {
+    parentPort.postMessage({ error: String(error) })
+  }
+})`
+
+const execArgv = process.execArgv.filter((flag) => /^--\S*(?:permission|warnings)$/.test(flag))
+const worker = new Worker(evaluator, { eval: true, execArgv })
+// On Linux, a process starts with the peak memory of its parent.
+const initialPeak = process.resourceUsage().maxRSS
+let findExceededLimit = (): SandboxReply | null => null
+
+function reply(result: SandboxReply | null): void {
+  if (result === null) return
+  findExceededLimit = () => null
+  process.stdout.write(`${JSON.stringify(result)}\n`)
+}
+
+// The peak is also checked at the end, so that the result does not depend on when it is polled.
+worker.on('message', (result) => reply(findExceededLimit() ?? result))
+worker.on('error', (error: NodeJS.ErrnoException) => {
+  if (error.code !== 'ERR_WORKER_OUT_OF_MEMORY') throw error
+  reply({ exceeded: 'memory' })
+})
+setInterval(() => reply(findExceededLimit()), POLL_INTERVAL_MS)
+// Ctrl-C reaches this process too. The command decides when it ends.
+process.on('SIGINT', () => {})
 
 for await (const line of createInterface({ input: process.stdin })) {
-  process.stdout.write(`${JSON.stringify(evaluate(JSON.parse(line)))}\n`)
-}
-
-/** Returns the value of a script if it is a string, or the error that the script threw. */
-function evaluate(script: string): { value: string } | { error: string } {
-  try {
-    const value: unknown = runInContext(script, context, { filename: 'attempt.js' })
-    return { value: typeof value === 'string' ? value : '' }
-  } catch (error) {
-    return { error: String(error) }
+  const { script, cpuSecondsMax, megabytesMax }: SandboxRequest = JSON.parse(line)
+  const start = process.cpuUsage()
+  findExceededLimit = () => {
+    // In kilobytes. Unlike the heap limit, this includes buffers.
+    if (process.resourceUsage().maxRSS > Math.max(initialPeak, megabytesMax * 1024))
+      return { exceeded: 'memory' }
+    const { user, system } = process.cpuUsage(start)
+    return user + system > cpuSecondsMax * 1e6 ? { exceeded: 'time' } : null
   }
+  worker.postMessage(script)
 }
+process.exit()

@@ -1,12 +1,14 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { once } from 'node:events'
 import { createInterface } from 'node:readline'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import { bundleEngine, bundleSandbox } from './sandbox-bundles.ts'
+import type { SandboxReply, SandboxRequest } from './sandbox-process.ts'
 
 const MEMORY_LIMIT_MB = 1024
-const POLL_INTERVAL_MS = 200
-/** Without /proc, CPU time is estimated as this fraction of the elapsed time. */
-const ASSUMED_CPU_SHARE = 0.2
+
+/** A failure of the machine, the engine or a judge, which says nothing about the answer. */
+export class GraderError extends UsageError {}
 
 /** The bundles that every sandbox loads first. Built once. */
 let sharedBundles: Promise<[program: string, engine: string]> | undefined
@@ -19,21 +21,37 @@ export class Sandbox {
   private readonly child: ChildProcessWithoutNullStreams
   private readonly replies: AsyncIterator<string>
   /** Why the process was killed; `null` while it may run. */
-  private stopReason: string | null = null
+  private stopReason: Error | null = null
+  /** Resolves when the process has ended, to the reason in case nobody stopped it. */
+  private readonly ended: Promise<Error>
 
   private constructor(program: string) {
     const permission = process.allowedNodeEnvironmentFlags.has('--permission')
       ? '--permission'
       : '--experimental-permission'
-    const flags = [permission, `--max-old-space-size=${MEMORY_LIMIT_MB}`, '--no-warnings']
+    const heapLimit = `--max-old-space-size=${MEMORY_LIMIT_MB}`
+    const flags = [permission, '--allow-worker', heapLimit, '--no-warnings']
     this.child = spawn(process.execPath, [...flags, '--input-type=module', '--eval', program], {
       env: {},
       stdio: 'pipe',
     })
-    this.child.on('error', ({ message }) => this.stop(message))
+    this.child.on('error', ({ message }) => this.stop(new GraderError(message)))
     // Ignore EPIPE from a process that has exited.
     this.child.stdin.on('error', () => {})
-    this.child.stderr.resume()
+    let errorOutput = ''
+    this.child.stderr.on('data', (chunk) => {
+      errorOutput += chunk
+    })
+    this.ended = once(this.child, 'close').then(
+      ([code, signal]) =>
+        // V8 aborts the process if one allocation is too large.
+        /heap out of memory|JavaScript (?:out of memory|invalid)/.test(errorOutput)
+          ? new Error(outOfMemory)
+          : new GraderError(
+              `The process that grades answers ended unexpectedly (${signal ?? code}). If the machine ran out of memory, use fewer --jobs.\n${errorOutput}`.trim(),
+            ),
+      (error) => error,
+    )
     this.replies = createInterface({ input: this.child.stdout })[Symbol.asyncIterator]()
   }
 
@@ -42,7 +60,7 @@ export class Sandbox {
     sharedBundles ??= Promise.all([bundleSandbox(), bundleEngine()])
     const [program, engine] = await sharedBundles
     const sandbox = new Sandbox(program)
-    await sandbox.run(engine, Number.POSITIVE_INFINITY)
+    await sandbox.run(engine, Number.MAX_VALUE)
     return sandbox
   }
 
@@ -54,56 +72,29 @@ export class Sandbox {
    * Runs a script and returns the string that it evaluates to.
    * @param cpuSecondsMax a last resort for work that the step budget cannot count, such as a
    *   regular expression that backtracks
-   * @throws Error if the script throws or exceeds a limit, or the sandbox is stopped.
+   * @throws Error if the script throws or exceeds a limit, or the sandbox is stopped, and
+   *   GraderError if the process ends for another reason.
    */
   async run(script: string, cpuSecondsMax: number): Promise<string> {
-    const startTime = performance.now()
-    const startCpu = readUsage(this.child.pid!)?.cpuSeconds ?? 0
-    const poll = setInterval(() => {
-      const usage = readUsage(this.child.pid!)
-      const cpuSeconds =
-        usage === null
-          ? ((performance.now() - startTime) / 1000) * ASSUMED_CPU_SHARE
-          : usage.cpuSeconds - startCpu
-      if (cpuSeconds > cpuSecondsMax)
-        this.stop(`It used more than ${cpuSecondsMax} s of CPU time: is there an infinite loop?`)
-      if (usage !== null && usage.megabytes > MEMORY_LIMIT_MB) this.stop(outOfMemory)
-    }, POLL_INTERVAL_MS)
-    this.child.stdin.write(`${JSON.stringify(script)}\n`)
-    const { done, value: line } = await this.replies.next().finally(() => clearInterval(poll))
-    if (done) this.stop(outOfMemory)
-    if (this.stopReason !== null) throw new Error(this.stopReason)
-    const { value, error } = JSON.parse(line)
+    const request: SandboxRequest = { script, cpuSecondsMax, megabytesMax: MEMORY_LIMIT_MB }
+    this.child.stdin.write(`${JSON.stringify(request)}\n`)
+    const { done, value: line } = await this.replies.next()
+    if (done) this.stop(await this.ended)
+    const { value, error, exceeded }: SandboxReply = done ? {} : JSON.parse(line)
+    if (exceeded !== undefined) {
+      const outOfTime = `It used more than ${cpuSecondsMax} s of CPU time: is there an infinite loop?`
+      this.stop(new Error(exceeded === 'memory' ? outOfMemory : outOfTime))
+    }
+    if (this.stopReason !== null) throw this.stopReason
     if (error !== undefined) throw new Error(error)
-    return value
+    return value!
   }
 
   /** Kills the process. A script that is running fails with `reason`. */
-  stop(reason = 'It was stopped.'): void {
+  stop(reason = new Error('It was stopped.')): void {
     this.stopReason ??= reason
     this.child.kill('SIGKILL')
   }
 }
 
 const outOfMemory = `It needed more than ${MEMORY_LIMIT_MB} MB of memory: is there an infinite loop?`
-
-/** Linux reports CPU time in hundredths of a second. */
-const TICKS_PER_SECOND = 100
-
-/**
- * Returns a process's CPU time and resident memory; `null` without /proc. Node's own heap limit
- * excludes buffers.
- */
-function readUsage(pid: number): { cpuSeconds: number; megabytes: number } | null {
-  try {
-    // After the command name come the state, ten counters, and the user and system times.
-    const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1)!.split(' ')
-    const kilobytes = /VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1]
-    return {
-      cpuSeconds: (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND,
-      megabytes: Number(kilobytes) / 1024,
-    }
-  } catch {
-    return null
-  }
-}

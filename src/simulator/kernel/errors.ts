@@ -30,7 +30,10 @@ export class UsageError extends Error {
   }
 }
 
+/** A violated internal invariant. */
+export class InternalError extends Error {}
+
 /** Asserts an internal invariant. A failure is a bug in lightcone, never a user error. */
 export function assert(condition: unknown, message: string): asserts condition {
-  if (!condition) throw new Error(`A bug in lightcone: ${message}`)
+  if (!condition) throw new InternalError(`A bug in lightcone: ${message}`)
 }

@@ -1,0 +1,26 @@
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { GraderError, Sandbox } from '../../../src/learn/grading/sandbox.ts'
+
+async function start(): Promise<Sandbox> {
+  const sandbox = await Sandbox.start()
+  onTestFinished(() => sandbox.stop())
+  return sandbox
+}
+
+describe('a sandbox', { tags: 'long' }, () => {
+  it.each([
+    ['memory', 'new Uint8Array(1100 * 2 ** 20).fill(1).length', 60],
+    ['CPU time', 'for (;;) {}', 0.1],
+  ])('blames a script that exceeds its %s', async (limit, script, cpuSecondsMax) => {
+    const error = await (await start()).run(script, cpuSecondsMax).catch((thrown) => thrown)
+    expect(error.message).toContain(`of ${limit}`)
+    expect(error).not.toBeInstanceOf(GraderError)
+  })
+
+  it('does not blame the script if the system ends its process', async () => {
+    const sandbox = await start()
+    const running = sandbox.run('for (;;) {}', 60)
+    Reflect.get(sandbox, 'child').kill('SIGKILL')
+    await expect(running).rejects.toBeInstanceOf(GraderError)
+  })
+})
