@@ -17,7 +17,7 @@ const course = {
     '## Afterwards',
     'It is called a *round trip*.',
   ].join('\n\n'),
-  'two-ways/solution.ts': '// <answer>\nexport const takes = 6\n// </answer>\n',
+  'two-ways/solution.ts': `${'// given\n'.repeat(150)}// <answer>\nexport const takes = 6\n// </answer>\n`,
   'two-ways/judge.ts': `
     import { constant, defineNode, ms, scenario } from 'lightcone'
     import { predict } from 'lightcone/course'
@@ -103,6 +103,20 @@ test('a course opens from disk and grades answers in the page', async () => {
   await page.reload()
   await expect.poll(() => page.getByText('All exercises are done').count()).toBe(1)
   expect(problems).toEqual([])
+})
+
+test('the editor opens at the task, and leaves room for the whole result', async () => {
+  await page.setViewportSize({ width: 1440, height: 900 })
+  await page.getByRole('link', { name: 'Begin: Two ways' }).click()
+  const isUncovered = (selector: string) =>
+    page.locator(selector).evaluate((element) => {
+      const { left, top, bottom } = element.getBoundingClientRect()
+      const findAt = (y: number) => element.ownerDocument.elementFromPoint(left + 20, y)
+      return [top + 2, bottom - 2].every((y) => element.contains(findAt(y)))
+    })
+  await expect.poll(() => isUncovered('.cm-line:has-text("takes")')).toBe(true)
+  await submitAnswer(`${'// long\n'.repeat(150)}export const takes = 3`)
+  await expect.poll(() => isUncovered('.verdict'), { timeout: 10_000 }).toBe(true)
 })
 
 test("the editor completes lightcone's names and shows their documentation", async () => {

@@ -79,7 +79,7 @@ function hashSources(): string {
 }
 
 function build(folder: string): void {
-  cpSync('package.json', join(folder, 'package.json'))
+  for (const name of ['package.json', 'LICENSE']) cpSync(name, join(folder, name))
   for (const name of ['course', 'examples', 'scenarios', 'templates'])
     symlinkSync(resolve(name), join(folder, name), 'junction')
   // The folder doubles as npm's global prefix, so that the command counts as installed.

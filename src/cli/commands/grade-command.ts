@@ -1,6 +1,7 @@
 import { requireWritable, writeFileAtomically } from '../../corpus/atomic-write.ts'
 import { shippedCourse } from '../../learn/grading/bundled-course.ts'
-import { findExercise, readCourse } from '../../learn/grading/course-folder.ts'
+import { findCopiedSolutions } from '../../learn/grading/copied-solution.ts'
+import { readCourse, selectExercises } from '../../learn/grading/course-folder.ts'
 import type { ExerciseFolder } from '../../learn/grading/exercise-folder.ts'
 import { type GradedAnswer, listGrades, type StudentGrades } from '../../learn/grading/gradebook.ts'
 import { type GradeOptions, Grader, type LabParts } from '../../learn/grading/grader.ts'
@@ -43,12 +44,11 @@ export async function gradeCommand(
 ): Promise<ExitCode> {
   const startTime = Date.now()
   const course = readCourse(options.course ?? shippedCourse)
-  const selected = options.only?.split(',').map((name) => findExercise(course, name.trim()))
-  const exercises = course.exercises.filter((exercise) => selected?.includes(exercise) ?? true)
+  const exercises = selectExercises(course, options.only)
   const jobs = parseJobs(options.jobs)
   // Gradescope needs a result even for a student who has handed in nothing.
-  const allowsEmpty = options.gradescope !== undefined
-  const submissions = readSubmissions(folder, exercises, { allowsEmpty })
+  const expectsOne = options.gradescope !== undefined
+  const { submissions, strayFiles } = readSubmissions(folder, course, exercises, { expectsOne })
   checkOutputFiles(options, submissions)
 
   const sandboxes = new SandboxPool({ jobs })
@@ -59,6 +59,7 @@ export async function gradeCommand(
   try {
     for (const exercise of exercises) parts.set(exercise, await grader.getParts(exercise))
     graded = await gradeAll(submissions, grader, jobs, { salt: options.salt, signal })
+    await checkJudges(graded, grader, { salt: options.salt, signal, effort: 0 })
   } finally {
     await sandboxes.end()
   }
@@ -70,6 +71,11 @@ export async function gradeCommand(
   const students = submissions.map(({ student }) => listGrades(student, parts, graded))
   if (!options.json) console.log(`\n${formatStudentTable(students)}`)
   writeOutputFiles(students, options, Date.now() - startTime)
+  for (const name of strayFiles)
+    console.error(`Warning: ${name} is not graded: it is neither a folder nor a zip file.`)
+  for (const submission of submissions)
+    for (const warning of listWarnings(submission))
+      console.error(`Warning: ${submission.student}: ${warning}`)
   const isPassed = graded.length > 0 && graded.every(({ attempt }) => attempt.verdict.passed)
   return isPassed ? exitCodes.ok : exitCodes.violated
 }
@@ -91,7 +97,12 @@ async function gradeAll(
   const gradeRemaining = async () => {
     for (const [index, { student, exercise, files }] of remaining) {
       progressLine.show(() => `${done} of ${tasks.length} answers graded`)
-      const attempt = await grader.grade(exercise, files, options)
+      const attempt = await grader.grade(exercise, files, options).catch((error) => {
+        // Leaves nothing for the other jobs.
+        tasks.length = 0
+        if (!(error instanceof UsageError)) throw error
+        throw new UsageError(`Grading stopped at ${student}, without grades. ${error.message}`)
+      })
       if (options.signal?.aborted) return
       results[index] = { student, exercise, attempt }
       done++
@@ -103,6 +114,40 @@ async function gradeAll(
     progressLine.clear()
   }
   return results.filter((result) => result !== undefined)
+}
+
+/**
+ * Tells a broken judge from wrong answers, by running the solution wherever no student passed.
+ * @throws UsageError if that fails too.
+ */
+async function checkJudges(
+  graded: readonly GradedAnswer[],
+  grader: Grader,
+  options: GradeOptions,
+): Promise<void> {
+  for (const exercise of new Set(graded.map((answer) => answer.exercise))) {
+    const [solution] = exercise.solutions
+    const results = graded
+      .filter((answer) => answer.exercise === exercise)
+      .flatMap<{ name?: string; passed: boolean }>(
+        ({ attempt: { verdict } }) => verdict.parts ?? verdict,
+      )
+    for (const part of new Set(results.map(({ name }) => name))) {
+      if (!solution || results.some(({ name, passed }) => name === part && passed)) continue
+      const { verdict } = await grader.grade(exercise, solution.files, { ...options, part })
+      if (verdict.passed || options.signal?.aborted) continue
+      throw new UsageError(
+        `Grading stopped without grades, because the judge of ${exercise.name} rejects its own solution: ${verdict.found}`,
+      )
+    }
+  }
+}
+
+function listWarnings({ answers, warnings }: Submission): string[] {
+  const copies = [...answers].flatMap(([exercise, files]) =>
+    exercise.isLab && !(files instanceof Error) ? findCopiedSolutions(exercise, files) : [],
+  )
+  return [...warnings, ...copies]
 }
 
 /** @throws UsageError before any grading, if its results could not be written. */

@@ -1,13 +1,18 @@
 import { join } from 'node:path'
 import { shippedCourse } from '../../learn/grading/bundled-course.ts'
-import { type CourseFolder, findExercise, readCourse } from '../../learn/grading/course-folder.ts'
+import {
+  type CourseFolder,
+  findExercise,
+  readCourse,
+  selectExercises,
+} from '../../learn/grading/course-folder.ts'
 import { writeSite } from '../../learn/grading/course-site.ts'
 import { validateExercise } from '../../learn/grading/course-validation.ts'
 import type { ExerciseFolder } from '../../learn/grading/exercise-folder.ts'
 import { findNextExercise } from '../../learn/grading/exercise-order.ts'
 import { Grader } from '../../learn/grading/grader.ts'
 import { SandboxPool } from '../../learn/grading/sandbox-pool.ts'
-import { writeStudentCopy } from '../../learn/grading/student-copy.ts'
+import { findRevealedSolutions, writeStudentCopy } from '../../learn/grading/student-copy.ts'
 import { Workspace } from '../../learn/grading/workspace.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
@@ -42,19 +47,22 @@ export async function learnCommand(
 ): Promise<ExitCode> {
   const course = readCourse(options.course ?? shippedCourse)
   if (options.site !== undefined) return await siteCommand(course, options.site)
+  if (options.export !== undefined && !options.check)
+    return await exportCourse(course, name, options.export)
   const named = name === undefined ? null : findExercise(course, name)
   if (options.part !== undefined && named?.isLab !== true)
     throw new UsageError('Expected --part to follow the name of a lab: learn labs/raft --part A.')
   if (options.report !== undefined) requireReportName(options.report)
-  const isForAuthor = options.check === true || options.export !== undefined
-  const sandboxes = new SandboxPool({ jobs: parseJobs(options.jobs), reuse: isForAuthor })
+  const sandboxes = new SandboxPool({
+    jobs: parseJobs(options.jobs),
+    reuse: options.check === true,
+  })
   const grader = new Grader(sandboxes)
   try {
     // Throws if the exercise has no part of that name.
     if (named !== null) await grader.getParts(named, options.part)
     if (options.check)
       return await checkExercises(named === null ? course.exercises : [named], grader, options)
-    if (options.export !== undefined) return await exportCourse(course, options.export, grader)
     const workspace = Workspace.at(options.folder)
     const first = named ?? findNextExercise(course, workspace, { fast: options.fast ?? false })
     if (options.list) {
@@ -95,14 +103,23 @@ async function checkExercises(
   return invalid === 0 ? exitCodes.ok : exitCodes.violated
 }
 
+/** `--export`, for teachers: copies the named exercises, or all. */
 async function exportCourse(
   course: CourseFolder,
+  names: string | undefined,
   folder: string,
-  grader: Grader,
 ): Promise<ExitCode> {
-  await writeStudentCopy(course, folder, grader)
+  const exercises = selectExercises(course, names)
+  const sandboxes = new SandboxPool({ jobs: 1, reuse: true })
+  await writeStudentCopy(course, exercises, folder, new Grader(sandboxes)).finally(() =>
+    sandboxes.end(),
+  )
+  const warnings = findRevealedSolutions(exercises)
+  for (const warning of warnings) console.log(`! ${warning}`)
+  if (warnings.length > 0)
+    console.log('To grade those, export them separately: learn <name>,<name> --export <folder>')
   console.log(
-    `Wrote the course without solutions. Students run: lightcone learn --course ${folder}`,
+    `Wrote the course and lightcone, without solutions. In ${folder}, students run npm install, then npx lightcone learn.`,
   )
   return exitCodes.ok
 }

@@ -61,7 +61,10 @@ export function addLearningCommands(program: Command): void {
       '--check',
       'for authors: test exercises with their solutions, wrong answers and mutants',
     )
-    .option('--export <folder>', 'for teachers: copy the course without its solutions')
+    .option(
+      '--export <folder>',
+      'for teachers: copy lightcone and the course, or the exercises named, without solutions',
+    )
     .option('--site <folder>', 'export the course as a static website')
     .action(
       withExitCode(async (name: string | undefined, options: LearnCommandOptions) =>
@@ -72,7 +75,7 @@ export function addLearningCommands(program: Command): void {
   program
     .command('grade')
     .description('grade the answers of a student or a class, each in a sandbox')
-    .argument('<folder>', 'a folder of answers, or one with a subfolder per student')
+    .argument('<folder>', 'a folder of answers, or one with a folder or zip file per student')
     .option('--salt <secret>', 'derive secret seeds instead of using the public ones')
     .option('--course <folder>', 'use this course instead of the built-in one')
     .option('--jobs <processes>', 'answers to grade in parallel (default: one per core)')

@@ -26,6 +26,7 @@ export function Editor({ contents, lesson }: { contents: SiteContents; lesson: L
         if (docChanged) lesson.setText(state.doc.toString())
       }),
     ])
+    showLine(view, lesson.exercise.taskLine)
     const dispose = effect(() => {
       const insert = lesson.text.value
       if (insert !== view.state.doc.toString())
@@ -56,6 +57,17 @@ export function Code({ text }: { text: string }) {
     return () => view.destroy()
   }, [text])
   return <div class="editor" ref={container} />
+}
+
+/** Puts the cursor on a line and scrolls there. Unlike `scrollIntoView`, this leaves the page. */
+function showLine(view: EditorView, index: number): void {
+  const { doc } = view.state
+  const { from } = doc.line(Math.min(index + 1, doc.lines))
+  view.dispatch({ selection: { anchor: from } })
+  view.requestMeasure({
+    read: () => view.lineBlockAt(from).top - view.scrollDOM.clientHeight / 3,
+    write: (top) => view.scrollDOM.scrollTo({ top }),
+  })
 }
 
 function createEditorView(parent: Element, doc: string, extensions: Extension): EditorView {

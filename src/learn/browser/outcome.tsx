@@ -47,12 +47,16 @@ export function Outcome({ classroom, lesson, exerciseIndex }: OutcomeProps) {
       )}
       {lesson.isDone.value && (
         <section class="afterwards">
-          <h2>What this is about</h2>
-          <Markdown text={lesson.exercise.afterwards} />
-          <details>
-            <summary>A solution</summary>
-            <Code text={lesson.exercise.solution} />
-          </details>
+          {lesson.exercise.solution !== '' && (
+            <>
+              <h2>What this is about</h2>
+              <Markdown text={lesson.exercise.afterwards} />
+              <details>
+                <summary>A solution</summary>
+                <Code text={lesson.exercise.solution} />
+              </details>
+            </>
+          )}
           {next ? (
             <a class="primary" href={`#${next.name}`}>
               Next: {next.title}

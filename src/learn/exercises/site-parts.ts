@@ -25,6 +25,9 @@ export interface SiteExercise {
   readonly afterwards: string
   /** The starter code. */
   readonly start: string
+  /** The index of the first line of `start` that the student has to change. */
+  readonly taskLine: number
+  /** Empty in a student copy. */
   readonly solution: string
   /**
    * The grader: a script that defines two global functions of a student's answer. `gradeAnswer`

@@ -9,7 +9,7 @@ export type AnswerFiles = Readonly<Record<string, string>>
 /** The file that has an answer's exports. */
 export const ENTRY_FILE = 'index.ts'
 
-const MAX_FILE_BYTES = 1_000_000
+export const MAX_FILE_BYTES = 1_000_000
 
 /**
  * Reads a source file with Unix line ends. Returns `null` for anything but a regular file: a link

@@ -52,6 +52,12 @@ export function readCourse(folderPath: string): CourseFolder {
   }
 }
 
+/** Returns the exercises in a list of names with commas, or all, in course order. */
+export function selectExercises(course: CourseFolder, names: string | undefined): ExerciseFolder[] {
+  const selected = names?.split(',').map((name) => findExercise(course, name.trim()))
+  return course.exercises.filter((exercise) => selected?.includes(exercise) ?? true)
+}
+
 /**
  * Finds an exercise by its full name or last segment.
  * @throws UsageError if the name is unknown or ambiguous.

@@ -21,8 +21,9 @@ import {
 } from '../exercises/site-parts.ts'
 import { ENTRY_FILE } from './answer-files.ts'
 import type { CourseFolder } from './course-folder.ts'
-import type { ExerciseFolder } from './exercise-folder.ts'
+import { type ExerciseFolder, markStarter } from './exercise-folder.ts'
 import { EXPLAIN_EVENT_BUDGET } from './grader.ts'
+import { findFirstRegion } from './regions.ts'
 import { bundleEngine, bundleJudge } from './sandbox-bundles.ts'
 import { extractCompletions, loadTypeScriptAssets } from './site-types.ts'
 
@@ -98,7 +99,8 @@ globalThis.buildScenarios = (answer) => exercise.worlds(load(answer))
 }`
   const { task, hints, afterwards } = text
   const solution = solutions[0]?.files[ENTRY_FILE] ?? ''
-  return { task, hints, afterwards, start: start[ENTRY_FILE]!, solution, judge }
+  const taskLine = findFirstRegion(markStarter(exercise))
+  return { task, hints, afterwards, start: start[ENTRY_FILE]!, taskLine, solution, judge }
 }
 
 /**

@@ -82,6 +82,13 @@ export function readExercise(course: string, name: string, topic: string): Exerc
   }
 }
 
+/** Returns an exercise's starter code, with the markers of only the regions that students write. */
+export function markStarter({ markedSolution, text: { start } }: ExerciseFolder): string {
+  const marked = replaceRegions(markedSolution!, start!)
+  // In a student's copy, `## Start` is empty and the other markers are gone already.
+  return start!.size === 0 ? marked : stripRegionMarkers(marked, [...start!.keys()])
+}
+
 /** Builds an exercise's answers by replacing regions of its solution. */
 function deriveAnswers({ start, correct, wrong }: ExerciseText, markedSolution: string): Answers {
   if (start === null) throw new Error("exercise.md has no '## Start', which gives the starter code")

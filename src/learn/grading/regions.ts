@@ -32,11 +32,22 @@ export function replaceRegions(text: string, regions: ReadonlyMap<string, string
   return lines.join('\n')
 }
 
-export function stripRegionMarkers(text: string): string {
+export function stripRegionMarkers(text: string, except: readonly string[] = []): string {
   return text
     .split('\n')
-    .filter((line) => !(REGION_START.test(line) || REGION_END.test(line)))
+    .filter((line) => {
+      const name = REGION_START.exec(line)?.[2] ?? REGION_END.exec(line)?.[1]
+      return name === undefined || except.includes(name)
+    })
     .join('\n')
+}
+
+/** Returns the index of the line on which the first region starts, or 0. */
+export function findFirstRegion(text: string): number {
+  return Math.max(
+    0,
+    text.split('\n').findIndex((line) => REGION_START.test(line)),
+  )
 }
 
 function reindent(text: string, indent: string): string[] {

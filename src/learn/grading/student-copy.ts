@@ -1,4 +1,5 @@
 import {
+  cpSync,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -8,20 +9,28 @@ import {
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { isFolder } from '../../corpus/project.ts'
+import { resolvePackagePath } from '../../runner/package-paths.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import { ENTRY_FILE } from './answer-files.ts'
+import { type AnswerFiles, ENTRY_FILE } from './answer-files.ts'
 import type { CourseFolder } from './course-folder.ts'
 import type { ExerciseFolder } from './exercise-folder.ts'
+import { markStarter } from './exercise-folder.ts'
 import type { Grader } from './grader.ts'
-import { bundleJudgeAs } from './sandbox-bundles.ts'
+import { bundleJudgeAs, MINIFY_OPTIONS } from './sandbox-bundles.ts'
+
+/** Shorter code is a name, rather than a part of the solution. */
+const QUOTE_LENGTH_MIN = 20
 
 /**
  * Writes a copy of a course for students: tasks, hints, starter code and judges, without solutions,
- * wrong answers and the discussions that give solutions away.
+ * wrong answers and the discussions that give solutions away. The copy is also a lightcone package,
+ * because the original one contains the solutions of the built-in course.
+ * @param exercises those of the course to copy
  * @throws UsageError if the folder is not empty, or if a judge needs code of a solution.
  */
 export async function writeStudentCopy(
   course: CourseFolder,
+  exercises: readonly ExerciseFolder[],
   folder: string,
   grader: Grader,
 ): Promise<void> {
@@ -29,13 +38,15 @@ export async function writeStudentCopy(
     throw new UsageError(`Expected --export to name a new or empty folder, got '${folder}'.`)
   // A judge may import the given code from a solution file. It gets the starter code instead.
   const starters = new Map(course.exercises.flatMap(listSolutionFiles))
-  for (const exercise of course.exercises) {
+  // A judge's comments and names may explain what it expects.
+  const output = { format: 'es', minify: MINIFY_OPTIONS, comments: false } as const
+  for (const exercise of exercises) {
     const { name, isLab, start, judgePath } = exercise
     const write = (path: string, text: string) => writeFile(folder, `${name}/${path}`, text)
     write('exercise.md', formatExerciseText(exercise))
     for (const [path, text] of Object.entries(start))
-      write(isLab ? `starter/${path}` : 'start.ts', text)
-    const judge = await bundleJudgeAs(judgePath, { format: 'es' }, starters).catch((error) => {
+      write(isLab ? `starter/${path}` : 'start.ts', isLab ? text : markStarter(exercise))
+    const judge = await bundleJudgeAs(judgePath, output, starters).catch((error) => {
       throw new UsageError(
         `The judge of ${name} cannot be bundled without solutions: ${error.message}`,
       )
@@ -44,8 +55,47 @@ export async function writeStudentCopy(
     if (judge.moduleIds.some((id) => starters.has(id)))
       await checkCopiedJudge({ ...exercise, judgePath: resolve(folder, name, 'judge.ts') }, grader)
   }
+  copyPackage(folder)
   // Written last, so that an incomplete copy is not a course.
-  writeFile(folder, 'course.md', readFileSync(join(course.path, 'course.md'), 'utf8'))
+  const topics = course.topics.flatMap(({ title, exercises: all }) => {
+    const links = all
+      .filter((exercise) => exercises.includes(exercise))
+      .map(({ name, text }) => `- [${text.title.replace(/[[\]]/g, '')}](${name})`)
+    return links.length === 0 ? [] : [`## ${title}`, links.join('\n')]
+  })
+  writeFile(folder, 'course.md', `${[`# ${course.title}`, course.about, ...topics].join('\n\n')}\n`)
+}
+
+/** Returns a warning for each exercise whose solution is part of the starter code of another. */
+export function findRevealedSolutions(exercises: readonly ExerciseFolder[]): string[] {
+  return exercises.flatMap(({ name, start, solutions: [solution] }) => {
+    const lines = Object.values(solution?.files ?? {})
+      .flatMap((text) => text.split('\n').map(squeeze))
+      .filter((line) => !/^(?:\/[/*]|\*|import)/.test(line) && isNewCode(line, start))
+    const others = exercises.filter(
+      (other) => 2 * lines.filter((line) => !isNewCode(line, other.start)).length > lines.length,
+    )
+    const names = others.map((other) => other.name).join(', ')
+    return names === '' ? [] : [`The solution of ${name} is in the starter code of ${names}.`]
+  })
+}
+
+function isNewCode(code: string, files: AnswerFiles): boolean {
+  return code.length >= QUOTE_LENGTH_MIN && !squeeze(Object.values(files).join()).includes(code)
+}
+
+function squeeze(code: string): string {
+  return code.replace(/[\s;]/g, '')
+}
+
+/** Copies the built engine and command, without source maps and the examples. */
+function copyPackage(folder: string): void {
+  const manifest = JSON.parse(readFileSync(resolvePackagePath('package.json'), 'utf8'))
+  for (const key of ['scripts', 'devDependencies', 'files']) delete manifest[key]
+  writeFile(folder, 'package.json', `${JSON.stringify({ ...manifest, private: true }, null, 2)}\n`)
+  const filter = (path: string) => !path.endsWith('.map')
+  for (const name of ['LICENSE', 'dist'])
+    cpSync(resolvePackagePath(name), join(folder, name), { recursive: true, filter })
 }
 
 /** Returns the real paths of an exercise's solution files, each with the text to use instead. */
@@ -88,11 +138,24 @@ function writeFile(folder: string, path: string, text: string): void {
   }
 }
 
-function formatExerciseText({ text: { title, task, hints }, isLab }: ExerciseFolder): string {
+/** Omits an exercise's last hint, which gives the answer, and any that quotes a solution. */
+function selectHints({ text: { hints }, isLab, solutions, start }: ExerciseFolder): string[] {
+  const isSecret = (code: string) =>
+    isNewCode(code, start) && solutions.some(({ files }) => !isNewCode(code, files))
+  return (isLab ? hints : hints.slice(0, -1)).filter(
+    (hint) => !hint.split(/[`\n]/).map(squeeze).some(isSecret),
+  )
+}
+
+function formatExerciseText(exercise: ExerciseFolder): string {
+  const {
+    text: { title, task },
+    isLab,
+  } = exercise
   const blocks = [
     `# ${title}`,
     ...(isLab ? [task] : ['Solution: [not included](start.ts)', task, '## Start']),
-    ...hints.flatMap((hint) => ['## Hint', hint]),
+    ...selectHints(exercise).flatMap((hint) => ['## Hint', hint]),
   ]
   return `${blocks.join('\n\n')}\n`
 }

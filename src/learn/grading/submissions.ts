@@ -1,64 +1,124 @@
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync, lstatSync, readdirSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { isFolder } from '../../corpus/project.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import { type AnswerFiles, readSourceFolder } from './answer-files.ts'
+import { type AnswerFiles, ENTRY_FILE } from './answer-files.ts'
+import type { CourseFolder } from './course-folder.ts'
 import type { ExerciseFolder } from './exercise-folder.ts'
-import { toError } from './grader.ts'
-import { readAnswer } from './workspace.ts'
+import { IGNORED_PATH, readUploads, SOURCE_FILE, type Uploads, ZIP_FILE } from './uploads.ts'
 
 /** What one student handed in. */
 export interface Submission {
   readonly student: string
   /** Each answer's files, or the error that occurred while reading them. */
   readonly answers: ReadonlyMap<ExerciseFolder, AnswerFiles | Error>
+  /** What the teacher should look at, because the grade may be too low. */
+  readonly warnings: readonly string[]
 }
 
 /**
- * Reads one student's answers from `folder`. If it has none, each subfolder is one student's.
- * @param allowsEmpty whether a folder without any answer is one student's empty submission
- * @throws UsageError if there is no answer at all, unless that is allowed.
+ * Reads one student's answers from a folder or zip file, or those of a class from a folder with one
+ * of these for each student. `strayFiles` are in a class's folder, and belong to no student.
+ * @param exercises those of the course that count
+ * @param expectsOne whether a student made the folder, which may then be empty
+ * @throws UsageError if there is no answer at all, unless `expectsOne`.
  */
 export function readSubmissions(
   folder: string,
+  course: CourseFolder,
   exercises: readonly ExerciseFolder[],
-  { allowsEmpty = false } = {},
-): Submission[] {
-  const path = resolve(folder)
-  if (!isFolder(path)) {
-    const problem = existsSync(path) ? 'is a file' : 'is not there'
+  { expectsOne = false } = {},
+): { readonly submissions: Submission[]; readonly strayFiles: string[] } {
+  const root = resolve(folder)
+  if (!(isFolder(root) || (ZIP_FILE.test(root) && existsSync(root)))) {
+    const problem = existsSync(root) ? 'is a file' : 'is not there'
     throw new UsageError(`Expected a folder with answers, got '${folder}', which ${problem}.`)
   }
-  const single = readSubmission(path, exercises)
-  if (single.answers.size > 0) return [single]
-  const submissions = readdirSync(path, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && !/^(?:\.|node_modules$|__MACOSX$)/.test(entry.name))
-    .map(({ name }) => name)
-    .sort()
-    .map((name) => readSubmission(join(path, name), exercises))
-  if (submissions.some(({ answers }) => answers.size > 0)) return submissions
-  if (allowsEmpty) return [single]
-  const { name, isLab } = exercises[0]!
+  const names = isFolder(root) ? readdirSync(root).filter((name) => !IGNORED_PATH.test(name)) : []
+  const read = (path: string) => {
+    const name = basename(path).replace(ZIP_FILE, '')
+    const student = names.includes(name) ? basename(path) : name
+    return { student, ...findAnswers(readUploads(path), course, exercises) }
+  }
+  const isStudent = (name: string) => {
+    const stats = lstatSync(join(root, name))
+    if (stats.isSymbolicLink()) return !(expectsOne || SOURCE_FILE.test(name))
+    return stats.isDirectory() || ZIP_FILE.test(name)
+  }
+  const single = read(root)
+  const students = single.isWorkspace ? [] : names.filter(isStudent).sort()
+  const submissions = students.map((name) => read(join(root, name)))
+  if (submissions.filter(({ answers }) => answers.size > 0).length > (expectsOne ? 1 : 0))
+    return { submissions, strayFiles: names.filter((name) => !isStudent(name)) }
+  if (single.answers.size > 0 || expectsOne) return { submissions: [single], strayFiles: [] }
   throw new UsageError(
-    `Expected '${folder}' to have answers, such as ${name}${isLab ? '/index' : ''}.ts, or a folder with answers for each student; it has none.`,
+    `Expected '${folder}' to have answers, such as ${getAnswerPath(exercises[0]!)}, or a folder with answers for each student; it has none.`,
   )
 }
 
-function readSubmission(path: string, exercises: readonly ExerciseFolder[]): Submission {
-  // Students may submit the answer files directly, or the workspace folder that the course created.
-  const nestedWorkspace = join(path, 'lightcone-course')
-  const workspace = isFolder(nestedWorkspace) ? nestedWorkspace : path
+/** Matches files to exercises. `isWorkspace`: an answer is where only one student's can be. */
+function findAnswers(
+  uploads: Uploads,
+  course: CourseFolder,
+  exercises: readonly ExerciseFolder[],
+): Omit<Submission, 'student'> & { readonly isWorkspace: boolean } {
   const answers = new Map<ExerciseFolder, AnswerFiles | Error>()
-  for (const exercise of exercises)
-    try {
-      // If one lab is graded alone, its files may also be at the top of the submission.
-      const isOnlyLab = exercise.isLab && exercises.length === 1
-      const files = readAnswer(workspace, exercise) ?? (isOnlyLab ? readSourceFolder(path) : null)
-      // Unmodified starter code does not count as an answer.
-      if (files !== null && !equal(files, exercise.start)) answers.set(exercise, files)
-    } catch (error) {
-      answers.set(exercise, toError(error))
+  const warnings: string[] = []
+  let isWorkspace = false
+  const sources = [...uploads.keys()].filter((path) => SOURCE_FILE.test(path))
+  const owners = new Map(sources.map((path) => [path, findOwner(path, course)]))
+  const unused = new Set(sources.filter((path) => owners.get(path) === undefined))
+  for (const exercise of exercises) {
+    const { name, isLab, start } = exercise
+    // If one lab is graded alone, its folder may have any name.
+    const isOnlyLab = isLab && exercises.length === 1
+    const usualPaths = [`lightcone-course/${getAnswerPath(exercise)}`, getAnswerPath(exercise)]
+    if (isOnlyLab) usualPaths.push(ENTRY_FILE)
+    const rank = (path: string) =>
+      usualPaths.includes(path) ? usualPaths.indexOf(path) : usualPaths.length + path.length
+    const readFiles = (entry: string) => {
+      const prefix = entry.slice(0, -ENTRY_FILE.length)
+      const paths = isLab ? sources.filter((path) => path.startsWith(prefix)) : [entry]
+      for (const path of paths) unused.delete(path)
+      const toName = (path: string) => (path === entry ? ENTRY_FILE : path.slice(prefix.length))
+      return Object.fromEntries(paths.map((path) => [toName(path), uploads.get(path)]))
     }
-  return { student: basename(path), answers }
+    const [chosen, ...others] = sources
+      .filter(
+        (path) =>
+          owners.get(path) === exercise ||
+          (isOnlyLab && unused.has(path) && basename(path) === ENTRY_FILE),
+      )
+      // Unmodified starter code does not count as an answer.
+      .filter((path) => !equal(readFiles(path), start))
+      .sort((a, b) => rank(a) - rank(b))
+    if (chosen === undefined) continue
+    const files = readFiles(chosen)
+    const error = Object.values(files).find((text) => text instanceof Error)
+    answers.set(exercise, error ?? (files as AnswerFiles))
+    isWorkspace ||= usualPaths.includes(chosen)
+    if (others.length > 0)
+      warnings.push(`for ${name}, ${chosen} is graded and not ${others.join(', ')}.`)
+  }
+  for (const [path, text] of uploads)
+    if (text instanceof Error)
+      warnings.push(`cannot read ${path || 'the submission'}: ${text.message}`)
+  if (answers.size === 0) warnings.push('no answer was found.')
+  if (answers.size < exercises.length && unused.size > 0)
+    warnings.push(`these files are not graded: ${[...unused].join(', ')}.`)
+  return { answers, warnings, isWorkspace }
+}
+
+/** Returns the exercise that a path ends in, with its topic or, if that is unambiguous, without. */
+function findOwner(path: string, { exercises }: CourseFolder): ExerciseFolder | undefined {
+  const endsIn = (end: string) => `/${path}`.toLowerCase().endsWith(`/${end.toLowerCase()}`)
+  const matches = exercises.filter(({ name, isLab }) =>
+    endsIn(getAnswerPath({ name: basename(name), isLab })),
+  )
+  return matches.length === 1 ? matches[0] : matches.find((one) => endsIn(getAnswerPath(one)))
+}
+
+function getAnswerPath({ name, isLab }: Pick<ExerciseFolder, 'name' | 'isLab'>): string {
+  return isLab ? `${name}/${ENTRY_FILE}` : `${name}.ts`
 }

@@ -26,7 +26,9 @@ describe('a course with a lab', { tags: 'slow' }, () => {
     symlinkSync(reference, join(command.folder, 'class/dee/small/count.ts'))
 
     const files = ['--csv', 'grades.csv', '--junit', 'grades.xml']
-    const { code, out } = await command.run(['grade', 'class', ...course, ...files])
+    const { code, out, err } = await command.run(['grade', 'class', ...course, ...files])
+    expect(err).toContain('Warning: dee: cannot read small/count.ts')
+    expect(err).toContain('Warning: =ann: labs/counter may be a copy')
     expect([code, out]).toEqual([1, expect.stringMatching(/ben "b" +0\/1 +30\/100 +30\/101/)])
     expect(read('grades.csv').split('\r\n')).toEqual([
       '\uFEFF"student","points","maximum","small/count","labs/counter A","labs/counter B"',
@@ -41,13 +43,22 @@ describe('a course with a lab', { tags: 'slow' }, () => {
 
   it('writes the results of one lab for Gradescope', async () => {
     command.write('submission/index.ts', volatile)
-    const options = ['--only', 'counter', '--salt', 'secret', '--gradescope', 'results.json']
-    await command.run(['grade', 'submission', ...course, ...options])
+    const options = [
+      '--only',
+      'counter',
+      '--salt',
+      'TOPSECRET',
+      '--json',
+      '--gradescope',
+      'results.json',
+    ]
+    const { out, err } = await command.run(['grade', 'submission', ...course, ...options])
+    expect(`${out}${err}${read('results.json')}`).not.toContain('TOPSECRET')
     expect(JSON.parse(read('results.json'))).toMatchObject({
       score: 30,
       tests: [
         { name: 'labs/counter A', score: 30, max_score: 30 },
-        { score: 0, max_score: 70, output: expect.stringContaining('seed secret/1') },
+        { score: 0, max_score: 70, output: expect.stringMatching(/private tests:\n.*\d/) },
       ],
     })
   })
@@ -63,6 +74,19 @@ describe('a course with a lab', { tags: 'slow' }, () => {
     expect(readdirSync(command.folder)).not.toContain('none.csv')
   })
 
+  it.each([
+    ['cannot be loaded', "throw new Error('broken')\nexport default {}"],
+    ['rejects its own solution', "export default { grade() { throw new Error('broken') } }"],
+  ])('stops without grades if a judge %s', async (_, judge) => {
+    for (const [path, text] of Object.entries({ ...courseFiles, 'small/count/judge.ts': judge }))
+      command.write(`broken/${path}`, text)
+    command.write('alone/count.ts', solution)
+    const options = ['--course', 'broken', '--only', 'count', '--csv', 'none.csv']
+    const { code, err } = await command.run(['grade', 'alone', ...options])
+    expect([code, err]).toEqual([64, expect.stringMatching(/judge of small\/count .*broken/)])
+    expect(readdirSync(command.folder)).not.toContain('none.csv')
+  })
+
   it('gives an empty submission no points on Gradescope', async () => {
     command.write('empty/notes.txt', '')
     const { code } = await command.run(['grade', 'empty', ...course, '--gradescope', 'zero.json'])
@@ -72,7 +96,7 @@ describe('a course with a lab', { tags: 'slow' }, () => {
   it('exports a copy without solutions, which grades by part and writes a report', async () => {
     expect(await command.run(['learn', ...course, '--export', 'copy'])).toMatchObject({ code: 0 })
     const paths = readdirSync(join(command.folder, 'copy'), { recursive: true, encoding: 'utf8' })
-    for (const path of paths.filter((name) => name.includes('.')))
+    for (const path of paths.filter((name) => /^(?!dist).*\./.test(name)))
       expect(read(`copy/${path}`)).not.toMatch(/count \+= 1|count\+\+|The secret/)
 
     const learn = ['learn', 'counter', '--course', 'copy', '--folder', 'mine']

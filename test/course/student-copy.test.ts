@@ -1,0 +1,58 @@
+import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { BuiltCommand } from '../cli/built-command.ts'
+import { exercises } from './exercise-suite.ts'
+
+const squeeze = (code: string) => code.replace(/[\s;]/g, '').replace(/["`]/g, "'")
+
+/** Returns the lines of code that a solution adds to the starter code, except trivial ones. */
+function listSecretLines(start: object, solution: object): string[] {
+  const given = squeeze(Object.values(start).join())
+  return Object.values(solution)
+    .flatMap((text) => text.split('\n').map(squeeze))
+    .filter((line) => line.length >= 24 && !/^(?:\/|\*|import)/.test(line) && !given.includes(line))
+}
+
+describe('the student copy of the built-in course', { tags: 'long' }, () => {
+  let command: BuiltCommand
+  let output: string
+  const texts = new Map<string, string>()
+  beforeAll(async () => {
+    command = new BuiltCommand()
+    output = (await command.run(['learn', '--export', 'copy'])).out
+    const folder = join(command.folder, 'copy')
+    for (const path of readdirSync(folder, { recursive: true, encoding: 'utf8' }))
+      if (statSync(join(folder, path)).isFile() && !path.includes('typescript'))
+        texts.set(path.replaceAll('\\', '/'), squeeze(readFileSync(join(folder, path), 'utf8')))
+  }, 600_000)
+  afterAll(() => command.remove())
+
+  it('has no solution, except in starter code that the command names', () => {
+    const leaks: string[] = []
+    for (const { name, start, solutions, isLab } of exercises) {
+      const lines = listSecretLines(start, solutions[0].files)
+      const warning = output.split('\n').find((line) => line.includes(`solution of ${name} `))
+      for (const [path, text] of texts) {
+        const count = lines.filter((line) => text.includes(line)).length
+        const isStarter = path.endsWith('/start.ts')
+        if (isStarter && warning?.includes(path.replace('/start.ts', ''))) continue
+        // A few lines of a lab, or one of a starter, may be common idioms.
+        const countMax = isLab ? lines.length / 20 : isStarter ? Math.min(1, lines.length / 2) : 0
+        if (count > countMax) leaks.push(`${name} in ${path}`)
+      }
+    }
+    expect(leaks).toEqual([])
+  })
+
+  it('has the command, but no source maps', () => {
+    expect([...texts.keys()]).toContain('dist/cli/main.js')
+    expect([...texts.keys()].filter((path) => path.endsWith('.map'))).toEqual([])
+  })
+
+  it('can be limited to exercises that do not reveal each other', async () => {
+    const { out } = await command.run(['learn', 'figure-8,labs/raft', '--export', 'some'])
+    expect(out).not.toContain('starter code')
+    expect(command.read('some/course.md').toString().match(/^- \[/gm)).toHaveLength(2)
+  })
+})

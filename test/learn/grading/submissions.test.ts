@@ -1,0 +1,95 @@
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { strToU8, zipSync } from 'fflate'
+import { afterAll, expect, it } from 'vitest'
+import { readCourse } from '../../../src/learn/grading/course-folder.ts'
+import { readSubmissions } from '../../../src/learn/grading/submissions.ts'
+import { courseFiles } from './counting-course.ts'
+
+const root = mkdtempSync(join(tmpdir(), 'lightcone-submissions-'))
+afterAll(() => rmSync(root, { recursive: true }))
+
+function write(files: Record<string, string | Uint8Array>): string {
+  const folder = mkdtempSync(join(root, 'class-'))
+  for (const [path, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true })
+    writeFileSync(join(folder, path), content)
+  }
+  return folder
+}
+
+const course = readCourse(write(courseFiles))
+const [exercise, lab] = course.exercises
+const zip = (path: string) => zipSync({ [path]: strToU8('mine') })
+
+function read(folder: string, only = exercise, options = {}) {
+  const { submissions, strayFiles } = readSubmissions(folder, course, [only], options)
+  const rows = submissions.map(({ student, answers, warnings }) => ({
+    student,
+    answer: answers.get(only)?.['index.ts'],
+    warnings: warnings.join('\n'),
+  }))
+  return { rows, strayFiles }
+}
+
+it('finds an answer that is flat, nested, zipped or in a linked folder', () => {
+  const folder = write({
+    'flat/Count.ts': 'mine',
+    'inner/upload.zip': zip('work\\small\\count.ts'),
+    'nested/homework/1/small/count.ts': 'mine',
+    'starter/count.ts': 'mine',
+    'starter/small/count.ts': exercise.start['index.ts'],
+    'zipped.zip': zip('zipped/small/count.ts'),
+  })
+  symlinkSync(write({ 'small/count.ts': 'mine' }), join(folder, 'linked'), 'junction')
+  const students = ['flat', 'inner', 'linked', 'nested', 'starter', 'zipped']
+  expect(read(folder).rows).toEqual(
+    students.map((student) => ({ student, answer: 'mine', warnings: '' })),
+  )
+})
+
+it('names every student and file that it cannot grade', () => {
+  const folder = write({
+    'ann/count.ts': 'first',
+    'ann/old/count.ts': 'second',
+    'ben/count (1).ts': 'mine',
+    'cam.zip': 'not an archive',
+    'dee/work.tar.gz': '',
+    'eve/notes.txt': '',
+    'fay.rar': '',
+  })
+  symlinkSync(join(folder, 'ann'), join(folder, 'eve/small'), 'junction')
+  const row = (student: string, warning: string, answer?: string) => ({
+    student,
+    answer,
+    warnings: expect.stringContaining(warning),
+  })
+  expect(read(folder)).toEqual({
+    rows: [
+      row('ann', 'old/count.ts', 'first'),
+      row('ben', 'count (1).ts'),
+      row('cam', 'cannot read'),
+      row('dee', 'work.tar.gz'),
+      row('eve', 'link'),
+    ],
+    strayFiles: ['fay.rar'],
+  })
+})
+
+it('does not take a class with a loose answer for one student', () => {
+  const { rows, strayFiles } = read(write({ 'count.ts': 'loose', 'ann/count.ts': 'mine' }))
+  expect([rows, strayFiles]).toMatchObject([[{ student: 'ann' }], ['count.ts']])
+})
+
+it('finds a lab in a folder of any name if it is graded alone', () => {
+  const folder = write({ 'ann/lab3/index.ts': 'mine', 'ann/lab3/lib/a.ts': 'helper' })
+  const [{ answers }] = readSubmissions(folder, course, [lab]).submissions
+  expect(answers.get(lab)).toEqual({ 'index.ts': 'mine', 'lib/a.ts': 'helper' })
+})
+
+it("follows no link out of one student's upload", () => {
+  const folder = write({})
+  symlinkSync(write({ 'small/count.ts': 'secret' }), join(folder, 'work'), 'junction')
+  expect(read(folder, exercise, { expectsOne: true }).rows).toMatchObject([{ answer: undefined }])
+})
