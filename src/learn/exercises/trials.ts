@@ -88,5 +88,5 @@ export function runTrials(
 
 /** A seed reveals neither the salt nor the other seeds. */
 function deriveSeed(runNumber: number, salt: string | null): Seed {
-  return salt === null ? runNumber : new Random(`${salt}/${runNumber}`).int(1, 2 ** 48)
+  return salt === null ? runNumber : new Random(`${salt}/${runNumber}`).int(1, 0xffff_ffff_ffff)
 }
