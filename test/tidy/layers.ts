@@ -99,7 +99,7 @@ const outerPackages: Readonly<Record<string, readonly string[]>> = {
   runtime: ['rolldown'],
   testing: ['fast-check', 'vitest'],
   runner: ['ioredis', 'rolldown', 'tinypool'],
-  'learn/grading': ['rolldown'],
+  'learn/grading': ['fflate', 'rolldown'],
   cli: ['commander'],
   'learn/browser': [
     'preact',
