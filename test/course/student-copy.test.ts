@@ -14,7 +14,7 @@ function listSecretLines(start: object, solution: object): string[] {
     .filter((line) => line.length >= 24 && !/^(?:\/|\*|import)/.test(line) && !given.includes(line))
 }
 
-describe('the student copy of the built-in course', { tags: 'long' }, () => {
+describe('the student copy of the built-in course', { tags: 'slow' }, () => {
   let command: BuiltCommand
   let output: string
   const texts = new Map<string, string>()

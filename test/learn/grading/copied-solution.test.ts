@@ -8,7 +8,7 @@ const disguise = (text: string) =>
     .replace(/\/\*[\s\S]*?\*\/|\/\/ .*/g, '')
     .replace(/\b(state|ctx|term|transaction|key|slot|ballot|\w+[a-z][A-Z]\w*)\b/g, 'my_$1')
 
-describe.each(exercises.filter(({ isLab }) => isLab))('$name', { tags: 'long' }, (lab) => {
+describe.each(exercises.filter(({ isLab }) => isLab))('$name', { tags: 'slow' }, (lab) => {
   it.each(lab.solutions)('a disguised $label matches that design only', ({ label, files }) => {
     expect(findCopiedSolutions(lab, mapFiles(files, disguise))).toEqual([
       expect.stringContaining(`100% of the solution '${label}'`),

@@ -7,7 +7,7 @@ async function start(): Promise<Sandbox> {
   return sandbox
 }
 
-describe('a sandbox', { tags: 'long' }, () => {
+describe('a sandbox', { tags: 'slow' }, () => {
   it.each([
     ['memory', 'new Uint8Array(1100 * 2 ** 20).fill(1).length', 60],
     ['CPU time', 'for (;;) {}', 0.1],
