@@ -9,7 +9,8 @@ type Flag = readonly [
   usage: string,
   description: string,
   rules?: {
-    readonly default?: string
+    /** A function if it depends on the working directory. */
+    readonly default?: string | (() => string)
     readonly isRepeatable?: true
     /** The flag without which it has no effect, with an example value. */
     readonly needs?: string
@@ -69,7 +70,7 @@ const flagsByGroup: Readonly<Record<string, readonly Flag[]>> = {
     [
       '--corpus <folder>',
       'folder of saved failures, which are replayed before the seeds',
-      { default: defaultCorpusFolder() },
+      { default: defaultCorpusFolder },
     ],
     ['--no-corpus', 'do not replay or save failures'],
   ],
@@ -144,6 +145,8 @@ export const runFlagGroups = Object.fromEntries(
 export function addRunFlags(command: Command): Command {
   for (const [usage, description, rules] of Object.values(flagsByGroup).flat())
     if (rules?.isRepeatable) command.option(usage, description, collectValues)
+    else if (typeof rules?.default === 'function')
+      command.option(usage, description, rules.default())
     else command.option(usage, description, rules?.default)
   return command
 }
