@@ -217,6 +217,7 @@ export class Shrinker {
 
   private dependsOnSeed(): boolean {
     const { plan, trials } = this
+    if (this.stop()) return false
     return this.trialLog.replayOrCompute(
       () => trials.run(plan)?.hash !== trials.run({ ...plan, seed: `${plan.seed}~` })?.hash,
     )
@@ -272,7 +273,7 @@ export class Shrinker {
   private replaceTriggers(): void {
     const { plan, scenario } = this
     const conditions = plan.conditions.filter((index) => !('trigger' in scenario.faults[index]!))
-    if (conditions.length === plan.conditions.length) return
+    if (conditions.length === plan.conditions.length || this.stop()) return
     const triggered = this.trialLog.replayOrCompute(() => this.trials.run(plan)?.triggered) ?? []
     // A timed fault precedes the other events of its instant, whereas a triggered one follows its
     // cause. One µs later, it does too.

@@ -4,6 +4,7 @@ import { restrictToProperty } from '../../../src/explore/shrink/trial-runner.ts'
 import { always } from '../../../src/simulator/checkers/always.ts'
 import { eventually } from '../../../src/simulator/checkers/eventually.ts'
 import { at, crash } from '../../../src/simulator/faults/fault.ts'
+import { faultTrigger } from '../../../src/simulator/faults/trigger.ts'
 import { UsageError } from '../../../src/simulator/kernel/errors.ts'
 import { ms } from '../../../src/simulator/kernel/time.ts'
 import { uniform } from '../../../src/simulator/network/latency.ts'
@@ -60,6 +61,14 @@ describe('shrink', () => {
     expect(minimal).toBe(false)
     expect(after.faults).toBeLessThan(before.faults)
     expect(simulate(restricted, { plan }).violations).toHaveLength(1)
+  })
+
+  it('keeps the plan of a scenario with a trigger when stopped at once', () => {
+    const idle = faultTrigger('idle', { onSend: () => null })
+    const triggered = { ...forgetfulVoters, faults: [...forgetfulVoters.faults, idle] }
+    const plan = planOf(triggered, failingSeed)
+    const shrunk = shrink(triggered, plan, property, { stop: () => true })
+    expect(shrunk.plan).toEqual(plan)
   })
 
   it('switches to a smaller failure, and searches for none if the plan is already small', {
