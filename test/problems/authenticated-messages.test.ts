@@ -33,7 +33,7 @@ function findViolations(steps: readonly ((lists: Lists) => unknown)[]) {
     until: ms(steps.length + 5),
     holds,
   })
-  return simulate(world, { seed: 1 }).violations.map(
+  return simulate(world, { seed: 1, messages: 'trusted' }).violations.map(
     ({ at, message }) => `${at / ms(1)}: ${message}`,
   )
 }

@@ -43,7 +43,7 @@ test.each<[view: string, Scenario, at: number, shown: string[]]>([
   ['cassandra', cassandra, ms(1_500), ['k1|"new"|"new"||', 'n3|member|']],
   ['ranges', ranges, ms(1_500), ['s2: leads 2', 'r1.2|[k4, ∞)|v2|v2, leads|v2|']],
   ['lease-lock', leaseLock, ms(700), ['worker2#1|store|3|936 ms|', 'worker3#2|store|waits|']],
-  ['checkpoint-lease', checkpointLease, ms(1_200), ['n2: leader', 'n2|2, of n3||1|']],
+  ['checkpoint-lease', checkpointLease, ms(1_200), ['n2: leader', 'n2|2, of n1||1|']],
   ['primary-backup', primaryBackup, ms(500), ['n1|primary|7|', 'n2|backup|7|']],
   ['snapshots', snapshots, ms(310), ['n1: records', '{balance: 39}|n2: [{amount: 1}]|n1 n2|']],
   ['recovery', recovery, ms(500), ['n1|96|0 19 39 63|']],

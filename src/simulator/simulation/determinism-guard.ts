@@ -96,7 +96,9 @@ let v8: { readonly promiseHooks: PromiseHooks } | undefined
 
 /** Returns `undefined` in a browser. */
 export function getPromiseHooks(): PromiseHooks | undefined {
-  v8 ??= globalThis.process?.getBuiltinModule?.('node:v8')
+  // The cast is for the viewer, which is compiled without the types of Node.js.
+  const { process } = globalThis as { process?: { getBuiltinModule?(id: string): unknown } }
+  v8 ??= process?.getBuiltinModule?.('node:v8') as typeof v8
   return v8?.promiseHooks
 }
 

@@ -39,13 +39,13 @@ it('a workspace package and a hoisted package read their own files', () => {
 it('an unsupported call names its package, and the option modules replaces what it needs', () => {
   const root = writeProject({
     'package.json': '{}',
-    'main.mjs': `import connect from 'secure'; import tls from 'node:tls'\nconsole.log(connect(), tls.connect())`,
-    'node_modules/secure/index.js': `module.exports = () => require('tls').connect()`,
-    'plain.cjs': `module.exports = { connect: () => require('node:tls').DEFAULT_MIN_VERSION }`,
+    'main.mjs': `import connect from 'secure'; import tls from 'node:tls'\nconsole.log(connect(), tls.getCiphers())`,
+    'node_modules/secure/index.js': `module.exports = () => require('tls').getCiphers()`,
+    'plain.cjs': `module.exports = { getCiphers: () => require('node:tls').DEFAULT_MIN_VERSION }`,
   })
   const main = join(root, 'main.mjs')
   expect(() => run(main)).toThrow(
-    /tls\.connect.*package secure, at secure\/index.js:1, from main.mjs:2/,
+    /tls\.getCiphers.*package secure, at secure\/index.js:1, from main.mjs:2/,
   )
   expect(run(main, { modules: { 'node:tls': join(root, 'plain.cjs') } })).toEqual([
     'TLSv1.2 TLSv1.2',
