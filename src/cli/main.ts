@@ -1,10 +1,8 @@
 #!/usr/bin/env node
 import Module from 'node:module'
-import { createRejectionError } from '../runner/threads/unhandled-rejections.ts'
-import { UsageError } from '../simulator/kernel/errors.ts'
+import { createRejectionError, UsageError } from '../simulator/kernel/errors.ts'
 import { declareProgram } from './declarations/program.ts'
 import { type ExitCode, exitCodes } from './exit-codes.ts'
-import { reportCommandError } from './reporters/command-error.ts'
 
 // Node.js 22.1+ can cache compiled modules between invocations, which saves a quarter of the load
 // time.
@@ -19,6 +17,11 @@ const { Command, CommanderError } = Module.createRequire(import.meta.url)(
 ) as typeof import('commander')
 
 const program = declareProgram(new Command())
+const command = program.commands.find((candidate) => candidate.name() === process.argv[2])
+// Loaded in advance, because an exit handler cannot wait for an import.
+const reporters = command?.options.some(({ long }) => long === '--reporter' || long === '--junit')
+  ? await import('./reporters/command-error.ts')
+  : null
 
 // A closed pipe (`| head`) is not an error and does not change the result.
 for (const stream of [process.stdout, process.stderr])
@@ -72,7 +75,5 @@ function printError(message: string): void {
 }
 
 function notifyReporters(message: string): void {
-  const command = program.commands.find((candidate) => candidate.name() === program.args[0])
-  if (command?.options.some(({ long }) => long === '--reporter' || long === '--junit'))
-    reportCommandError(command.opts(), message)
+  reporters?.reportCommandError(command!.opts(), message)
 }

@@ -305,9 +305,7 @@ describe('--help', () => {
     expect(out).toContain('verify')
     const loaded = command.loadedSources('coverage')
     expect(loaded).toContain('cli/main.ts')
-    expect(
-      loaded.filter((path) => /^(?:simulation|node|checkers|faults|network|trace)\//.test(path)),
-    ).toEqual([])
+    expect(loaded.filter((path) => /^simulator\/(?!kernel)/.test(path))).toEqual([])
     expect(loaded.filter((path) => !path.startsWith('cli/declarations/')).length).toBeLessThan(12)
   })
 })

@@ -1,11 +1,5 @@
 import { setImmediate } from 'node:timers/promises'
-import { UsageError } from '../../simulator/kernel/errors.ts'
-
-export function createRejectionError(reason: unknown): UsageError {
-  return new UsageError(
-    `Expected no unhandled rejection; look in your files for an async function that is called without await. Got ${reason instanceof Error ? reason.stack : String(reason)}`,
-  )
-}
+import { createRejectionError } from '../../simulator/kernel/errors.ts'
 
 /**
  * Returns the result of a worker's task once its promises have settled.

@@ -33,6 +33,12 @@ export class UsageError extends Error {
 /** A violated internal invariant. */
 export class InternalError extends Error {}
 
+export function createRejectionError(reason: unknown): UsageError {
+  return new UsageError(
+    `Expected no unhandled rejection; look in your files for an async function that is called without await. Got ${reason instanceof Error ? reason.stack : String(reason)}`,
+  )
+}
+
 /** Asserts an internal invariant. A failure is a bug in lightcone, never a user error. */
 export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new InternalError(`A bug in lightcone: ${message}`)

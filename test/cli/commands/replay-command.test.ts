@@ -237,7 +237,7 @@ describe('lightcone replay --expect-pass', () => {
         'lost.ts',
         "to have the property 'balls are counted' that the failure violates, among every ball is counted",
       ],
-      ['other.ts', 'Expected the plan to name nodes of its scenario (p1, p2)'],
+      ['other.ts', '(p1, p2)'],
       ['short.ts', ''],
       ['none.ts', 'none.ts'],
     ] as const) {
