@@ -127,7 +127,11 @@ const rulesByType: Readonly<Record<FaultType, GrammarRule | GrammarRule[]>> = {
       'cut n1 → n2, n3',
       `cut (?<from>.+?) ${arrowPattern} (?<to>.+?)${optionalDuration}`,
       ({ from, to }) =>
-        createPartitionFault({ shape: 'oneWay', from: parseNodes(from), to: parseNodes(to) }),
+        createPartitionFault({
+          shape: 'oneWay',
+          from: parseNodes(from, /,?\s+/),
+          to: parseNodes(to, /,?\s+/),
+        }),
     ),
   ],
   clog: defineRule(
@@ -275,12 +279,12 @@ function parseContent({ seed, json }: MatchGroups): unknown {
   return seed === undefined ? parseJson(json!) : Number(seed)
 }
 
-function parseNodes(text: string | undefined): string[] {
-  return (text ?? '').split(/,?\s+/).filter((name) => name !== '')
+function parseNodes(text: string | undefined, separator = /\s+/): string[] {
+  return (text ?? '').split(separator).filter((name) => name !== '')
 }
 
 function parseGroups(parts: string | undefined): string[][] {
-  return (parts ?? '').split('|').map(parseNodes)
+  return (parts ?? '').split('|').map((part) => parseNodes(part))
 }
 
 function parseJson(text: string): unknown {

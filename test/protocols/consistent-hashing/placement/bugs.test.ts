@@ -4,6 +4,7 @@ import {
   type PlacementBug,
   placementBugs,
 } from '../../../../src/protocols/consistent-hashing/placement/bugs.ts'
+import { hashRing } from '../../../../src/protocols/consistent-hashing/placement/hash-ring.ts'
 import type {
   Member,
   PlacementFactory,
@@ -14,7 +15,6 @@ import {
   replicationFactor,
   sameMembersSamePlacement,
 } from '../../../../src/protocols/consistent-hashing/placement/properties.ts'
-import { hashRing } from '../../../../src/protocols/consistent-hashing/placement/ring.ts'
 import { cases } from '../../../cases.ts'
 import { keys, memberships, nodes } from './memberships.ts'
 
