@@ -11,6 +11,7 @@ import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
 import { createDefaultLimit } from '../../runner/reports/budgeted-explanation.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { getErrorMessage, UsageError } from '../../simulator/kernel/errors.ts'
+import { isThenable } from '../../simulator/node/step.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { formatValue } from '../../simulator/options/messages.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
@@ -182,7 +183,7 @@ function toPredicate(assert: (run: Run) => unknown): (run: Run) => boolean {
   return (run) => {
     const result = assert(run)
     if (result === undefined || typeof result === 'boolean') return result !== false
-    if (typeof (result as Partial<PromiseLike<unknown>> | null)?.then === 'function') {
+    if (isThenable(result)) {
       // Suppress the unhandled rejection, so that only the error below is reported.
       Promise.resolve(result).catch(() => undefined)
       throw new InvalidAssertion(
