@@ -16,6 +16,7 @@ import * as is from '../simulator/options/checks.ts'
 import type { DriverControl } from '../simulator/simulation/loop/driver-control.ts'
 import { getNodeLocations } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { guardCondition, throwIfViolated } from './conditions.ts'
 import { findCurrentNode, Incarnation, wakeUpTimer } from './incarnation.ts'
 import { getOwner, ignoreLeaks, runAsOwner } from './ownership.ts'
 import type { RunState } from './run-state.ts'
@@ -350,7 +351,7 @@ export class TestRun {
     const caller = this.getCaller()
     const origin = this.state.isDiagnostic ? captureStack() : null
     const { promise, resolve, reject } = createDeferred()
-    const evaluate = this.guardCondition(condition, 'sim.until')
+    const evaluate = guardCondition(this.state, condition, 'sim.until')
     const check = () => {
       const value = evaluate()
       if (value) caller.wake(() => resolve(value))
@@ -363,34 +364,11 @@ export class TestRun {
   private always(test: Incarnation, check: () => unknown): void {
     is.callback()(check, 'the argument of sim.always')
     const origin = this.state.isDiagnostic ? captureStack() : null
-    const evaluate = this.guardCondition(check, 'sim.always')
+    const evaluate = guardCondition(this.state, check, 'sim.always')
     this.watch(test, () => {
-      const result = evaluate()
-      if (result instanceof Error) throw result
-      is.ensure(
-        typeof result !== 'function',
-        'The check of sim.always returned a function. Call it.',
-      )
-      // A list comes from `map` in place of `every`.
-      const isFalse = result === false || (Array.isArray(result) && result.includes(false))
-      const message = isFalse ? 'the check of sim.always returned false' : result
-      if (typeof message === 'string' && message !== '')
-        throw createRejection('InvariantError', message, origin)
+      throwIfViolated(evaluate(), origin)
       return false
     })
-  }
-
-  /** Refuses promises, which are truthy and so would satisfy any condition. */
-  private guardCondition(condition: () => unknown, method: string): () => unknown {
-    const refuse = (mistake: string) =>
-      this.state.refuse(new UsageError(`The function given to ${method} ${mistake}.`))
-    if (/\.(every|some|filter|find)\(\s*async\b/.test(String(condition)))
-      throw refuse('tests items with an async function. It must be synchronous')
-    return () => {
-      const result = condition()
-      if (isThenable(result)) throw refuse('returned a promise. It must be synchronous')
-      return result
-    }
   }
 
   private inject(fault: Fault): Promise<void> {
