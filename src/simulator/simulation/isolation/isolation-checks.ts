@@ -20,6 +20,9 @@ import { SharingDetector } from './sharing-detector.ts'
 /** The scenarios, identified by their nodes, whose first run has been checked. */
 const checkedNodes = new WeakSet<Scenario['nodes']>()
 
+/** Without this limit, the default check doubles the time of a run of 2 million flat messages. */
+const firstRunFlatMessagesMax = 1_000
+
 /** For a caller that chooses the checked runs itself. */
 export function skipFirstRunCheck({ nodes }: Scenario): void {
   checkedNodes.add(nodes)
@@ -48,7 +51,7 @@ export class IsolationChecks {
     const isFirst =
       messages === 'shared' && !freeze && !interceptor && !checkedNodes.has(this.nodes)
     if (isFirst || messages === 'checked') {
-      this.sharing = new SharingDetector(instances)
+      this.sharing = new SharingDetector(instances, isFirst ? firstRunFlatMessagesMax : Infinity)
       recorder.attachSharingDetector(this.sharing)
     }
     this.constants = new SharedConstants(scenario, instances, this.sharing !== null)

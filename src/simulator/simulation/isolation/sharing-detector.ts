@@ -10,6 +10,7 @@
  */
 import { cloneGraph } from '../../data/clone.ts'
 import { identical } from '../../data/equal.ts'
+import { isFlatRecord } from '../../data/kind.ts'
 import type { UsageError } from '../../kernel/errors.ts'
 import type { AnyMessage } from '../../node/context.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
@@ -50,9 +51,14 @@ export class SharingDetector {
   private scanBudget = initialScanBudget
   private work = 0
   private isActive = true
+  /** Consecutive messages that contained no object and were not the first of their type. */
+  private flatMessages = 0
+  private readonly flatMessagesMax: number
 
-  constructor(instances: readonly NodeInstance[]) {
+  /** @param flatMessagesMax Checks pause after this many, until any other message is sent. */
+  constructor(instances: readonly NodeInstance[], flatMessagesMax: number) {
     this.instances = instances
+    this.flatMessagesMax = flatMessagesMax
     this.inputs = readGraph(
       this.listModelledNodes().flatMap(({ ctx }) => [ctx.options, ctx.operations, ctx.nodes]),
     )
@@ -62,13 +68,21 @@ export class SharingDetector {
   /** @param node The index of the node that handles the event, if any. */
   onEvent(node: number): void {
     this.isInModelledNode = this.instances[node]?.spec.definition.isReal !== true && node >= 0
-    this.scanBudget += scanBudgetPerEvent
+    if (!this.isActive) return
+    if (this.flatMessages <= this.flatMessagesMax) this.scanBudget += scanBudgetPerEvent
     if (this.scanBudget > 0) this.scan()
     this.spend(1)
   }
 
-  onSend(sender: NodeInstance, message: AnyMessage): void {
+  /** @param nth The message's number among those of its type. */
+  onSend(sender: NodeInstance, message: AnyMessage, nth: number): void {
     if (!this.isActive || sender.spec.definition.isReal) return
+    this.flatMessages = nth > 1 && isFlatRecord(message) ? this.flatMessages + 1 : 0
+    if (this.flatMessages <= this.flatMessagesMax || this.sent.has(message))
+      this.recordMessage(sender, message)
+  }
+
+  private recordMessage(sender: NodeInstance, message: AnyMessage): void {
     const graph = readGraph(message)
     this.spend(estimateCost(graph))
     // Sending forgets earlier changes, so first check whether another node saw them.
@@ -84,8 +98,8 @@ export class SharingDetector {
   }
 
   onDeliver(message: AnyMessage): void {
-    const sent = this.sent.get(message)
-    if (!this.isActive || sent === undefined) return
+    const sent = this.isActive ? this.sent.get(message) : undefined
+    if (sent === undefined) return
     sent.undelivered--
     if (!identical(message, sent.copy))
       this.error ??= createMessageError(sent.sender, message, sent.copy)

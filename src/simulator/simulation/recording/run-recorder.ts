@@ -176,7 +176,7 @@ export class RunRecorder {
 
   /** Copies or freezes the nth message of a type, according to the message mode. */
   prepareMessage(sender: NodeInstance | null, message: AnyMessage, nth: number): AnyMessage {
-    if (sender !== null) this.sharingDetector?.onSend(sender, message)
+    if (sender !== null) this.sharingDetector?.onSend(sender, message, nth)
     if (this.messageMode === 'copied') return cloneGraph(message).copy
     if (this.messageMode === 'frozen' || (this.freezes && shouldFreeze(nth))) deepFreeze(message)
     return message

@@ -58,3 +58,27 @@ it("an object in a generator's variables is shared too", () => {
     simulate(scenario({ title: 'List', nodes, until: seconds(2) }), { seed: 1 }),
   ).toThrow("message.list of 'list' was mutated after sender sent it")
 })
+
+/** Sends 1,100 flat messages and then one of the same type that it mutates in flight. */
+function createLateMutation(last) {
+  const node = defineNode('node', {
+    initial: () => ({}),
+    boot: (_state, ctx) => ctx.send(ctx.self, { type: 'count', left: 1100 }),
+    on: {
+      count(_state, { left }, ctx) {
+        if (left === 0) return
+        const message = { type: 'count', left: left - 1, ...(left === 1 && last) }
+        ctx.send(ctx.self, message)
+        if (left === 1) message.isChanged = true
+      },
+    },
+  })
+  return scenario({ title: 'Late', nodes: { n1: node() }, until: seconds(60) })
+}
+
+it('only an unrequested check skips a long series of flat messages, and it resumes', () => {
+  const error = 'message.isChanged'
+  expect(simulate(createLateMutation({}), { seed: 1 }).verdict).toBe('passed')
+  expect(() => simulate(createLateMutation({}), { seed: 1, messages: 'checked' })).toThrow(error)
+  expect(() => simulate(createLateMutation({ list: [] }), { seed: 1 })).toThrow(error)
+})
