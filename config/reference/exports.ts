@@ -1,5 +1,5 @@
-// Reads the public API from the source. Types are shown as written and never inferred, which would
-// take four times as long.
+// Reads the public API from the source. Types are shown as written, because inferring all of them
+// would take four times as long. Only constants that a function call creates have theirs inferred.
 import { readdirSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import ts from 'typescript-6'
@@ -100,7 +100,7 @@ function readExports(checker: ts.TypeChecker, exported: ts.Symbol): Export[] {
       kind,
       declaration,
       file: relative('.', declaration.getSourceFile().fileName).replaceAll('\\', '/'),
-      signature: declarations.map((one) => formatDeclaration(one, name)).join('\n'),
+      signature: declarations.map((one) => formatDeclaration(checker, one, name)).join('\n'),
       doc: readDocstring(declarations),
       members: hasMembers(declaration) ? readMembers(checker, symbol) : [],
     }
@@ -148,7 +148,7 @@ function readMembers(checker: ts.TypeChecker, symbol: ts.Symbol): Member[] {
   })
 }
 
-function formatDeclaration(node: ts.Declaration, name: string): string {
+function formatDeclaration(checker: ts.TypeChecker, node: ts.Declaration, name: string): string {
   if (ts.isFunctionDeclaration(node)) return `function ${name}${formatCall(node)}`
   if (ts.isTypeAliasDeclaration(node))
     return `type ${name}${formatTypeParameters(node)} = ${node.type.getText()}`.replace(
@@ -164,6 +164,10 @@ function formatDeclaration(node: ts.Declaration, name: string): string {
     const parameters = node.members.find(ts.isConstructorDeclaration)?.parameters ?? []
     return `new ${name}${formatTypeParameters(node)}(${formatParameters(parameters)})`
   }
+  const { type, initializer } = node as ts.VariableDeclaration
+  // The called function may be internal, and its name says nothing about the result.
+  if (type === undefined && initializer !== undefined && ts.isCallExpression(initializer))
+    return `const ${name}: ${checker.typeToString(checker.getTypeAtLocation(node), undefined, ts.TypeFormatFlags.NoTruncation | ts.TypeFormatFlags.UseAliasDefinedOutsideCurrentScope)}`
   return `const ${name}${formatType(node)}`
 }
 
