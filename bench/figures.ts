@@ -12,7 +12,8 @@ export function ratioOfMedians(
 }
 
 export function formatNumber(value: number): string {
-  return value >= 1_000 ? value.toFixed(0) : String(Number(value.toPrecision(3)))
+  const rounded = value >= 1_000 ? Math.round(value) : Number(value.toPrecision(3))
+  return rounded.toLocaleString('en-US', { maximumFractionDigits: 20 })
 }
 
 export function median(values: readonly number[]): number {
