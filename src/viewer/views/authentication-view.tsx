@@ -1,5 +1,5 @@
 import type { Correspondent } from '../../systems/authentication/correspondent.ts'
-import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
+import type { ProtocolView } from './shared/protocol-view.ts'
 
 const numbersShown = 8
 
@@ -11,58 +11,56 @@ export default {
   title: 'Replay windows',
   kinds: ['correspondent'],
   getStatus: (state) => ({
-    role: `key ${(state as Correspondent).endpoint.keyId}`,
+    role: `key ${state.endpoint.keyId}`,
   }),
-  Panel: ReplayWindows,
-} satisfies ProtocolView
-
-function ReplayWindows({ nodes }: PanelProps) {
-  const rows = nodes.flatMap(({ id, up, state }) => {
-    const { endpoint, log } = state as Correspondent
-    return Object.entries(endpoint.inbound).map(([from, { highest, seen }]) => {
-      // `sealed` is the authenticated message, and `fate` is 'sent', 'accepted' or why it was
-      // rejected.
-      const refused = log.findLast(
-        ({ fate, sealed }) => sealed.from === from && fate !== 'sent' && fate !== 'accepted',
-      )
-      const numbers = Array.from(
-        { length: numbersShown },
-        (_, offset) => highest - numbersShown + 1 + offset,
-      )
-      const oldest = Math.max(0, highest - endpoint.windowSize)
-      return (
-        <tr key={`${from} ${id}`} class={up ? '' : 'down'}>
-          <th scope="row">
-            {from} → {id}
-          </th>
-          {numbers.map((number) => (
-            <td
-              key={number}
-              class={number <= oldest ? '' : seen.includes(number) ? 'good' : 'open'}
-            >
-              {number > oldest ? number : ''}
+  Panel({ nodes }) {
+    const rows = nodes.flatMap(({ id, up, state }) => {
+      const { endpoint, log } = state
+      return Object.entries(endpoint.inbound).map(([from, { highest, seen }]) => {
+        // `sealed` is the authenticated message, and `fate` is 'sent', 'accepted' or why it was
+        // rejected.
+        const refused = log.findLast(
+          ({ fate, sealed }) => sealed.from === from && fate !== 'sent' && fate !== 'accepted',
+        )
+        const numbers = Array.from(
+          { length: numbersShown },
+          (_, offset) => highest - numbersShown + 1 + offset,
+        )
+        const oldest = Math.max(0, highest - endpoint.windowSize)
+        return (
+          <tr key={`${from} ${id}`} class={up ? '' : 'down'}>
+            <th scope="row">
+              {from} → {id}
+            </th>
+            {numbers.map((number) => (
+              <td
+                key={number}
+                class={number <= oldest ? '' : seen.includes(number) ? 'good' : 'open'}
+              >
+                {number > oldest ? number : ''}
+              </td>
+            ))}
+            <td class={refused ? 'bad' : ''}>
+              {refused && `${refused.sealed.number} ${refused.fate}`}
             </td>
-          ))}
-          <td class={refused ? 'bad' : ''}>
-            {refused && `${refused.sealed.number} ${refused.fate}`}
-          </td>
-        </tr>
-      )
+          </tr>
+        )
+      })
     })
-  })
-  if (rows.length === 0) return <p class="empty">No message has been accepted yet.</p>
-  return (
-    <table class="grid">
-      <thead>
-        <tr>
-          <th scope="col">channel</th>
-          <th scope="col" colSpan={numbersShown}>
-            accepted, or still awaited
-          </th>
-          <th scope="col">refused last</th>
-        </tr>
-      </thead>
-      <tbody>{rows}</tbody>
-    </table>
-  )
-}
+    if (rows.length === 0) return <p class="empty">No message has been accepted yet.</p>
+    return (
+      <table class="grid">
+        <thead>
+          <tr>
+            <th scope="col">channel</th>
+            <th scope="col" colSpan={numbersShown}>
+              accepted, or still awaited
+            </th>
+            <th scope="col">refused last</th>
+          </tr>
+        </thead>
+        <tbody>{rows}</tbody>
+      </table>
+    )
+  },
+} satisfies ProtocolView<Correspondent>

@@ -1,7 +1,7 @@
 import { shortJson } from '../../simulator/trace/short-json.ts'
 import { emptyRow, liveColumns, mergeRows, type Row } from '../../systems/cassandra/rows.ts'
 import type { CassandraNode } from '../../systems/cassandra/state.ts'
-import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
+import type { ProtocolView } from './shared/protocol-view.ts'
 import { type GridCell, type GridRow, StateGrid } from './shared/state-grid.tsx'
 
 // The cell style `open` is the warning colour, for something pending or out of date.
@@ -10,8 +10,7 @@ import { type GridCell, type GridRow, StateGrid } from './shared/state-grid.tsx'
 export default {
   title: 'Rows of Cassandra',
   kinds: ['cassandra'],
-  getStatus(state, id) {
-    const node = state as CassandraNode
+  getStatus(node, id) {
     return {
       role: getRole(node, id),
       epoch: String(node.ring?.epoch ?? ''),
@@ -19,35 +18,36 @@ export default {
       isEmphasized: node.ring?.moving?.node === id,
     }
   },
-  Panel: Replicas,
-} satisfies ProtocolView
-
-function Replicas({ nodes }: PanelProps) {
-  const stores = nodes.map(({ state }) => (state as CassandraNode).rows)
-  const keys = [...new Set(stores.flatMap((rows) => Object.keys(rows)))].sort()
-  const copies = keys.map((key): GridRow => {
-    const latest = stores.reduce((row, rows) => mergeRows(row, rows[key] ?? emptyRow), emptyRow)
-    return { id: key, cells: stores.map((rows) => createReplicaCell(rows[key], latest)) }
-  })
-  const members = nodes.map(({ id, up, state }): GridRow => {
-    const node = state as CassandraNode
-    const hinted = new Set(Object.values(node.hints).map((hint) => hint.node))
-    return {
-      id,
-      up,
-      cells: [getRole(node, id), Object.keys(node.gossip.down).join(' '), [...hinted].join(' ')],
-    }
-  })
-  return (
-    <>
-      <StateGrid headings={['Key', ...nodes.map(({ id }) => id)]} rows={copies} />
-      <StateGrid
-        headings={['Node', 'In the ring', 'Considers down', 'Has hints for']}
-        rows={members}
-      />
-    </>
-  )
-}
+  Panel({ nodes }) {
+    const stores = nodes.map(({ state }) => state.rows)
+    const keys = [...new Set(stores.flatMap((rows) => Object.keys(rows)))].sort()
+    const copies = keys.map((key): GridRow => {
+      const latest = stores.reduce((row, rows) => mergeRows(row, rows[key] ?? emptyRow), emptyRow)
+      return { id: key, cells: stores.map((rows) => createReplicaCell(rows[key], latest)) }
+    })
+    const members = nodes.map(({ id, up, state }): GridRow => {
+      const hinted = new Set(Object.values(state.hints).map((hint) => hint.node))
+      return {
+        id,
+        up,
+        cells: [
+          getRole(state, id),
+          Object.keys(state.gossip.down).join(' '),
+          [...hinted].join(' '),
+        ],
+      }
+    })
+    return (
+      <>
+        <StateGrid headings={['Key', ...nodes.map(({ id }) => id)]} rows={copies} />
+        <StateGrid
+          headings={['Node', 'In the ring', 'Considers down', 'Has hints for']}
+          rows={members}
+        />
+      </>
+    )
+  },
+} satisfies ProtocolView<CassandraNode>
 
 function createReplicaCell(row: Row | undefined, latest: Row): GridCell {
   if (row === undefined) return ''

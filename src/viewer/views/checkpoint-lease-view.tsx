@@ -1,6 +1,6 @@
 import type { CheckpointingReplica, Lease } from '../../systems/checkpoint-lease/replica.ts'
 import { getNestedRaftServers, getNestedRaftStatus } from './shared/nested-raft.ts'
-import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
+import type { ProtocolView } from './shared/protocol-view.ts'
 import { type GridRow, StateGrid } from './shared/state-grid.tsx'
 
 /**
@@ -11,30 +11,26 @@ export default {
   title: 'Checkpoint leases',
   kinds: ['checkpointing-replica'],
   getStatus: getNestedRaftStatus,
-  Panel: CheckpointLeases,
-} satisfies ProtocolView
-
-function CheckpointLeases({ nodes }: PanelProps) {
-  const checkpointingCount = nodes.filter(
-    ({ state }) => (state as CheckpointingReplica).isTaking,
-  ).length
-  const rows = nodes.map(({ id, up, state }): GridRow => {
-    const { isTaking: isCheckpointing, executed, checkpointed } = state as CheckpointingReplica
-    const lease = (getNestedRaftServers(state, 'log')[0]!.replica.machine as Lease[]).at(-1)
-    return {
-      id,
-      up,
-      cells: [
-        lease ? `${lease.number}, of ${lease.holder}` : '',
-        isCheckpointing ? [executed, checkpointingCount > 1 ? 'bad' : 'good'] : '',
-        checkpointed || '',
-      ],
-    }
-  })
-  return (
-    <StateGrid
-      headings={['Replica', 'Latest lease', 'Takes checkpoint', 'Known complete']}
-      rows={rows}
-    />
-  )
-}
+  Panel({ nodes }) {
+    const checkpointingCount = nodes.filter(({ state }) => state.isTaking).length
+    const rows = nodes.map(({ id, up, state }): GridRow => {
+      const { isTaking: isCheckpointing, executed, checkpointed } = state
+      const lease = (getNestedRaftServers(state, 'log')[0]!.replica.machine as Lease[]).at(-1)
+      return {
+        id,
+        up,
+        cells: [
+          lease ? `${lease.number}, of ${lease.holder}` : '',
+          isCheckpointing ? [executed, checkpointingCount > 1 ? 'bad' : 'good'] : '',
+          checkpointed || '',
+        ],
+      }
+    })
+    return (
+      <StateGrid
+        headings={['Replica', 'Latest lease', 'Takes checkpoint', 'Known complete']}
+        rows={rows}
+      />
+    )
+  },
+} satisfies ProtocolView<CheckpointingReplica>

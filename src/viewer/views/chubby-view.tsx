@@ -1,9 +1,9 @@
 import type { MultiPaxosNode } from '../../protocols/paxos/multi/state.ts'
 import type { Database, FileNode } from '../../systems/chubby/database.ts'
 import type { SessionId } from '../../systems/chubby/messages.ts'
-import type { ChubbyReplica, Master } from '../../systems/chubby/state.ts'
-import { Grid } from './shared/grid.tsx'
-import type { PanelProps, ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+import type { ChubbyReplica } from '../../systems/chubby/state.ts'
+import type { ProtocolView } from './shared/protocol-view.ts'
+import { type GridRow, StateGrid } from './shared/state-grid.tsx'
 
 /**
  * A Chubby cell: its files according to the latest master, with lock holders and caching clients.
@@ -12,8 +12,7 @@ import type { PanelProps, ProtocolView, ViewedNode } from './shared/protocol-vie
 export default {
   title: 'Files of the Chubby cell',
   kinds: ['chubby'],
-  getStatus(state) {
-    const { master } = state as ChubbyReplica
+  getStatus({ master }) {
     if (master === null) return { role: 'replica' }
     const isTakingOver = master.unawareCount > 0
     return {
@@ -22,39 +21,40 @@ export default {
       isEmphasized: true,
     }
   },
-  Panel: Files,
-} satisfies ProtocolView
-
-function Files({ nodes }: PanelProps) {
-  const [latest] = nodes
-    .filter(({ up, state }) => up && (state as ChubbyReplica).master !== null)
-    .sort((a, b) => getMaster(b).epoch - getMaster(a).epoch)
-  if (latest === undefined) return <p class="empty">The cell has no master.</p>
-  const master = getMaster(latest)
-  const { files, sessions } = getDatabase(latest.state)
-  const formatClients = (ids: readonly SessionId[]) =>
-    ids.map((id) => sessions[id]?.client ?? id).join(' ')
-  return (
-    <Grid titles={[`File, as ${latest.id} has it`, 'Contents', 'Lock', 'Copies']}>
-      {Object.entries(files).map(([path, file]) => {
-        const usage = master.files[path]
-        const isChanging = usage !== undefined && usage.changes.length + usage.underWay > 0
-        return (
-          <tr key={path}>
-            <th scope="row">{path}</th>
-            <td class={isChanging ? 'open' : ''}>
-              {file.contents === '' ? '' : `${file.contents} (${file.contentGeneration})`}
-            </td>
-            <td class={file.mode === null ? (file.isDelayed ? 'open' : '') : 'good'}>
-              {formatLock(file, formatClients)}
-            </td>
-            <td>{formatClients(usage?.cachedBy ?? [])}</td>
-          </tr>
-        )
-      })}
-    </Grid>
-  )
-}
+  Panel({ nodes }) {
+    const [latest] = nodes
+      .filter(({ up, state }) => up && state.master !== null)
+      .sort((a, b) => b.state.master!.epoch - a.state.master!.epoch)
+    if (latest === undefined) return <p class="empty">The cell has no master.</p>
+    const master = latest.state.master!
+    const { files, sessions } = getDatabase(latest.state)
+    const formatClients = (ids: readonly SessionId[]) =>
+      ids.map((id) => sessions[id]?.client ?? id).join(' ')
+    const rows = Object.entries(files).map(([path, file]): GridRow => {
+      const usage = master.files[path]
+      const isChanging = usage !== undefined && usage.changes.length + usage.underWay > 0
+      const contents = file.contents === '' ? '' : `${file.contents} (${file.contentGeneration})`
+      return {
+        id: path,
+        cells: [
+          [contents, isChanging ? 'open' : ''],
+          [
+            formatLock(file, formatClients),
+            file.mode === null ? (file.isDelayed ? 'open' : '') : 'good',
+          ],
+          formatClients(usage?.cachedBy ?? []),
+        ],
+      }
+    })
+    return (
+      <StateGrid
+        headings={[`File, as ${latest.id} has it`, 'Contents', 'Lock', 'Copies']}
+        rows={rows}
+        maxRows={Infinity}
+      />
+    )
+  },
+} satisfies ProtocolView<ChubbyReplica>
 
 function formatLock(
   { holders, mode, isDelayed, lockGeneration }: FileNode,
@@ -62,10 +62,6 @@ function formatLock(
 ): string {
   if (isDelayed) return 'in lock-delay'
   return mode === null ? '' : `${formatClients(holders)}, ${mode} (${lockGeneration})`
-}
-
-function getMaster({ state }: ViewedNode): Master {
-  return (state as ChubbyReplica).master!
 }
 
 /** The state machine of the replica's nested Multi-Paxos log, whose only instance has the id ''. */

@@ -1,7 +1,7 @@
 import { shortJson } from '../../simulator/trace/short-json.ts'
 import type { CrdtReplica } from '../../systems/crdts/replica.ts'
 import { Grid } from './shared/grid.tsx'
-import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
+import type { ProtocolView } from './shared/protocol-view.ts'
 
 /**
  * CRDTs: each replica's data and the number of updates it has seen. The style `open` marks a cell
@@ -13,26 +13,26 @@ export default {
   getStatus(state) {
     return { role: `${countUpdates(state)} updates` }
   },
-  Panel: Replicas,
-} satisfies ProtocolView
+  Panel({ nodes }) {
+    const maxUpdates = Math.max(...nodes.map(({ state }) => countUpdates(state)))
+    return (
+      <Grid titles={['Replica', 'Updates', 'Data']}>
+        {nodes.map(({ id, up, state }) => (
+          <tr key={id}>
+            <th scope="row" class={up ? '' : 'down'}>
+              {id}
+            </th>
+            <td class={countUpdates(state) < maxUpdates ? 'open' : 'good'}>
+              {countUpdates(state)}
+            </td>
+            <td>{shortJson(state.data, 200)}</td>
+          </tr>
+        ))}
+      </Grid>
+    )
+  },
+} satisfies ProtocolView<CrdtReplica>
 
-function Replicas({ nodes }: PanelProps) {
-  const maxUpdates = Math.max(...nodes.map(({ state }) => countUpdates(state)))
-  return (
-    <Grid titles={['Replica', 'Updates', 'Data']}>
-      {nodes.map(({ id, up, state }) => (
-        <tr key={id}>
-          <th scope="row" class={up ? '' : 'down'}>
-            {id}
-          </th>
-          <td class={countUpdates(state) < maxUpdates ? 'open' : 'good'}>{countUpdates(state)}</td>
-          <td>{shortJson((state as CrdtReplica).data, 200)}</td>
-        </tr>
-      ))}
-    </Grid>
-  )
-}
-
-function countUpdates(state: unknown): number {
-  return Object.keys((state as CrdtReplica).known ?? {}).length
+function countUpdates(state: CrdtReplica): number {
+  return Object.keys(state.known ?? {}).length
 }

@@ -1,6 +1,9 @@
 import type { Opinions } from '../../protocols/failure-detection/state.ts'
 import { Grid } from './shared/grid.tsx'
-import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
+import type { ProtocolView } from './shared/protocol-view.ts'
+
+/** Limits on table rows and on observer names per cell. */
+const [maxMembers, maxNames] = [12, 4]
 
 /**
  * Failure detection: which members are suspected or declared dead, and by whom. A node's `opinions`
@@ -10,7 +13,7 @@ export default {
   title: 'Failure suspicions',
   kinds: ['swim', 'heartbeats'],
   getStatus(state) {
-    const statuses = Object.values((state as Opinions).opinions).map(({ standing }) => standing)
+    const statuses = Object.values(state.opinions).map(({ standing }) => standing)
     const [suspects, dead] = ['suspect', 'faulty'].map(
       (status) => statuses.filter((other) => other === status).length,
     )
@@ -19,55 +22,51 @@ export default {
       .join(', ')
     return { role: role || 'all alive' }
   },
-  Panel: Suspicions,
-} satisfies ProtocolView
-
-/** Limits on table rows and on observer names per cell. */
-const [maxMembers, maxNames] = [12, 4]
-
-function Suspicions({ nodes }: PanelProps) {
-  const observers = nodes.filter(({ up }) => up)
-  const reports = new Map(
-    nodes.map(({ id, up }) => [id, { up, faulty: [] as string[], suspect: [] as string[] }]),
-  )
-  for (const { id, state } of observers)
-    for (const [member, { standing }] of Object.entries((state as Opinions).opinions))
-      if (standing !== 'alive') reports.get(member)?.[standing].push(id)
-  const suspected = [...reports]
-    .filter(([, { up, faulty, suspect }]) => !up || faulty.length + suspect.length > 0)
-    .sort(
-      ([, a], [, b]) => b.faulty.length - a.faulty.length || b.suspect.length - a.suspect.length,
+  Panel({ nodes }) {
+    const observers = nodes.filter(({ up }) => up)
+    const reports = new Map(
+      nodes.map(({ id, up }) => [id, { up, faulty: [] as string[], suspect: [] as string[] }]),
     )
-  if (suspected.length === 0) return <p class="empty">All members are up and none is suspected.</p>
-  const renderObservers = (ids: readonly string[], colour: string) => {
-    const share = `${(100 * ids.length) / observers.length}%`
+    for (const { id, state } of observers)
+      for (const [member, { standing }] of Object.entries(state.opinions))
+        if (standing !== 'alive') reports.get(member)?.[standing].push(id)
+    const suspected = [...reports]
+      .filter(([, { up, faulty, suspect }]) => !up || faulty.length + suspect.length > 0)
+      .sort(
+        ([, a], [, b]) => b.faulty.length - a.faulty.length || b.suspect.length - a.suspect.length,
+      )
+    if (suspected.length === 0)
+      return <p class="empty">All members are up and none is suspected.</p>
+    const renderObservers = (ids: readonly string[], colour: string) => {
+      const share = `${(100 * ids.length) / observers.length}%`
+      return (
+        <td
+          title={ids.join(' ')}
+          style={{
+            background: `linear-gradient(to right, var(--${colour}-soft) ${share}, transparent ${share})`,
+          }}
+        >
+          {ids.length > maxNames ? `${ids.length} of ${observers.length}` : ids.join(' ')}
+        </td>
+      )
+    }
     return (
-      <td
-        title={ids.join(' ')}
-        style={{
-          background: `linear-gradient(to right, var(--${colour}-soft) ${share}, transparent ${share})`,
-        }}
-      >
-        {ids.length > maxNames ? `${ids.length} of ${observers.length}` : ids.join(' ')}
-      </td>
+      <Grid titles={['Member', 'Declared dead by', 'Suspected by']}>
+        {suspected.slice(0, maxMembers).map(([id, { up, faulty, suspect }]) => (
+          <tr key={id}>
+            <th scope="row">
+              {id}, {up ? 'up' : 'down'}
+            </th>
+            {renderObservers(faulty, up ? 'bad' : 'good')}
+            {renderObservers(suspect, 'warn')}
+          </tr>
+        ))}
+        {suspected.length > maxMembers && (
+          <tr>
+            <td colSpan={3}>and {suspected.length - maxMembers} more</td>
+          </tr>
+        )}
+      </Grid>
     )
-  }
-  return (
-    <Grid titles={['Member', 'Declared dead by', 'Suspected by']}>
-      {suspected.slice(0, maxMembers).map(([id, { up, faulty, suspect }]) => (
-        <tr key={id}>
-          <th scope="row">
-            {id}, {up ? 'up' : 'down'}
-          </th>
-          {renderObservers(faulty, up ? 'bad' : 'good')}
-          {renderObservers(suspect, 'warn')}
-        </tr>
-      ))}
-      {suspected.length > maxMembers && (
-        <tr>
-          <td colSpan={3}>and {suspected.length - maxMembers} more</td>
-        </tr>
-      )}
-    </Grid>
-  )
-}
+  },
+} satisfies ProtocolView<Opinions>

@@ -2,7 +2,7 @@ import { ms } from '../../simulator/kernel/time.ts'
 import type { Queues } from '../../systems/lease-lock/queues.ts'
 import type { LeaseServer } from '../../systems/lease-lock/server.ts'
 import { getNestedRaftServers, getNestedRaftStatus } from './shared/nested-raft.ts'
-import type { PanelProps, ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { type GridRow, StateGrid } from './shared/state-grid.tsx'
 
 /** Lease locks: holders, waiters and remaining lease times, according to the latest leader. */
@@ -10,30 +10,28 @@ export default {
   title: 'Queues for locks',
   kinds: ['lease-server'],
   getStatus: getNestedRaftStatus,
-  Panel: Owners,
-} satisfies ProtocolView
-
-function Owners({ nodes }: PanelProps) {
-  const getLeaderState = ({ state }: ViewedNode) => (state as LeaseServer).reign
-  const [leader] = nodes
-    .filter(getLeaderState)
-    .sort((a, b) => getLeaderState(b)!.term - getLeaderState(a)!.term)
-  if (leader === undefined) return <p class="empty">No server leads.</p>
-  const queues = getNestedRaftServers(leader.state, 'log')[0]!.replica.machine as Queues
-  const rows = Object.entries(queues).flatMap(([name, { owners, token }]) =>
-    owners.map((id, position): GridRow => {
-      const until = getLeaderState(leader)!.leases[id]
-      const remaining =
-        until === undefined
-          ? ''
-          : `${Math.max(0, Math.ceil((until - leader.steadyNow) / ms(1)))} ms`
-      return { id, cells: [name, position === 0 ? [token, 'good'] : 'waits', remaining] }
-    }),
-  )
-  return (
-    <StateGrid
-      headings={[`Owner, as ${leader.id} has it`, 'Lock', 'Token', 'Lease left']}
-      rows={rows}
-    />
-  )
-}
+  Panel({ nodes }) {
+    const getLeaderState = ({ state }: ViewedNode<LeaseServer>) => state.reign
+    const [leader] = nodes
+      .filter(getLeaderState)
+      .sort((a, b) => getLeaderState(b)!.term - getLeaderState(a)!.term)
+    if (leader === undefined) return <p class="empty">No server leads.</p>
+    const queues = getNestedRaftServers(leader.state, 'log')[0]!.replica.machine as Queues
+    const rows = Object.entries(queues).flatMap(([name, { owners, token }]) =>
+      owners.map((id, position): GridRow => {
+        const until = getLeaderState(leader)!.leases[id]
+        const remaining =
+          until === undefined
+            ? ''
+            : `${Math.max(0, Math.ceil((until - leader.steadyNow) / ms(1)))} ms`
+        return { id, cells: [name, position === 0 ? [token, 'good'] : 'waits', remaining] }
+      }),
+    )
+    return (
+      <StateGrid
+        headings={[`Owner, as ${leader.id} has it`, 'Lock', 'Token', 'Lease left']}
+        rows={rows}
+      />
+    )
+  },
+} satisfies ProtocolView<LeaseServer>

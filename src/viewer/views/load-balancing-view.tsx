@@ -3,6 +3,7 @@ import type { Autoscaler } from '../../systems/load-balancing/capacity/autoscale
 import type { Balancer } from '../../systems/load-balancing/state.ts'
 import { Grid } from './shared/grid.tsx'
 import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
+import { type GridRow, StateGrid } from './shared/state-grid.tsx'
 
 /**
  * Load balancing: each balancer's view of its servers, beside their actual load. The style `open`
@@ -30,21 +31,14 @@ function Servers({ nodes }: PanelProps) {
     filterByKind('autoscaler').flatMap(({ state }) => Object.entries((state as Autoscaler).fleet)),
   )
   const backends = filterByKind('backend').filter(({ id }) => fleet.get(id) !== 'spare')
+  const rows = backends.map(({ id, up, state }): GridRow => {
+    const { running, waiting } = state as Backend
+    const load = waiting >= 10 ? 'bad' : waiting > 0 ? 'open' : ''
+    return { id, up, cells: [fleet.get(id) ?? (up ? 'up' : 'down'), running, [waiting, load]] }
+  })
   return (
     <>
-      <Grid titles={['server', 'is', 'running', 'waiting']}>
-        {backends.map(({ id, up, state }) => {
-          const { running, waiting } = state as Backend
-          return (
-            <tr key={id} class={up ? '' : 'down'}>
-              <th scope="row">{id}</th>
-              <td>{fleet.get(id) ?? (up ? 'up' : 'down')}</td>
-              <td>{running}</td>
-              <td class={waiting >= 10 ? 'bad' : waiting > 0 ? 'open' : ''}>{waiting}</td>
-            </tr>
-          )
-        })}
-      </Grid>
+      <StateGrid headings={['server', 'is', 'running', 'waiting']} rows={rows} maxRows={Infinity} />
       {filterByKind('balancer').map(
         ({ id, up, state }) => up && <UpstreamTable key={id} id={id} state={state as Balancer} />,
       )}

@@ -4,7 +4,7 @@ import type { Proposer } from '../../protocols/paxos/proposer.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
 import { formatBallot } from './shared/format-ballot.ts'
 import { Grid } from './shared/grid.tsx'
-import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
+import type { ProtocolView } from './shared/protocol-view.ts'
 
 type AnyRole = Partial<Proposer & Acceptor & Learner>
 
@@ -12,8 +12,7 @@ type AnyRole = Partial<Proposer & Acceptor & Learner>
 export default {
   title: 'Ballots of Paxos',
   kinds: ['paxos', 'proposer', 'acceptor', 'learner'],
-  getStatus(state) {
-    const { attempt, promised, accepted, decided } = state as AnyRole
+  getStatus({ attempt, promised, accepted, decided }) {
     if (decided !== undefined && decided !== null)
       return { role: `decided ${decided}`, isEmphasized: true }
     if (attempt)
@@ -26,31 +25,29 @@ export default {
     if (promised) return { role: 'promised', epoch: formatBallot(promised) }
     return { role: 'idle' }
   },
-  Panel: Ballots,
-} satisfies ProtocolView
-
-function Ballots({ nodes }: PanelProps) {
-  return (
-    <Grid titles={['Node', 'proposes', 'promised', 'accepted', 'learned']}>
-      {nodes.map(({ id, up, state }) => {
-        const { attempt, promised, accepted, decided } = state as AnyRole
-        return (
-          <tr key={id} class={up ? '' : 'down'}>
-            <th scope="row">{id}</th>
-            <td>
-              {attempt &&
-                `${formatBallot(attempt.ballot)}, ${attempt.promises ? `${attempt.promises.length} promised` : 'phase 2'}`}
-            </td>
-            <td>{promised && formatBallot(promised)}</td>
-            <td>
-              {accepted && `${formatBallot(accepted.ballot)}: ${shortJson(accepted.value, 20)}`}
-            </td>
-            <td>
-              <b>{decided}</b>
-            </td>
-          </tr>
-        )
-      })}
-    </Grid>
-  )
-}
+  Panel({ nodes }) {
+    return (
+      <Grid titles={['Node', 'proposes', 'promised', 'accepted', 'learned']}>
+        {nodes.map(({ id, up, state }) => {
+          const { attempt, promised, accepted, decided } = state
+          return (
+            <tr key={id} class={up ? '' : 'down'}>
+              <th scope="row">{id}</th>
+              <td>
+                {attempt &&
+                  `${formatBallot(attempt.ballot)}, ${attempt.promises ? `${attempt.promises.length} promised` : 'phase 2'}`}
+              </td>
+              <td>{promised && formatBallot(promised)}</td>
+              <td>
+                {accepted && `${formatBallot(accepted.ballot)}: ${shortJson(accepted.value, 20)}`}
+              </td>
+              <td>
+                <b>{decided}</b>
+              </td>
+            </tr>
+          )
+        })}
+      </Grid>
+    )
+  },
+} satisfies ProtocolView<AnyRole>

@@ -2,45 +2,43 @@ import type { Server } from '../../protocols/raft/state.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
 import { inferStatus } from '../model/lane-marks.ts'
 import { LogBoxes } from './shared/log-boxes.tsx'
-import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
+import type { ProtocolView } from './shared/protocol-view.ts'
 
 /** Raft: each server's log as boxes by term, the committed part filled. */
 export default {
   title: 'Logs of Raft',
   kinds: ['raft'],
   getStatus: inferStatus,
-  Panel: RaftLogs,
-} satisfies ProtocolView
-
-function RaftLogs({ nodes }: PanelProps) {
-  return (
-    <LogBoxes
-      rows={nodes.map(({ id, up, state }) => {
-        const { log, snapshot, commitIndex, currentTerm, votedFor, role } = state as Server
-        const { voters } = (log.findLast((entry) => entry.type === 'configuration') ?? snapshot)
-          .configuration
-        const vote = votedFor === null ? '' : `, voted for ${votedFor}`
-        return {
-          id,
-          up,
-          note: `term ${currentTerm}${voters.includes(id) ? vote : ', not a voter'}${formatVotes(role)}`,
-          first: snapshot.lastIndex + 1,
-          boxes: log.map((entry, offset) => {
-            const index = snapshot.lastIndex + 1 + offset
-            return {
-              text: String(entry.term),
-              epoch: String(entry.term),
-              content: entry,
-              isCommitted: index <= commitIndex,
-              title: `index ${index}, term ${entry.term}: ${shortJson(entry, 120)}${index <= commitIndex ? ', committed' : ''}`,
-            }
-          }),
-        }
-      })}
-      explanation="A box is an entry with its term. Filled: committed."
-    />
-  )
-}
+  Panel({ nodes }) {
+    return (
+      <LogBoxes
+        rows={nodes.map(({ id, up, state }) => {
+          const { log, snapshot, commitIndex, currentTerm, votedFor, role } = state
+          const { voters } = (log.findLast((entry) => entry.type === 'configuration') ?? snapshot)
+            .configuration
+          const vote = votedFor === null ? '' : `, voted for ${votedFor}`
+          return {
+            id,
+            up,
+            note: `term ${currentTerm}${voters.includes(id) ? vote : ', not a voter'}${formatVotes(role)}`,
+            first: snapshot.lastIndex + 1,
+            boxes: log.map((entry, offset) => {
+              const index = snapshot.lastIndex + 1 + offset
+              return {
+                text: String(entry.term),
+                epoch: String(entry.term),
+                content: entry,
+                isCommitted: index <= commitIndex,
+                title: `index ${index}, term ${entry.term}: ${shortJson(entry, 120)}${index <= commitIndex ? ', committed' : ''}`,
+              }
+            }),
+          }
+        })}
+        explanation="A box is an entry with its term. Filled: committed."
+      />
+    )
+  },
+} satisfies ProtocolView<Server>
 
 function formatVotes(role: Server['role']): string {
   return role.type === 'candidate' || role.type === 'preCandidate'

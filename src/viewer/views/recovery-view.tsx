@@ -1,5 +1,5 @@
 import type { Recoverable } from '../../protocols/checkpointing/recovery/state.ts'
-import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
+import type { ProtocolView } from './shared/protocol-view.ts'
 import { type GridRow, StateGrid } from './shared/state-grid.tsx'
 
 /**
@@ -9,33 +9,30 @@ import { type GridRow, StateGrid } from './shared/state-grid.tsx'
 export default {
   title: 'Checkpoints and logs',
   kinds: ['recoverable'],
-  getStatus(state) {
-    const { status, epoch } = state as Recoverable
+  getStatus({ status, epoch }) {
     return { role: status, epoch: String(epoch) }
   },
-  Panel: RecoveryPoints,
-} satisfies ProtocolView
-
-function RecoveryPoints({ nodes }: PanelProps) {
-  const rows = nodes.map(({ id, up, state }): GridRow => {
-    const { status, now: current, checkpoints, log, rollbacks } = state as Recoverable
-    const points = checkpoints.map(({ events }) => events)
-    const shown = points.length > 8 ? [points[0], '…', ...points.slice(-6)] : points
-    return {
-      id,
-      up,
-      cells: [
-        [current.events, status === 'running' ? 'good' : 'open'],
-        shown.join(' '),
-        log.length,
-        rollbacks,
-      ],
-    }
-  })
-  return (
-    <StateGrid
-      headings={['Process', 'Events', 'Checkpoints at', 'Logged', 'Rollbacks']}
-      rows={rows}
-    />
-  )
-}
+  Panel({ nodes }) {
+    const rows = nodes.map(({ id, up, state }): GridRow => {
+      const { status, now: current, checkpoints, log, rollbacks } = state
+      const points = checkpoints.map(({ events }) => events)
+      const shown = points.length > 8 ? [points[0], '…', ...points.slice(-6)] : points
+      return {
+        id,
+        up,
+        cells: [
+          [current.events, status === 'running' ? 'good' : 'open'],
+          shown.join(' '),
+          log.length,
+          rollbacks,
+        ],
+      }
+    })
+    return (
+      <StateGrid
+        headings={['Process', 'Events', 'Checkpoints at', 'Logged', 'Rollbacks']}
+        rows={rows}
+      />
+    )
+  },
+} satisfies ProtocolView<Recoverable>

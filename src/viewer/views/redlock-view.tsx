@@ -2,7 +2,7 @@ import { increment } from '../../simulator/data/collections.ts'
 import { formatTime, type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Instance } from '../../systems/redlock/instance.ts'
 import { Grid } from './shared/grid.tsx'
-import type { PanelProps, ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 
 /**
  * Redlock: each instance's value for a key, and the client that holds a majority. The style `open`
@@ -12,46 +12,42 @@ export default {
   title: 'Keys of Redlock',
   kinds: ['redlock-instance'],
   getStatus(state) {
-    const holders = Object.values((state as Instance).keys).map(({ value }) => value)
+    const holders = Object.values(state.keys).map(({ value }) => value)
     return {
       role: holders.length === 0 ? 'no key' : `keeps ${holders.join(' ')}`,
     }
   },
-  Panel: Keys,
-} satisfies ProtocolView
-
-function Keys({ nodes }: PanelProps) {
-  const names = [
-    ...new Set(nodes.flatMap(({ state }) => Object.keys((state as Instance).keys))),
-  ].sort()
-  if (names.length === 0) return <p class="empty">No key is set.</p>
-  return names.map((name) => {
-    const holder = findHolder(name, nodes)
-    return (
-      <Grid key={name} titles={[name, 'is set to', 'expires in']}>
-        {nodes.map((node) => {
-          const [value, remaining] = readKey(name, node)
-          return (
-            <tr key={node.id} class={node.up ? '' : 'down'}>
-              <th scope="row">{node.id}</th>
-              <td class={remaining <= 0 ? '' : value === holder ? 'good' : 'open'}>{value}</td>
-              <td>
-                {value && (remaining > 0 ? formatTime(ms(Math.ceil(remaining / ms(1)))) : 'over')}
-              </td>
-            </tr>
-          )
-        })}
-        <tr>
-          <th scope="row">majority</th>
-          <td colSpan={2}>{holder ?? 'nobody has a majority'}</td>
-        </tr>
-      </Grid>
-    )
-  })
-}
+  Panel({ nodes }) {
+    const names = [...new Set(nodes.flatMap(({ state }) => Object.keys(state.keys)))].sort()
+    if (names.length === 0) return <p class="empty">No key is set.</p>
+    return names.map((name) => {
+      const holder = findHolder(name, nodes)
+      return (
+        <Grid key={name} titles={[name, 'is set to', 'expires in']}>
+          {nodes.map((node) => {
+            const [value, remaining] = readKey(name, node)
+            return (
+              <tr key={node.id} class={node.up ? '' : 'down'}>
+                <th scope="row">{node.id}</th>
+                <td class={remaining <= 0 ? '' : value === holder ? 'good' : 'open'}>{value}</td>
+                <td>
+                  {value && (remaining > 0 ? formatTime(ms(Math.ceil(remaining / ms(1)))) : 'over')}
+                </td>
+              </tr>
+            )
+          })}
+          <tr>
+            <th scope="row">majority</th>
+            <td colSpan={2}>{holder ?? 'nobody has a majority'}</td>
+          </tr>
+        </Grid>
+      )
+    })
+  },
+} satisfies ProtocolView<Instance>
 
 /** The value held by a majority of instances, if any. */
-function findHolder(name: string, nodes: readonly ViewedNode[]): string | null {
+function findHolder(name: string, nodes: readonly ViewedNode<Instance>[]): string | null {
   const counts = new Map<string, number>()
   for (const node of nodes) {
     const [value, remaining] = readKey(name, node)
@@ -63,9 +59,9 @@ function findHolder(name: string, nodes: readonly ViewedNode[]): string | null {
 /** A key's value at an instance and its remaining lifetime in µs. */
 function readKey(
   name: string,
-  { state, now, steadyNow }: ViewedNode,
+  { state, now, steadyNow }: ViewedNode<Instance>,
 ): [value: string, remaining: Micros] {
-  const key = (state as Instance).keys[name]
+  const key = state.keys[name]
   if (key === undefined) return ['', 0]
   const [byMonotonicClock, byWallClock] = [key.until - steadyNow, key.until - now]
   // The expiry is on the monotonic clock or, with a planted bug, the wall clock. The clocks are

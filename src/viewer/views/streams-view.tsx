@@ -1,6 +1,6 @@
 import type { StreamTask } from '../../protocols/checkpointing/streams/state.ts'
 import { sumBy } from '../../simulator/data/collections.ts'
-import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
+import type { ProtocolView } from './shared/protocol-view.ts'
 import { type GridRow, StateGrid } from './shared/state-grid.tsx'
 
 /**
@@ -10,8 +10,7 @@ import { type GridRow, StateGrid } from './shared/state-grid.tsx'
 export default {
   title: 'Tasks of the stream',
   kinds: ['stream-task'],
-  getStatus(state) {
-    const { isDeployed, blocked, attempt } = state as StreamTask
+  getStatus({ isDeployed, blocked, attempt }) {
     const isAligning = blocked.length > 0
     return {
       role: !isDeployed ? 'stopped' : isAligning ? 'aligns' : 'runs',
@@ -19,28 +18,26 @@ export default {
       isEmphasized: isAligning,
     }
   },
-  Panel: Tasks,
-} satisfies ProtocolView
-
-function Tasks({ nodes }: PanelProps) {
-  const rows = nodes.map(({ id, up, state }): GridRow => {
-    const { checkpoint, waiting, blocked, published } = state as StreamTask
-    const publishedCount = sumBy(Object.values(published), ({ count }) => count)
-    return {
-      id,
-      up,
-      cells: [
-        checkpoint,
-        waiting.filter(({ type }) => type === 'record').length,
-        blocked.length > 0 ? [blocked.join(' '), 'open'] : '',
-        publishedCount || '',
-      ],
-    }
-  })
-  return (
-    <StateGrid
-      headings={['Task', 'Checkpoint', 'Records waiting', 'Inputs held up', 'Published']}
-      rows={rows}
-    />
-  )
-}
+  Panel({ nodes }) {
+    const rows = nodes.map(({ id, up, state }): GridRow => {
+      const { checkpoint, waiting, blocked, published } = state
+      const publishedCount = sumBy(Object.values(published), ({ count }) => count)
+      return {
+        id,
+        up,
+        cells: [
+          checkpoint,
+          waiting.filter(({ type }) => type === 'record').length,
+          blocked.length > 0 ? [blocked.join(' '), 'open'] : '',
+          publishedCount || '',
+        ],
+      }
+    })
+    return (
+      <StateGrid
+        headings={['Task', 'Checkpoint', 'Records waiting', 'Inputs held up', 'Published']}
+        rows={rows}
+      />
+    )
+  },
+} satisfies ProtocolView<StreamTask>

@@ -3,7 +3,7 @@ import {
   type Site,
   type TransactionState,
 } from '../../protocols/three-phase-commit/site.ts'
-import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
+import type { ProtocolView } from './shared/protocol-view.ts'
 import { TransactionTable } from './shared/transaction-table.tsx'
 
 // The cell style `open` is the warning colour, for something pending or out of date.
@@ -16,23 +16,21 @@ export default {
   title: 'Transactions of three-phase commit',
   kinds: ['three-phase-commit'],
   getStatus(state) {
-    const transactions = Object.values((state as Site).transactions)
+    const transactions = Object.values(state.transactions)
     const open = transactions.find(isOpen)
     if (open) return { role: open.round ? 'coordinates' : open.status, isEmphasized: true }
     return { role: transactions.at(-1)?.status ?? 'idle' }
   },
-  Panel: Transactions,
-} satisfies ProtocolView
-
-function Transactions({ nodes }: PanelProps) {
-  return (
-    <TransactionTable
-      nodes={nodes}
-      listTransactions={(state) => Object.keys((state as Site).transactions)}
-      describeStatus={(state, name) => formatStatus((state as Site).transactions[name])}
-    />
-  )
-}
+  Panel({ nodes }) {
+    return (
+      <TransactionTable
+        nodes={nodes}
+        listTransactions={(state) => Object.keys(state.transactions)}
+        describeStatus={(state, name) => formatStatus(state.transactions[name])}
+      />
+    )
+  },
+} satisfies ProtocolView<Site>
 
 function formatStatus(transaction: TransactionState | undefined): [tone: string, text: string] {
   if (transaction === undefined) return ['', '']

@@ -1,25 +1,7 @@
 import type { ViewstampedReplica } from '../../protocols/viewstamped-replication/state.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
 import { LogBoxes } from './shared/log-boxes.tsx'
-import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
-
-/**
- * Viewstamped replication: each replica's log, coloured by its last normal view and filled where
- * committed.
- */
-export default {
-  title: 'Logs of viewstamped replication',
-  kinds: ['viewstamped-replication'],
-  getStatus(state) {
-    const { status, viewNumber } = state as ViewstampedReplica
-    return {
-      role: roles[status.type],
-      epoch: String(viewNumber),
-      isEmphasized: status.type === 'primary',
-    }
-  },
-  Panel: Logs,
-} satisfies ProtocolView
+import type { ProtocolView } from './shared/protocol-view.ts'
 
 const roles: Readonly<Record<ViewstampedReplica['status']['type'], string>> = {
   primary: 'primary',
@@ -28,30 +10,44 @@ const roles: Readonly<Record<ViewstampedReplica['status']['type'], string>> = {
   recovering: 'recovers',
 }
 
-function Logs({ nodes }: PanelProps) {
-  return (
-    <LogBoxes
-      rows={nodes.map(({ id, up, state }) => {
-        const { checkpoint, log, commitNumber, status, viewNumber, lastNormalView } =
-          state as ViewstampedReplica
-        const first = checkpoint.opNumber + 1
-        return {
-          id,
-          up,
-          note: `${roles[status.type]}, view ${viewNumber}`,
-          first,
-          boxes: log.map((entry, offset) => {
-            const isCommitted = first + offset <= commitNumber
-            return {
-              text: String(lastNormalView),
-              epoch: String(lastNormalView),
-              isCommitted,
-              title: `operation ${first + offset}: ${shortJson(entry, 120)}${isCommitted ? ', committed' : ''}`,
-            }
-          }),
-        }
-      })}
-      explanation="A box is an operation, by the view whose log this is; the committed ones are filled."
-    />
-  )
-}
+/**
+ * Viewstamped replication: each replica's log, coloured by its last normal view and filled where
+ * committed.
+ */
+export default {
+  title: 'Logs of viewstamped replication',
+  kinds: ['viewstamped-replication'],
+  getStatus({ status, viewNumber }) {
+    return {
+      role: roles[status.type],
+      epoch: String(viewNumber),
+      isEmphasized: status.type === 'primary',
+    }
+  },
+  Panel({ nodes }) {
+    return (
+      <LogBoxes
+        rows={nodes.map(({ id, up, state }) => {
+          const { checkpoint, log, commitNumber, status, viewNumber, lastNormalView } = state
+          const first = checkpoint.opNumber + 1
+          return {
+            id,
+            up,
+            note: `${roles[status.type]}, view ${viewNumber}`,
+            first,
+            boxes: log.map((entry, offset) => {
+              const isCommitted = first + offset <= commitNumber
+              return {
+                text: String(lastNormalView),
+                epoch: String(lastNormalView),
+                isCommitted,
+                title: `operation ${first + offset}: ${shortJson(entry, 120)}${isCommitted ? ', committed' : ''}`,
+              }
+            }),
+          }
+        })}
+        explanation="A box is an operation, by the view whose log this is; the committed ones are filled."
+      />
+    )
+  },
+} satisfies ProtocolView<ViewstampedReplica>

@@ -2,9 +2,9 @@ import { shortJson } from '../../simulator/trace/short-json.ts'
 import type { ZookeeperServer } from '../../systems/zookeeper/state.ts'
 import { isAfter } from '../../systems/zookeeper/zab/history.ts'
 import type { ZabServer } from '../../systems/zookeeper/zab/state.ts'
-import { Grid } from './shared/grid.tsx'
 import { LogBoxes } from './shared/log-boxes.tsx'
 import type { PanelProps, ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+import { StateGrid } from './shared/state-grid.tsx'
 
 // The cell style `open` is the warning colour, for something pending or out of date.
 
@@ -70,31 +70,31 @@ function Znodes({ servers }: { servers: readonly ViewedNode[] }) {
   const paths = new Set([...Object.keys(znodes), ...clients.flatMap(({ watched }) => watched)])
   return (
     <>
-      <Grid titles={[`Znode, as ${latest.id} has it`, 'Data', 'Ephemeral owner', 'Watched by']}>
-        {[...paths].map((path) => {
-          const znode = znodes[path]
-          const watchers = clients.filter(({ watched }) => watched.includes(path))
-          return (
-            <tr key={path} class={znode ? '' : 'down'}>
-              <th scope="row">{path}</th>
-              <td>{znode && znode.data !== '' && `${znode.data} (${znode.stat.version})`}</td>
-              <td>{znode?.owner}</td>
-              <td>{watchers.map(({ session }) => session).join(' ')}</td>
-            </tr>
-          )
+      <StateGrid
+        headings={[`Znode, as ${latest.id} has it`, 'Data', 'Ephemeral owner', 'Watched by']}
+        maxRows={Infinity}
+        rows={[...paths].map((id) => {
+          const znode = znodes[id]
+          const watchers = clients.filter(({ watched }) => watched.includes(id))
+          return {
+            id,
+            up: znode !== undefined,
+            cells: [
+              znode && znode.data !== '' ? `${znode.data} (${znode.stat.version})` : '',
+              znode?.owner ?? '',
+              watchers.map(({ session }) => session).join(' '),
+            ],
+          }
         })}
-      </Grid>
-      <Grid titles={['Session', 'Its client is at']}>
-        {Object.keys(sessions).map((session) => {
-          const at = clients.find((client) => client.session === session)?.at
-          return (
-            <tr key={session}>
-              <th scope="row">{session}</th>
-              <td class={at ? 'good' : 'open'}>{at ?? 'no server'}</td>
-            </tr>
-          )
+      />
+      <StateGrid
+        headings={['Session', 'Its client is at']}
+        maxRows={Infinity}
+        rows={Object.keys(sessions).map((id) => {
+          const at = clients.find(({ session }) => session === id)?.at
+          return { id, cells: [[at ?? 'no server', at ? 'good' : 'open']] }
         })}
-      </Grid>
+      />
     </>
   )
 }

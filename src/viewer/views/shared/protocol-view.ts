@@ -4,24 +4,25 @@ import type { NodeId } from '../../../simulator/node/context.ts'
 import type { NodeStatus } from '../../model/lane-marks.ts'
 
 /** A node's current state, as passed to a view. */
-export interface ViewedNode extends NodeSnapshot {
+export interface ViewedNode<State = unknown> extends NodeSnapshot {
   readonly kind: string
+  readonly state: State
 }
 
 /** A protocol-specific visualization, shown in addition to the generic state trees. */
-export interface ProtocolView {
+export interface ProtocolView<State = unknown> {
   /** The heading, such as `Logs`. */
   readonly title: string
   /** The node kinds that it displays. */
   readonly kinds: readonly string[]
   /** A node's role and epoch, for its lane and the cluster ring. */
-  getStatus(state: unknown, id: NodeId): ViewStatus | null
+  getStatus(state: State, id: NodeId): ViewStatus | null
   /** Renders all nodes of these kinds together. */
-  readonly Panel: ComponentType<PanelProps>
+  readonly Panel: ComponentType<PanelProps<State>>
 }
 
-export interface PanelProps {
-  readonly nodes: readonly ViewedNode[]
+export interface PanelProps<State = unknown> {
+  readonly nodes: readonly ViewedNode<State>[]
 }
 
 /** By default a status has no epoch and is not emphasized. */

@@ -4,7 +4,7 @@ import { Grid } from './grid.tsx'
 export type GridCell =
   | string
   | number
-  | readonly [text: string | number, tone: 'good' | 'open' | 'bad']
+  | readonly [text: string | number, tone: 'good' | 'open' | 'bad' | '']
 
 export interface GridRow {
   readonly id: string

@@ -3,20 +3,20 @@ import type { ViewedNode } from './protocol-view.ts'
 /** Only the most recent transactions are shown. */
 const maxTransactions = 10
 
-interface TransactionTableProps {
-  readonly nodes: readonly ViewedNode[]
+interface TransactionTableProps<State> {
+  readonly nodes: readonly ViewedNode<State>[]
   /** The transactions that a site knows of. */
-  readonly listTransactions: (state: unknown) => readonly string[]
+  readonly listTransactions: (state: State) => readonly string[]
   /** A transaction's status at a site, as a CSS class and text. */
-  readonly describeStatus: (state: unknown, transaction: string) => [tone: string, text: string]
+  readonly describeStatus: (state: State, transaction: string) => [tone: string, text: string]
 }
 
 /** Each transaction's status at each site. */
-export function TransactionTable({
+export function TransactionTable<State>({
   nodes,
   listTransactions,
   describeStatus,
-}: TransactionTableProps) {
+}: TransactionTableProps<State>) {
   const names = new Set(nodes.flatMap(({ state }) => listTransactions(state)))
   const shown = [...names].slice(-maxTransactions)
   if (shown.length === 0) return <p class="empty">No transaction has begun.</p>
