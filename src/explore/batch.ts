@@ -309,6 +309,10 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
     .filter(({ name }) => name !== noCrash.name && (batch.properties[name]?.exercised ?? 0) === 0)
     .map(({ name }) => name)
   const notInjected = Object.keys(batch.faults).filter((kind) => batch.faults[kind] === 0)
+  // The faults of a trigger are not known in advance.
+  if (!hasInjectedFault(batch))
+    for (const source of scenario.faults)
+      if ('trigger' in source) notInjected.push(`trigger '${source.name}'`)
   const asDeclared =
     violated.length +
       notShown.length +
@@ -326,6 +330,10 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
     judgements,
     open: undecidedNames,
   }
+}
+
+export function hasInjectedFault({ faults }: Batch): boolean {
+  return Object.values(faults).some((count) => count > 0)
 }
 
 function checkStatisticalProperties(

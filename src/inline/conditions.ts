@@ -26,12 +26,19 @@ export function guardCondition(
   }
 }
 
-/** Throws if the result of a `sim.always` check is an error, a message or `false`. */
-export function throwIfViolated(result: unknown, origin: CapturedStack | null): void {
-  if (result instanceof Error) throw result
-  // A list comes from `map` in place of `every`.
-  const isFalse = result === false || (Array.isArray(result) && result.includes(false))
-  const message = isFalse ? 'the check of sim.always returned false' : result
-  if (typeof message === 'string' && message !== '')
-    throw createRejection('InvariantError', message, origin)
+/** Returns a function that throws if a result of `sim.always` is an error, a message or `false`. */
+export function createResultCheck(origin: CapturedStack | null): (result: unknown) => void {
+  let listsVerdicts = false
+  return (result) => {
+    if (result instanceof Error) throw result
+    // A list comes from `map` in place of `every`. Its strings may be mere data, unless it has also
+    // held `true`.
+    const results: unknown[] = Array.isArray(result) ? result : []
+    listsVerdicts ||= results.includes(true)
+    const isFalse = result === false || results.includes(false)
+    const listed = listsVerdicts && results.find((item) => typeof item === 'string')
+    const message = isFalse ? 'the check of sim.always returned false' : listed || result
+    if (typeof message === 'string' && message !== '')
+      throw createRejection('InvariantError', message, origin)
+  }
 }

@@ -16,7 +16,7 @@ import * as is from '../simulator/options/checks.ts'
 import type { DriverControl } from '../simulator/simulation/loop/driver-control.ts'
 import { getNodeLocations } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
-import { guardCondition, throwIfViolated } from './conditions.ts'
+import { createResultCheck, guardCondition } from './conditions.ts'
 import { findCurrentNode, Incarnation, wakeUpTimer } from './incarnation.ts'
 import { getOwner, ignoreLeaks, runAsOwner } from './ownership.ts'
 import type { RunState } from './run-state.ts'
@@ -365,8 +365,9 @@ export class TestRun {
     is.callback()(check, 'the argument of sim.always')
     const origin = this.state.isDiagnostic ? captureStack() : null
     const evaluate = guardCondition(this.state, check, 'sim.always')
+    const throwIfViolated = createResultCheck(origin)
     this.watch(test, () => {
-      throwIfViolated(evaluate(), origin)
+      throwIfViolated(evaluate())
       return false
     })
   }

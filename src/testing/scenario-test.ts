@@ -2,7 +2,7 @@
 
 import { saveFailure } from '../corpus/corpus.ts'
 import { defaultCorpusFolder } from '../corpus/project.ts'
-import { evaluateBatch } from '../explore/batch.ts'
+import { evaluateBatch, hasInjectedFault } from '../explore/batch.ts'
 import {
   type CampaignPolicy,
   type CampaignResult,
@@ -73,6 +73,8 @@ export function testScenario(test: ScenarioTest, policy: TestPolicy): TestOutcom
   const vacuous = scenario.holds.filter(({ name }) => notExercised.includes(name))
   if (unmet.length === 0 && policy.warnsOfVacuity) {
     for (const { name } of vacuous) console.warn(`${scenario.title}: not exercised: '${name}'`)
+    if (scenario.faults.length > 0 && !hasInjectedFault(result.batch))
+      console.warn(`${scenario.title}: no seed injected any of its faults`)
     for (const warning of describeIgnoredMessages(scenario, result.batch.ignored))
       console.warn(`${scenario.title}: ${warning}`)
   }

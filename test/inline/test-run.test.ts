@@ -297,3 +297,18 @@ it('sim.until can wait for a stored callback', () =>
     setTimeout(() => (callback = () => 1), 5)
     expect(await sim.until(() => callback)).toBe(callback)
   }))
+
+it('sim.always tells a list of messages from a list of data', { tags: 'slow' }, async () => {
+  const run = (describe) =>
+    runOnce(
+      async (sim) => {
+        const values = [1]
+        sim.always(() => values.map(describe))
+        await sim.sleep(1)
+        values[0] = 2
+      },
+      { budget: 0 },
+    )
+  await expect(run((value) => value === 1 || 'it moved')).rejects.toThrow(/^it moved/)
+  await run(String)
+})

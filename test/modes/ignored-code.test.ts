@@ -8,8 +8,11 @@ import {
   defineNode,
   each,
   eventuallyAlways,
+  faultTrigger,
+  multiRegisterModel,
   scenario,
   scriptedScenario,
+  shrink,
   simulate,
   sometimes,
   summed,
@@ -18,6 +21,8 @@ import {
 } from 'lightcone'
 import 'lightcone/vitest'
 import { expect, it } from 'vitest'
+import { evaluateBatch } from '../../src/explore/batch.ts'
+import { runCampaign } from '../../src/explore/campaign.ts'
 
 function create(tick, createProperty = (kind) => always('true', kind, () => true), parts = {}) {
   const kind = defineNode('node', {
@@ -196,4 +201,80 @@ it("a script's pattern may not be async", () => {
   }
   const model = scriptedScenario({ title: 'Mistake', node, peers: ['n2'], script })
   expect(() => simulate(model, { seed: 1 })).toThrow('synchronous')
+})
+
+it.for(['sleep', 'call', 'gather', 'receive', 'fsync'])('a handler may not call ctx.%s', (name) => {
+  const { violations } = simulate(
+    create((_, ctx) => {
+      ctx[name](5)
+    }),
+    { seed: 1 },
+  )
+  expect(violations[0].message).toMatch(/not to wait/)
+})
+
+it('a saved ctx is named as a cause of a failure that does not recur', () => {
+  let saved = null
+  const tick = (state, ctx) => {
+    saved ??= ctx
+    if (saved === ctx) append(state)
+  }
+  const model = create(tick, (kind) =>
+    always(
+      'p',
+      kind,
+      each(({ log }) => log.length === 0),
+    ),
+  )
+  const { plan } = simulate(model, { seed: 1 })
+  expect(() => shrink(model, plan, 'p')).toThrow(/saved ctx/)
+})
+
+it.for([
+  ['a condition', { when: () => undefined, fault: crash('n1') }, 'fault crash'],
+  ['a trigger', faultTrigger('t', { onTimer() {}, every: 50_000 }), "fault trigger 't'"],
+])('%s that never fires is reported', ([, source, name]) => {
+  const model = create(append, undefined, { faults: [source] })
+  expect(
+    evaluateBatch(model, runCampaign(model, { seeds: ['1'], firstGuidedRun: null }).batch)
+      .notExercised,
+  ).toEqual([name])
+})
+
+it('a write of several registers under another name is not taken for a read', () => {
+  const check = (f) => {
+    const input = {
+      f: 'txn',
+      value: [
+        ['r', 'x', null],
+        [f, 'x', f === 'read' ? null : 1],
+      ],
+    }
+    const history = [
+      { process: 'c', input, output: input.value, outcome: 'ok', invoked: 0, returned: 1 },
+    ]
+    return () => expect(history).toBeLinearizable(multiRegisterModel())
+  }
+  expect(check('write')).toThrow(/one of r, w/)
+  expect(check('w')).not.toThrow()
+  expect(check('read')).not.toThrow()
+})
+
+it.for([
+  ['an inherited field', (log) => Object.create({ log })],
+  ['a field of an error', (log) => Object.assign(new Error('conflict'), { log })],
+])('%s may be shared only while it is unchanged', ([, wrap]) => {
+  const run = (tick) => {
+    const log = []
+    const kind = defineNode('node', {
+      initial: () => ({ held: wrap(log) }),
+      boot: (_state, ctx) => ctx.after(5, 'tick'),
+      timeout: { tick },
+    })
+    return simulate(scenario({ title: 'Mistake', nodes: cluster(2, kind()), until: 10 }), {
+      seed: 1,
+    })
+  }
+  expect(run(() => {}).verdict).toBe('passed')
+  expect(() => run(({ held }) => append(held))).toThrow(/state.held of n1 was mutated/)
 })

@@ -1,11 +1,10 @@
 import { equal } from '../../simulator/data/equal.ts'
-import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Explanation } from '../explain/explain.ts'
 import { listDatabases } from '../guided/allowed-faults.ts'
-import { restrictToProperty } from '../shrink/trial-runner.ts'
+import { createRecurrenceError, restrictToProperty } from '../shrink/trial-runner.ts'
 import { computeSavedPrefixHashes, type FailureRecord, failureFormat } from './failure-record.ts'
 
 /** Identifies where a failure was found. */
@@ -32,10 +31,7 @@ export function createFailureRecord(
     record: true,
   })
   const violation = violations.find((candidate) => candidate.property === property)
-  if (violation === undefined)
-    throw new UsageError(
-      `Expected a plan that violates '${property}', but the property holds in its run; has the code changed since?`,
-    )
+  if (violation === undefined) throw createRecurrenceError(property)
   const trail = computeSavedPrefixHashes(trace!.events)
   const versions = listDatabases(scenario)
   return {

@@ -1,4 +1,3 @@
-import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
@@ -9,7 +8,7 @@ import { ControlCheck } from './control-check.ts'
 import { measurePlan, type PlanSize } from './plan-size.ts'
 import { ScenarioLimits } from './scenario-limits.ts'
 import { Shrinker } from './shrinker.ts'
-import { TrialLog, TrialRunner } from './trial-runner.ts'
+import { createRecurrenceError, TrialLog, TrialRunner } from './trial-runner.ts'
 
 /**
  * The result of shrinking: a failing plan (the inputs of a run) with everything unnecessary
@@ -77,10 +76,7 @@ export class ShrinkSession {
     // Rebuild the scenario with the parameter values that the plan (the run's inputs) records.
     scenario = selectVariant(scenario, plan)
     const initialRun = new TrialRunner(scenario, property, vitals).run(plan, { recordSent: true })
-    if (initialRun === null)
-      throw new UsageError(
-        `Expected a plan that violates '${property}', but the property holds in its run; has the code changed since?`,
-      )
+    if (initialRun === null) throw createRecurrenceError(property)
     const { sent = [], violations } = initialRun
     const violation = violations.find((candidate) => candidate.property === property)!
     this.identity = identifyFailure(violation)

@@ -125,6 +125,13 @@ export class TrialRunner {
   }
 }
 
+/** The error for a failure that does not recur when its plan is run again. */
+export function createRecurrenceError(property: string): UsageError {
+  return new UsageError(
+    `Expected a plan that violates '${property}', but the property holds in its run. Unless the code has changed since, a variable outlives a run, such as a module's counter or a saved ctx. Keep all data in the node's state, and use only the ctx that each handler is given.`,
+  )
+}
+
 /** Returns the scenario with `property` as its only property, so that violating it ends the run. */
 export function restrictToProperty(scenario: Scenario, property: string): Scenario {
   // `holds` lists the required properties, `violates` expected failures, `reaches` coverage goals.

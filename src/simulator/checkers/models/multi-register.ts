@@ -3,6 +3,7 @@ import { formatValue } from '../../data/format.ts'
 import { getField } from '../../data/kind.ts'
 import * as is from '../../options/checks.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
+import { isReadOperation } from './operation-names.ts'
 
 /** Reads or writes one register. A read has the value `null` in the input. */
 type MultiRegisterMicroOperation =
@@ -52,7 +53,12 @@ export function multiRegister(
       }
       return after
     },
-    isObservation: ({ value }) => value.some(([f]) => f === 'r'),
+    // Unlike `some`, `filter` validates every name.
+    isObservation: (input) =>
+      input.value.filter(
+        ([f, , value]) =>
+          (f as string) === 'read' || isReadOperation({ f, value }, undefined, 'r', ['w']),
+      ).length > 0,
     key: (input) => [...new Set(input.value.map(([, key]) => key))],
     isRead: (input) => input.value.every(([f]) => f === 'r'),
     describeOperation: (input, output) =>

@@ -390,6 +390,7 @@ export class InstanceContext
   }
 
   private trackWait(operationIndex: number): number {
+    if (this.instance.spec.definition.run === null) throwWaitInHandler(this.self)
     return this.instance.generator === null
       ? -1
       : this.instance.generator.waits.create(operationIndex)
@@ -429,5 +430,11 @@ export class InstanceContext
 function throwNoPeers(self: NodeId): never {
   throw new UsageError(
     `Expected ctx.randomPeer() at a node that has peers, got ${self}, the only one of its kind; check ctx.peers.length first.`,
+  )
+}
+
+function throwWaitInHandler(self: NodeId): never {
+  throw new UsageError(
+    `Expected the handlers of ${self} not to wait, as ctx.sleep and ctx.call do only after yield*; use ctx.after and ctx.send, or defineProgram.`,
   )
 }

@@ -24,10 +24,21 @@ export function readContents(object: object): Contents {
   if (kind === 'binary')
     return Array.prototype.slice.call(binaryElements(object as Binary), 0, elementsMax)
   if (kind === 'date') return [Number(object)]
-  const contents = kind === 'record' || kind === 'instance' ? Object.keys(object) : []
+  const contents: unknown[] = kind === 'record' || kind === 'instance' ? Object.keys(object) : []
   for (const child of listChildren(object, kind))
-    (contents as unknown[]).push(isObject(child) ? unwrapProxy(child) : child)
+    contents.push(isObject(child) ? unwrapProxy(child) : child)
+  if (kind === 'instance' || object instanceof Error) contents.push(...listUncopied(object))
   return contents
+}
+
+/** The fields that copies of an object share: those of an error, and those from `Object.create`. */
+function listUncopied(object: object): unknown[] {
+  if (object instanceof Error) return Object.entries(object).flat()
+  const inherited: unknown[] = []
+  for (const key in object)
+    if (!Object.hasOwn(object, key))
+      inherited.push(Object.getOwnPropertyDescriptor(Object.getPrototypeOf(object), key)?.value)
+  return inherited
 }
 
 export function hasChanged(object: object, before: Contents, now = readContents(object)): boolean {
@@ -51,10 +62,18 @@ export function readGraph(
   return graph
 }
 
-/** Returns the path of an object, such as `state.log`, or `null` if no root reaches it. */
+/**
+ * Returns the path of an object, such as `state.log`, or of the object that has it among its uncopied
+ * fields; `null` if no root reaches it.
+ */
 export function findPath(roots: object, object: object): string | null {
-  const isTarget = (part: unknown) => isObject(part) && unwrapProxy(part) === object
-  return findUnsupported(roots, (part) => (isTarget(part) ? '' : null))?.path ?? null
+  const find = (isTarget: (part: object) => boolean) =>
+    findUnsupported(roots, (part) => (isObject(part) && isTarget(part) ? '' : null))?.path
+  return (
+    find((part) => unwrapProxy(part) === object) ??
+    find((part) => readGraph(listUncopied(part)).has(object)) ??
+    null
+  )
 }
 
 export function createSharingError(finding: string, mutated?: object): UsageError {
