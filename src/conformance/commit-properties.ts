@@ -8,7 +8,7 @@ import type { Decision } from '../problems/atomic-commit.ts'
 import type { History } from '../simulator/checkers/history.ts'
 import type { Answer, Property } from '../simulator/checkers/property.ts'
 import { type TraceMonitor, traceProperty } from '../simulator/checkers/trace-property.ts'
-import { getOrCreate } from '../simulator/data/collections.ts'
+import { fromKeys, getOrCreate } from '../simulator/data/collections.ts'
 import { equal } from '../simulator/data/equal.ts'
 import { formatValue } from '../simulator/data/format.ts'
 import type { NodeId } from '../simulator/node/context.ts'
@@ -186,7 +186,7 @@ function listEarlierCommits(
   participant: NodeId,
   { id, keys }: AppendWork,
 ): Lists {
-  const lists: Lists = Object.fromEntries(keys.map((key) => [key, []]))
+  const lists: Lists = fromKeys(keys, () => [])
   for (const { node, work } of outputs.commits) {
     if (node !== participant) continue
     if (work.id === id) break

@@ -2,6 +2,7 @@
 
 import type { CommitRequest, CommitResponse } from '../problems/atomic-commit.ts'
 import type { TransactionalResource } from '../problems/transactional-resource.ts'
+import { fromKeys } from '../simulator/data/collections.ts'
 import type { Micros } from '../simulator/kernel/time.ts'
 import type { NodeId, ProgramContext, Wait } from '../simulator/node/context.ts'
 import { defineNode, defineProgram } from '../simulator/node/define-node.ts'
@@ -28,12 +29,12 @@ const allKeys = ['x', 'y']
 
 /** Each transaction reads its lists before it appends, and so reveals what was applied. */
 export const appendResource: TransactionalResource<Lists, AppendWork> = {
-  initial: () => Object.fromEntries(allKeys.map((key) => [key, []])),
+  initial: () => fromKeys(allKeys, () => []),
   locks: ({ keys }) => keys,
   // Whether the participant can vote yes.
   canPromise: (lists, { keys, vote }) =>
     vote === 'if-even' ? keys.every((key) => lists[key]!.length % 2 === 0) : vote === 'yes',
-  read: (lists, { keys }) => Object.fromEntries(keys.map((key) => [key, [...lists[key]!]])),
+  read: (lists, { keys }) => fromKeys(keys, (key) => [...lists[key]!]),
   apply(lists, { id, keys }) {
     for (const key of keys) lists[key]!.push(id)
   },
@@ -144,7 +145,13 @@ export const auditor = defineProgram<{ over: number; planned: number }, Message,
       for (let request = 1; state.over === 0; request++) {
         yield* ctx.sleep(2 * timeout)
         const work: AppendWork = { id: `${ctx.self}.${request}`, keys: allKeys, vote: 'yes' }
-        if (yield* transact(ctx, request, Object.fromEntries(participants.map((id) => [id, work]))))
+        if (
+          yield* transact(
+            ctx,
+            request,
+            fromKeys(participants, () => work),
+          )
+        )
           state.over++
       }
     },

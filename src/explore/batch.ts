@@ -3,7 +3,7 @@
 // among workers.
 
 import type { DistributionVerdict, Property } from '../simulator/checkers/property.ts'
-import { mapValues, sumBy } from '../simulator/data/collections.ts'
+import { fromKeys, mapValues, sumBy } from '../simulator/data/collections.ts'
 import { listPossibleKinds } from '../simulator/faults/generator.ts'
 import { faultLabel, nodesMinByKind } from '../simulator/faults/label.ts'
 import type { Micros } from '../simulator/kernel/time.ts'
@@ -95,7 +95,7 @@ const failuresMax = 1_000
 
 /** Creates a batch with a zero count for every allowed fault kind and every property. */
 export function emptyBatch(scenario: Scenario): Batch {
-  const faults = Object.fromEntries(allowedFaults(scenario).map((kind) => [kind, 0]))
+  const faults = fromKeys(allowedFaults(scenario), () => 0)
   // Properties that must hold in every run, must fail in some run, and must be true in some run.
   const declaredProperties = [...scenario.holds, ...scenario.violates, ...scenario.reaches]
   const properties = Object.fromEntries(

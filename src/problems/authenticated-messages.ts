@@ -4,6 +4,7 @@ import { always } from '../simulator/checkers/always.ts'
 import { ChangeCursor, withChangeTracking } from '../simulator/checkers/changes/change-tracking.ts'
 import type { NodeView, Property, WatchedNodes } from '../simulator/checkers/property.ts'
 import { clone } from '../simulator/data/clone.ts'
+import { fromKeys } from '../simulator/data/collections.ts'
 import { equal } from '../simulator/data/equal.ts'
 import { fingerprint } from '../simulator/data/fingerprint.ts'
 import { isImmutable } from '../simulator/data/freeze.ts'
@@ -169,10 +170,7 @@ function withIncrementalCounts(
   }
   const readLists = (kind: string) => (state: never) =>
     Object.values(lists).map(([owner, getList]) => (owner.kind === kind ? getList(state) : null))
-  return withChangeTracking(
-    counting,
-    Object.fromEntries(property.kinds.map((kind) => [kind, readLists(kind)])),
-  )
+  return withChangeTracking(counting, fromKeys(property.kinds, readLists))
 }
 
 function toKey(message: unknown): string {

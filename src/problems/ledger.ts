@@ -3,6 +3,7 @@ import {
   type NodeView,
   type Property,
 } from '../simulator/checkers/property.ts'
+import { fromKeys } from '../simulator/data/collections.ts'
 import { getField } from '../simulator/data/kind.ts'
 import type { NodeId } from '../simulator/node/context.ts'
 import {
@@ -39,7 +40,7 @@ export function ledger(accounts: Readonly<Balances>): TransactionalResource<Bala
       )
     },
     read: (balances, work) =>
-      work.f === 'read' ? Object.fromEntries(work.accounts.map((id) => [id, balances[id]!])) : null,
+      work.f === 'read' ? fromKeys(work.accounts, (id) => balances[id]!) : null,
     apply(balances, work) {
       if (work.f === 'move')
         for (const [account, gain] of Object.entries(work.by)) balances[account]! += gain

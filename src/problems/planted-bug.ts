@@ -52,3 +52,6 @@ export function createRuleSelector<Rules extends object>(
     return getOrCreate(variants, bug, () => withBug(rules, bugs, bug, option))
   }
 }
+
+/** A protocol's planted bugs, by name. */
+export type Mutants<Rules> = Readonly<Record<string, Mutant<Rules>>>

@@ -1,6 +1,7 @@
 // Replaces the server's own functions for time and randomness. They are replaced in `pg_catalog`,
 // so defaults, views, triggers and functions get them too, whatever the search path.
 
+import { fromKeys } from '../../simulator/data/collections.ts'
 import { refusalMark } from '../driver.ts'
 import { timeKeywords } from './sql.ts'
 
@@ -35,12 +36,7 @@ export function createCatalogSql(clockFile: string): string {
     gen_random_bytes: `return substr(decode(string_agg(${hex}, ''), 'hex'), 1, $1) from generate_series(0, $1 / 16)`,
     gen_salt: `return case lower($1) when 'bf' then '$2a$04$' || left(${hex}, 22) else '$1$' || left(${hex}, 8) end`,
     // Unlike an exception, a log message cannot be caught.
-    ...Object.fromEntries(
-      refusedFunctions.map((name) => [
-        name,
-        `raise log '${refusalMark}${name}()'; raise 'refused'`,
-      ]),
-    ),
+    ...fromKeys(refusedFunctions, (name) => `raise log '${refusalMark}${name}()'; raise 'refused'`),
   }
   const rows = Object.entries(bodies).flatMap(([names, body]) =>
     names.split(' ').map((name) => `('${name}', ${quote(`begin ${body}; end`)})`),

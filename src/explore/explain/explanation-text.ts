@@ -1,4 +1,4 @@
-import { sumBy } from '../../simulator/data/collections.ts'
+import { sortBy, sumBy } from '../../simulator/data/collections.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import type { CommandList } from '../../simulator/node/event-describer.ts'
 import * as is from '../../simulator/options/checks.ts'
@@ -167,9 +167,7 @@ function abbreviateScript(script: readonly string[], mentioned: readonly string[
     const lines = script.filter((line) => getEntryKind(line) === kind)
     if (kind === '' || lines.length <= linesPerKindMax)
       return lines.map((line) => truncateLine(line))
-    const shown = new Set(
-      [...lines].sort((a, b) => rank(a) - rank(b)).slice(0, linesPerKindMax - 1),
-    )
+    const shown = new Set(sortBy(lines, rank).slice(0, linesPerKindMax - 1))
     return [
       ...lines.filter((line) => shown.has(line)).map((line) => truncateLine(line)),
       `  … ${lines.length - shown.size} ${kind}s more`,

@@ -1,3 +1,4 @@
+import { fromKeys } from '../../simulator/data/collections.ts'
 import { describeFault, describeTimedFault } from '../../simulator/faults/describe.ts'
 import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { sortByTime } from '../../simulator/faults/generator.ts'
@@ -134,7 +135,7 @@ export function groupOperations(
   clients: readonly string[],
   entries: ScriptEntries['operation'],
 ): Plan['operations'] {
-  const operations = Object.fromEntries(clients.map((node) => [node, [] as unknown[]]))
+  const operations = fromKeys(clients, () => [] as unknown[])
   for (const { node, operation } of entries) operations[node]?.push(operation)
   return operations
 }

@@ -1,4 +1,4 @@
-import { sumBy } from '../../simulator/data/collections.ts'
+import { sortBy, sumBy } from '../../simulator/data/collections.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -62,9 +62,10 @@ function selectBest(sessions: readonly ShrinkSession[]): ShrinkSession {
   let remaining = sessions
   for (let budget = firstRoundBudget; remaining.length > 1; budget *= 2) {
     for (const candidate of remaining) candidate.resume(budget)
-    remaining = [...remaining]
-      .sort((a, b) => a.scriptLength - b.scriptLength)
-      .slice(0, remaining.length >> 1)
+    remaining = sortBy(remaining, ({ scriptLength }) => scriptLength).slice(
+      0,
+      remaining.length >> 1,
+    )
   }
   const [best] = remaining as [ShrinkSession]
   best.resume()

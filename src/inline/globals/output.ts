@@ -2,6 +2,7 @@
 // only the output of the run that is reported reaches the terminal.
 
 import { format } from 'node:util'
+import { fromKeys } from '../../simulator/data/collections.ts'
 import type { Incarnation } from '../incarnation.ts'
 import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
 
@@ -22,7 +23,11 @@ const write: VirtualFunction = (node, [chunk, ...rest]: [string | Uint8Array, ..
 
 export function wrapOutput(): void {
   const methods = ['log', 'info', 'debug', 'warn', 'error', 'trace', 'dir', 'table', 'group']
-  wrapFunctions(console, 'console.', Object.fromEntries(methods.map((name) => [name, log])))
+  wrapFunctions(
+    console,
+    'console.',
+    fromKeys(methods, () => log),
+  )
   wrapFunctions(process.stdout, 'process.stdout.', { write })
   wrapFunctions(process.stderr, 'process.stderr.', { write })
 }

@@ -1,4 +1,5 @@
 import { type SuiteOptions, suiteShape } from '../../conformance/suite.ts'
+import { fromKeys } from '../../simulator/data/collections.ts'
 import type { NodeSpec } from '../../simulator/node/definition.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { SimNode } from '../sim-interface.ts'
@@ -79,9 +80,9 @@ export interface ConformanceOptions
 
 export const checkOptions = is.options<ConformanceOptions>({
   ...suiteShape,
-  ...Object.fromEntries(sharedNames.map((name) => [name, simulatedShape[name]])),
+  ...fromKeys(sharedNames, (name) => simulatedShape[name]),
   swarm: is.options({
-    faults: is.list(is.name(), { min: 1 }),
+    faults: is.nameList(),
     outage: is.list(is.positive(), { min: 1 }),
     delay: is.list(is.number({ min: 0 }), { min: 1 }),
   }),

@@ -8,12 +8,14 @@ import type { OutputChunk, OutputOptions, Plugin } from 'rolldown'
 import { type BuildError, formatBuildError } from '../../runner/loader/build-error.ts'
 import { bundle } from '../../runner/loader/bundle.ts'
 import { browserModules, resolveLibraryModule } from '../../runner/package-paths.ts'
+import { fromKeys } from '../../simulator/data/collections.ts'
 import type { AnswerRules } from '../answers/answer-expression.ts'
 import type { Grading } from '../exercises/exercise.ts'
 
 /** Maps each importable module to the global that holds it in the sandbox. */
-const globals = Object.fromEntries(
-  Object.keys(browserModules).map((id) => [id, `lightconeModules[${JSON.stringify(id)}]`]),
+const globals = fromKeys(
+  Object.keys(browserModules),
+  (id) => `lightconeModules[${JSON.stringify(id)}]`,
 )
 
 /** Bundles the engine and the course API as a script that sets globals. */

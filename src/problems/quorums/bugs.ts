@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutant } from '../planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** Planted (deliberate) quorum bugs, keyed by the `bug` option of `flexible` and `hierarchical`. */
@@ -22,7 +22,7 @@ export const quorumBugs = {
         responders.reduce((weight, server) => weight + (group[server] ?? 0), 0),
     },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of quorums. */
 export type QuorumBug = keyof typeof quorumBugs

@@ -1,3 +1,4 @@
+import { fromKeys } from '../../simulator/data/collections.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { selectRules } from './bugs.ts'
@@ -65,9 +66,7 @@ export function hierarchical(
 ): Quorums {
   const { bug } = is.options<typeof options>({ bug: is.name() })(options, 'hierarchical()')
   const weightedGroups = groups.map((group) =>
-    Array.isArray(group)
-      ? Object.fromEntries(group.map((server) => [server, 1]))
-      : (group as Weights),
+    Array.isArray(group) ? fromKeys(group, () => 1) : (group as Weights),
   )
   return { type: 'groups', groups: weightedGroups, ...(bug !== undefined && { bug }) }
 }

@@ -98,7 +98,7 @@ export const keyValueClient = withOptionChecks(
   definition,
   'keyValueClient()',
   {
-    servers: is.list(is.name(), { min: 1 }),
+    servers: is.nameList(),
     ...paceShape,
     workload: checkWorkload,
     operations: is.size({ min: 0 }),

@@ -125,7 +125,7 @@ export const logClient = withOptionChecks(
   definition,
   'logClient()',
   {
-    servers: is.list(is.name(), { min: 1 }),
+    servers: is.nameList(),
     ...paceShape,
     workload: checkWorkload,
     operations: is.size({ min: 0 }),

@@ -112,7 +112,7 @@ export const transactionClient = withOptionChecks(
   definition,
   'transactionClient()',
   {
-    coordinators: is.list(is.name(), { min: 1 }),
+    coordinators: is.nameList(),
     ...paceShape,
     workload: checkWorkload,
     operations: is.size({ min: 0 }),

@@ -1,5 +1,6 @@
 // `node:fs/promises` on the simulated disk.
 
+import { fromKeys } from '../../simulator/data/collections.ts'
 import { EventEmitter } from '../builtins/events.ts'
 import { Interface } from '../builtins/readline.ts'
 import { consumers } from '../builtins/streams.ts'
@@ -83,11 +84,11 @@ const pathOperationNames = Object.keys(fsOperations).filter(
 
 /** `node:fs/promises`. */
 export const fsPromises = {
-  ...Object.fromEntries(
-    pathOperationNames.map((name) => [
-      name,
-      (...args: unknown[]) => callWithBufferedData(name, args),
-    ]),
+  ...fromKeys(
+    pathOperationNames,
+    (name) =>
+      (...args: unknown[]) =>
+        callWithBufferedData(name, args),
   ),
   open: (...args: unknown[]): Promise<unknown> =>
     callWithPromise('open', args).then((fd) => new FileHandle(fd as number)),

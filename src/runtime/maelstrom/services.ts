@@ -1,5 +1,6 @@
 // Maelstrom's built-in key-value stores and timestamp oracle, as simulated nodes.
 
+import { fromKeys } from '../../simulator/data/collections.ts'
 import { fingerprint } from '../../simulator/data/fingerprint.ts'
 import type { Context } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
@@ -46,7 +47,7 @@ function defineService(kind: string, types: readonly string[], serve: Serve): No
   return defineNode<Store, Body, unknown, string, string>(kind, {
     client: true,
     initial: () => ({ changes: 0, versions: {}, seen: {} }),
-    on: Object.fromEntries(types.map((type) => [type, handle])),
+    on: fromKeys(types, () => handle),
   })()
 }
 

@@ -5,7 +5,7 @@ import { linearizable } from '../../simulator/checkers/linearizable.ts'
 import { casRegister } from '../../simulator/checkers/models/cas-register.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { serializable } from '../../simulator/checkers/serializable.ts'
-import { sumBy } from '../../simulator/data/collections.ts'
+import { fromKeys, sumBy } from '../../simulator/data/collections.ts'
 import type { Random } from '../../simulator/kernel/random.ts'
 import type { Wait } from '../../simulator/node/context.ts'
 import {
@@ -149,7 +149,7 @@ const kafka: Workload = {
       session.offsets = { ...(committed as object) }
       return undefined
     }
-    const offsets = Object.fromEntries(logs.map((log) => [log, session.offsets[log] ?? 0]))
+    const offsets = fromKeys(logs, (log) => session.offsets[log] ?? 0)
     const polled = yield* request({ type: 'poll', offsets }, [
       'msgs',
       'lists of [offset, message] by key',

@@ -86,3 +86,16 @@ export function countBy<Key, Item>(
   for (const item of items) increment(counts, getKey(item))
   return counts
 }
+
+/** A record with the given keys, in their order. */
+export function fromKeys<Value>(
+  keys: readonly string[],
+  getValue: (key: string) => Value,
+): Record<string, Value> {
+  return Object.fromEntries(keys.map((key) => [key, getValue(key)]))
+}
+
+/** A sorted copy, lowest rank first. Items of equal rank keep their order. */
+export function sortBy<Item>(items: Iterable<Item>, getRank: (item: Item) => number): Item[] {
+  return [...items].sort((a, b) => getRank(a) - getRank(b))
+}

@@ -1,3 +1,4 @@
+import { sortBy } from '../data/collections.ts'
 import { Random } from '../kernel/random.ts'
 import type { Micros } from '../kernel/time.ts'
 import type { Location } from '../network/topology.ts'
@@ -84,5 +85,5 @@ export function deriveSubstream(random: Random, label: string): Random {
 
 /** Returns a copy sorted by time. The sort is stable. */
 export function sortByTime(schedule: readonly TimedFault[]): TimedFault[] {
-  return [...schedule].sort((a, b) => a.at - b.at)
+  return sortBy(schedule, ({ at }) => at)
 }

@@ -92,7 +92,7 @@ export function latencyBetween(topology: Topology, a: string, b: string): Latenc
 export function validateTopology(topology: Topology, nodes: readonly string[]): void {
   is.options<Topology>(
     {
-      regions: is.list(is.name(), { min: 1 }),
+      regions: is.nameList(),
       placement: (given, where) =>
         is.record(is.oneOf(topology.regions), is.node(nodes))(given, where),
       within: checkLatency,

@@ -1,3 +1,4 @@
+import { fromKeys } from '../data/collections.ts'
 import * as is from '../options/checks.ts'
 import type { AnyMessage } from './context.ts'
 import type { NodeDefinition, NodeFactory, NodeSpec } from './definition.ts'
@@ -116,9 +117,7 @@ function createFactory<State, Options>(
   } as unknown as NodeDefinition
   const definition =
     nestedKinds.length === 0 ? baseDefinition : composeDefinition(baseDefinition, nestedKinds)
-  const checkOptions =
-    fields.options &&
-    is.options(Object.fromEntries(fields.options.map((key) => [key, is.anything])))
+  const checkOptions = fields.options && is.options(fromKeys(fields.options, () => is.anything))
   const createSpec = (options?: Options): NodeSpec<State> => {
     checkOptions?.(options, `${kind}()`)
     return { kind, definition, options: options ?? {} }

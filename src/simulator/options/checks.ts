@@ -355,3 +355,6 @@ function isInteger(input: number, min: number): boolean {
 function isName(input: unknown): boolean {
   return typeof input === 'string' && input !== ''
 }
+
+/** A list of one name or more. Unlike `names`, it allows duplicates. */
+export const nameList = /* @__NO_SIDE_EFFECTS__ */ () => list(name(), { min: 1 })

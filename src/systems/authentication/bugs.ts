@@ -1,4 +1,4 @@
-import type { Mutant } from '../../problems/planted-bug.ts'
+import type { Mutants } from '../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
 /**
@@ -42,7 +42,7 @@ export const authenticationBugs = {
     violates: 'no replay',
     rules: { keepsWindows: () => false },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of authenticated messages. */
 export type AuthenticationBug = keyof typeof authenticationBugs

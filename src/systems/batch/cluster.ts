@@ -11,6 +11,7 @@ import {
 import { fits } from '../../protocols/scheduling/resources.ts'
 import type { WorkerSettings } from '../../protocols/scheduling/worker.ts'
 import { clone } from '../../simulator/data/clone.ts'
+import { fromKeys } from '../../simulator/data/collections.ts'
 import { formatValue } from '../../simulator/data/format.ts'
 import { type Bytes, megabytes } from '../../simulator/kernel/bytes.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -181,7 +182,7 @@ export function createBatchCluster<Name extends NodeId, Master, WorkerState>(
   })
   const nodes = {
     [master]: masterSpec,
-    ...Object.fromEntries(workers.map((id) => [id, workerSpec])),
+    ...fromKeys(workers, () => workerSpec),
     ...hdfs.nodes,
   }
   const cluster = { nodes, machines, workers, files } as BatchCluster<

@@ -1,4 +1,4 @@
-import { type Mutant, withBug } from '../../problems/planted-bug.ts'
+import { type Mutants, withBug } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /**
@@ -37,7 +37,7 @@ export const cachingBugs = {
     violates: 'readers see the last write',
     rules: { acceptsAdd: () => true },
   },
-} as const satisfies Record<string, Mutant<Rules>>
+} as const satisfies Mutants<Rules>
 
 /** The name of a planted bug of caching. */
 export type CachingBug = keyof typeof cachingBugs

@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../problems/planted-bug.ts'
 import { mapValues } from '../../simulator/data/collections.ts'
 import { type Rules, rules } from './rules.ts'
 
@@ -64,7 +64,7 @@ export const cassandraBugs = {
     violates: 'linearizability',
     rules: { mayRepeat: () => true },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of Cassandra. */
 export type CassandraBug = keyof typeof cassandraBugs

@@ -173,8 +173,8 @@ const definition = defineNode<CassandraClient, Message, Settings, 'next' | 'time
 )
 
 const checkOptions = is.options<CassandraClientOptions>({
-  servers: is.list(is.name(), { min: 1 }),
-  nodes: is.list(is.name(), { min: 1 }),
+  servers: is.nameList(),
+  nodes: is.nameList(),
   consistency: checkConsistency,
   reads: checkConsistency,
   serial: is.boolean(),

@@ -7,6 +7,7 @@ import {
   createInitialIntervals,
   type Intervals,
 } from '../../protocols/failure-detection/intervals.ts'
+import { fromKeys } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import type { Heartbeat, Messages } from './messages.ts'
@@ -125,7 +126,7 @@ export function handleDigestSyn(
   const { heartbeats } = state.gossip
   const wanted = Object.keys(digests).filter((node) => isNewer(digests[node]!, heartbeats[node]))
   const newer = Object.keys(heartbeats).filter((node) => isNewer(heartbeats[node]!, digests[node]))
-  const updates = Object.fromEntries(newer.map((node) => [node, heartbeats[node]!]))
+  const updates = fromKeys(newer, (node) => heartbeats[node]!)
   ctx.reply({ type: 'gossipDigestAck', news: updates, wanted, epoch: state.ring?.epoch ?? 0 })
   requestRingIfNewer(state, epoch, ctx)
 }
@@ -139,7 +140,7 @@ export function handleDigestAck(
   const { heartbeats } = state.gossip
   // This node may have restarted since it sent the SYN and lost some of the wanted heartbeats.
   const available = wanted.filter((node) => heartbeats[node] !== undefined)
-  const requested = Object.fromEntries(available.map((node) => [node, heartbeats[node]!]))
+  const requested = fromKeys(available, (node) => heartbeats[node]!)
   ctx.reply({ type: 'gossipDigestAck2', news: requested })
   requestRingIfNewer(state, epoch, ctx)
 }

@@ -5,7 +5,7 @@ import {
   type HistoryCheckResult,
 } from '../../simulator/checkers/history-property.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
-import { getOrCreate, increment } from '../../simulator/data/collections.ts'
+import { getOrCreate, increment, sortBy } from '../../simulator/data/collections.ts'
 import { fingerprint } from '../../simulator/data/fingerprint.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { cassandra } from './cassandra.ts'
@@ -97,7 +97,7 @@ function createNoStaleReadsProperty(
     const violations: string[] = []
     let checkedCount = 0
     for (const key of groupByKey(history)) {
-      const visible = findVisibleWrites(key).toSorted((a, b) => a.since - b.since)
+      const visible = sortBy(findVisibleWrites(key), ({ since }) => since)
       /**
        * When the last write of each value ended. A value that is absent here is the initial value.
        */

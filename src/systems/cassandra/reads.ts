@@ -1,3 +1,4 @@
+import { sortBy } from '../../simulator/data/collections.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import {
   type AckRequirement,
@@ -113,7 +114,7 @@ function sortByProximity(
     const { site, rack } = locate(node)
     return node === self ? 0 : site !== ownLocation.site ? 3 : rack !== ownLocation.rack ? 2 : 1
   }
-  return nodes.toSorted((a, b) => distance(a) - distance(b))
+  return sortBy(nodes, distance)
 }
 
 /** Picks nodes in order until they satisfy the requirements. */

@@ -1,3 +1,4 @@
+import { fromKeys } from '../../simulator/data/collections.ts'
 import { getField, setField } from '../../simulator/data/kind.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { buildMerkleTree, findDifferingLeaves, leafForKey } from './merkle-tree.ts'
@@ -41,7 +42,7 @@ function digestPrimaryRange(
   const keys = Object.keys(state.rows).filter(
     (key) => !isSystemKey(key) && placement.replicasOf(key).natural[0] === primary,
   )
-  return Object.fromEntries(keys.map((key) => [key, digestRow(state.rows[key]!)]))
+  return fromKeys(keys, (key) => digestRow(state.rows[key]!))
 }
 
 export function handleValidation(

@@ -1,6 +1,7 @@
 // Joins and leaves of nodes; see `advanceRingChange`.
 
 import { compareBallots } from '../../protocols/paxos/ballot.ts'
+import { fromKeys } from '../../simulator/data/collections.ts'
 import { getField, setField } from '../../simulator/data/kind.ts'
 import { ms } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
@@ -224,8 +225,9 @@ export function streamKeysTo(state: CassandraNode, to: NodeId, ctx: Ctx): void {
   const { epoch } = state.ring!
   const gained = keysToStream(state, to, ctx)
   const pickGained = <Value>(byKey: Record<string, Value>) =>
-    Object.fromEntries(
-      gained.filter((key) => Object.hasOwn(byKey, key)).map((key) => [key, byKey[key]!]),
+    fromKeys(
+      gained.filter((key) => Object.hasOwn(byKey, key)),
+      (key) => byKey[key]!,
     )
   ctx.send(to, {
     type: 'stream',

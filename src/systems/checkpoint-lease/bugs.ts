@@ -1,4 +1,4 @@
-import type { Mutant } from '../../problems/planted-bug.ts'
+import type { Mutants } from '../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
 /**
@@ -13,7 +13,7 @@ export const checkpointLeaseBugs = {
     violates: 'one checkpoint at a time',
     rules: { mayReplace: (hasEnded, isLeadersOwn) => hasEnded || isLeadersOwn },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of checkpoint leases. */
 export type CheckpointLeaseBug = keyof typeof checkpointLeaseBugs

@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /**
@@ -59,7 +59,7 @@ export const chubbyBugs = {
     violates: 'mutual exclusion at the store',
     rules: { mayAcceptResult: () => true },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of Chubby. */
 export type ChubbyBug = keyof typeof chubbyBugs

@@ -110,8 +110,8 @@ export function resolveCellSettings(options: ChubbyOptions): CellSettings {
 }
 
 export const clientShape: is.Shape<ChubbyClientOptions> = {
-  servers: is.list(is.name(), { min: 1 }),
-  cell: is.list(is.name(), { min: 1 }),
+  servers: is.nameList(),
+  cell: is.nameList(),
   gracePeriod: is.time(),
   retryEvery: is.time(),
   driftBound: validateDriftBound,

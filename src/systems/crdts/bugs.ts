@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../problems/planted-bug.ts'
 import { identical } from '../../simulator/data/equal.ts'
 import { type Rules, rules } from './rules.ts'
 
@@ -45,7 +45,7 @@ export const crdtBugs = {
     violates: 'data means what its updates say',
     rules: { winsTie: () => true },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of replicated data. */
 export type CrdtBug = keyof typeof crdtBugs

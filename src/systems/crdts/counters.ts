@@ -1,4 +1,4 @@
-import { sumBy } from '../../simulator/data/collections.ts'
+import { sortBy, sumBy } from '../../simulator/data/collections.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import * as is from '../../simulator/options/checks.ts'
 import {
@@ -87,7 +87,7 @@ function createSumTally(): Tally<Addition, number> {
   const up: Record<NodeId, number> = {}
   const down: Record<NodeId, number> = {}
   return (newUpdates) => {
-    const inOrder = newUpdates.toSorted((a, b) => getSequenceNumber(a) - getSequenceNumber(b))
+    const inOrder = sortBy(newUpdates, getSequenceNumber)
     for (const { replica, update } of inOrder) {
       const counts = update.value >= 0 ? up : down
       counts[replica] = (counts[replica] ?? 0) + Math.abs(update.value)

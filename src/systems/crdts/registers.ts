@@ -1,4 +1,4 @@
-import { sum } from '../../simulator/data/collections.ts'
+import { sortBy, sum } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import * as is from '../../simulator/options/checks.ts'
@@ -58,9 +58,7 @@ function createLastWriterTally(): Tally<Write, string | null> {
   const countSeen = ({ saw }: KnownUpdate) => sum(Object.values(saw))
   let last: Stamped = null
   return (newUpdates) => {
-    for (const { now, saw, replica: by, update } of newUpdates.toSorted(
-      (a, b) => countSeen(a) - countSeen(b),
-    )) {
+    for (const { now, saw, replica: by, update } of sortBy(newUpdates, countSeen)) {
       const seen = Object.entries(saw).map(
         ([other, count]) => stamps[other]?.[count - 1] ?? now - 1,
       )

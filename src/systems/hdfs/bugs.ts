@@ -1,4 +1,4 @@
-import type { Mutant } from '../../problems/planted-bug.ts'
+import type { Mutants } from '../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
 /**
@@ -72,7 +72,7 @@ export const hdfsBugs = {
     violates: 'every file gets closed',
     rules: { takesPartInRecovery: () => true },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of HDFS. */
 export type HdfsBug = keyof typeof hdfsBugs

@@ -1,4 +1,4 @@
-import { type Mutant, withBug } from '../../problems/planted-bug.ts'
+import { type Mutants, withBug } from '../../problems/planted-bug.ts'
 import { admission } from './log/producers.ts'
 import { type ReplicationVariant, type Rules, replicationVariants, rules } from './rules.ts'
 
@@ -124,7 +124,7 @@ export const kafkaBugs = {
     violates: 'no loss of committed records',
     rules: { awaitsDisplaced: false },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of Kafka. */
 export type KafkaBug = keyof typeof kafkaBugs

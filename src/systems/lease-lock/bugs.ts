@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /**
@@ -20,7 +20,7 @@ export const leaseLockBugs = {
     violates: 'mutual exclusion at the store',
     rules: { answersAtOnce: () => true },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of lease locks. */
 export type LeaseLockBug = keyof typeof leaseLockBugs

@@ -137,7 +137,7 @@ const client = defineNode<
 
 const checkOptions = is.options<LeaseLockOptions>(
   {
-    servers: is.list(is.name(), { min: 1 }),
+    servers: is.nameList(),
     ttl: is.time(),
     renewEvery: is.time(),
     driftBound: validateDriftBound,

@@ -1,4 +1,4 @@
-import type { Mutant } from '../../problems/planted-bug.ts'
+import type { Mutants } from '../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
 /**
@@ -42,7 +42,7 @@ export const loadBalancingBugs = {
     violates: 'shares follow weights',
     rules: { gainsCredit: (isChosen) => isChosen },
   },
-} as const satisfies Record<string, Mutant<Rules>>
+} as const satisfies Mutants<Rules>
 
 /** The name of a planted bug of a balancer. */
 export type LoadBalancingBug = keyof typeof loadBalancingBugs

@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /**
@@ -42,7 +42,7 @@ export const mapReduceBugs = {
     violates: 'every job succeeds',
     rules: { isUnfetchable: () => false },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of MapReduce. */
 export type MapReduceBug = keyof typeof mapReduceBugs

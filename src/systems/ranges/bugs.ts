@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../problems/planted-bug.ts'
 import { contains } from './routes.ts'
 import { mayServe, type Rules, rules } from './rules.ts'
 
@@ -44,7 +44,7 @@ export const rangeBugs = {
     violates: 'election safety',
     rules: { foundingMembers: (_atSplit, latest) => latest },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of ranges. */
 export type RangeBug = keyof typeof rangeBugs

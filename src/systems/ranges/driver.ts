@@ -171,7 +171,7 @@ export const placementDriver = withOptionChecks(
   definition,
   'placementDriver()',
   {
-    stores: is.list(is.name(), { min: 1 }),
+    stores: is.nameList(),
     every: is.time(),
     // `is.limit` also accepts `Infinity`.
     splitFrom: is.limit(is.integer({ min: 0 })),

@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /**
@@ -24,7 +24,7 @@ export const redlockBugs = {
     violates: 'mutual exclusion at the store',
     rules: { clock: ({ now }) => now },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of Redlock. */
 export type RedlockBug = keyof typeof redlockBugs

@@ -1,4 +1,4 @@
-import type { Mutant } from '../../problems/planted-bug.ts'
+import type { Mutants } from '../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
 /**
@@ -31,7 +31,7 @@ export const searchBugs = {
     violates: 'each write applies once',
     rules: { hedgesWrites: () => true },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of the distributed search. */
 export type SearchBug = keyof typeof searchBugs

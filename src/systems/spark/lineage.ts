@@ -1,3 +1,4 @@
+import { sortBy } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Records } from '../batch/records.ts'
 
@@ -52,7 +53,7 @@ export function findUnknownAncestors(rdd: Lineage, isKnown: (rdd: Lineage) => bo
   const found = new Set(isKnown(rdd) ? [] : [rdd])
   for (const { parents } of found)
     for (const parent of parents) if (!isKnown(parent)) found.add(parent)
-  return [...found].sort((a, b) => a.id - b.id)
+  return sortBy(found, ({ id }) => id)
 }
 
 /** Accumulator totals, by accumulator id. */

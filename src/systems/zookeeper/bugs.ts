@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /**
@@ -38,7 +38,7 @@ export const zookeeperBugs = {
     violates: 'mutual exclusion at the store',
     rules: { keepsPlace: () => true },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of ZooKeeper's servers and lock recipe. */
 export type ZookeeperBug = keyof typeof zookeeperBugs

@@ -179,8 +179,8 @@ export const zookeeperClient: NodeFactory<ZookeeperClient, ZookeeperClientOption
   })
 
 export const sessionShape = {
-  servers: is.list(is.name(), { min: 1 }),
-  ensemble: is.list(is.name(), { min: 1 }),
+  servers: is.nameList(),
+  ensemble: is.nameList(),
   sessionTimeout: is.time(),
 }
 

@@ -153,7 +153,7 @@ export function transactionOperations<Input>(
   input: fc.Arbitrary<Input>,
   constraints: OperationConstraints = {},
 ): fc.Arbitrary<TransactionClientOperation<Input>[]> {
-  is.list(is.name(), { min: 1 })(coordinators, 'the coordinators of transactionOperations()')
+  is.nameList()(coordinators, 'the coordinators of transactionOperations()')
   checkArbitrary(input, 'the input of transactionOperations()')
   checkUnkeyed(constraints, 'transactionOperations()')
   const part = fc.tuple(fc.constantFrom(...coordinators), input)

@@ -7,6 +7,7 @@ import {
   mergeBatches,
 } from '../../explore/batch.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
+import { sortBy } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { editDistance } from '../../simulator/kernel/nearest.ts'
 import * as is from '../../simulator/options/checks.ts'
@@ -96,7 +97,7 @@ function formatExercised(tally: Tally): string[] {
 /** A sentence that lists the most similar names, and then all of them. */
 function suggestNames(name: string, tally: Tally): string {
   const distance = (other: string) => editDistance(name.toLowerCase(), other.toLowerCase())
-  const names = [...tally.keys()].sort((a, b) => distance(a) - distance(b))
+  const names = sortBy(tally.keys(), distance)
   return `The nearest: ${names
     .slice(0, 3)
     .map((other) => `'${other}'`)

@@ -1,3 +1,4 @@
+import { sortBy } from '../../simulator/data/collections.ts'
 import { findEpochName, getEpoch } from './epochs.ts'
 import type { Flight } from './flights.ts'
 
@@ -36,7 +37,7 @@ export function assignHues(flights: readonly Flight[], types: readonly string[])
   }
   const epochs = new Set(flights.map(({ message }) => getEpoch(message)))
   epochs.delete('')
-  const sorted = [...epochs].sort((a, b) => Number(a) - Number(b))
+  const sorted = sortBy(epochs, Number)
   return {
     by: 'epoch',
     name,

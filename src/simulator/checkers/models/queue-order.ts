@@ -1,4 +1,4 @@
-import { partitionPoint } from '../../data/collections.ts'
+import { partitionPoint, sortBy } from '../../data/collections.ts'
 import type { Operation } from '../history.ts'
 import type { Settled } from '../linearizability/model.ts'
 import { ValueInterner } from '../linearizability/value-interner.ts'
@@ -187,7 +187,7 @@ function countBelow(sorted: readonly number[], limit: number): number {
 
 /** Finds a feasible FIFO order of the items, if there is one. */
 function findFifoOrder(items: readonly Item[]): Item[] | undefined {
-  const byEnqueue = items.toSorted((a, b) => a.enqueueStart - b.enqueueStart)
+  const byEnqueue = sortBy(items, ({ enqueueStart }) => enqueueStart)
   const byEnqueueEnd = items.toSorted((a, b) => a.enqueueEnd - b.enqueueEnd || 0)
   const byDequeueEnd = items.toSorted((a, b) =>
     a.dequeueEnd < b.dequeueEnd ? -1 : a.dequeueEnd > b.dequeueEnd ? 1 : 0,

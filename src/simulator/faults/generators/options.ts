@@ -42,7 +42,7 @@ export function listLocations(
 }
 
 /** Validators for the options that several generators share. */
-export const targetsShape: is.Shape<Targets> = { nodes: is.list(is.name(), { min: 1 }) }
+export const targetsShape: is.Shape<Targets> = { nodes: is.nameList() }
 
 export const timingShape: is.Shape<FaultTiming> = {
   every: is.time(),
@@ -59,7 +59,7 @@ export const budgetShape: is.Shape<Budget> = {
 export const checkLocationKind = is.oneOf<LocationKind>(['machine', 'rack', 'site'])
 
 /** One or several names from the scenario's `versions`, to which nodes can be upgraded. */
-export const checkVersions = is.either(Array.isArray, is.list(is.name(), { min: 1 }), is.name())
+export const checkVersions = is.either(Array.isArray, is.nameList(), is.name())
 
 /** A list of at least one of the given kinds. */
 export const checkKinds = <const Kind>(kinds: readonly Kind[]) =>

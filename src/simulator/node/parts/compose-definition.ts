@@ -1,4 +1,4 @@
-import { mapValues } from '../../data/collections.ts'
+import { fromKeys, mapValues } from '../../data/collections.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { AnyMessage, Context, Synced } from '../context.ts'
 import type { NodeDefinition, PartInstance } from '../definition.ts'
@@ -93,9 +93,7 @@ export function composeDefinition(
         )
       // `part.initial` lists the instances that exist from the start; `unborn` creates one.
       const createInitial = (part: PartKind) =>
-        Object.fromEntries(
-          part.initial.map((id) => [id, part.unborn(id, undefined, options, self)]),
-        )
+        fromKeys(part.initial, (id) => part.unborn(id, undefined, options, self))
       state.parts = Object.fromEntries(kinds.map((part) => [part.name, createInitial(part)]))
       return state
     },

@@ -1,3 +1,4 @@
+import { fromKeys } from '../../data/collections.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { hashText } from '../../kernel/text-hash.ts'
 import type { Micros } from '../../kernel/time.ts'
@@ -77,9 +78,7 @@ export class MetricRecorder {
   /** Returns all metrics, sorted by name. */
   toMetrics(): Measures {
     const names = [...this.buffers.keys()].sort()
-    return Object.fromEntries(
-      names.map((name) => [name, this.buffers.get(name)!.toSeries(this.nodes)]),
-    )
+    return fromKeys(names, (name) => this.buffers.get(name)!.toSeries(this.nodes))
   }
 
   private createBuffer(name: string, unit: string): MetricBuffer {

@@ -1,6 +1,10 @@
 import { getOrCreate } from '../../data/collections.ts'
 import type { Fault, TimedFault } from '../../faults/fault.ts'
-import type { FaultOutlook as FaultContext, FaultGenerator } from '../../faults/generator.ts'
+import {
+  type FaultOutlook as FaultContext,
+  type FaultGenerator,
+  sortByTime,
+} from '../../faults/generator.ts'
 import { validateFault } from '../../faults/validate.ts'
 import { activities, runAsActivity } from '../../kernel/activity.ts'
 import { Random } from '../../kernel/random.ts'
@@ -258,11 +262,6 @@ function toSeedLabel(seed: Seed): string {
       `Expected a seed: a whole number or a non-empty string, got ${JSON.stringify(seed)}.`,
     )
   return String(seed)
-}
-
-/** Returns a copy sorted by time. The sort is stable. */
-function sortByTime(faults: readonly TimedFault[]): TimedFault[] {
-  return [...faults].sort((a, b) => a.at - b.at)
 }
 
 const cache = new WeakMap<Scenario, Readonly<Record<string, Location>>>()

@@ -6,7 +6,7 @@
  * scenario that a plan runs in.
  */
 
-import { getOrCreate } from '../../data/collections.ts'
+import { fromKeys, getOrCreate } from '../../data/collections.ts'
 import { Random } from '../../kernel/random.ts'
 import * as is from '../../options/checks.ts'
 import { checkParameters, copyOverrides } from './parameters.ts'
@@ -35,7 +35,7 @@ export function drawParameters(scenario: Scenario, seed: string): Parameters | u
   const names = Object.keys(swarm)
   if (names.length === 0) return undefined
   const draw = (name: string) => new Random(`${seed}/parameters/${name}`).pick(swarm[name]!)
-  return Object.fromEntries(names.map((name) => [name, draw(name)]))
+  return fromKeys(names, draw)
 }
 
 /**

@@ -1,7 +1,7 @@
 // Keeps each block at its replication factor: schedules copies, and deletes excess replicas. A
 // `'doomed'` replica has a pending command to delete it.
 
-import { increment, sum } from '../../../simulator/data/collections.ts'
+import { increment, sortBy, sum } from '../../../simulator/data/collections.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { type BlockId, toBlockVersion } from '../blocks.ts'
 import { countRacks } from '../placement.ts'
@@ -111,9 +111,7 @@ function deleteExcessReplicas(state: NameNode, block: BlockInfo, ctx: Ctx): void
   // Prefer the node with the oldest heartbeat, which is the most likely to have failed.
   const getLastHeartbeatTime = (node: NodeId) => state.dataNodes[node]!.heardAt
   let remaining = filterInService(state, findFinalizedHolders(state, block))
-  for (const node of remaining.toSorted(
-    (a, b) => getLastHeartbeatTime(a) - getLastHeartbeatTime(b),
-  )) {
+  for (const node of sortBy(remaining, getLastHeartbeatTime)) {
     const others = remaining.filter((other) => other !== node)
     if (!meetsReplication(others, replication, ctx)) continue
     ctx.note('a surplus replica is deleted')

@@ -1,3 +1,4 @@
+import { fromKeys } from '../../../simulator/data/collections.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import type { NodeFactory } from '../../../simulator/node/definition.ts'
 import type { NodeParts } from '../../../simulator/node/definition-fields.ts'
@@ -83,7 +84,7 @@ export function defineClient<
       ctx.after(Math.max(0, startAt - ctx.now), 'start')
     },
     on: {
-      ...Object.fromEntries(responseTypes.map((type) => [type, response])),
+      ...fromKeys(responseTypes, () => response),
       leaderFound,
       disconnected,
       ...parts.on,

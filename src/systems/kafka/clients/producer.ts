@@ -4,6 +4,7 @@ import {
   type PaceOptions,
   paceShape,
 } from '../../../problems/workloads/pace.ts'
+import { sortBy } from '../../../simulator/data/collections.ts'
 import { type Micros, ms } from '../../../simulator/kernel/time.ts'
 import type { Caller } from '../../../simulator/node/context.ts'
 import type { NodeFactory } from '../../../simulator/node/definition.ts'
@@ -192,7 +193,7 @@ export const kafkaProducer: NodeFactory<KafkaProducer, KafkaProducerOptions> = d
   persistent: ['begun'],
   // Generates the workload before the run; handlers read it as `ctx.operations`.
   operations({ records = 20, keys, startAt = 0, ...pace }, random, { self }): PlannedRecord[] {
-    if (typeof records === 'object') return [...records].sort((a, b) => a.at - b.at)
+    if (typeof records === 'object') return sortBy(records, ({ at }) => at)
     const pause = createThinkTimeSampler(pace)
     let at = startAt
     return Array.from({ length: records }, (_, index) => ({

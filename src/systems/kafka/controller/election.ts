@@ -5,6 +5,7 @@ import {
   isMajority,
 } from '../../../protocols/raft/membership/configuration.ts'
 import { rules as raft } from '../../../protocols/raft/rules.ts'
+import { fromKeys } from '../../../simulator/data/collections.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { getEndPosition, getLastEpoch, type Position } from '../log/log.ts'
@@ -142,9 +143,11 @@ function becomeLeader(state: KafkaController, ctx: Ctx): void {
   delete state.preVotes
   const image = createEmptyImage()
   for (const entry of state.log.entries) applyEntry(image, entry)
-  const voters = Object.fromEntries(
-    ctx.peers.map((voter) => [voter, { endOffset: 0, fetchedAt: ctx.steadyNow, waiting: null }]),
-  )
+  const voters = fromKeys(ctx.peers, () => ({
+    endOffset: 0,
+    fetchedAt: ctx.steadyNow,
+    waiting: null,
+  }))
   state.role = {
     type: 'leader',
     epochStartOffset: state.log.endOffset,

@@ -1,6 +1,7 @@
 // The coordinator's side of the classic rebalance protocol (JoinGroup, then SyncGroup). `parked`
 // requests are held unanswered until the current phase ends.
 
+import { fromKeys } from '../../../simulator/data/collections.ts'
 import { replyWhenCommitted } from '../broker/leader.ts'
 import type { Ctx, LeaderPartition } from '../broker/state.ts'
 import type { Messages } from '../messages.ts'
@@ -26,7 +27,7 @@ function startRebalance(group: Group, ctx: Ctx): Rebalance {
   const members = Object.keys(getCurrentMembers(group))
   group.rebalance = {
     phase: members.length === 0 ? 'delayed' : 'joining',
-    subscriptions: Object.fromEntries(members.map((id) => [id, null])),
+    subscriptions: fromKeys(members, () => null),
     parked: {},
   }
   return group.rebalance

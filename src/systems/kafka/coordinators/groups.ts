@@ -1,5 +1,6 @@
 // What the group coordinator does under every rebalance protocol: member expiry and offset commits.
 
+import { fromKeys } from '../../../simulator/data/collections.ts'
 import { replyWhenCommitted } from '../broker/leader.ts'
 import type { Ctx, LeaderPartition } from '../broker/state.ts'
 import type { Messages } from '../messages.ts'
@@ -129,9 +130,7 @@ export function fetchOffsets(
     local,
     {
       type: 'offsets',
-      offsets: Object.fromEntries(
-        partitionsWithOffsets.map((partition) => [partition, offsets[partition]!]),
-      ),
+      offsets: fromKeys(partitionsWithOffsets, (partition) => offsets[partition]!),
       header,
     },
     ctx,

@@ -2,6 +2,7 @@ import { defineStepModel } from '../../../problems/step-model.ts'
 import { always } from '../../../simulator/checkers/always.ts'
 import { each } from '../../../simulator/checkers/each.ts'
 import type { Property } from '../../../simulator/checkers/property.ts'
+import { fromKeys } from '../../../simulator/data/collections.ts'
 import type { NodeFactory } from '../../../simulator/node/definition.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { withoutUndefined } from '../../../simulator/options/defaults.ts'
@@ -50,9 +51,13 @@ const model = defineStepModel<IsrModel, ModelSettings>(
   ({ replicas }) => {
     const ids = Array.from({ length: replicas }, (_, index) => `b${index + 1}`)
     return {
-      replicas: Object.fromEntries(
-        ids.map((id) => [id, { leader: null, isr: [], epoch: -1, highWatermark: 0, log: [] }]),
-      ),
+      replicas: fromKeys(ids, () => ({
+        leader: null,
+        isr: [],
+        epoch: -1,
+        highWatermark: 0,
+        log: [],
+      })),
       // The controller's choices of leader and in-sync replicas (ISR), by leader epoch.
       decisions: [],
       isr: ids,

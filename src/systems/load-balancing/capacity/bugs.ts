@@ -1,4 +1,4 @@
-import type { Mutant } from '../../../problems/planted-bug.ts'
+import type { Mutants } from '../../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
 /**
@@ -24,7 +24,7 @@ export const autoscalerBugs = {
     violates: 'only drained servers go',
     rules: { mayRemove: () => true },
   },
-} as const satisfies Record<string, Mutant<Rules>>
+} as const satisfies Mutants<Rules>
 
 /** The name of a planted bug of an autoscaler. */
 export type AutoscalerBug = keyof typeof autoscalerBugs

@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutant } from '../../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../../problems/planted-bug.ts'
 import { isAfter, lastLoggedZxid, zxidAt } from './history.ts'
 import { type Rules, rules } from './rules.ts'
 
@@ -67,7 +67,7 @@ export const zabBugs = {
         (!isAfter(b.lastZxid, a.lastZxid) && a.currentEpoch > b.currentEpoch),
     },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of Zab. */
 export type ZabBug = keyof typeof zabBugs

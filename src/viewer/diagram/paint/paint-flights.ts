@@ -1,4 +1,4 @@
-import { countBy, getOrCreate } from '../../../simulator/data/collections.ts'
+import { countBy, getOrCreate, sortBy } from '../../../simulator/data/collections.ts'
 import { formatMessageLabel } from '../../../simulator/trace/message-text.ts'
 import type { DeliveryStatus, Flight } from '../../model/flights.ts'
 import { computeFlightPath, type FlightPath, getOpacity, type Scene, timeToX } from '../scene.ts'
@@ -58,7 +58,7 @@ function labelFlights(
   const counts = countBy(lines, ({ flight }) => flight.message.type)
   const getTypeCount = ({ flight }: { readonly flight: Flight }) => counts.get(flight.message.type)!
   const labelPositions = new Map<string, number[]>()
-  for (const { flight, path } of lines.toSorted((a, b) => getTypeCount(a) - getTypeCount(b))) {
+  for (const { flight, path } of sortBy(lines, getTypeCount)) {
     const label = formatMessageLabel(flight.message)
     const positions = labelPositions.get(`${flight.from} ${label}`) ?? []
     if (positions.some((x) => Math.abs(x - path.x0) < minLabelGap)) continue
