@@ -1,3 +1,5 @@
+import { sum, sumBy } from '../data/collections.ts'
+
 /** A mean over several seeds, with its confidence interval. */
 export interface Estimate {
   readonly mean: number
@@ -12,14 +14,11 @@ export interface Estimate {
  */
 export function estimateMean(values: readonly number[]): Estimate {
   const seeds = values.length
-  let sum = 0
-  for (const value of values) sum += value
-  const mean = sum / seeds
+  const mean = sum(values) / seeds
   if (seeds < 2) return { mean, error: null, seeds }
   // Avoids a spurious interval from rounding errors.
   if (values.every((value) => value === values[0])) return { mean: values[0]!, error: 0, seeds }
-  let squaredDeviations = 0
-  for (const value of values) squaredDeviations += (value - mean) * (value - mean)
+  const squaredDeviations = sumBy(values, (value) => (value - mean) * (value - mean))
   return {
     mean,
     error: studentQuantile(seeds - 1) * Math.sqrt(squaredDeviations / (seeds - 1) / seeds),

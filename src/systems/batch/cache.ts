@@ -1,3 +1,4 @@
+import { sumBy } from '../../simulator/data/collections.ts'
 import type { Bytes } from '../../simulator/kernel/bytes.ts'
 import type { Chunk } from './records.ts'
 
@@ -45,7 +46,7 @@ export function cachePartition(
 
 function evictDownTo(cache: Cache, size: Bytes): string[] {
   const evicted: string[] = []
-  let excess = Object.values(cache).reduce((sum, { bytes }) => sum + bytes, -size)
+  let excess = sumBy(Object.values(cache), ({ bytes }) => bytes) - size
   for (const [name, dataset] of Object.entries(cache)) {
     while (excess > 0 && dataset.ids.length > 0) {
       const id = dataset.ids.pop()!

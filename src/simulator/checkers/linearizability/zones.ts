@@ -151,13 +151,13 @@ class Blocks {
     this.writerByValue = writerByValue
     this.happened = happened
     this.initialCluster = count
-    this.next = new Int32Array(count + 1).fill(-1)
-    this.firstRead = new Int32Array(count + 1).fill(-1)
-    this.lastRead = new Int32Array(count + 1).fill(-1)
-    this.nextRead = new Int32Array(count).fill(-1)
-    this.blockByCluster = new Int32Array(count + 1).fill(-1)
-    this.firstReturned = new Int32Array(count + 1).fill(-1)
-    this.lastInvoked = new Int32Array(count + 1).fill(-1)
+    this.next = createUnset(count + 1)
+    this.firstRead = createUnset(count + 1)
+    this.lastRead = createUnset(count + 1)
+    this.nextRead = createUnset(count)
+    this.blockByCluster = createUnset(count + 1)
+    this.firstReturned = createUnset(count + 1)
+    this.lastInvoked = createUnset(count + 1)
   }
 
   decide(): ZoneVerdict {
@@ -340,4 +340,9 @@ class Blocks {
   private high(block: number): number {
     return this.timeline.invoked[this.lastInvoked[block]!]!
   }
+}
+
+/** An array of indexes that are all −1, for none. */
+function createUnset(length: number): Int32Array {
+  return new Int32Array(length).fill(-1)
 }

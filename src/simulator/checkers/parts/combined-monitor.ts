@@ -1,3 +1,4 @@
+import { sumBy } from '../../data/collections.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { News } from '../../node/instance/dirty-tracker.ts'
 import {
@@ -84,9 +85,7 @@ export abstract class CombinedMonitor {
 
   /** The number of checks that could have failed. */
   exercised(): number {
-    let sum = 0
-    for (const { monitor, skippedChecks } of this.inner) sum += monitor.exercised() + skippedChecks
-    return sum
+    return sumBy(this.inner, ({ monitor, skippedChecks }) => monitor.exercised() + skippedChecks)
   }
 
   protected hasHook(hook: 'onSend' | 'onOutput'): boolean {

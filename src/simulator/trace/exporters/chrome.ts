@@ -19,9 +19,9 @@ export function* chromeTrace(
   // The format's fields: `ph` is the record type (M metadata, X slice, s and f the start and finish
   // of a flow), `tid` the track, `ts` the time, `dur` the duration, `cat` the category, and `bp:
   // 'e'` binds a flow to the enclosing slice.
-  yield toJson({ ph: 'M', name: 'process_name', pid: 1, tid: 0, args: { name: 'lightcone' } })
+  yield serialize({ ph: 'M', name: 'process_name', pid: 1, tid: 0, args: { name: 'lightcone' } })
   for (const [tid, name] of lanes.entries())
-    yield `,${toJson({ ph: 'M', name: 'thread_name', pid: 1, tid, args: { name } })}`
+    yield `,${serialize({ ph: 'M', name: 'thread_name', pid: 1, tid, args: { name } })}`
   /**
    * The end of the last slice in ns. Hundreds of simultaneous events overflow their microsecond.
    */
@@ -38,15 +38,15 @@ export function* chromeTrace(
       const ts = (start + slot * width) / 1_000
       slices[index] = { tid, ts }
       const slice = { ph: 'X', cat: kind, name: getSliceName(event), pid: 1, tid, ts, dur }
-      yield `,${toJson({ ...slice, args: { index, event: describeEvent(event), detail: detail ?? null } })}`
+      yield `,${serialize({ ...slice, args: { index, event: describeEvent(event), detail: detail ?? null } })}`
     }
     for (const event of instant) {
       const { index, kind, cause } = event
       const origin = cause === null ? undefined : slices[cause]
       if (origin === undefined || (kind !== 'deliver' && kind !== 'corrupted')) continue
       const flow = { cat: 'message', name: getSliceName(event), id: index, pid: 1 }
-      yield `,${toJson({ ph: 's', ...flow, ...origin })}`
-      yield `,${toJson({ ph: 'f', bp: 'e', ...flow, ...slices[index] })}`
+      yield `,${serialize({ ph: 's', ...flow, ...origin })}`
+      yield `,${serialize({ ph: 'f', bp: 'e', ...flow, ...slices[index] })}`
     }
   }
   yield ']}'
@@ -94,8 +94,4 @@ function getSliceName({ kind, detail }: TraceEvent): string {
   if (kind === 'deliver' || kind === 'corrupted') return (detail as { type: string }).type
   if (kind === 'worked') return (detail as { type: string } | null)?.type ?? 'work'
   return kind === 'timeout' || kind === 'note' ? String(detail) : kind
-}
-
-function toJson(value: Readonly<Record<string, unknown>>): string {
-  return serialize(value)
 }
