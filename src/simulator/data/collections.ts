@@ -88,9 +88,9 @@ export function countBy<Key, Item>(
 }
 
 /** A record with the given keys, in their order. */
-export function fromKeys<Value>(
-  keys: readonly string[],
-  getValue: (key: string) => Value,
+export function fromKeys<Key extends string, Value>(
+  keys: readonly Key[],
+  getValue: (key: Key) => Value,
 ): Record<string, Value> {
   return Object.fromEntries(keys.map((key) => [key, getValue(key)]))
 }

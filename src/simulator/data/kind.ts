@@ -73,7 +73,7 @@ function hasPrivateFields(prototype: object | null): boolean {
 }
 
 /** The built-in type that an object is or extends: `Uint8Array` for a `Buffer`. */
-export function builtInName(value: object): string {
+export function builtInName(value: unknown): string {
   return Object.prototype.toString.call(value).slice('[object '.length, -1)
 }
 

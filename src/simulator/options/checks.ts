@@ -13,8 +13,10 @@
  * (`fallback`), and throws if it has none. A check has no side effects, and the
  * `NO_SIDE_EFFECTS` annotations let bundlers drop the checks that an HTML report does not use.
  */
+
+import { builtInName } from '../data/kind.ts'
 import type { Micros } from '../kernel/time.ts'
-import { invalid, invalidValue, locate, typeTag, unknownOption } from './messages.ts'
+import { invalid, invalidValue, locate, unknownOption } from './messages.ts'
 
 /**
  * Validates a value and fills in its default. `where` names it in errors: for example `raft({
@@ -344,7 +346,7 @@ export function isObject(input: unknown): input is Record<string, unknown> {
   if (typeof input !== 'object' || input === null) return false
   return (
     Object.getPrototypeOf(input) === Object.prototype ||
-    ['Object', 'Module'].includes(typeTag(input))
+    ['Object', 'Module'].includes(builtInName(input))
   )
 }
 

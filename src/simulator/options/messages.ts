@@ -1,5 +1,6 @@
 // Builds the error messages for invalid options. `where` is a phrase that names the option.
 
+import { builtInName } from '../data/kind.ts'
 import { UsageError } from '../kernel/errors.ts'
 import { didYouMean } from '../kernel/nearest.ts'
 
@@ -19,15 +20,10 @@ function format(value: unknown, depth: number): string {
   if (typeof value !== 'object' || value === null) return String(value)
   if (depth === valueDepthMax) return '…'
   if (Array.isArray(value)) return `[${value.map((item) => format(item, depth + 1)).join(', ')}]`
-  const type = typeTag(value)
+  const type = builtInName(value)
   if (type !== 'Object') return `an instance of ${type}`
   const fields = Object.entries(value).map(([key, item]) => `${key}: ${format(item, depth + 1)}`)
   return fields.length === 0 ? '{}' : `{ ${fields.join(', ')} }`
-}
-
-/** `Object`, `Array`, `Map`, `Promise`, …; the same for values from another realm. */
-export function typeTag(value: unknown): string {
-  return Object.prototype.toString.call(value).slice('[object '.length, -1)
 }
 
 /**
