@@ -1,4 +1,14 @@
-import { type Micros, seconds } from '../simulator/kernel/time.ts'
+// How a client retries a request: how long it waits, and which server it tries next.
+
+import { type Micros, ms, seconds } from '../simulator/kernel/time.ts'
+
+/**
+ * Returns a request's timeout in µs, given how often it has timed out. It grows by `base` after each
+ * `period` timeouts, or a server that takes longer to respond could never serve the request.
+ */
+export function getGrowingTimeout(timeouts: number, base = ms(300), period = 100): Micros {
+  return base * (1 + Math.floor(timeouts / period))
+}
 
 /** For how long leader hints may move the rotation. */
 const hintedDuration = seconds(8)

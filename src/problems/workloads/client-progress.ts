@@ -1,6 +1,6 @@
 import { type EventuallyOptions, eventually } from '../../simulator/checkers/eventually.ts'
 import type { NodeView, Property } from '../../simulator/checkers/property.ts'
-import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId, NodeKind } from '../../simulator/node/context.ts'
 
 /** A client's progress through its planned operations. */
@@ -45,12 +45,4 @@ export function createProgressProperty<State extends Omit<ClientProgress, 'favou
     },
     options,
   )
-}
-
-/**
- * Returns a client's default timeout in µs, given how often its request has timed out. It grows, or
- * a server that takes longer to respond could never serve it.
- */
-export function getDefaultTimeout(timeouts: number): Micros {
-  return ms(300) * (1 + Math.floor(timeouts / 100))
 }

@@ -8,11 +8,8 @@ import { defineProgram } from '../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { KeyValueRequest, KeyValueResponse } from '../key-value.ts'
-import {
-  type ClientProgress,
-  createOperationsReturnProperty,
-  getDefaultTimeout,
-} from './client-progress.ts'
+import { getGrowingTimeout } from '../server-rotation.ts'
+import { type ClientProgress, createOperationsReturnProperty } from './client-progress.ts'
 import { registerWorkload } from './mixes.ts'
 import { type PaceOptions, paceShape, planOperations } from './pace.ts'
 import { checkWorkload, type Workload } from './workload.ts'
@@ -146,7 +143,7 @@ function* callWithRetries(
   deadline: Micros,
 ): Wait<KeyValueResponse | null> {
   for (let timeouts = 0; ctx.steadyNow < deadline; ) {
-    const { servers, timeout = getDefaultTimeout(timeouts) } = ctx.options
+    const { servers, timeout = getGrowingTimeout(timeouts) } = ctx.options
     const response = (yield* ctx.call(state.favourite, request, timeout)) as KeyValueResponse | null
     if (response === null) timeouts++
     else if (response.type !== 'unavailable') return response

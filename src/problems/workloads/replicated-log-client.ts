@@ -7,12 +7,8 @@ import { defineProgram } from '../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { LogRequest, LogResponse } from '../replicated-log.ts'
-import { pickNextServer, type ServerRotation } from '../server-rotation.ts'
-import {
-  type ClientProgress,
-  createOperationsReturnProperty,
-  getDefaultTimeout,
-} from './client-progress.ts'
+import { getGrowingTimeout, pickNextServer, type ServerRotation } from '../server-rotation.ts'
+import { type ClientProgress, createOperationsReturnProperty } from './client-progress.ts'
 import { keyValueWorkload } from './mixes.ts'
 import { type PaceOptions, paceShape, planOperations } from './pace.ts'
 import { checkWorkload, type Workload } from './workload.ts'
@@ -156,7 +152,7 @@ function* callWithRetries(
   deadline: Micros,
 ): Wait<LogResponse | null> {
   for (let timeouts = 0; ctx.steadyNow < deadline; ) {
-    const { servers, timeout = getDefaultTimeout(timeouts) } = ctx.options
+    const { servers, timeout = getGrowingTimeout(timeouts) } = ctx.options
     const response = (yield* ctx.call(state.favourite, request, timeout)) as LogResponse | null
     if (response === null) timeouts++
     else if (isResponseTo(request, response)) {

@@ -1,5 +1,6 @@
 // A simulated client that makes nodes join and leave the consistent-hashing store.
 
+import { getGrowingTimeout } from '../../problems/server-rotation.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { BaseContext, NodeId } from '../../simulator/node/context.ts'
 import { defineProgram } from '../../simulator/node/define-node.ts'
@@ -60,10 +61,11 @@ const definition = defineProgram<Administrator, StoreMessage, AdministratorOptio
       for (const { after, ...change } of ctx.operations as readonly TimedMembershipChange[]) {
         yield* ctx.sleep(after)
         const request = { type: 'change', sequence: state.accepted + 1, change } as const
-        // The timeout grows every 100 attempts, until it outlasts a round trip.
-        let attempts = 1
-        while ((yield* ctx.call(membership, request, ms(200) * Math.ceil(attempts / 100))) === null)
-          attempts++
+        let timeouts = 0
+        while (
+          (yield* ctx.call(membership, request, getGrowingTimeout(timeouts, ms(200)))) === null
+        )
+          timeouts++
         state.accepted++
       }
     },

@@ -1,6 +1,6 @@
 // A simulated client that requests Raft membership changes and leadership transfers.
 
-import { pickNextServer } from '../../../problems/server-rotation.ts'
+import { getGrowingTimeout, pickNextServer } from '../../../problems/server-rotation.ts'
 import { readUptime } from '../../../problems/uptime.ts'
 import { eventually } from '../../../simulator/checkers/eventually.ts'
 import type { Property } from '../../../simulator/checkers/property.ts'
@@ -140,10 +140,11 @@ function* callUntilDone(state: RaftAdministrator, ctx: Ctx, request: Administrat
   // The refusal of such a request is lost if it comes late, so the wait grows until it outlasts the
   // leader's. For other requests it grows slowly, until it outlasts a round trip.
   const isRestartedByRetry = request.type === 'transferLeadership' || request.sequence === undefined
+  const period = isRestartedByRetry ? servers.length : undefined
   const rotation = {}
   for (let timeouts = 0; ; ) {
-    const rounds = Math.floor(timeouts / (isRestartedByRetry ? servers.length : 100))
-    const response = yield* ctx.call(state.favourite, request, (1 + rounds) * timeout)
+    const wait = getGrowingTimeout(timeouts, timeout, period)
+    const response = yield* ctx.call(state.favourite, request, wait)
     if (response === null) timeouts++
     if (response?.type === 'membershipChanged' || response?.type === 'leadershipTransferred') {
       state.fulfilled++
