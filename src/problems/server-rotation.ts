@@ -38,3 +38,9 @@ export function pickNextServer<Server>(
   rotation.pickIndex = (previous + 1) % servers.length
   return servers[rotation.pickIndex]!
 }
+
+/** Picks the server after the one that failed, even if `servers` lists some more than once. */
+export function pickSuccessor<Server>(servers: readonly Server[], failed: Server): Server {
+  const distinct = [...new Set(servers)]
+  return distinct[(distinct.indexOf(failed) + 1) % distinct.length]!
+}

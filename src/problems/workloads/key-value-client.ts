@@ -8,7 +8,7 @@ import { defineProgram } from '../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { KeyValueRequest, KeyValueResponse } from '../key-value.ts'
-import { getGrowingTimeout } from '../server-rotation.ts'
+import { getGrowingTimeout, pickSuccessor } from '../server-rotation.ts'
 import { type ClientProgress, createOperationsReturnProperty } from './client-progress.ts'
 import { registerWorkload } from './mixes.ts'
 import { type PaceOptions, paceShape, planOperations } from './pace.ts'
@@ -147,7 +147,7 @@ function* callWithRetries(
     const response = (yield* ctx.call(state.favourite, request, timeout)) as KeyValueResponse | null
     if (response === null) timeouts++
     else if (response.type !== 'unavailable') return response
-    state.favourite = servers[(servers.indexOf(state.favourite) + 1) % servers.length]!
+    state.favourite = pickSuccessor(servers, state.favourite)
     if (response !== null) yield* ctx.sleep(ms(10))
   }
   return null

@@ -16,7 +16,7 @@ import {
  * query the acceptors again.
  */
 export interface Learner {
-  /** The latest proposal that each acceptor is known to have accepted. */
+  /** The proposals that acceptors are known to have accepted, usually only the latest of each. */
   heard: { readonly acceptor: NodeId; readonly proposal: Proposal }[]
   /** The number of inquiries sent without learning a value. */
   inquiries: number
@@ -38,13 +38,22 @@ export function inquire(state: Learner, ctx: Ctx): void {
   ctx.after(inquireEvery, 'inquire')
 }
 
+/**
+ * After this many fruitless inquiries, a learner keeps the reports of all ballots. Otherwise a near
+ * acceptor could always report the next ballot before a far one completes the quorum of the last.
+ */
+const inquiriesMax = 50
+
 export const learnerHandlers = {
   /** A value is chosen once a majority of acceptors has accepted it in one ballot. */
   accepted(state: Learner, { ballot, value }: Messages['accepted'], ctx: Ctx): void {
     const settings = resolvePaxosOptions(ctx)
-    const previous = state.heard.find(({ acceptor }) => acceptor === ctx.from)
+    const keepsAllBallots = state.decided === null && state.inquiries > inquiriesMax
+    const isReplaced = ({ acceptor, proposal }: Learner['heard'][number]) =>
+      acceptor === ctx.from && (!keepsAllBallots || compareBallots(proposal.ballot, ballot) === 0)
+    const previous = state.heard.find(isReplaced)
     if (previous && compareBallots(ballot, previous.proposal.ballot) <= 0) return
-    state.heard = state.heard.filter(({ acceptor }) => acceptor !== ctx.from)
+    state.heard = state.heard.filter((report) => !isReplaced(report))
     state.heard.push({ acceptor: ctx.from, proposal: { ballot, value } })
     const inThisBallot = state.heard.flatMap(({ acceptor, proposal }) =>
       compareBallots(proposal.ballot, ballot) === 0 ? [acceptor] : [],

@@ -1,3 +1,4 @@
+import { pickSuccessor } from '../../problems/server-rotation.ts'
 import {
   type ClientProgress,
   createOperationsReturnProperty,
@@ -347,7 +348,7 @@ function switchCoordinator(state: CassandraClient, ctx: Ctx): void {
   const { servers } = ctx.options
   if (state.connection !== null) ctx.close(state.connection)
   state.connection = null
-  state.favourite = servers[(servers.indexOf(state.favourite) + 1) % servers.length]!
+  state.favourite = pickSuccessor(servers, state.favourite)
 }
 
 function endOperation(state: CassandraClient, ctx: Ctx): void {

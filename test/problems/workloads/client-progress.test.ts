@@ -109,3 +109,17 @@ test('a Raft administrator is answered although responses outlast its timeout', 
   }
   expect(findViolations(nodes, ms(60), everyChangeIsAnswered())).toEqual([])
 })
+
+test('a learner decides although its acceptors report several ballots apart', () => {
+  const nodes = cluster(5, paxos({ proposers: ['n1'], inquireEvery: ms(50) }))
+  const delay = (from, by) => at(0, delayMessages({ from: [from], to: ['n5'], by, count: 10_000 }))
+  const faults = [at(0, crash('n4')), delay('n2', seconds(1)), delay('n3', seconds(2))]
+  const decides = eventually('n5 decides', paxos, (states) => states.at(-1).decided === 'n1')
+  expect(findViolations(nodes, ms(1), decides, { faults, until: seconds(10) })).toEqual([])
+})
+
+test('a store client gets past a dead server that it lists more than once', () => {
+  const nodes = createStore({ servers: ['n2', 'n1', 'n1'] })
+  const overrides = { faults: [at(0, crash('n1'))], until: seconds(3) }
+  expect(findViolations(nodes, ms(1), everyKeyValueOperationReturns(), overrides)).toEqual([])
+})
