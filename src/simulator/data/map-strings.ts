@@ -15,11 +15,14 @@ export function mapStrings<Value>(value: Value, replace: (text: string) => strin
     if (kind === 'binary' || kind === 'date' || kind === 'opaque') return part
     const copy = createEmpty(part, kind)
     copies.set(part, copy)
-    if (kind === 'array')
-      Object.assign(copy, (part as unknown[]).map(copyMapped), {
-        length: (part as unknown[]).length,
+    if (Array.isArray(part)) {
+      const elements = copy as unknown[]
+      // `forEach` skips holes.
+      part.forEach((element, index) => {
+        elements[index] = copyMapped(element)
       })
-    else if (kind === 'set')
+      elements.length = part.length
+    } else if (kind === 'set')
       for (const member of part as Set<unknown>) (copy as Set<unknown>).add(copyMapped(member))
     else if (kind === 'map')
       for (const [key, inner] of part as Map<unknown, unknown>)

@@ -21,7 +21,8 @@ interface SlotTable {
 export class RenamedHashes {
   private readonly tables: readonly SlotTable[]
   private readonly previous: Int32Array
-  private readonly sums: Int32Array
+  /** The result of the last `compute` call: the high and low half under each renaming. */
+  readonly sums: Int32Array
   /** The renamed hashes of node states and messages. */
   private readonly parts: PartHashes[] = []
 
@@ -71,12 +72,12 @@ export class RenamedHashes {
     return partBytes + sumBy([...new Set(this.tables)], ({ rows }) => rows.bytes)
   }
 
-  /** Returns the high and low half under each renaming. The array is reused. */
-  compute(vector: Int32Array): Int32Array {
+  /** Updates and returns `sums`, for the state in `vectors` at `start`. */
+  compute(vectors: Int32Array, start: number): Int32Array {
     const { previous, sums, tables } = this
     const width = sums.length
     for (let slot = 0; slot < previous.length; slot++) {
-      const id = vector[slot]!
+      const id = vectors[start + slot]!
       if (id === previous[slot]) continue
       const table = tables[slot]!
       const from = width * (previous[slot]! + 1)

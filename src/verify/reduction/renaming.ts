@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import { mapStrings } from '../../simulator/data/map-strings.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 
@@ -9,6 +10,7 @@ export class Renaming {
   readonly to: readonly number[]
   private readonly names: ReadonlyMap<string, string>
   private readonly namePattern: RegExp
+  private readonly renamedTexts = new Map<string, string>()
 
   constructor(to: readonly number[], ids: readonly NodeId[]) {
     this.to = to
@@ -22,7 +24,9 @@ export class Renaming {
   /** A renamed copy. It keeps the order of keys, entries and members, and shared references. */
   apply<Value>(value: Value): Value {
     return mapStrings(value, (text) =>
-      text.replace(this.namePattern, (name) => this.names.get(name)!),
+      getOrCreate(this.renamedTexts, text, () =>
+        text.replace(this.namePattern, (name) => this.names.get(name)!),
+      ),
     )
   }
 }

@@ -16,6 +16,9 @@ import { listPermutations, Renaming } from './renaming.ts'
 /** The maximum number of permutations (7!). Each is tried for every state. */
 const permutationLimit = 5_040
 
+/** The integers in the cache of deltas. */
+const deltasLength = 1 << 16
+
 /**
  * Symmetry reduction (Ip & Dill 1996): of the states that differ only by a permutation of symmetric
  * nodes, one is explored. They share a canonical fingerprint, the least over all permutations.
@@ -29,6 +32,12 @@ export class Symmetry {
   /** By renaming and local state, the renamed state. */
   private readonly renamedStates: LocalState[][]
   private readonly hashes: RenamedHashes
+  /**
+   * A direct-mapped cache from a step's change of a fingerprint to its changes under all renamings.
+   * Fingerprints are sums, so steps with the same change replace the same parts of a state. Each
+   * entry has its key at the end. The entry at 0 is never written, and stands for no change.
+   */
+  private readonly deltas = new Int32Array(deltasLength)
   private readonly renamings: readonly Renaming[]
   /** The interned per-node states, messages and transitions. */
   private readonly local: LocalStates
@@ -102,14 +111,53 @@ export class Symmetry {
    * integers.
    */
   fingerprint(vector: Int32Array, high: number, low: number): void {
-    const sums = this.hashes.compute(vector)
+    this.enter(vector, 0)
+    this.selectLeast(high, low, 0)
+  }
+
+  /** Sets the parent state for `predict`. Its vector is in `vectors` at `start`. */
+  enter(vectors: Int32Array, start: number): void {
+    this.hashes.compute(vectors, start)
+  }
+
+  /**
+   * Like `fingerprint`, for a successor of the parent state, given its fingerprint and the change
+   * from the parent's. Returns false if that change is not cached.
+   */
+  predict(high: number, low: number, changeHigh: number, changeLow: number): boolean {
+    const entry = this.locate(changeLow)
+    const key = entry + this.hashes.sums.length
+    if (this.deltas[key] !== changeHigh || this.deltas[key + 1] !== changeLow) return false
+    this.selectLeast(high, low, entry)
+    return true
+  }
+
+  /** Caches the change that leads to a successor, which becomes the parent state. */
+  learn(vector: Int32Array, changeHigh: number, changeLow: number): void {
+    const before = this.hashes.sums.slice()
+    const deltas = this.hashes.compute(vector, 0).map((sum, index) => sum - before[index]!)
+    this.deltas.set([...deltas, changeHigh, changeLow], this.locate(changeLow))
+  }
+
+  /** Returns the offset of a change's entry in `deltas`. */
+  private locate(changeLow: number): number {
+    const stride = this.hashes.sums.length + 2
+    return stride * (1 + (((changeLow & 0x7fff) * ((deltasLength / stride - 1) | 0)) >> 15))
+  }
+
+  /** Sets `high` and `low` to the least of a fingerprint and its renamings. */
+  private selectLeast(high: number, low: number, entry: number): void {
+    const { deltas } = this
+    const { sums } = this.hashes
+    for (let index = 0; index < sums.length; index += 2) {
+      const otherHigh = (sums[index]! + deltas[entry + index]!) | 0
+      const otherLow = (sums[index + 1]! + deltas[entry + index + 1]!) | 0
+      if (!isFingerprintLess(otherHigh, otherLow, high, low)) continue
+      high = otherHigh
+      low = otherLow
+    }
     this.high = high
     this.low = low
-    for (let index = 0; index < sums.length; index += 2) {
-      if (!isFingerprintLess(sums[index]!, sums[index + 1]!, this.high, this.low)) continue
-      this.high = sums[index]!
-      this.low = sums[index + 1]!
-    }
   }
 }
 

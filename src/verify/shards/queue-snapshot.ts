@@ -14,8 +14,8 @@ export interface QueueSnapshot {
   /** The remaining states of the current level, in order, and those of the next level. */
   readonly current: Int32Array
   readonly next: Int32Array
-  /** The sleeping nodes of each of these states. Absent in older checkpoints. */
-  readonly sleepers?: Int32Array
+  /** The sleep set of each of these states. Absent in older checkpoints. */
+  readonly sleepSets?: Int32Array
 }
 
 /** Serializes the queued states of both levels. */
@@ -29,7 +29,7 @@ export function exportQueue(
     definitions: new IdExporter(system).exportDefinitions([current, next]),
     current,
     next,
-    sleepers: listIds([current, next]).map((id) => visited.getSleepers(id)),
+    sleepSets: listIds([current, next]).map((id) => visited.getSleepers(id)),
   }
 }
 
@@ -40,14 +40,14 @@ export function importQueues(
   frontiers: { readonly current: Frontier; readonly next: Frontier },
   visited: VisitedSet,
 ): void {
-  for (const { definitions, current, next, sleepers = [] } of snapshots) {
+  for (const { definitions, current, next, sleepSets = [] } of snapshots) {
     const importer = new IdImporter(system)
     importer.importDefinitions(definitions)
     importer.importRecords(current, frontiers.current)
     importer.importRecords(next, frontiers.next)
     const ids = listIds([current, next])
-    for (let index = 0; index < sleepers.length; index++)
-      visited.addSleepers(ids[index]!, sleepers[index]!)
+    for (let index = 0; index < sleepSets.length; index++)
+      visited.addSleepers(ids[index]!, sleepSets[index]!)
   }
 }
 

@@ -49,11 +49,11 @@ export function mapArrays<From, To>(
     parents: convert(part.parents),
     parentHigh: convert(part.parentHigh),
     parentLow: convert(part.parentLow),
-    waiting: part.waiting.map(({ definitions, current, next, sleepers }) => ({
+    waiting: part.waiting.map(({ definitions, current, next, sleepSets }) => ({
       definitions,
       current: convert(current),
       next: convert(next),
-      ...(sleepers !== undefined && { sleepers: convert(sleepers) }),
+      ...(sleepSets !== undefined && { sleepSets: convert(sleepSets) }),
     })),
     violations: part.violations,
     reached: part.reached,

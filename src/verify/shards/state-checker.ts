@@ -59,12 +59,14 @@ export class StateChecker {
         if (message !== null) findings.recordViolation(property.name, position, message)
       }
     }
-    for (const target of model.reachTargets)
+    for (const target of model.reachTargets) {
+      if (findings.wasReached(target.name)) continue
       for (let row = 0; row < end; row += successorStride) {
         position.moveToSuccessor(items[row + successorIdOffset]!)
         if (!findings.mayReportReached(target.name, position)) continue
         if (target.check(vectors, -1, items[row + successorVectorOffset]!) === null)
           findings.recordReached(target.name, position)
       }
+    }
   }
 }

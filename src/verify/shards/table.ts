@@ -30,7 +30,7 @@ export interface SharedMemory {
 
 /**
  * The length of a record, followed by the offsets of its fields: the halves of a state's 64-bit
- * fingerprint, its parent, and the nodes that sleep in it.
+ * fingerprint, its parent, and its sleep set.
  */
 export const recordLength = 4
 export const recordHighOffset = 0

@@ -81,12 +81,12 @@ export class VisitedSet {
     return this.table.records[recordLength * id + recordParentOffset]! + unusedParent
   }
 
-  /** Returns the nodes that sleep in a state (see `sleep-sets.ts`), as a bit set. */
+  /** Returns the groups of steps that sleep in a state (see `sleep-sets.ts`), as a bit set. */
   getSleepers(id: number): number {
     return this.table.records[recordLength * id + recordSleepersOffset]!
   }
 
-  /** Puts more nodes to sleep in a state. */
+  /** Puts more groups to sleep in a state. */
   addSleepers(id: number, sleepers: number): void {
     const { records, signals } = this.table
     const offset = recordLength * id + recordSleepersOffset

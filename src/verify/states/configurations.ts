@@ -1,7 +1,7 @@
 import { GrowingInts } from '../order/growing-ints.ts'
 import type { Hash64 } from '../reduction/text-hash.ts'
 import type { LocalStates } from './nodes/local-states.ts'
-import { PairTable } from './pair-table.ts'
+import { deltaHighOffset, deltaLowOffset, PairCache, resultOffset } from './pair-cache.ts'
 import { deriveLowHalf, type Hashes, hashQueuedMessage } from './state-hash.ts'
 
 /** How pending messages are stored. */
@@ -30,6 +30,9 @@ const messagesEndOffset = 6
  */
 const loopbackCopiesMax = 2
 
+/** Spreads the messages over the cache of sends. */
+const envelopeStride = 40_503
+
 /** No message, transition, step or node. */
 export const none = -1
 
@@ -48,8 +51,12 @@ export class Configurations {
   private readonly rows = new GrowingInts()
   /** The message lists of all configurations, concatenated. */
   private readonly messagePool = new GrowingInts()
-  /** Caches `addMessage`: (configuration, message) → configuration. */
-  private readonly addMessageCache = new PairTable()
+  /**
+   * From a configuration and a message to the configuration with that message. The index is linear
+   * in the configuration's id, because the states of a batch have configurations with nearby ids,
+   * which then share processor cache lines.
+   */
+  private readonly sendCache = new PairCache()
   /** An open-addressing hash table of id + 1. */
   private slots = new Int32Array(16)
   private count = 0
@@ -72,9 +79,7 @@ export class Configurations {
 
   /** Memory use in bytes. */
   get bytes(): number {
-    return (
-      this.rows.bytes + this.messagePool.bytes + this.addMessageCache.bytes + this.slots.byteLength
-    )
+    return this.rows.bytes + this.messagePool.bytes + this.sendCache.bytes + this.slots.byteLength
   }
 
   /** Returns the id of the local state. */
@@ -146,23 +151,20 @@ export class Configurations {
     return this.intern(local)
   }
 
-  /**
-   * Returns the configuration with one more pending message. An `envelope` is the id of an
-   * addressed message.
-   */
-  addMessage(configuration: number, envelope: number): number {
-    const known = this.addMessageCache.get(configuration, envelope)
-    if (known >= 0) return known
-    this.loadScratch(configuration, none)
+  /** Caches the configuration with one more pending message, and returns the entry's offset. */
+  private cacheSend(before: number, envelope: number, hash: number): number {
+    this.loadScratch(before, none)
     this.insert(envelope)
-    const after = this.intern(this.getLocal(configuration))
-    this.addMessageCache.add(configuration, envelope, after)
-    return after
+    const after = this.intern(this.getLocal(before))
+    const high = (this.high(after) - this.high(before)) | 0
+    const low = (this.low(after) - this.low(before)) | 0
+    return this.sendCache.add(before + 1, envelope, hash, after, high, low)
   }
 
   /**
    * Adds a transition's messages to the other nodes' configurations, whose ids are in the encoded
    * global state `vector` at `start`. Adds the fingerprint change to `sum`, unless that is `null`.
+   * @param isPrediction Leaves `vector` unchanged. No node may then receive two messages.
    */
   send(
     node: number,
@@ -170,7 +172,9 @@ export class Configurations {
     vector: Int32Array,
     start: number,
     sum: { high: number; low: number } | null,
+    isPrediction = false,
   ): void {
+    const { sendCache } = this
     const { transitions } = this.local
     const { receivers } = this.local.envelopes
     const end = transitions.sendsEnd(transition)
@@ -179,11 +183,13 @@ export class Configurations {
       const to = receivers.items[envelope]!
       if (to === node) continue
       const before = vector[start + to]!
-      const after = this.addMessage(before, envelope)
-      vector[start + to] = after
+      const hash = (before + Math.imul(envelope, envelopeStride)) | 0
+      let entry = sendCache.find(before + 1, envelope, hash)
+      if (entry < 0) entry = this.cacheSend(before, envelope, hash)
+      if (!isPrediction) vector[start + to] = sendCache.entries[entry + resultOffset]!
       if (sum === null) continue
-      sum.high = (sum.high + this.high(after) - this.high(before)) | 0
-      sum.low = (sum.low + this.low(after) - this.low(before)) | 0
+      sum.high = (sum.high + sendCache.entries[entry + deltaHighOffset]!) | 0
+      sum.low = (sum.low + sendCache.entries[entry + deltaLowOffset]!) | 0
     }
   }
 

@@ -2,13 +2,13 @@
  * The inner loop of a breadth-first search. It predicts the fingerprints (64-bit hashes, in `high`
  * and `low` halves) of the successors of a batch of states from the integer rows of `NodeSteps`.
  * Most successors have been visited already, so only the vectors of the new ones are built.
- * It skips the steps of sleeping nodes (see `sleep-sets.ts`).
+ * It skips the steps of sleeping groups (see `sleep-sets.ts`).
  */
 import { highOffset, idOffset, lowOffset } from '../order/frontier.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import { sleepersShift } from '../reduction/sleep-sets.ts'
 import type { Symmetry } from '../reduction/symmetry.ts'
-import { type Configurations, none } from './configurations.ts'
+import { none } from './configurations.ts'
 import {
   effects,
   spanBeginOffset,
@@ -18,10 +18,10 @@ import {
   stepDeltaHighOffset,
   stepDeltaLowOffset,
   stepEffectsOffset,
+  stepGroupOffset,
   stepLength,
   stepNextOffset,
 } from './node-steps.ts'
-import { PairCache, valueOffset } from './pair-cache.ts'
 import { MemoryUpdates, violated } from './properties/memory-updates.ts'
 import { computeIncrementDelta } from './state-hash.ts'
 import {
@@ -55,27 +55,25 @@ export class Lookahead {
 
   private readonly system: TransitionSystem
   private readonly symmetry: Symmetry | null
-  private readonly sendDeltas: SendDeltas
+  /** Scratch space for the change of a fingerprint by a step's messages. */
+  private readonly sendDelta = { high: 0, low: 0 }
   private readonly memoryUpdates: MemoryUpdates
-  private readonly vector: Int32Array
 
   constructor(system: TransitionSystem, symmetry: Symmetry | null = null) {
     this.system = system
     this.symmetry = symmetry
-    this.sendDeltas = new SendDeltas(system.configurations)
     this.memoryUpdates = new MemoryUpdates(system)
-    this.vector = new Int32Array(system.length)
   }
 
   /** Memory use of the caches, in bytes. */
   get bytes(): number {
-    return this.sendDeltas.cache.bytes + this.memoryUpdates.bytes
+    return this.memoryUpdates.bytes
   }
 
   /**
    * Predicts the successors of `count` queued states in `chunk`. Their vectors start at `first`,
    * `stride` integers apart.
-   * @param visited Gives the sleeping nodes of a state id, as a bit set; `null` to skip no step.
+   * @param visited Gives the sleeping groups of a state id, as a bit set; `null` to skip no step.
    */
   predict(
     chunk: Int32Array,
@@ -84,9 +82,9 @@ export class Lookahead {
     count: number,
     visited: { getSleepers(id: number): number } | null = null,
   ): void {
-    const { system, batch, successorCounts, sendDeltas, memoryUpdates } = this
+    const { system, batch, successorCounts, sendDelta, memoryUpdates } = this
     // `budgets` limits the numbers of faults and timeouts.
-    const { steps, budgets, hasClock } = system
+    const { steps, budgets, configurations, hasClock } = system
     steps.refresh()
     const nodeCount = system.local.ids.length
     batch.clear(count * nodeCount * steps.stepsMax)
@@ -98,7 +96,7 @@ export class Lookahead {
     const rows = steps.rows.items
     const hasMemories = system.memories.length > 0
     // The rows already include the hashes of additive messages.
-    const sendFlag = system.configurations.isAdditive ? 0 : effects.sends
+    const sendFlag = configurations.isAdditive ? 0 : effects.sends
     const { isUnresolved, isUnpredictable, spendsBudget, isObserved, isIdle } = effects
     let to = 0
     let noOps = 0
@@ -109,10 +107,10 @@ export class Lookahead {
       const offset = (first + state * stride) | 0
       const high = chunk[offset - highOffset]!
       const low = chunk[offset - lowOffset]!
-      let sleepers = visited === null ? 0 : visited.getSleepers(chunk[offset - idOffset]!)
+      const sleepers = visited === null ? 0 : visited.getSleepers(chunk[offset - idOffset]!)
       let successorCount = 0
       if (hasMemories) memoryUpdates.enter(chunk, offset)
-      for (let node = 0; node < nodeCount; node++, sleepers >>= 1) {
+      for (let node = 0; node < nodeCount; node++) {
         const configuration = chunk[(offset + node) | 0]!
         const span = Math.imul(spanLength, configuration)
         const end = spans[(span + spanEndOffset) | 0]!
@@ -137,7 +135,7 @@ export class Lookahead {
             }
             flags = rows[step + stepEffectsOffset]!
             if ((flags & (isUnpredictable | isObserved)) === isObserved) {
-              tuple = memoryUpdates.predict(node, rows[step + stepNextOffset]!)
+              tuple = memoryUpdates.predict(node, step)
               isQuiet = tuple === none && memoryUpdates.isLocal
             }
             if ((flags & isUnpredictable) !== 0 || tuple === violated) {
@@ -149,15 +147,21 @@ export class Lookahead {
           let changeHigh = rows[(step + stepDeltaHighOffset) | 0]!
           let changeLow = rows[(step + stepDeltaLowOffset) | 0]!
           // A step that may be a self-loop is not skipped, so that it is counted as one.
-          if ((sleepers & 1) !== 0 && isQuiet && (changeHigh | changeLow) !== 0) {
+          if (
+            (sleepers & rows[(step + stepGroupOffset) | 0]!) !== 0 &&
+            isQuiet &&
+            (changeHigh | changeLow) !== 0
+          ) {
             skipped = (skipped + 1) | 0
             successorCount = (successorCount + 1) | 0
             continue
           }
           if ((flags & sendFlag) !== 0) {
-            sendDeltas.compute(steps.getTransition(step), node, chunk, offset)
-            changeHigh = (changeHigh + sendDeltas.high) | 0
-            changeLow = (changeLow + sendDeltas.low) | 0
+            sendDelta.high = changeHigh
+            sendDelta.low = changeLow
+            configurations.send(node, steps.getTransition(step), chunk, offset, sendDelta, true)
+            changeHigh = sendDelta.high
+            changeLow = sendDelta.low
           }
           if ((flags & spendsBudget) !== 0) {
             const slot = budgets.getCounterSlot(steps.getType(step), node)
@@ -210,17 +214,21 @@ export class Lookahead {
 
   /** Replaces each successor's key by the fingerprint that all its permutations share. */
   private canonicalize(symmetry: Symmetry, chunk: Int32Array): void {
-    const { vector } = this
     const { items, end } = this.batch
-    for (let row = 0; row < end; row += successorStride) {
+    for (let row = 0, parent = none; row < end; row += successorStride) {
       const from = items[row + successorVectorOffset]!
-      for (let slot = 0; slot < vector.length; slot++) vector[slot] = chunk[from + slot]!
-      this.applyStep(row, vector, 0)
-      symmetry.fingerprint(
-        vector,
-        items[row + successorHighOffset]!,
-        items[row + successorLowOffset]!,
-      )
+      if (from !== parent) symmetry.enter(chunk, from)
+      parent = from
+      const high = items[row + successorHighOffset]!
+      const low = items[row + successorLowOffset]!
+      const changeHigh = (high - chunk[from - highOffset]!) | 0
+      const changeLow = (low - chunk[from - lowOffset]!) | 0
+      while (!symmetry.predict(high, low, changeHigh, changeLow)) {
+        const vector = chunk.slice(from, from + this.system.length)
+        this.applyStep(row, vector, 0)
+        symmetry.learn(vector, changeHigh, changeLow)
+        symmetry.enter(chunk, from)
+      }
       items[row + successorKeyHighOffset] = symmetry.high
       items[row + successorKeyLowOffset] = symmetry.low
     }
@@ -239,61 +247,5 @@ export class Lookahead {
     if ((flags & effects.sends) !== 0)
       configurations.send(node, steps.getTransition(step), vectors, offset, null)
     if (tuple !== none) this.memoryUpdates.write(tuple, vectors, offset)
-  }
-}
-
-/** Spreads the messages over the cache. */
-const envelopeStride = 40_503
-
-/**
- * Computes how a step's messages change a state's fingerprint, in networks where that depends on
- * the receivers' other pending messages.
- *
- * The change is cached per message and receiver configuration (local state plus pending messages).
- * The cache index is linear in the configuration's id, because the states of a batch have
- * configurations with nearby ids, which then share processor cache lines.
- */
-class SendDeltas {
-  /** The halves of the last computed change. */
-  high = 0
-  low = 0
-  readonly cache = new PairCache()
-  private readonly configurations: Configurations
-
-  constructor(configurations: Configurations) {
-    this.configurations = configurations
-  }
-
-  /**
-   * Sets `high` and `low` for a node's transition in the state whose vector is in `chunk` at
-   * `offset`. The transition must send each other node at most one message.
-   */
-  compute(transition: number, node: number, chunk: Int32Array, offset: number): void {
-    const { cache } = this
-    const { transitions, envelopes } = this.configurations.local
-    const end = transitions.sendsEnd(transition)
-    let high = 0
-    let low = 0
-    for (let cursor = transitions.sendsFrom(transition); cursor < end; cursor++) {
-      const envelope = transitions.sends.items[cursor]!
-      const to = envelopes.receivers.items[envelope]!
-      if (to === node) continue
-      const before = chunk[offset + to]!
-      const hash = (before + Math.imul(envelope, envelopeStride)) | 0
-      let entry = cache.find(before + 1, envelope, hash)
-      if (entry < 0) entry = this.addEntry(before, envelope, hash)
-      high = (high + cache.entries[entry + valueOffset]!) | 0
-      low = (low + cache.entries[entry + valueOffset + 1]!) | 0
-    }
-    this.high = high
-    this.low = low
-  }
-
-  private addEntry(before: number, envelope: number, hash: number): number {
-    const { configurations } = this
-    const after = configurations.addMessage(before, envelope)
-    const high = (configurations.high(after) - configurations.high(before)) | 0
-    const low = (configurations.low(after) - configurations.low(before)) | 0
-    return this.cache.add(before + 1, envelope, hash, high, low)
   }
 }

@@ -5,7 +5,7 @@
 // other pending messages, as in an unordered network.
 
 import { GrowingInts } from '../order/growing-ints.ts'
-import { findSleepers, sleepersShift } from '../reduction/sleep-sets.ts'
+import { findSleepers, getGroupBit, sleepersShift } from '../reduction/sleep-sets.ts'
 import { actions, isMessageStep } from './action.ts'
 import type { Budgets } from './budgets.ts'
 import { type Configurations, none } from './configurations.ts'
@@ -17,12 +17,9 @@ import {
 } from './nodes/local-state.ts'
 import type { LocalStates } from './nodes/local-states.ts'
 
-/**
- * The integers per step, in both `rows` and `details`. `rows` holds the hot fields, at the offsets
- * below.
- */
-export const stepLength = 4
-/** The step's `effects` flags and, above them, the nodes that it puts to sleep. */
+/** The integers per step, followed by the offsets of its fields. */
+export const stepLength = 8
+/** The step's `effects` flags and, above them, the groups that it puts to sleep. */
 export const stepEffectsOffset = 0
 /**
  * The fingerprint delta of the node's configuration and, if they are additive, the sent messages.
@@ -31,16 +28,14 @@ export const stepDeltaHighOffset = 1
 export const stepDeltaLowOffset = 2
 /** The node's next configuration. */
 export const stepNextOffset = 3
-
-/** Field offsets in `details`. */
-const detailOffsets = {
-  /** The fields of `Action`. */
-  type: 0,
-  node: 1,
-  detail: 2,
-  /** The local transition, or -1. */
-  transition: 3,
-} as const
+/** The bit of its group in a sleep set. */
+export const stepGroupOffset = 4
+/** The local transition, or -1. */
+const stepTransitionOffset = 5
+/** The fields of `Action`. The type is in the low bits of one integer, and the node above them. */
+const stepActionOffset = 6
+const stepDetailOffset = 7
+const typeBits = 4
 
 /** The integers per span: the range of one configuration's steps in `rows`. */
 export const spanLength = 4
@@ -109,7 +104,6 @@ export class NodeSteps {
   private readonly rules: StepRules
   /** Per step; see `stepLength`. */
   readonly rows = new GrowingInts()
-  readonly details = new GrowingInts()
   /** Per configuration; see `spanLength`. */
   readonly spans = new GrowingInts()
   /** The greatest number of steps of any configuration. */
@@ -131,26 +125,26 @@ export class NodeSteps {
 
   /** Memory use in bytes. */
   get bytes(): number {
-    return this.rows.bytes + this.details.bytes + this.spans.bytes
+    return this.rows.bytes + this.spans.bytes
   }
 
   /** Returns a step's type in `actions`. */
   getType(step: number): number {
-    return this.details.items[step + detailOffsets.type]!
+    return this.rows.items[step + stepActionOffset]! & ((1 << typeBits) - 1)
   }
 
   getNode(step: number): number {
-    return this.details.items[step + detailOffsets.node]!
+    return this.rows.items[step + stepActionOffset]! >> typeBits
   }
 
   /** Returns a step's message or timer id, or -1. */
   getDetail(step: number): number {
-    return this.details.items[step + detailOffsets.detail]!
+    return this.rows.items[step + stepDetailOffset]!
   }
 
   /** Returns a step's local transition, or -1. */
   getTransition(step: number): number {
-    return this.details.items[step + detailOffsets.transition]!
+    return this.rows.items[step + stepTransitionOffset]!
   }
 
   /**
@@ -200,7 +194,7 @@ export class NodeSteps {
     const isConsumed =
       type === actions.drop || (type === actions.deliver && (this.rules.consumes || isLoopback))
     const next = configurations.after(configuration, isConsumed ? detail : none, transition)
-    this.details.items[step + detailOffsets.transition] = transition
+    items[step + stepTransitionOffset] = transition
     items[step + stepNextOffset] = next
     items[step + stepDeltaHighOffset] =
       configurations.high(next) - configurations.high(configuration)
@@ -243,7 +237,6 @@ export class NodeSteps {
         continue
       }
       rows.copyWithin(to, step, step + stepLength)
-      this.details.items.copyWithin(to, step, step + stepLength)
       to += stepLength
     }
     if (nodeStepsStart === end) spans[span + spanNodeStepsOffset] = to
@@ -294,15 +287,15 @@ export class NodeSteps {
   }
 
   private add(type: number, node: number, detail: number): void {
-    const { rows, details } = this
+    const { rows, local } = this
     const step = rows.length
     rows.length += stepLength
     rows.grow(rows.length)
-    details.grow(rows.length)
+    const sender = isMessageStep(type) ? local.envelopes.values[detail]!.from : node
     rows.items[step + stepEffectsOffset] = effects.isUnresolved
-    details.items[step + detailOffsets.type] = type
-    details.items[step + detailOffsets.node] = node
-    details.items[step + detailOffsets.detail] = detail
+    rows.items[step + stepGroupOffset] = getGroupBit(local, node, sender)
+    rows.items[step + stepActionOffset] = (node << typeBits) | type
+    rows.items[step + stepDetailOffset] = detail
   }
 
   /**

@@ -1,12 +1,14 @@
-/** The length of an entry: two integers of key, then two of value. */
-const entryLength = 4
-export const valueOffset = 2
+/** The length of an entry, which starts with its key, followed by the offsets of its fields. */
+const entryLength = 5
+export const resultOffset = 2
+export const deltaHighOffset = 3
+export const deltaLowOffset = 4
 
-const entriesMax = 1 << 17
+const entriesMax = 1 << 18
 
 /**
- * A direct-mapped cache from a pair of integers, not both 0, to another pair. The caller supplies
- * each key's hash.
+ * A direct-mapped cache from a pair of integers, not both 0, to an id and the change that it makes
+ * to a state's fingerprint. The caller supplies each key's hash.
  */
 export class PairCache {
   entries = new Int32Array(entryLength)
@@ -26,14 +28,15 @@ export class PairCache {
   }
 
   /** Stores an entry in place of any other with that hash, and returns its offset. */
-  add(a: number, b: number, hash: number, first: number, second: number): number {
+  add(a: number, b: number, hash: number, result: number, high: number, low: number): number {
     if (2 * ++this.additions > this.mask && this.mask + 1 < entriesMax) this.grow()
     const { entries } = this
     const entry = entryLength * (hash & this.mask)
     entries[entry] = a
     entries[entry + 1] = b
-    entries[entry + valueOffset] = first
-    entries[entry + valueOffset + 1] = second
+    entries[entry + resultOffset] = result
+    entries[entry + deltaHighOffset] = high
+    entries[entry + deltaLowOffset] = low
     return entry
   }
 

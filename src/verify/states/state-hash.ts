@@ -27,5 +27,5 @@ export function deriveLowHalf(high: number): number {
 export function computeIncrementDelta(slot: number, value: number): Hash64 {
   const before = hashCounter(slot, value)
   const after = hashCounter(slot, value + 1)
-  return { high: after - before, low: deriveLowHalf(after) - deriveLowHalf(before) }
+  return { high: (after - before) | 0, low: (deriveLowHalf(after) - deriveLowHalf(before)) | 0 }
 }

@@ -19,7 +19,7 @@ export const successorKeyHighOffset = 6
 export const successorKeyLowOffset = 7
 /** Its tuple in `MemoryUpdates`, or -1 if the step changes no memory. */
 export const successorMemoriesOffset = 8
-/** The nodes that the step puts to sleep, as a bit set. */
+/** The groups that the step puts to sleep, as a bit set. */
 export const successorSleepersOffset = 9
 
 /** Successors whose fingerprints were predicted by `Lookahead`, as rows of integers. */

@@ -60,7 +60,7 @@ const state: SearchState = {
           ],
           current: ints(),
           next: ints(2, 2, 3, -6, 2, 0),
-          sleepers: ints(5),
+          sleepSets: ints(5),
         },
       ],
       violations: [],

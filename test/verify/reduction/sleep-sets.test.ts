@@ -11,7 +11,7 @@ import {
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { createMemoryProperty } from '../../../src/simulator/checkers/property.ts'
-import { sleepersShift } from '../../../src/verify/reduction/sleep-sets.ts'
+import { getGroupBit, sleepersShift } from '../../../src/verify/reduction/sleep-sets.ts'
 import { actions } from '../../../src/verify/states/action.ts'
 import { stepEffectsOffset } from '../../../src/verify/states/node-steps.ts'
 import { Stepper } from '../../../src/verify/stepper.ts'
@@ -172,6 +172,7 @@ describe('sleep sets', () => {
   it.each([
     ['two-phase commit', twoPhase(4), 3_000],
     ['a register of one copy', singleCopyRegister(), 0],
+    ['two-phase commit with several senders in a group', twoPhase(5), 20_000],
     ['the register of Attiya, Bar-Noy & Dolev', abdRegister(), 20],
   ])('reach the same states in %s', { tags: 'slow' }, (_, model, savingMin) => {
     expect(saved(model, {}, { states: 100_000 })).toBeGreaterThanOrEqual(savingMin)
@@ -179,25 +180,26 @@ describe('sleep sets', () => {
 })
 
 describe('the comparison with the plain search', () => {
+  /** `addSleepers` gets the bit of the first group of the step's node. */
   const putToSleep =
     (addSleepers) =>
-    ({ system: { steps } }) => {
+    ({ system: { steps, local } }) => {
       const resolve = steps.resolve.bind(steps)
       steps.resolve = (step, configuration) => {
         if (!resolve(step, configuration)) return false
         const flags = steps.rows.items[step + stepEffectsOffset]
-        const added = addSleepers(1 << steps.getNode(step), steps.getType(step))
+        const added = addSleepers(getGroupBit(local, steps.getNode(step), 0), steps.getType(step))
         steps.rows.items[step + stepEffectsOffset] = flags | (added << sleepersShift)
         return true
       }
     }
 
   it.each([
-    ['the receivers of its messages sleep', putToSleep((node) => node - 1), {}],
-    ['higher nodes sleep too', putToSleep((node) => 2 * node), {}],
+    ['the receivers of its messages sleep', putToSleep((first) => first - 1), {}],
+    ['higher nodes sleep too', putToSleep((first) => 0xffffff & -first), {}],
     [
       'a drop from a set of messages commutes with sending it again',
-      putToSleep((node, type) => (type === actions.drop ? node - 1 : 0)),
+      putToSleep((first, type) => (type === actions.drop ? first - 1 : 0)),
       { network: 'duplicating', drops: 1, duplicates: 0 },
     ],
     [

@@ -15,7 +15,14 @@ function setUp(network: 'unordered' | 'ordered' | 'set') {
   const envelope = ([from, number]: Sent) =>
     local.envelopes.intern({ from, to: 0, message: { type: `word${number}` } })
   const all = (sent: readonly Sent[]) => sent.map(envelope)
+  const addMessage = (before: number, sent: Sent) => {
+    const vector = Int32Array.of(before)
+    local.transitions.add({ next: 0, sends: [envelope(sent)], history: 0 })
+    configurations.send(sent[0], local.transitions.size - 1, vector, 0, null)
+    return vector[0]!
+  }
   return {
+    addMessage,
     local,
     configurations,
     envelope,
@@ -38,15 +45,9 @@ describe('a node configuration', () => {
         ),
         fc.constantFrom('unordered', 'set'),
         ([sent, shuffled], network) => {
-          const { configurations, all, envelope, empty } = setUp(network as 'set')
-          const one = sent.reduce(
-            (before, each) => configurations.addMessage(before, envelope(each)),
-            empty,
-          )
-          const other = shuffled.reduce(
-            (before, each) => configurations.addMessage(before, envelope(each)),
-            empty,
-          )
+          const { configurations, all, addMessage, empty } = setUp(network as 'set')
+          const one = sent.reduce(addMessage, empty)
+          const other = shuffled.reduce(addMessage, empty)
           expect(other).toBe(one)
           const expected = network === 'set' ? new Set(all(sent)) : all(sent)
           expect([...configurations.getMessages(one)].sort()).toEqual([...expected].sort())
@@ -58,11 +59,8 @@ describe('a node configuration', () => {
   it('keeps each link in order in an ordered network, and delivers from its head', () => {
     fc.assert(
       fc.property(messages, (sent) => {
-        const { configurations, all, envelope, empty } = setUp('ordered')
-        const full = sent.reduce(
-          (before, each) => configurations.addMessage(before, envelope(each)),
-          empty,
-        )
+        const { configurations, all, envelope, addMessage, empty } = setUp('ordered')
+        const full = sent.reduce(addMessage, empty)
         const expected = [1, 2].flatMap((link) => sent.filter(([from]) => from === link))
         expect([...configurations.getMessages(full)]).toEqual(all(expected))
         let left = full
@@ -75,11 +73,8 @@ describe('a node configuration', () => {
   it('has a hash that is independent of how it was built', () => {
     fc.assert(
       fc.property(messages, fc.constantFrom('unordered', 'set', 'ordered'), (sent, network) => {
-        const { local, configurations, all, envelope, empty } = setUp(network as 'set')
-        const one = sent.reduce(
-          (before, each) => configurations.addMessage(before, envelope(each)),
-          empty,
-        )
+        const { local, configurations, all, addMessage, empty } = setUp(network as 'set')
+        const one = sent.reduce(addMessage, empty)
         expect(configurations.internWith(local.getInitialState(0), all(sent))).toBe(one)
         const { high, low } = configurations.computeHash(one, local.locals, local.envelopes)
         expect([configurations.high(one), configurations.low(one)]).toEqual([high, low])

@@ -1,16 +1,20 @@
 import fc from 'fast-check'
+import { alwaysWithMemory } from 'lightcone'
 import { expect, it } from 'vitest'
 import { Frontier } from '../../../src/verify/order/frontier.ts'
+import { CheckedModel } from '../../../src/verify/states/checked-model.ts'
 import { Lookahead } from '../../../src/verify/states/lookahead.ts'
 import type { NextState, SuccessorVisitor } from '../../../src/verify/states/next-state.ts'
 import {
   successorHighOffset,
+  successorKeyHighOffset,
+  successorKeyLowOffset,
   successorLowOffset,
   successorStride,
   successorVectorOffset,
 } from '../../../src/verify/states/successor-batch.ts'
 import { TransitionSystem } from '../../../src/verify/states/transition-system.ts'
-import { createScenario, randomProtocol } from '../random-protocol.ts'
+import { createScenario, randomProtocol, symmetricProtocol, tableNode } from '../random-protocol.ts'
 
 interface Found {
   readonly text: string
@@ -115,4 +119,51 @@ it('predicts the successors and fingerprints of a batch, and the successor count
       }
     }),
   )
+})
+
+it('predicts the canonical fingerprint that symmetry computes from the whole successor', () => {
+  const lastMode = alwaysWithMemory(
+    'last mode',
+    tableNode({ rows: [], fuel: 0 }),
+    () => ({ mode: 0, node: '' }),
+    (memory, { mode }, { id }) => Boolean(mode === 0 || Object.assign(memory, { mode, node: id })),
+  )
+  let renamedCount = 0
+  fc.assert(
+    fc.property(symmetricProtocol, (protocol) => {
+      const model = createScenario(protocol, { holds: [lastMode] })
+      const bounds = { ...model.verify, symmetry: [Object.keys(model.nodes)] }
+      const { system, symmetry } = new CheckedModel(model, bounds, {}, {})
+      const lookahead = new Lookahead(system, symmetry)
+      const { length } = system
+      let frontier = new Frontier()
+      system.visitInitial({
+        found: ({ vector, high, low }) => frontier.push(vector, length, 0, high, low),
+        stayed() {},
+      })
+      for (let depth = 0; depth < 5 && frontier.size > 0; depth++) {
+        const reader = frontier.createReader()
+        const count = reader.countContiguous(16)
+        lookahead.predict(reader.chunk, reader.nextStart, reader.stride, count)
+        const { items, end } = lookahead.batch
+        if (end === 0) break
+        frontier = new Frontier()
+        frontier.addAll(lookahead.batch, reader.chunk, length)
+        lookahead.applySteps(frontier.lastChunk)
+        const predicted: number[] = []
+        const computed: number[] = []
+        for (let row = 0; row < end; row += successorStride) {
+          const vector = frontier.lastChunk.subarray(items[row + successorVectorOffset])
+          const high = items[row + successorHighOffset]!
+          symmetry!.fingerprint(vector, high, items[row + successorLowOffset]!)
+          predicted.push(items[row + successorKeyHighOffset]!, items[row + successorKeyLowOffset]!)
+          computed.push(symmetry!.high, symmetry!.low)
+          if (symmetry!.high !== high) renamedCount++
+        }
+        expect(predicted).toEqual(computed)
+      }
+    }),
+    { numRuns: 25 },
+  )
+  expect(renamedCount).toBeGreaterThan(0)
 })

@@ -1,7 +1,8 @@
 import { FingerprintSet } from '../../order/fingerprints.ts'
 import { GrowingInts } from '../../order/growing-ints.ts'
 import { none } from '../configurations.ts'
-import { PairCache, valueOffset } from '../pair-cache.ts'
+import { stepNextOffset } from '../node-steps.ts'
+import { deltaHighOffset, deltaLowOffset, PairCache, resultOffset } from '../pair-cache.ts'
 import type { TransitionSystem } from '../transition-system.ts'
 
 /** The result of a step that violates a property. */
@@ -27,10 +28,11 @@ export class MemoryUpdates {
   /** The memory ids of all tuples, concatenated. */
   private readonly memoryIds = new GrowingInts()
   private readonly allNodes: Int32Array
-  /** The current state, and the hashes of its memories and of its nodes' states. */
+  /** The current state, and the hash of its memories. */
   private chunk: Int32Array = new Int32Array(0)
   private start = 0
   private readonly memoriesHash = { high: 0, low: 0 }
+  /** Scratch space for the hash of its nodes' states. */
   private readonly localsHash = { high: 0, low: 0 }
 
   constructor(system: TransitionSystem) {
@@ -48,32 +50,25 @@ export class MemoryUpdates {
     this.chunk = chunk
     this.start = start
     this.hashMemories(chunk, start, this.memoriesHash)
-    this.system.configurations.sumLocalHashes(chunk, start, this.allNodes, this.localsHash)
   }
 
-  /**
-   * Returns the tuple after a node enters a configuration: `none` if no memory changes, or
-   * `violated`.
-   */
-  predict(node: number, after: number): number {
-    const { memoriesHash, localsHash, tuples } = this
-    const { configurations } = this.system
-    const high = (memoriesHash.high + configurations.localHigh(after)) | 0
-    const low = (memoriesHash.low + configurations.localLow(after)) | 0
-    let tuple = this.lookUp(high, low, node, after, false)
+  /** Returns the tuple after a node's step: `none` if no memory changes, or `violated`. */
+  predict(node: number, step: number): number {
+    const { memoriesHash, localsHash } = this
+    const { configurations, steps, local } = this.system
+    const next = local.transitions.next(steps.getTransition(step))
+    const high = (memoriesHash.high + local.locals.high.items[next]!) | 0
+    const low = (memoriesHash.low + local.locals.low.items[next]!) | 0
+    // Local states with nearby ids occur together, so let them share processor cache lines.
+    let tuple = this.lookUp(high, low, memoriesHash.low ^ next, step, false)
     this.isLocal = tuple !== dependsOnOthers
     if (tuple === dependsOnOthers) {
       const before = this.chunk[this.start + node]!
-      tuple = this.lookUp(
-        (high + localsHash.high - configurations.localHigh(before) + node + 1) | 0,
-        (low + localsHash.low - configurations.localLow(before)) | 0,
-        node,
-        after,
-        true,
-      )
+      configurations.sumLocalHashes(this.chunk, this.start, this.allNodes, localsHash)
+      const allHigh = (high + localsHash.high - configurations.localHigh(before) + node + 1) | 0
+      const allLow = (low + localsHash.low - configurations.localLow(before)) | 0
+      tuple = this.lookUp(allHigh, allLow, allLow, step, true)
     }
-    this.high = tuple < 0 ? 0 : (tuples.getHigh(tuple) - memoriesHash.high) | 0
-    this.low = tuple < 0 ? 0 : (tuples.getLow(tuple) - memoriesHash.low) | 0
     return tuple
   }
 
@@ -85,22 +80,30 @@ export class MemoryUpdates {
         this.memoryIds.items[tuple * memories.length + index]!
   }
 
-  private lookUp(high: number, low: number, node: number, after: number, isGlobal: boolean) {
+  private lookUp(high: number, low: number, hash: number, step: number, isGlobal: boolean) {
     const { cache } = this
-    // Local states with nearby ids occur together, so let them share processor cache lines.
-    const hash = isGlobal ? low : this.memoriesHash.low ^ this.system.configurations.getLocal(after)
     let entry = cache.find(high, low, hash)
-    if (entry < 0) entry = cache.add(high, low, hash, this.compute(node, after, isGlobal), 0)
-    return cache.entries[entry + valueOffset]!
+    if (entry < 0) entry = this.addEntry(high, low, hash, this.compute(step, isGlobal))
+    this.high = cache.entries[entry + deltaHighOffset]!
+    this.low = cache.entries[entry + deltaLowOffset]!
+    return cache.entries[entry + resultOffset]!
+  }
+
+  private addEntry(high: number, low: number, hash: number, tuple: number): number {
+    const { tuples, memoriesHash } = this
+    const deltaHigh = tuple < 0 ? 0 : (tuples.getHigh(tuple) - memoriesHash.high) | 0
+    const deltaLow = tuple < 0 ? 0 : (tuples.getLow(tuple) - memoriesHash.low) | 0
+    return this.cache.add(high, low, hash, tuple, deltaHigh, deltaLow)
   }
 
   /** @param isGlobal Whether the result may depend on other nodes. */
-  private compute(node: number, after: number, isGlobal: boolean): number {
+  private compute(step: number, isGlobal: boolean): number {
     const { system, tuples, memoriesHash } = this
-    const { memories, firstMemorySlot } = system
+    const { memories, firstMemorySlot, steps } = system
+    const node = steps.getNode(step)
     const vector = this.chunk.slice(this.start, this.start + system.length)
-    vector[node] = after
-    const local = system.configurations.getLocal(after)
+    vector[node] = steps.rows.items[step + stepNextOffset]!
+    const local = system.configurations.getLocal(vector[node]!)
     for (const [index, memory] of memories.entries()) {
       if (!memory.reads(node)) continue
       const slot = firstMemorySlot + index
