@@ -21,7 +21,6 @@ import {
 import { unwrapProxy } from '../data/tracked-proxy.ts'
 import { describeUnreadable } from '../data/validate.ts'
 import { type CollectionHistory, CollectionVersion } from './tracking/collection-history.ts'
-import { referencePrefix } from './tracking/mirror.ts'
 import { readPublicContents } from './unreadable.ts'
 
 /** The keys that lead from a state to a nested value; `*` matches any key. */
@@ -111,14 +110,6 @@ export function pickFields(record: Readonly<Fields>, fields: readonly string[]):
 }
 
 /**
- * Whether the change from an earlier snapshot to the latest needs a disk write. It does not if
- * objects were only replaced by equal ones, or `undefined` fields were added or removed.
- */
-export function needsWrite(latest: Snapshot, earlier: Snapshot): boolean {
-  return !haveSameContents(latest, earlier)
-}
-
-/**
  * Returns the replacement for an object that cannot be copied, given a copy of its visible
  * contents.
  */
@@ -199,7 +190,7 @@ export function getChildEntryPaths(entryPaths: EntryPaths, name: string | number
 const expansions = new WeakMap<CollectionHistory, { writeCount: number; snapshot: Snapshot }>()
 
 /** Expands a collection's version into a snapshot. Snapshots are returned unchanged. */
-function expandVersion(part: object): Snapshot {
+export function expandVersion(part: object): Snapshot {
   if (!(part instanceof CollectionVersion)) return part as Snapshot
   const { history, writeCount } = part
   const cached = expansions.get(history)
@@ -286,7 +277,7 @@ function takeSnapshot(
   return new Snapshot(kind, value, names, values)
 }
 
-function hasParts(kind: SnapshotKind): boolean {
+export function hasParts(kind: SnapshotKind): boolean {
   return (
     kind === 'record' || kind === 'array' || kind === 'map' || kind === 'set' || kind === 'instance'
   )
@@ -383,74 +374,4 @@ function areOwnFieldsUnchanged(
     index++
   }
   return index === names!.length
-}
-
-function haveSameContents(latest: unknown, earlier: unknown): boolean {
-  if (latest === earlier) return true
-  if (!isObject(latest) || !isObject(earlier)) return Object.is(latest, earlier)
-  if (latest instanceof CollectionVersion) return isSameCollection(latest, earlier)
-  const a = latest as Snapshot
-  const b = expandVersion(earlier)
-  if (a.kind !== b.kind || Object.getPrototypeOf(a.source) !== Object.getPrototypeOf(b.source))
-    return isUnchangedSubstitute(a, b)
-  if (a.kind === 'entry') return identical(a.source, b.source)
-  if (!hasParts(a.kind)) return identical(a.values, b.values)
-  const [latestFields, earlierFields] = [withoutUndefinedFields(a), withoutUndefinedFields(b)]
-  return (
-    latestFields.values.length === earlierFields.values.length &&
-    (latestFields.names ?? []).every((name, index) => name === earlierFields.names![index]) &&
-    // Not `every`, which skips the holes of a sparse array.
-    latestFields.values.findIndex(
-      (value, index) => !haveSameContents(value, earlierFields.values[index]),
-    ) < 0
-  )
-}
-
-/** Whether `latest` is the unchanged substitute for an uncopyable object after a restart. */
-function isUnchangedSubstitute(latest: Snapshot, earlier: Snapshot): boolean {
-  if (latest.kind !== 'record' && latest.kind !== 'instance') return false
-  if (earlier.kind !== 'opaque' && earlier.kind !== 'instance') return false
-  if (describeUnreadable(earlier.source, earlier.kind) === null) return false
-  return identical({ ...restoreSnapshot(latest) }, restoreSnapshot(earlier))
-}
-
-function withoutUndefinedFields(snapshot: Snapshot): Pick<Snapshot, 'names' | 'values'> {
-  const { kind, names, values } = snapshot
-  if ((kind !== 'record' && kind !== 'instance') || !values.includes(undefined)) return snapshot
-  return {
-    names: names!.filter((_, index) => values[index] !== undefined),
-    values: values.filter((value) => value !== undefined),
-  }
-}
-
-/** Compares a collection by its recorded writes, or entry by entry if those are inconclusive. */
-function isSameCollection(latest: CollectionVersion, earlier: object): boolean {
-  const { history, writeCount, size } = latest
-  const compareAll = () => haveSameContents(expandVersion(latest), earlier)
-  const kind = classify(history.source)
-  if (!(earlier instanceof CollectionVersion)) {
-    const { length } = withoutUndefinedFields(earlier as Snapshot).values
-    return length === (kind === 'map' ? 2 * size : size) && compareAll()
-  }
-  if (size !== earlier.size) return false
-  if (history !== earlier.history || writeCount !== history.writes.length) return compareAll()
-  const isMirrored = kind === 'map' || kind === 'set'
-  const writes = history.writes.slice(earlier.writeCount)
-  const seenKeys = new Set<string>()
-  let mayBeReordered = false
-  for (const { key, before, deletes } of writes) {
-    const current = history.current[key]
-    if (kind === 'array' && key === 'length') continue
-    if (!seenKeys.has(key) && !haveSameContents(current, before)) {
-      // An equal object may have taken the place of a deleted key.
-      const isReference = isMirrored && key.startsWith(referencePrefix)
-      return isReference && writes.some((write) => write.deletes) && compareAll()
-    }
-    seenKeys.add(key)
-    if (deletes && kind !== 'array' && current !== undefined) mayBeReordered = true
-  }
-  if (!mayBeReordered) return true
-  // The order has changed if a key was moved behind the last one, as in an LRU cache.
-  const last = isMirrored ? earlier.newestKey : null
-  return (last === null || seenKeys.has(last) || !(last in history.current)) && compareAll()
 }

@@ -4,11 +4,11 @@ import { clone } from '../../../src/simulator/data/clone.ts'
 import { identical } from '../../../src/simulator/data/equal.ts'
 import { formatValue } from '../../../src/simulator/data/format.ts'
 import {
-  needsWrite,
   restoreSnapshot,
   type Snapshot,
   snapshotFields,
 } from '../../../src/simulator/storage/snapshot.ts'
+import { needsWrite } from '../../../src/simulator/storage/snapshot-comparison.ts'
 import { cases } from '../../cases.ts'
 import { data, graph, reachable } from '../data/values.ts'
 

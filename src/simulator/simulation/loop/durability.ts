@@ -1,5 +1,6 @@
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
-import { needsWrite, type Snapshot } from '../../storage/snapshot.ts'
+import type { Snapshot } from '../../storage/snapshot.ts'
+import { needsWrite } from '../../storage/snapshot-comparison.ts'
 import type { Departures } from '../transport/departures.ts'
 import { type EventList, entryKinds } from './event-list.ts'
 

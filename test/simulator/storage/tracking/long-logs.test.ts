@@ -10,11 +10,11 @@ import {
   scenario,
 } from '../../../../src/index.ts'
 import {
-  needsWrite,
   restoreSnapshot,
   type Snapshot,
   snapshotFields,
 } from '../../../../src/simulator/storage/snapshot.ts'
+import { needsWrite } from '../../../../src/simulator/storage/snapshot-comparison.ts'
 import { LongLogs } from '../../../../src/simulator/storage/tracking/long-logs.ts'
 import { withProxies } from '../../../../src/simulator/storage/tracking/tracked-collection.ts'
 

@@ -15,11 +15,11 @@ import {
 import { Random } from '../../../../src/simulator/kernel/random.ts'
 import { findSourceLocation } from '../../../../src/simulator/kernel/stack-frames.ts'
 import {
-  needsWrite,
   restoreSnapshot,
   type Snapshot,
   snapshotFields,
 } from '../../../../src/simulator/storage/snapshot.ts'
+import { needsWrite } from '../../../../src/simulator/storage/snapshot-comparison.ts'
 import { EntryRegistry } from '../../../../src/simulator/storage/tracking/entry-registry.ts'
 import { holdsLongCollection } from '../../../../src/simulator/storage/tracking/state-search.ts'
 import { StateTracker } from '../../../../src/simulator/storage/tracking/state-tracker.ts'
