@@ -11,9 +11,9 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { CheckedModel } from '../states/checked-model.ts'
 import type { LocalState } from '../states/nodes/local-state.ts'
 import type { LocalStates } from '../states/nodes/local-states.ts'
-import type { StepOutcome } from '../states/nodes/node-runner.ts'
 import type { Stimulus } from '../states/nodes/stimulus.ts'
 import { type CallLog, identityRenaming } from './calls.ts'
+import { isSameOutcome } from './repetition.ts'
 
 /** Each handler's first 32 steps are repeated, and then one in 32. */
 const sampleInterval = 32
@@ -24,19 +24,15 @@ const callsMax = 256
 /**
  * `local` holds the interned node states (`locals`), messages (`envelopes`) and transitions;
  * `callLogs` the recorded property evaluations.
- * @param isSameOutcome Whether an outcome equals that of a transition.
  * @throws UsageError if a handler or a property behaves differently on merged objects.
  */
-export function checkIdentity(
-  { system: { local }, callLogs }: CheckedModel,
-  isSameOutcome: (transition: number, outcome: StepOutcome) => boolean,
-): void {
+export function checkIdentity({ system: { local }, callLogs }: CheckedModel): void {
   if (![...local.locals.layouts.all, ...local.envelopes.layouts.all].some(({ shared }) => shared))
     return
   // Objects that outlive a step without belonging to a state, such as options and constants.
   const external = new ExternalObjects(local.runner.sharing.external)
   const subject =
-    findIdentityDependentHandler(local, external, isSameOutcome) ??
+    findIdentityDependentHandler(local, external) ??
     callLogs
       .filter((log) => !ignoresIdentity(log, local, external))
       .map(({ name }) => `'${name}'`)[0]
@@ -49,7 +45,6 @@ export function checkIdentity(
 function findIdentityDependentHandler(
   local: LocalStates,
   external: ExternalObjects,
-  isSameOutcome: (transition: number, outcome: StepOutcome) => boolean,
 ): string | undefined {
   const counts = new Map<string, number>()
   for (let transition = 0; transition < local.transitions.size; transition++) {
@@ -81,7 +76,10 @@ function findIdentityDependentHandler(
     ])
     for (const equalObject of merged.values())
       if (!merged.has(equalObject)) merged.set(equalObject, equalObject)
-    if (merged.size === 0 || isSameOutcome(transition, local.runner.run(before, stimulus, merged)))
+    if (
+      merged.size === 0 ||
+      isSameOutcome(local, transition, local.runner.run(before, stimulus, merged))
+    )
       continue
     return `what ${local.ids[before.node]} does on ${local.describeInput(input)}`
   }
