@@ -31,10 +31,10 @@ export function createResultCheck(origin: CapturedStack | null): (result: unknow
   let listsVerdicts = false
   return (result) => {
     if (result instanceof Error) throw result
-    // A list comes from `map` in place of `every`. Its strings may be mere data, unless it has also
-    // held `true`.
+    // A list comes from `map` in place of `every`. Its strings may be mere data, unless it has once
+    // held nothing but `true`.
     const results: unknown[] = Array.isArray(result) ? result : []
-    listsVerdicts ||= results.includes(true)
+    listsVerdicts ||= results.length > 0 && results.every((item) => item === true)
     const isFalse = result === false || results.includes(false)
     const listed = listsVerdicts && results.find((item) => typeof item === 'string')
     const message = isFalse ? 'the check of sim.always returned false' : listed || result

@@ -93,7 +93,13 @@ export class TestRun {
     }
     // In a later event, so that all nodes have started, and invariants have been checked on what
     // the body did last.
-    const finish = () => test.wake(() => this.waitForAssertions(test, onSettled))
+    const { eventCount } = test
+    const finish = (result: unknown) => {
+      const isIdle = this.declarations.size === 0 && test.eventCount === eventCount
+      if (isIdle && typeof result === 'function')
+        this.state.refuse(new UsageError('The test body only returned a function. Call it.'))
+      test.wake(() => this.waitForAssertions(test, onSettled))
+    }
     runAsOwner(test, () => {
       Promise.resolve(body(this.createSim(test), test)).then(finish, (error) => test.fail(error))
     })

@@ -312,3 +312,22 @@ it('sim.always tells a list of messages from a list of data', { tags: 'slow' }, 
   await expect(run((value) => value === 1 || 'it moved')).rejects.toThrow(/^it moved/)
   await run(String)
 })
+
+it('sim.always ignores a record of data that holds true', () =>
+  runOnce(async (sim) => sim.always(() => [true, 'leader'])))
+
+it('a body that only returns a function is refused', async () => {
+  await expect(runOnce(() => async () => {})).rejects.toThrow(/only returned a function/)
+  await runOnce((sim) => sim.until(() => () => {}))
+})
+
+it('an argument that would be ignored is refused', async () => {
+  const isTrue = () => true
+  await expect(runOnce((sim) => sim.until(isTrue, ms(1)))).rejects.toThrow(/one argument/)
+  await expect(runOnce((sim) => sim.always(isTrue, isTrue))).rejects.toThrow(/one argument/)
+  await expect(runOnce((sim) => sim.node('a', isTrue).run(isTrue, 1))).rejects.toThrow(
+    /one argument/,
+  )
+  await runOnce((sim) => Promise.all([isTrue].map(sim.until)))
+  await runOnce((sim) => sim.always(isTrue, 'a label'))
+})

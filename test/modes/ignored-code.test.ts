@@ -6,6 +6,7 @@ import {
   cluster,
   crash,
   defineNode,
+  defineProgram,
   each,
   eventuallyAlways,
   faultTrigger,
@@ -277,4 +278,83 @@ it.for([
   }
   expect(run(() => {}).verdict).toBe('passed')
   expect(() => run(({ held }) => append(held))).toThrow(/state.held of n1 was mutated/)
+})
+
+const logIsEmpty = (kind) =>
+  always(
+    'empty',
+    kind,
+    each(({ log }) => log.length === 0),
+  )
+
+it.for([
+  [1, undefined, 'violated'],
+  ['1', undefined, 'verified'],
+  [1, '1', 'verified'],
+])('verify keeps the type of the timer key %j (cancelled as %j)', ([key, cancelled, verdict]) => {
+  const tick = (state, ctx, given) => {
+    if (typeof given === 'number') append(state)
+    if (given !== '') return
+    ctx.after(5, 'tick', key)
+    if (cancelled) ctx.cancel('tick', cancelled)
+  }
+  expect(verify(create(tick, logIsEmpty, { verify: { timeouts: 2 } })).verdict).toBe(verdict)
+})
+
+it.for(['n2', 'n3'])('verify tells a hole from the undefined that %s writes', (writer) => {
+  const kind = defineNode('node', {
+    initial: () => ({ log: [], slots: [], count: 0 }),
+    boot: (_state, ctx) => ctx.self !== 'n1' && ctx.send('n1', { type: 'clear' }),
+    on: {
+      clear(state, _message, ctx) {
+        state.slots = ctx.from === writer ? [undefined] : new Array(1)
+        if (++state.count === 2) ctx.after(5, 'tick')
+      },
+    },
+    timeout: { tick: (state) => state.slots.some(() => append(state)) },
+  })
+  const model = create(append, undefined, { nodes: cluster(3, kind()), holds: [logIsEmpty(kind)] })
+  expect(verify(model).verdict).toBe('violated')
+})
+
+it('a guard of receives may not be async', () => {
+  const model = create((_, ctx) => ctx.broadcast({ type: 'add' }))
+  expect(() => verify(model, { bounds: { receives: { n1: async () => false } } })).toThrow(
+    /synchronous/,
+  )
+})
+
+it.for(['text', new ArrayBuffer(1), { term: 1 }])('a file does not take %o for bytes', (bytes) => {
+  const model = create((_, ctx) => ctx.disk.append('log', bytes))
+  expect(simulate(model, { seed: 1 }).violations[0].message).toMatch(/Uint8Array/)
+  expect(verify(model).verdict).toBe('violated')
+})
+
+function simulateProgram(run, faults = []) {
+  const kind = defineProgram('node', { initial: () => ({}), run })
+  return simulate(scenario({ title: 'Mistake', nodes: { n1: kind() }, faults, until: 100_000 }), {
+    seed: 1,
+  })
+}
+
+it('a timer of ctx.after does not end the sleep of a generator', () => {
+  const { violations } = simulateProgram(function* (_state, ctx) {
+    ctx.after(5, 'check')
+    yield* ctx.sleep(50)
+  })
+  expect(violations[0].message).toMatch(/timeout.check/)
+})
+
+it('a write keeps its bytes when its Buffer is reused', () => {
+  const { states } = simulateProgram(
+    function* (state, ctx) {
+      state.found = [...ctx.disk.read('log')]
+      const buffer = Buffer.from([1])
+      ctx.disk.append('log', buffer)
+      buffer[0] = 2
+      yield* ctx.fsync('log')
+    },
+    [{ at: 50_000, fault: crash('n1', { lasts: 5 }) }],
+  )
+  expect(states.n1.found).toEqual([1])
 })

@@ -81,7 +81,7 @@ const table = [
 ]
 
 const testFile = `
-import { crashes, ms, noCrash, planOf } from 'lightcone'
+import { crashes, ms, noCrash, planOf, faultTrigger } from 'lightcone'
 import { check } from 'lightcone/fast-check'
 import { lab } from 'lightcone/course'
 import { simulated } from 'lightcone/inline'
@@ -111,6 +111,11 @@ for (const [name, scenario, seeds] of [${table.map(({ name, seeds }) => `['${nam
 it('toUphold without properties', () => expect({ ...passes, holds: [] }).toUphold({ seeds: 1 }))
 it('toUphold with noCrash', () => expect({ ...passes, holds: [noCrash] }).toUphold({ seeds: 1 }))
 it('check without properties', () => check({ ...passes, title: 'Bare', holds: [] }, { runs: 1 }))
+for (const [title, fault] of [['Idle', null], ['Active', { type: 'pause', node: Object.keys(passes.nodes)[0], lasts: 1 }]])
+  it(title, () => {
+    const faults = [faultTrigger('t', { onTimer: () => fault, start: 1 })]
+    expect({ ...passes, title, faults }).toUphold({ seeds: 1 })
+  })
 it('work that ends', () => simulated({ seed: 1 }, (sim) => [sim.sleep(ms(5)).then(() => {})]))
 it('a late check', () => simulated({ seed: 1 }, () => [setTimeout(() => expect(1).toBe(2), 100)]))
 it('full', () => expect(second).toUphold({ seeds: 1, full: true }))
@@ -200,6 +205,12 @@ describe('the front ends', { tags: 'slow' }, () => {
 
   it('warn of a property that was not exercised beside one that was', () => {
     expect(failures[0]).toContain("not exercised: 'linearizability'")
+  })
+
+  it('warn of a trigger that injected no fault', () => {
+    expect(failures[0]).toContain('Idle: no seed injected any of its faults')
+    expect(failures[0]).not.toContain('Active: no seed')
+    expect(findPrinted('Active')).toBeUndefined()
   })
 
   it('warn of unawaited work only if it was dropped', () => {

@@ -104,3 +104,11 @@ export function checkEmptyBroadcast(
     `Expected ctx.broadcast({ type: '${type}' }) at ${self} to have a recipient, but its peers are the other nodes of the kind '${kind}', and there are none; list the recipients, as in ctx.broadcast(message, ['n1', 'n2']).${hint}`,
   )
 }
+
+/** Anything but a list of bytes would be written as zeros, or not at all. */
+export function checkBytes(bytes: Uint8Array): void {
+  if (typeof bytes !== 'object' || bytes?.length === undefined)
+    throw new UsageError(
+      `Expected ctx.disk to be given a Uint8Array, got ${formatValue(bytes)}; use encodeRecord.`,
+    )
+}

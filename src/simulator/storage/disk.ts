@@ -68,7 +68,8 @@ class File {
     this.cache = ensureCapacity(this.cache, end)
     this.cache.set(bytes, offset)
     if (end > this.size) this.size = end
-    this.dirty.push({ offset, bytes: bytes.slice() })
+    // A Buffer's own `slice` does not copy.
+    this.dirty.push({ offset, bytes: this.cache.slice(offset, end) })
   }
 
   contents(): Uint8Array {

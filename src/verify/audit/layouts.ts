@@ -1,6 +1,6 @@
 /**
  * A value's layout is everything that a handler can observe but its fingerprint omits: the key
- * order of records, `undefined` fields, aliasing, and which objects are shared with other nodes.
+ * order of records, `undefined` fields, holes, aliasing, and which objects are shared with other nodes.
  * The search merges values that differ only in layout, and records the layouts that it sees, so
  * that `audit.ts` can check that they all behave the same.
  *
@@ -42,6 +42,8 @@ export function describeLayout(
     ancestors.push(value)
     const kind = classify(value)
     text += '('
+    // `forEach` and `every` skip a hole, but not `undefined`.
+    if (Array.isArray(value) && value.includes(undefined)) text += Object.keys(value)
     if (kind === 'record')
       for (const key of omitted === 'order' ? Object.keys(value).sort() : Object.keys(value)) {
         text += `${key.length}:${key}`

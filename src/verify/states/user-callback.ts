@@ -1,12 +1,15 @@
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import { isThenable } from '../../simulator/node/step.ts'
 
 /**
  * Calls a user's property or condition during model checking.
- * @throws UsageError, naming it, if it throws.
+ * @throws UsageError, naming it, if it throws or returns a promise.
  */
 export function callPredicate<Result>(name: string, predicate: () => Result): Result {
   try {
-    return predicate()
+    const result = predicate()
+    if (!isThenable(result)) return result
+    throw new UsageError(`Expected '${name}' to be synchronous, but it returned a promise.`)
   } catch (error) {
     if (error instanceof UsageError) throw error
     throw new UsageError(

@@ -1,4 +1,5 @@
 import type { Micros } from '../../kernel/time.ts'
+import { checkBytes } from '../argument-checks.ts'
 import type { Disk } from '../context.ts'
 import type { RunningNode } from '../node-environment.ts'
 
@@ -11,11 +12,13 @@ export class InstanceDisk implements Disk {
   }
 
   append(file: string, bytes: Uint8Array): boolean {
+    checkBytes(bytes)
     this.chargeLatency(this.instance.environment.storage.write)
     return this.instance.disk.append(file, bytes)
   }
 
   write(file: string, offset: number, bytes: Uint8Array): boolean {
+    checkBytes(bytes)
     this.chargeLatency(this.instance.environment.storage.write)
     return this.instance.disk.write(file, offset, bytes)
   }

@@ -4,7 +4,7 @@ import { DiskImage } from '../../storage/disk.ts'
 import { type Snapshot, snapshotFields } from '../../storage/snapshot.ts'
 import type { AnyMessage, Connection, NodeId, Synced } from '../context.ts'
 import type { NodeSpec } from '../definition.ts'
-import { GeneratorRun } from '../generator/generator-run.ts'
+import { GeneratorRun, wakeUpTimer } from '../generator/generator-run.ts'
 import type {
   MessageHandler,
   MessageHandlers,
@@ -173,7 +173,8 @@ export class NodeInstance implements RunningNode {
     const name = timers.getName(id)
     const key = timers.getKey(id)
     timers.release(id)
-    if (this.generator !== null) {
+    // Any other timer of a generator is refused below, as one without a handler.
+    if (this.generator !== null && name === wakeUpTimer) {
       this.generator.fireTimer()
       return
     }

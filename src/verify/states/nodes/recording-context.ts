@@ -262,13 +262,17 @@ export class RecordingContext implements Context, SameKindCheck {
     const duration: DurationRange =
       typeof delay === 'number' ? [delay, delay] : [delay[0], delay[1]]
     for (const bound of duration) checkDelay(bound, timeout)
-    const label = key === '' ? timeout : `${timeout}\n${key}`
+    this.cancel(timeout, key)
+    const label = toLabel(timeout, key)
     this.effects.timers.set(label, duration)
     this.effects.settings.push(label)
   }
 
   cancel(timeout: string, key = ''): void {
-    this.effects.timers.delete(key === '' ? timeout : `${timeout}\n${key}`)
+    // As in a run, the keys 1 and '1' name one timer.
+    const label = toLabel(timeout, `${key}`)
+    this.effects.timers.delete(label)
+    this.effects.timers.delete(`${label}\nnumber`)
   }
 
   /** Records a label, which a `sometimes` property may wait for. */
@@ -350,4 +354,9 @@ export function createEffects(
     invoked,
     settings: [],
   }
+}
+
+/** A numeric key is marked, so that the timer's handler gets a number back. */
+function toLabel(timeout: string, key: string): string {
+  return key === '' ? timeout : `${timeout}\n${key}${typeof key === 'number' ? '\nnumber' : ''}`
 }

@@ -39,11 +39,12 @@ export function prepareInput(
   if (stimulus.type !== 'timer') return { type: 'boot' }
   const { label } = stimulus
   // A label is a timer's name, then a newline and its key (here a connection or file), if any.
-  const [name, key = ''] = label.split('\n') as [string, string?]
+  const [name, key = '', keyType] = label.split('\n') as [string, string?, string?]
   if (name === breakTimer)
     return receive(getPeer(key, ctx.self), ctx.connections!.end(key, 'timed out'), key)
   ctx.effects.timers.delete(label)
-  if (!isDiskTimer(label)) return { type: 'timeout', name, key }
+  if (!isDiskTimer(label))
+    return { type: 'timeout', name, key: keyType === 'number' ? (Number(key) as never) : key }
   // A disk timer is either an fsync completing or a write-back: the OS flushing a file unasked.
   if (name !== writeBackTimer)
     return {
