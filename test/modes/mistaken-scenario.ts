@@ -113,7 +113,7 @@ export function createScenario(mistake, kind, shape, isOracle = false) {
     nodes: cluster(shape.nodes, node),
     network: {
       latency: uniform(ms(1), shape.latencyMax),
-      duplication: percent(common.needsSingleDelivery ? 0 : shape.duplication),
+      duplication: percent(mistake().needsSingleDelivery ? 0 : shape.duplication),
     },
     storage: { persist: shape.persist },
     until: ms(200),
