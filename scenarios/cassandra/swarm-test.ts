@@ -15,11 +15,13 @@ import {
   linearizable,
   ms,
   type NodeSpec,
+  type Property,
   part,
   partitions,
   percent,
   type Random,
   racks,
+  type Send,
   scenario,
   seconds,
   sometimes,
@@ -46,6 +48,7 @@ import { permanentFaultsAmong } from '../replicas/group-faults.ts'
 
 /** No write may arrive later than this. */
 const gcGrace = seconds(3)
+const lastRepairAt = ms(5_200)
 
 /** Levels at which every read overlaps every write. `LOCAL` and `EACH` need two sites. */
 const levels: Record<string, CassandraClientOptions> = {
@@ -193,14 +196,18 @@ const writesAreSentInTime = traceProperty<
 })
 
 /** Repairs and streaming leave each live value on `count` nodes, and no other value anywhere. */
-function checkReplicas(servers: readonly CassandraNode[], count: number): true | string {
+function checkReplicas(
+  servers: readonly CassandraNode[],
+  count: number,
+  exemptKeys: ReadonlySet<string>,
+): true | string {
   const values = new Map<string, unknown[]>()
   for (const { rows, requests } of servers) {
     if (Object.keys(requests).length > 0) return 'a request never ends'
     for (const [key, { cells }] of Object.entries(rows))
       for (const [column, { value }] of Object.entries(cells)) {
         const name = `${column} of ${key}`
-        if (value !== null && key !== 'system.ring')
+        if (value !== null && !exemptKeys.has(key))
           values.set(name, [...(values.get(name) ?? []), value])
       }
   }
@@ -208,6 +215,32 @@ function checkReplicas(servers: readonly CassandraNode[], count: number): true |
     if (copies.length !== count || new Set(copies).size > 1)
       return `${name} is ${copies.join(', ')}`
   return true
+}
+
+type Write = { type: string; key: string; proposal?: { row: Row | null } }
+
+/**
+ * A write that is sent after the last repair and lost stays missing on that replica until the next
+ * repair. So a key is exempt once it has such a late write in a message of one of `losableTypes`.
+ */
+function replicasConverge(count: number, losableTypes: readonly string[]): Property {
+  const convergeExcept = (keys: ReadonlySet<string>) =>
+    eventuallyAlways('replicas converge', cassandra, (states) => checkReplicas(states, count, keys))
+  return {
+    ...convergeExcept(new Set(['system.ring'])),
+    readsTrace: true,
+    monitor(nodes) {
+      const exemptKeys = new Set(['system.ring'])
+      return {
+        ...convergeExcept(exemptKeys).monitor(nodes),
+        onSend({ at, message: { type, key, proposal } }: Send<Write>) {
+          if (at > lastRepairAt - slack && losableTypes.includes(type) && proposal?.row !== null)
+            exemptKeys.add(key)
+          return null
+        },
+      }
+    },
+  }
 }
 
 /** A client leaves a coordinator that cannot reach a quorum, so only some of its reads fail. */
@@ -290,9 +323,12 @@ export default scenario(
     )
     const repairs = servers
       .filter((node) => !(leaves && node === 'n4'))
-      .map((node) => ({ after: ms(5_200), node, command: 'repair' as const }))
+      .map((node) => ({ after: lastRepairAt, node, command: 'repair' as const }))
     // A single replica shows a write that is still in progress, or that timed out, to some readers.
     const isAtomic = reads !== 'ONE' && level !== 'each quorum'
+    // Message loss outlasts `healAt`. A hint replaces a lost mutation, but not a lost Paxos commit.
+    const unhintedTypes = parameters.hints ? ['paxosCommit'] : ['paxosCommit', 'mutation']
+    const losableTypes = parameters.lossPercent > 0 ? unhintedTypes : []
     const lastFor = [ms(5), ms(1_500)] as const
     return {
       title: 'Cassandra keeps the guarantees of random levels while nodes fail, join and leave',
@@ -410,12 +446,7 @@ export default scenario(
         lateReadsSucceed,
         ...(liveness
           ? []
-          : [
-              ...store.liveness,
-              eventuallyAlways('replicas converge', cassandra, (states) =>
-                checkReplicas(states, replication + west.length),
-              ),
-            ]),
+          : [...store.liveness, replicasConverge(replication + west.length, losableTypes)]),
       ],
       reaches: [
         sometimes('a read repairs a replica'),

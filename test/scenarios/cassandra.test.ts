@@ -1,3 +1,6 @@
+import { simulate } from 'lightcone'
+import { expect, it } from 'vitest'
+import swarm from '../../scenarios/cassandra/swarm-test.ts'
 import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('cassandra', {
@@ -28,4 +31,22 @@ itPassesScenarios('cassandra', {
   'two-compare-and-sets': 6,
   'serial-reads-disagree': 3,
   'nodes-join-and-leave-under-chaos': 5,
+})
+
+it.each([
+  ['mutation', 503_544],
+  ['Paxos commit', 504_045],
+])(
+  'replicas may differ by a %s that is lost after the last repair',
+  { tags: 'slow' },
+  (_write, seed) => {
+    expect(simulate(swarm, { seed }).violations).toEqual([])
+  },
+)
+
+it('replicas that missed earlier writes do not converge without repairs', { tags: 'slow' }, () => {
+  const { plan } = simulate(swarm, { seed: 503_544 })
+  const nodes = 'n1 n2 n3 n4 c1 c2 c3 app caller auditor'.split(' ')
+  const { violations } = simulate(swarm, { plan: { ...plan, nodes } })
+  expect(violations.map(({ property }) => property)).toEqual(['replicas converge'])
 })
