@@ -304,14 +304,18 @@ const startAt = (start: number, generator: FaultGenerator): FaultGenerator => ({
     generator.generate(random, context).filter(({ at }) => at >= start),
 })
 
+const brokerPollInterval = ms(100)
+
 /**
- * Crashes a broker until the faults end, and for ever once every ISR is large enough without it.
- * Until then it may be the only replica with all committed records, for which Kafka rightly waits.
+ * Crashes a broker until the faults end, and then for ever if every ISR has been large enough
+ * without it and it has been fenced ever since. Otherwise it may be the only replica that is known
+ * to have all committed records, for which Kafka rightly waits: even a dead broker joins the ISR of
+ * a new partition before it is fenced, or after a late heartbeat has unfenced it.
  */
 const brokerLoss = faultTrigger('lose a broker', {
-  every: ms(100),
+  every: brokerPollInterval,
   times: 2,
-  onTimer({ memory, random, states }) {
+  onTimer({ memory, random, states, now }) {
     if (memory.broker === undefined) {
       if (!random.chance(1, 15)) return null
       memory.broker = random.pick(['b1', 'b2', 'b3'])
@@ -319,11 +323,15 @@ const brokerLoss = faultTrigger('lose a broker', {
     }
     const node = memory.broker as string
     const { role } = states.c1 as KafkaController
-    const partitions = role.type === 'leader' ? Object.values(role.image.partitions) : []
-    const isDispensable =
+    if (role.type !== 'leader') return null
+    const partitions = Object.values(role.image.partitions)
+    const areIsrsLargeEnough =
       partitions.length > 0 &&
       partitions.every(({ isr, minIsr }) => isr.length >= minIsr && !isr.includes(node))
-    return isDispensable && { type: 'crash', node, permanent: true }
+    const isFenced = role.image.brokers[node]?.isFenced ?? true
+    memory.isDispensable = isFenced && (memory.isDispensable === true || areIsrsLargeEnough)
+    const isLastPoll = now + brokerPollInterval >= healAt
+    return isLastPoll && memory.isDispensable === true && { type: 'crash', node, permanent: true }
   },
 })
 

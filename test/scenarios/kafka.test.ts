@@ -1,4 +1,4 @@
-import { simulate, withParameters } from 'lightcone'
+import { at, delayMessages, seconds, simulate, withParameters } from 'lightcone'
 import { expect, it } from 'vitest'
 import retried from '../../scenarios/kafka/a-retried-batch-appears-once.ts'
 import acksOne from '../../scenarios/kafka/acks-one-dies-with-the-leader.ts'
@@ -74,6 +74,17 @@ it('the swarm loses a broker for ever only once no partition needs it', () => {
   const runs = [1, 2, 3].map((seed) => simulate(withParameters(swarm, parameters), { seed }))
   expect(runs.flatMap(({ violations }) => violations)).toEqual([])
   expect(runs.some(({ stats }) => stats.faults['permanent-crash'])).toBe(true)
+})
+
+it('the swarm does not lose a broker that a late heartbeat has unfenced', { tags: 'slow' }, () => {
+  const parameters = { liveness: true, feature: 'transactions', controllers: 1, flushMs: 0 }
+  const world = withParameters(swarm, parameters)
+  const { plan } = simulate(world, { seed: 1 })
+  const echo = at(0, delayMessages({ type: 'brokerHeartbeat', duplicate: true, by: seconds(4) }))
+  const isLost = [[], [echo]].map(
+    (faults) => 'permanent-crash' in simulate(world, { plan: { ...plan, faults } }).stats.faults,
+  )
+  expect(isLost).toEqual([true, false])
 })
 
 it('a new owner does not ask a deposed leader, for which the committed offset is out of range (KIP-320)', () => {
