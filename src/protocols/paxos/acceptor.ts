@@ -1,3 +1,4 @@
+import type { NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
 import { type Ballot, compareBallots } from './ballot.ts'
 import { selectRules } from './bugs.ts'
@@ -19,6 +20,8 @@ export interface Acceptor {
   promised: Ballot | null
   /** The highest-numbered proposal it has accepted. */
   accepted: Proposal | null
+  /** The learners to notify, once one has subscribed. Volatile, as subscriptions are repeated. */
+  learners?: readonly NodeId[]
 }
 
 export const createAcceptor = (): Acceptor => ({ promised: null, accepted: null })
@@ -46,10 +49,12 @@ export const acceptorHandlers = {
     // Accepting is a promise too (P1a).
     if (compareBallots(ballot, state.promised) > 0) state.promised = ballot
     state.accepted = { ballot, value }
-    ctx.broadcast({ type: 'accepted', ballot, value }, learners)
+    ctx.broadcast({ type: 'accepted', ballot, value }, state.learners ?? learners)
   },
   /** Answers a learner that polls for the accepted proposal. */
-  inquire(state: Acceptor, _message: Messages['inquire'], ctx: Ctx): void {
+  inquire(state: Acceptor, { subscribes }: Messages['inquire'], ctx: Ctx): void {
+    const { learners = resolvePaxosOptions(ctx).learners } = state
+    if (subscribes && !learners.includes(ctx.from)) state.learners = [...learners, ctx.from]
     if (state.accepted !== null) ctx.reply({ type: 'accepted', ...state.accepted })
   },
 }

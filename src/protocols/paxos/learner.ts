@@ -33,7 +33,9 @@ export const createLearner = (): Learner => ({ heard: [], inquiries: 0, decided:
 export function inquire(state: Learner, ctx: Ctx): void {
   if (state.decided !== null) return
   const { acceptors, proposers, inquireEvery } = resolvePaxosOptions(ctx)
-  ctx.broadcast({ type: 'inquire' }, acceptors)
+  // While ballots keep coming, polls that arrive at different times may never see the same one.
+  const subscribes = state.heard.length > inquiriesMax
+  ctx.broadcast({ type: 'inquire', ...(subscribes && { subscribes }) }, acceptors)
   if (state.inquiries++ > 0) ctx.broadcast({ type: 'unlearned' }, proposers)
   ctx.after(inquireEvery, 'inquire')
 }

@@ -28,8 +28,11 @@ export type PaxosMessage =
    * paragraph).
    */
   | { readonly type: 'rejected'; readonly ballot: Ballot; readonly promised: Ballot }
-  /** A learner requests the accepted proposal, in case it missed the `accepted` message (§2.3). */
-  | { readonly type: 'inquire' }
+  /**
+   * A learner requests the accepted proposal, in case it missed the `accepted` message (§2.3). With
+   * `subscribes`, it also requests all later ones.
+   */
+  | { readonly type: 'inquire'; readonly subscribes?: true }
   /**
    * An undecided learner requests a new proposal, which re-chooses any value already chosen (§2.3).
    */

@@ -118,6 +118,16 @@ test('a learner decides although its acceptors report several ballots apart', ()
   expect(findViolations(nodes, ms(1), decides, { faults, until: seconds(10) })).toEqual([])
 })
 
+test('a learner that is not notified decides although its polls never see the same ballot', () => {
+  const roles = { proposers: ['n1'], acceptors: servers, learners: ['n3'] }
+  const nodes = cluster(4, paxos({ ...roles, backOff: [ms(10), ms(20)], inquireEvery: ms(100) }))
+  const delay = (from, to) =>
+    at(0, delayMessages({ type: 'inquire', from, to, by: ms(50), count: 10_000 }))
+  const faults = [at(0, crash('n3')), delay(['n1', 'n4'], ['n2']), delay(['n2'], ['n1'])]
+  const decides = eventually('n4 decides', paxos, (states) => states.at(-1).decided === 'n1')
+  expect(findViolations(nodes, ms(1), decides, { faults, until: seconds(10) })).toEqual([])
+})
+
 test('a store client gets past a dead server that it lists more than once', () => {
   const nodes = createStore({ servers: ['n2', 'n1', 'n1'] })
   const overrides = { faults: [at(0, crash('n1'))], until: seconds(3) }
