@@ -77,8 +77,11 @@ export function broadcastEntries(server: Server, leader: Leader, ctx: Ctx): void
   leader.round++
   let previousMessage: AppendEntries | null = null
   const configuration = getCurrentConfiguration(server)
+  // The rule may only allow this sooner: the groups of ranges also use it to delay a change.
   const includesLearners =
-    ctx.options.rules.mayChangeMembership(server, leader) || configuration.quorums !== undefined
+    server.commitIndex >= leader.noOpIndex ||
+    ctx.options.rules.mayChangeMembership(server, leader) ||
+    configuration.quorums !== undefined
   for (const other of listServers(configuration))
     if (other !== ctx.self && (includesLearners || isVoter(configuration, other))) {
       const progress = findProgress(leader, other) ?? addProgress(server, leader, other)
