@@ -15,7 +15,7 @@ const hintedDuration = seconds(8)
 
 /** A client's search for a server that serves it. */
 export interface ServerRotation {
-  /** Since when every attempt has failed, on the monotonic clock. A success must delete it. */
+  /** Since when every attempt has failed, on the monotonic clock. */
   failingSince?: Micros
   /** The index of the latest pick. */
   pickIndex?: number
@@ -33,10 +33,18 @@ export function pickNextServer<Server>(
   { steadyNow }: { readonly steadyNow: Micros },
 ): Server {
   rotation.failingSince ??= steadyNow
-  const isHinted = steadyNow - rotation.failingSince < hintedDuration
-  const previous = isHinted ? servers.indexOf(failed) : rotation.pickIndex!
+  const previous =
+    steadyNow - rotation.failingSince < hintedDuration
+      ? servers.indexOf(failed)
+      : rotation.pickIndex!
   rotation.pickIndex = (previous + 1) % servers.length
   return servers[rotation.pickIndex]!
+}
+
+/** Ends the search, which every success must do. Leaves nothing of it in the client's state. */
+export function resetRotation(rotation: ServerRotation): void {
+  delete rotation.failingSince
+  delete rotation.pickIndex
 }
 
 /** Picks the server after the one that failed, even if `servers` lists some more than once. */

@@ -7,7 +7,12 @@ import { defineProgram } from '../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { LogRequest, LogResponse } from '../replicated-log.ts'
-import { getGrowingTimeout, pickNextServer, type ServerRotation } from '../server-rotation.ts'
+import {
+  getGrowingTimeout,
+  pickNextServer,
+  resetRotation,
+  type ServerRotation,
+} from '../server-rotation.ts'
 import { type ClientProgress, createOperationsReturnProperty } from './client-progress.ts'
 import { keyValueWorkload } from './mixes.ts'
 import { type PaceOptions, paceShape, planOperations } from './pace.ts'
@@ -81,7 +86,7 @@ const definition = defineProgram<LogClient, Message, LogClientOptions>('log-clie
     const { workload = defaultWorkload, giveUpAfter = Infinity, reads = 'query' } = ctx.options
     state.planned = operations.length
     // It outlives an operation that is given up, or the next one would repeat the same attempts.
-    const rotation: ServerRotation = {}
+    const rotation = {}
     for (const { after: thinkTime, input } of operations) {
       yield* ctx.sleep(thinkTime)
       while (state.session === null) yield* openSession(state, rotation, ctx)
@@ -156,7 +161,7 @@ function* callWithRetries(
     const response = (yield* ctx.call(state.favourite, request, timeout)) as LogResponse | null
     if (response === null) timeouts++
     else if (isResponseTo(request, response)) {
-      delete rotation.failingSince
+      resetRotation(rotation)
       return response
     }
     const hint = response?.type === 'notLeader' ? response.leader : null

@@ -1,7 +1,11 @@
 import { computeSafeLeaseDuration, validateDriftBound } from '../../problems/leases.ts'
 import { createReentryError, type LockAnswer, type LockRequest } from '../../problems/locks.ts'
 import { getFirstRequestNumber } from '../../problems/request-ids.ts'
-import { pickNextServer, type ServerRotation } from '../../problems/server-rotation.ts'
+import {
+  pickNextServer,
+  resetRotation,
+  type ServerRotation,
+} from '../../problems/server-rotation.ts'
 import { getField, setField } from '../../simulator/data/kind.ts'
 import { type Micros, ms, seconds } from '../../simulator/kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../simulator/node/context.ts'
@@ -103,6 +107,8 @@ const client = defineNode<
     },
     unlock(state, { name }, ctx) {
       const attempt = getField(state.wanted, name)
+      // Not for a waiter that gives up, or its next attempt would try the same servers.
+      if (attempt?.isHeld) resetRotation(state)
       delete state.wanted[name]
       ctx.cancel('renew', name)
       ctx.cancel('over', name)
@@ -114,8 +120,11 @@ const client = defineNode<
     renewed: handleRenewed,
     notLeading(state, { leader }, ctx) {
       if (ctx.from !== state.server) return
-      state.server = leader ?? pickNextServer(state, ctx.options.servers, state.server, ctx)
-      for (const [name, attempt] of Object.entries(state.wanted)) {
+      const attempts = Object.entries(state.wanted)
+      // A late refusal starts no search if no lock is wanted.
+      state.server =
+        leader ?? pickNextServer(attempts[0] ? state : {}, ctx.options.servers, state.server, ctx)
+      for (const [name, attempt] of attempts) {
         attempt.isAnswered = true
         ctx.after(ms(10), 'renew', name)
       }
@@ -126,6 +135,7 @@ const client = defineNode<
     /** The lease has expired. */
     over(state, ctx, name) {
       const { caller } = state.wanted[name]!
+      resetRotation(state)
       delete state.wanted[name]
       ctx.cancel('renew', name)
       ctx.replyTo(caller, { type: 'lost', name })
@@ -194,7 +204,7 @@ function handleRenewed(
   const [name, attempt] = found
   const { lease, rules } = ctx.options
   attempt.isAnswered = true
-  delete state.failingSince
+  resetRotation(state)
   // No token means that the client is still waiting. Such a renewal must not extend the lease: the
   // client may have been requeued, and the reply with its earlier grant may arrive late.
   if (token === null) return

@@ -59,7 +59,7 @@ export interface RangeClientOptions extends RoutingOptions, PaceOptions {
  * `favourite` is the node last contacted, `over` the number of finished operations, and `planned`
  * their total.
  */
-export interface Router extends ClientProgress, ServerRotation {
+export interface Router extends ClientProgress {
   routes: Route[]
   /** Sequence number of the latest request. Retries reuse it. */
   sequence: number
@@ -92,26 +92,24 @@ export type RoutingCtx<Options extends RoutingOptions = RoutingOptions> = Progra
 /** Runs an operation on the range that currently holds its key, retrying until it succeeds. */
 export function* perform(state: Router, ctx: RoutingCtx, input: DataInput): Wait<unknown> {
   const { driver, timeout = ms(300) } = ctx.options
-  const rules = selectRules(ctx.options.bug)
   const sequence = ++state.sequence
+  const rotation = {}
   for (;;) {
     const route = findRoute(state.routes, input.key)
     if (route === undefined) {
       state.favourite = driver
       const response = yield* ctx.call(driver, { type: 'locate', key: input.key }, timeout)
       const found = response?.type === 'located' ? response.route : null
-      if (found === null || !learnRoute(state.routes, found, rules)) yield* ctx.sleep(ms(20))
+      if (found === null || !learnRoute(state.routes, found, selectRules(ctx.options.bug)))
+        yield* ctx.sleep(ms(20))
       continue
     }
     state.favourite = route.leader ?? route.members[0]!
     const { id: range, version } = route
     const request = { type: 'client', range, version, sequence, input } as const
     const response = (yield* ctx.call(state.favourite, request, timeout)) as RangeResponse | null
-    if (response?.type === 'done') {
-      delete state.failingSince
-      return response.output
-    }
-    const backoff = updateRoute(state, route, response, ctx)
+    if (response?.type === 'done') return response.output
+    const backoff = updateRoute(state, rotation, route, response, ctx)
     if (backoff > 0) yield* ctx.sleep(backoff)
   }
 }
@@ -121,7 +119,8 @@ export function* perform(state: Router, ctx: RoutingCtx, input: DataInput): Wait
  * how long to wait before the next attempt, in µs.
  */
 export function updateRoute(
-  state: Pick<Router, 'routes' | 'favourite'> & ServerRotation,
+  state: Pick<Router, 'routes' | 'favourite'>,
+  rotation: ServerRotation,
   route: Route,
   response: RangeResponse | null,
   ctx: Pick<RoutingCtx, 'note' | 'options' | 'steadyNow'>,
@@ -136,7 +135,7 @@ export function updateRoute(
     return ms(5)
   }
   const hint = response?.type === 'notLeader' ? response.leader : null
-  const next = hint ?? pickNextServer(state, [...route.members, null], state.favourite, ctx)
+  const next = hint ?? pickNextServer(rotation, [...route.members, null], state.favourite, ctx)
   forgetRoute(state.routes, route.id)
   // After trying all members, leave the route dropped: the range may have moved.
   if (next !== null && next !== state.favourite) state.routes.push({ ...route, leader: next })

@@ -1,4 +1,4 @@
-import type { ServerRotation } from '../../problems/server-rotation.ts'
+import { resetRotation, type ServerRotation } from '../../problems/server-rotation.ts'
 import { ms } from '../../simulator/kernel/time.ts'
 import type { Caller, Context } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
@@ -58,7 +58,7 @@ const definition = defineNode<RangeSession, Message, RoutingOptions, 'retry'>('r
       if (echo !== state.sequence || state.queue.length === 0) return
       const { caller, request } = state.queue.shift()!
       state.route = null
-      delete state.failingSince
+      resetRotation(state)
       ctx.cancel('retry')
       const answer: RangeSessionAnswer = { type: 'done', request, value: output }
       ctx.replyTo(caller, answer as RangeSessionAnswer & RangeResponse)
@@ -70,7 +70,7 @@ const definition = defineNode<RangeSession, Message, RoutingOptions, 'retry'>('r
   },
   timeout: {
     retry(state, ctx) {
-      if (state.route !== null) updateRoute(state, state.route, null, ctx)
+      if (state.route !== null) updateRoute(state, state, state.route, null, ctx)
       sendAttempt(state, ctx)
     },
   },
@@ -129,5 +129,5 @@ function handleRefusal(state: RangeSession, response: RangeResponse, ctx: Ctx): 
   // A late refusal may be from another range on the same store.
   if (response.type === 'epochNotMatch' && response.current.id !== route.id) return
   state.route = null
-  ctx.after(updateRoute(state, route, response, ctx), 'retry')
+  ctx.after(updateRoute(state, state, route, response, ctx), 'retry')
 }

@@ -2,7 +2,7 @@
 // to its copy of the cluster state (`image`), and takes the role that this gives it in each
 // partition.
 
-import { pickNextServer } from '../../../problems/server-rotation.ts'
+import { pickNextServer, resetRotation } from '../../../problems/server-rotation.ts'
 import { resumeGroups } from '../coordinators/groups.ts'
 import { loadCoordinator } from '../coordinators/state.ts'
 import { resumeTransactions } from '../coordinators/transactions.ts'
@@ -79,7 +79,7 @@ export function handleMetadataFetched(
 ): void {
   if (offset !== broker.metadataOffset || ctx.from !== broker.controller) return
   broker.metadataOffset += entries.length
-  delete broker.failingSince
+  resetRotation(broker)
   fetchMetadata(broker, ctx)
   if (entries.length === 0) return
   const { image } = broker
