@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { cases } from './cases.ts'
-import { hashRuns, importScenario, recordedRuns } from './released/scenario-hashes.ts'
+import { hashRuns, importScenario } from './released/scenario-hashes.ts'
 
 // Every scenario that a release shipped still has its properties and gives the same runs. A hash may
 // change only where the released run was wrong: see released/522248f/corrected/README.md.
@@ -29,9 +29,10 @@ test.for(Object.keys(latest.hashes))('%s', async (name) => {
   const properties = [...scenario.holds, ...scenario.violates].map((property) => property.name)
   expect(properties).toEqual(expect.arrayContaining(latest.properties[name]!))
 
-  const count = cases(recordedRuns.length, 1)
-  const expected = latest.getExpectedHashes(name).slice(0, count)
-  const actual = hashRuns(scenario, count)
+  // The second run has a deep hash, so it also shows changed messages and final states.
+  const [start, end] = [cases(0, 1), cases(4, 2)]
+  const expected = latest.getExpectedHashes(name).slice(start, end)
+  const actual = hashRuns(scenario, start, end)
   const hint =
     `${actual}` === `${expected}` ? '' : `"hashes": ${JSON.stringify(hashRuns(scenario))}`
   expect(actual, hint).toEqual(expected)

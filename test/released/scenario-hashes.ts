@@ -1,7 +1,7 @@
 import { type Scenario, simulate } from 'lightcone'
 
-/** The recorded runs of each scenario. A deep hash also covers the contents of messages. */
-export const recordedRuns = [
+/** The recorded runs of each scenario. A deep hash also covers messages and final states. */
+const recordedRuns = [
   { seed: 1, deepHash: false },
   { seed: 2, deepHash: true },
   { seed: 3, deepHash: false },
@@ -14,7 +14,7 @@ export async function importScenario(name: string): Promise<Scenario> {
   return (await import(/* @vite-ignore */ url.href)).default
 }
 
-/** Hashes the first `count` recorded runs of a scenario. */
-export function hashRuns(scenario: Scenario, count = recordedRuns.length): string[] {
-  return recordedRuns.slice(0, count).map((options) => simulate(scenario, options).hash)
+/** Hashes the recorded runs of a scenario from index `start` to before `end`, by default all. */
+export function hashRuns(scenario: Scenario, start?: number, end?: number): string[] {
+  return recordedRuns.slice(start, end).map((options) => simulate(scenario, options).hash)
 }
