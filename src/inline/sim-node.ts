@@ -30,11 +30,6 @@ export function reportMisuse<Args extends unknown[], Result>(
 ): (...args: Args) => Result {
   return (...args) => {
     try {
-      // A label is harmless, and `map` passes three arguments.
-      if (action.length === 1 && args.length === 2 && typeof (args[1] ?? '') !== 'string')
-        throw new UsageError(
-          'Expected one argument, got two. sim.until and run() take no timeout, and sim.inject and sim.always take one fault or check per call.',
-        )
       return action(...args)
     } catch (error) {
       throw error instanceof UsageError ? node.run.refuse(error) : error

@@ -94,8 +94,12 @@ export class TestRun {
     // In a later event, so that all nodes have started, and invariants have been checked on what
     // the body did last.
     const { eventCount } = test
+    const assertionCount = countAssertions()
     const finish = (result: unknown) => {
-      const isIdle = this.declarations.size === 0 && test.eventCount === eventCount
+      const isIdle =
+        this.declarations.size === 0 &&
+        test.eventCount === eventCount &&
+        countAssertions() === assertionCount
       if (isIdle && typeof result === 'function')
         this.state.refuse(new UsageError('The test body only returned a function. Call it.'))
       test.wake(() => this.waitForAssertions(test, onSettled))

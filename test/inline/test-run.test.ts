@@ -319,15 +319,17 @@ it('sim.always ignores a record of data that holds true', () =>
 it('a body that only returns a function is refused', async () => {
   await expect(runOnce(() => async () => {})).rejects.toThrow(/only returned a function/)
   await runOnce((sim) => sim.until(() => () => {}))
+  await runOnce(() => {
+    expect(new Date().getUTCFullYear()).toBe(2025)
+    return () => {}
+  })
 })
 
-it('an argument that would be ignored is refused', async () => {
-  const isTrue = () => true
-  await expect(runOnce((sim) => sim.until(isTrue, ms(1)))).rejects.toThrow(/one argument/)
-  await expect(runOnce((sim) => sim.always(isTrue, isTrue))).rejects.toThrow(/one argument/)
-  await expect(runOnce((sim) => sim.node('a', isTrue).run(isTrue, 1))).rejects.toThrow(
-    /one argument/,
-  )
-  await runOnce((sim) => Promise.all([isTrue].map(sim.until)))
-  await runOnce((sim) => sim.always(isTrue, 'a label'))
-})
+it('the functions of sim can be callbacks that get further arguments', () =>
+  runOnce(async (sim) => {
+    sim.node('a', () => {})
+    const start = Date.now()
+    await Promise.all(Array.from([{ type: 'crash', node: 'a' }], sim.inject))
+    await Promise.all(Array.from([ms(1), ms(2)], sim.sleep))
+    expect(Date.now() - start).toBe(2)
+  }))

@@ -69,6 +69,12 @@ export class GeneratorRun {
     return this.waitingFor?.type
   }
 
+  /** Whether the generator sleeps, or waits with a timeout. */
+  get hasDeadline(): boolean {
+    const wait = this.waitingFor
+    return wait !== null && ('timeout' in wait ? wait.timeout !== null : wait.type === 'sleep')
+  }
+
   markDiskUsed(): void {
     if (this.tape !== null) this.tape.usesDisk = true
   }

@@ -173,8 +173,8 @@ export class NodeInstance implements RunningNode {
     const name = timers.getName(id)
     const key = timers.getKey(id)
     timers.release(id)
-    // Any other timer of a generator is refused below, as one without a handler.
-    if (this.generator !== null && name === wakeUpTimer) {
+    // A timer of `ctx.after` that would cut a wait short is refused below, as one without a handler.
+    if (this.generator !== null && (name === wakeUpTimer || !this.generator.hasDeadline)) {
       this.generator.fireTimer()
       return
     }
