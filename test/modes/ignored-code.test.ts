@@ -3,6 +3,7 @@ import {
   always,
   alwaysStep,
   alwaysWithMemory,
+  casRegisterModel,
   cluster,
   crash,
   defineNode,
@@ -324,10 +325,29 @@ it('a guard of receives may not be async', () => {
   )
 })
 
-it.for(['text', new ArrayBuffer(1), { term: 1 }])('a file does not take %o for bytes', (bytes) => {
-  const model = create((_, ctx) => ctx.disk.append('log', bytes))
-  expect(simulate(model, { seed: 1 }).violations[0].message).toMatch(/Uint8Array/)
-  expect(verify(model).verdict).toBe('violated')
+it.for(['text', new ArrayBuffer(1), { term: 1 }, [new Uint8Array(2)], ['line']])(
+  'a file does not take %o for bytes',
+  (bytes) => {
+    const model = create((_, ctx) => ctx.disk.append('log', bytes))
+    expect(simulate(model, { seed: 1 }).violations[0].message).toMatch(/Uint8Array/)
+    expect(verify(model).verdict).toBe('violated')
+  },
+)
+
+it.for([
+  ['a missing offset', (_, ctx) => ctx.disk.write('log', undefined, [1]), /offset of/],
+  ['a reversed range of delays', (_, ctx) => ctx.after([2, 1], 'tick'), /min ≤ max/],
+])('both modes refuse %s', ([, tick, message]) => {
+  expect(simulate(create(tick), { seed: 1 }).violations[0].message).toMatch(message)
+  expect(verify(create(tick)).verdict).toBe('violated')
+})
+
+it.for([
+  [casRegisterModel, { f: 'cas', value: 'v2' }, false, /value of a cas/],
+  [multiRegisterModel, { f: 'txn', value: [['r', 'x', null]] }, [7], /output of a txn/],
+])('a model refuses a single value in place of a list (%#)', ([model, input, output, message]) => {
+  const history = [{ process: 'c', input, output, outcome: 'ok', invoked: 0, returned: 1 }]
+  expect(() => expect(history).toBeLinearizable(model())).toThrow(message)
 })
 
 function simulateProgram(run, faults = []) {
@@ -343,6 +363,16 @@ it('a timer of ctx.after does not end the sleep of a generator', () => {
     yield* ctx.sleep(50)
   })
   expect(violations[0].message).toMatch(/timeout.check/)
+})
+
+it('a timer of ctx.after that cuts no wait short is no violation', () => {
+  const { violations, states } = simulateProgram(function* (state, ctx) {
+    ctx.after(5, 'first')
+    state.received = yield* ctx.receive()
+    ctx.after(5, 'second')
+  })
+  expect(violations).toEqual([])
+  expect(states.n1.received).toBe(null)
 })
 
 it('a write keeps its bytes when its Buffer is reused', () => {

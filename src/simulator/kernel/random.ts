@@ -112,7 +112,7 @@ export class Random {
 }
 
 // A separate function, to keep `int` small enough for V8 to inline.
-function throwInvalidRange(min: number, max: number): never {
+export function throwInvalidRange(min: number, max: number): never {
   throw new UsageError(
     `Expected random.int(min, max) with whole numbers and min ≤ max, got (${min}, ${max}).`,
   )

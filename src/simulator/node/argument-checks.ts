@@ -107,8 +107,18 @@ export function checkEmptyBroadcast(
 
 /** Anything but a list of bytes would be written as zeros, or not at all. */
 export function checkBytes(bytes: Uint8Array): void {
-  if (typeof bytes !== 'object' || bytes?.length === undefined)
+  if (
+    typeof bytes !== 'object' ||
+    bytes?.length === undefined ||
+    Number.isNaN(Number(bytes[0] ?? 0))
+  )
     throw new UsageError(
       `Expected ctx.disk to be given a Uint8Array, got ${formatValue(bytes)}; use encodeRecord.`,
     )
+}
+
+/** @throws UsageError if the offset is negative, `NaN` or missing. */
+export function checkOffset(offset: number): void {
+  if (!(offset >= 0))
+    throw new UsageError(`Expected the offset of ctx.disk.write to be 0 or more, got ${offset}.`)
 }

@@ -1,6 +1,7 @@
 import { equal } from '../../data/equal.ts'
 import { formatValue } from '../../data/format.ts'
 import * as is from '../../options/checks.ts'
+import { invalidValue } from '../../options/messages.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
 import { isReadOperation } from './operation-names.ts'
 import type { RegisterInput, RegisterOptions } from './register.ts'
@@ -54,8 +55,12 @@ export function casRegister(
       // Whether an operation with the outcome `failed` could have failed in this state.
       mayFail: (value, input) => input.f !== 'cas' || !equal(input.value[0] ?? null, value),
     }),
-    isObservation: (input, output) =>
-      isReadOperation(input, output, 'read', ['write', 'cas']) || input.f === 'cas',
+    isObservation(input, output) {
+      // A string would be taken apart into its first two characters.
+      if (input.f === 'cas' && typeof input.value === 'string')
+        throw invalidValue('the value of a cas', '[from, to]', input.value)
+      return isReadOperation(input, output, 'read', ['write', 'cas']) || input.f === 'cas'
+    },
     key: (input) => input.key ?? '',
     isRead: (input, output) => input.f === 'read' || (input.f === 'cas' && output === false),
     // Marks blind writes, whose result does not depend on the state.

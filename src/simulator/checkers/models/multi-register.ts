@@ -2,6 +2,7 @@ import { equal } from '../../data/equal.ts'
 import { formatValue } from '../../data/format.ts'
 import { getField } from '../../data/kind.ts'
 import * as is from '../../options/checks.ts'
+import { invalidValue } from '../../options/messages.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
 import { isReadOperation } from './operation-names.ts'
 
@@ -46,9 +47,14 @@ export function multiRegister(
     step(registers, input, output) {
       let after = registers
       for (const [i, [f, key, value]] of input.value.entries()) {
-        const found = output?.[i]?.[2] ?? null
+        const read: unknown = output?.[i] ?? []
         if (f === 'w') after = { ...after, [key]: value }
-        else if (output !== undefined && !equal(getField(after, String(key)) ?? null, found))
+        else if (!Array.isArray(read))
+          throw invalidValue('a read in the output of a txn', "['r', key, value]", read)
+        else if (
+          output !== undefined &&
+          !equal(getField(after, String(key)) ?? null, read[2] ?? null)
+        )
           return impossible
       }
       return after

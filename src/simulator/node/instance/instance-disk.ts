@@ -1,5 +1,5 @@
 import type { Micros } from '../../kernel/time.ts'
-import { checkBytes } from '../argument-checks.ts'
+import { checkBytes, checkOffset } from '../argument-checks.ts'
 import type { Disk } from '../context.ts'
 import type { RunningNode } from '../node-environment.ts'
 
@@ -18,6 +18,7 @@ export class InstanceDisk implements Disk {
   }
 
   write(file: string, offset: number, bytes: Uint8Array): boolean {
+    checkOffset(offset)
     checkBytes(bytes)
     this.chargeLatency(this.instance.environment.storage.write)
     return this.instance.disk.write(file, offset, bytes)

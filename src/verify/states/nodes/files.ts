@@ -1,5 +1,5 @@
 import { assert } from '../../../simulator/kernel/errors.ts'
-import { checkBytes } from '../../../simulator/node/argument-checks.ts'
+import { checkBytes, checkOffset } from '../../../simulator/node/argument-checks.ts'
 import type { Disk } from '../../../simulator/node/context.ts'
 import { fsyncTimer } from '../../../simulator/simulation/scenario/timer-pins.ts'
 
@@ -44,6 +44,7 @@ export class ModelDisk implements Disk {
   }
 
   write(file: string, offset: number, bytes: Uint8Array): boolean {
+    checkOffset(offset)
     checkBytes(bytes)
     const text = Array.from(bytes, (byte) => String.fromCharCode(byte)).join('')
     this.open(file).unsynced.push([offset, text])

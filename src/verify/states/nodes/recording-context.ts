@@ -1,6 +1,6 @@
 import { clone } from '../../../simulator/data/clone.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
-import type { Random } from '../../../simulator/kernel/random.ts'
+import { type Random, throwInvalidRange } from '../../../simulator/kernel/random.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { Location } from '../../../simulator/network/topology.ts'
 import {
@@ -262,6 +262,7 @@ export class RecordingContext implements Context, SameKindCheck {
     const duration: DurationRange =
       typeof delay === 'number' ? [delay, delay] : [delay[0], delay[1]]
     for (const bound of duration) checkDelay(bound, timeout)
+    if (duration[0] > duration[1]) throwInvalidRange(...duration)
     this.cancel(timeout, key)
     const label = toLabel(timeout, key)
     this.effects.timers.set(label, duration)
