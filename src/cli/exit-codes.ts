@@ -7,9 +7,7 @@ export const STDOUT_CLOSED = 'nobody reads standard output'
  * gracefully: it saves its failures and its exit code reflects them, which scripts that use
  * `pipefail` rely on.
  */
-export function createInterruptSignal(
-  interrupt: AbortController = new AbortController(),
-): AbortSignal {
+export function createInterruptSignal(interrupt = new AbortController()): AbortSignal {
   process.once('SIGINT', () => interrupt.abort())
   process.stdout.once('error', () => interrupt.abort(STDOUT_CLOSED))
   return interrupt.signal

@@ -181,7 +181,7 @@ export function createFaultSequences(settings: SequenceSettings): FaultTrigger {
       const others = targets.filter((id) => id !== subject)
       const { faults, next } = stages[stage]!({ ...settings, subject, others, sender, random })
       const isOver = next === undefined || stage === stages.length - 1
-      const cue: Cue = isOver ? { wait: 3 * timeout, skip: drawSkip(random) } : next
+      const cue = isOver ? { wait: 3 * timeout, skip: drawSkip(random) } : next
       progress.stage = isOver ? 0 : stage + 1
       progress.notBefore = at + (cue.wait ?? 0)
       progress.skip = cue.skip ?? 0

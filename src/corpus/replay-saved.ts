@@ -68,8 +68,7 @@ export function isInconclusive({ outcome }: SavedOutcome): boolean {
   return outcome === 'unfit' || outcome === 'undecided'
 }
 
-function describeViolation(violation: Violation, savedProperty: string): string {
-  const { property, message } = violation
+function describeViolation({ property, message }: Violation, savedProperty: string): string {
   return property === savedProperty
     ? message
     : `the run ends in another violation, ${property}: ${message}`

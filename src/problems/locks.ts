@@ -2,7 +2,6 @@ import { always } from '../simulator/checkers/always.ts'
 import { withChangeTracking } from '../simulator/checkers/changes/change-tracking.ts'
 import { findRepeatedEntry } from '../simulator/checkers/changes/repeated-entry.ts'
 import { each } from '../simulator/checkers/each.ts'
-import type { Property } from '../simulator/checkers/property.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import type { NodeId } from '../simulator/node/context.ts'
 import { defineNode } from '../simulator/node/define-node.ts'
@@ -110,7 +109,7 @@ export const guardedStore = withOptionChecks(definition, 'guardedStore()', {
  * Critical sections do not interleave at the store: no write from an earlier holder follows one
  * from a later holder.
  */
-export const mutualExclusionAtStore: Property = withChangeTracking(
+export const mutualExclusionAtStore = withChangeTracking(
   always(
     'mutual exclusion at the store',
     guardedStore,

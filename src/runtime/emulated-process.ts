@@ -96,7 +96,7 @@ export class EmulatedProcess implements JobOwner {
   /** The program's compiled code and options. */
   readonly launch: LaunchConfig
   /** The microtask and `nextTick` queues. */
-  readonly jobs: Jobs = new Jobs(this)
+  readonly jobs = new Jobs(this)
   /** The values declared with `perProcess`, in declaration order. */
   readonly perProcessValues: unknown[] = Array(perProcessValueCount).fill(null)
   /** Output buffers to flush before virtual time advances. */

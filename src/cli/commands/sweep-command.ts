@@ -96,8 +96,10 @@ async function runSweep(
         () => `${points.length} of ${variants.length} done: ${formatParameters(file.parameters!)}`,
       ),
   })) {
-    const { parameters } = outcome.file
-    const point = { parameters: parameters!, measures: summarizeMetrics(outcome.batch) }
+    const point = {
+      parameters: outcome.file.parameters!,
+      measures: summarizeMetrics(outcome.batch),
+    }
     failures.push(...describeFailure(outcome))
     if (!outcome.complete && outcome.runError === null) continue
     points.push(point)

@@ -78,8 +78,8 @@ export function formatVerification(
     }
   }
   if (explanation !== null) {
-    const { property } = explanation.violation
-    if (!expected.has(property)) lines.push('', explanationText(explanation), '')
+    if (!expected.has(explanation.violation.property))
+      lines.push('', explanationText(explanation), '')
     lines.push(`  ${formatCommand('replay', createToken(file, explanation))}`)
   }
   return lines

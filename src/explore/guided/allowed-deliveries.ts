@@ -1,3 +1,4 @@
+import { mapToIndexes } from '../../simulator/data/collections.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { createLatencySampler } from '../../simulator/network/latency.ts'
@@ -151,7 +152,7 @@ export class AllowedDeliveries {
   private findCutLimit(from: number, to: number): OutageLimit | null {
     const { nodes } = this
     if (this.cutLinks === null) {
-      const indexes = new Map(nodes.map((id, index) => [id, index]))
+      const indexes = mapToIndexes(nodes)
       this.cutLinks = new Map()
       for (const { fault, limits } of this.faults)
         for (const [a, b] of fault.type === 'partition' ? listCutPairs(fault.cut, nodes) : []) {

@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { AnyMessage } from '../../simulator/node/context.ts'
 
 /** The limits on how much of a packet is inspected, in characters and in words. */
@@ -27,11 +28,6 @@ export class MessageClassifier {
   }
 
   private getOrAdd(key: string): number {
-    let number = this.classes.get(key)
-    if (number === undefined) {
-      number = this.classes.size
-      this.classes.set(key, number)
-    }
-    return number
+    return getOrCreate(this.classes, key, () => this.classes.size)
   }
 }

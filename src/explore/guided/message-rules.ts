@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { DeliveryDecision } from '../../simulator/simulation/transport/pinned-network.ts'
 import { Quota } from './quota.ts'
@@ -85,12 +86,7 @@ export class MessageRules {
     }
     if (scope === 'message') return this.drawAction()
     const group = this.getGroup(scope, sent)
-    let action = this.actionsByGroup.get(group)
-    if (action === undefined) {
-      action = this.drawAction()
-      this.actionsByGroup.set(group, action)
-    }
-    return action
+    return getOrCreate(this.actionsByGroup, group, () => this.drawAction())
   }
 
   private drawAction(): MessageAction | null {
@@ -98,8 +94,10 @@ export class MessageRules {
     return drawOneIn(random, this.strategy.ruleOneIn) ? random.pick(this.strategy.actions) : null
   }
 
-  private getGroup(scope: Exclude<RuleScope, 'message'>, sent: OutgoingMessage): number {
-    const { from, to, messageClass } = sent
+  private getGroup(
+    scope: Exclude<RuleScope, 'message'>,
+    { from, to, messageClass }: OutgoingMessage,
+  ): number {
     const count = this.context.nodes.length
     switch (scope) {
       case 'class and link':

@@ -219,8 +219,7 @@ export class Nemesis {
 
   private findPreferredTarget(actor: number): number | null {
     const { servers, sendCounts } = this
-    const { random } = this.context
-    const choice = random.pick(this.strategy.targets)
+    const choice = this.context.random.pick(this.strategy.targets)
     switch (choice) {
       case 'actor':
         return actor

@@ -82,8 +82,11 @@ export class OutageLimiter {
     )
   }
 
-  private findLatestEnd(link: number, at: Micros, limit: OutageLimit): Micros {
-    const { durationMax, recoveryTime } = limit
+  private findLatestEnd(
+    link: number,
+    at: Micros,
+    { durationMax, recoveryTime }: OutageLimit,
+  ): Micros {
     let latest = at + durationMax
     for (const { start, end } of this.outages[link] ?? []) {
       if (end + recoveryTime <= at) continue

@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { Random } from '../../simulator/kernel/random.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { ChangedArrivals } from './changed-arrivals.ts'
@@ -265,8 +266,7 @@ class MessageArchive {
   add(message: ArchivedMessage): void {
     const { from, to, messageClass } = message.sent
     const link = from * this.nodeCount + to
-    if (!this.byClass.has(messageClass)) this.byClass.set(messageClass, new Map())
-    const byLink = this.byClass.get(messageClass)!
+    const byLink = getOrCreate(this.byClass, messageClass, () => new Map())
     const epochs = byLink.get(link)
     if (epochs === undefined) byLink.set(link, [message])
     else if (epochs.at(-2)?.epoch === message.epoch) epochs[epochs.length - 1] = message

@@ -1,6 +1,6 @@
 import type { History } from '../../simulator/checkers/history.ts'
 import type { HistoryPicture } from '../../simulator/checkers/history-diagram.ts'
-import { getOrCreate } from '../../simulator/data/collections.ts'
+import { getOrCreate, mapToIndexes } from '../../simulator/data/collections.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { RunCharts } from '../../simulator/metrics/run-charts.ts'
@@ -199,7 +199,7 @@ function toJournalColumns(
     cause: [] as number[],
     detail: [] as number[],
   }
-  const indexes = new Map<string | null, number>(nodes.map((id, index) => [id, index]))
+  const indexes = mapToIndexes<string | null>(nodes)
   for (const event of journal) {
     columns.at.push(event.at)
     columns.kind.push(eventKinds.indexOf(event.kind))
@@ -216,7 +216,7 @@ function toSentColumns(
   nodes: readonly NodeId[],
   details: DetailTable,
 ): SentColumns {
-  const indexes = new Map(nodes.map((id, index) => [id, index]))
+  const indexes = mapToIndexes(nodes)
   return {
     at: messages.map((message) => message.at),
     from: messages.map(({ from }) => indexes.get(from)!),

@@ -100,8 +100,7 @@ export class ControlCheck {
   }
 
   /** Whether `candidate` may replace `current`. */
-  allows(current: FailingPlan, candidate: FailingPlan): boolean {
-    const { plan, at } = candidate
+  allows(current: FailingPlan, { plan, at }: FailingPlan): boolean {
     const original = this.original.plan
     // A property may presuppose a fault that the scenario prescribes, such as a member's departure.
     const removesPremise = () =>

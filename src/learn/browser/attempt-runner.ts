@@ -11,7 +11,7 @@ const timeoutMs = 20_000
  */
 export class AttemptRunner {
   /** Started ahead of time, so that the engine is loaded before the next attempt. */
-  private nextWorker: Promise<Worker> = this.startWorker()
+  private nextWorker = this.startWorker()
   /** Aborts the running attempt. */
   stop: () => void = () => {}
 

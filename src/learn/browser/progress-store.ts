@@ -32,8 +32,7 @@ export class ProgressStore {
   }
 
   markDone(exercises: readonly string[]): void {
-    const { done } = this.progress.value
-    this.saveProgress({ done: [...new Set([...done, ...exercises])] })
+    this.saveProgress({ done: [...new Set([...this.progress.value.done, ...exercises])] })
   }
 
   recordHints(exercise: string, count: number): void {

@@ -1,3 +1,4 @@
+import { sumBy } from '../../simulator/data/collections.ts'
 import { createRuleSelector, type Mutants } from '../planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
@@ -18,8 +19,7 @@ export const quorumBugs = {
     violates: 'agreement',
     rules: {
       // The weight that a majority is measured against.
-      weightOf: (group, responders) =>
-        responders.reduce((weight, server) => weight + (group[server] ?? 0), 0),
+      weightOf: (group, responders) => sumBy(responders, (server) => group[server] ?? 0),
     },
   },
 } as const satisfies Mutants<Rules>

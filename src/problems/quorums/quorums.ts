@@ -1,4 +1,4 @@
-import { fromKeys } from '../../simulator/data/collections.ts'
+import { fromKeys, sumBy } from '../../simulator/data/collections.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { selectRules } from './bugs.ts'
@@ -152,8 +152,7 @@ function hasMajorityInMostGroups(
   for (const group of groups) {
     if (!hasWeight(group)) continue
     votingGroups++
-    let weight = 0
-    for (const member of members) weight += group[member] ?? 0
+    const weight = sumBy(members, (member) => group[member] ?? 0)
     if (2 * weight > weightOf(group, members)) groupsWon++
   }
   return 2 * groupsWon > votingGroups

@@ -1,3 +1,4 @@
+import { sum } from '../../simulator/data/collections.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 
 /** The voting weight of each server. */
@@ -10,9 +11,7 @@ export const rules = {
    * the responders.
    */
   weightOf(group: Weights, _responders: readonly NodeId[]): number {
-    let weight = 0
-    for (const server in group) weight += group[server]!
-    return weight
+    return sum(Object.values(group))
   },
 
   /** Returns whether quorums of these sizes always intersect (Howard, Malkhi & Spiegelman 2016). */

@@ -6,6 +6,7 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { formatPath, projectFolder } from '../../corpus/project.ts'
 import { detectEncoding } from '../../corpus/text-file.ts'
+import { sortBy } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { SeedRange } from '../campaign/generations.ts'
@@ -132,7 +133,7 @@ export async function readCampaignLog(
         )
     entries.set(`${line.at} ${line.scenario} ${line.hash}`, line)
   }
-  return [...entries.values()].sort((a, b) => Date.parse(a.at) - Date.parse(b.at))
+  return sortBy(entries.values(), ({ at }) => Date.parse(at))
 }
 
 /** Yields the log's records, separating one that follows a torn record on the same line. */

@@ -41,7 +41,7 @@ export class Dispatcher {
   private inFlight = 0
   private onWorkerFree: (() => void) | null = null
   /** Resolves when all ranges submitted so far have been dispatched. */
-  private dispatchQueue: Promise<void> = Promise.resolve()
+  private dispatchQueue = Promise.resolve()
   /** For each scenario, how many seeds or guided runs (`games`) fill one task. */
   private readonly taskSizes = new WeakMap<Scenario, { seeds: number; games: number }>()
 

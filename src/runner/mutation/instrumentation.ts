@@ -127,8 +127,7 @@ function isField(path: SyntaxPath | null): boolean {
   return (path?.field === 'property' || path?.field === 'key') && path.parent.computed !== true
 }
 
-function getDeclaredNames(statement: SyntaxNode): string[] {
-  const { id, declaration, declarations } = statement
+function getDeclaredNames({ id, declaration, declarations }: SyntaxNode): string[] {
   const parts = [
     id,
     ...((declarations as readonly SyntaxNode[] | undefined) ?? []).map(

@@ -1,6 +1,6 @@
 // `node:diagnostics_channel`, with separate channels for each emulated process.
 
-import { getOrCreate } from '../../simulator/data/collections.ts'
+import { fromKeys, getOrCreate } from '../../simulator/data/collections.ts'
 import { perProcess } from '../emulated-process.ts'
 import { nextTick } from '../loop/jobs.ts'
 import { TypedEmulatedPromise } from '../loop/promise.ts'
@@ -79,8 +79,8 @@ type Phases<Value> = Record<(typeof phases)[number], Value>
 function tracingChannel(nameOrChannels: string | Phases<Channel>): object {
   const channels =
     typeof nameOrChannels === 'string'
-      ? (Object.fromEntries(
-          phases.map((phase) => [phase, channel(`tracing:${nameOrChannels}:${phase}`)]),
+      ? (fromKeys(phases, (phase) =>
+          channel(`tracing:${nameOrChannels}:${phase}`),
         ) as Phases<Channel>)
       : nameOrChannels
   const publishError = (trace: object, error: unknown): never => {

@@ -1,6 +1,7 @@
 // Builds the `globalThis` of an emulated process, in which every source of nondeterminism is
 // replaced.
 
+import { fromKeys } from '../../simulator/data/collections.ts'
 import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import { webcrypto } from '../crypto/crypto.ts'
 import { CryptoKey } from '../crypto/crypto-key.ts'
@@ -160,7 +161,7 @@ const sharedGlobals = {
 
 /** Globals that are created on a process's first access. */
 const lazyGlobals: Record<string, () => unknown> = {
-  ...Object.fromEntries(WEB_STREAM_GLOBALS.map((name) => [name, () => getWebStreams()[name]])),
+  ...fromKeys(WEB_STREAM_GLOBALS, (name) => () => getWebStreams()[name]),
   process: getProcess,
   console: getConsole,
   performance: getPerformance,

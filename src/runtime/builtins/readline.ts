@@ -21,8 +21,7 @@ export class Interface extends EventEmitter {
 
   constructor(optionsOrInput: Options | Options['input'], output?: Options['output']) {
     super()
-    const options: Options =
-      'input' in optionsOrInput ? optionsOrInput : { input: optionsOrInput, output }
+    const options = 'input' in optionsOrInput ? optionsOrInput : { input: optionsOrInput, output }
     this.input = options.input
     this.output = options.output
     this.#prompt = options.prompt ?? '> '

@@ -2,7 +2,7 @@
 // call is kept in the async context, like a value of `AsyncLocalStorage`, so that I/O which a
 // package starts many callbacks later is still attributed to the user's line that asked for it.
 
-import { increment } from '../../simulator/data/collections.ts'
+import { increment, sortBy } from '../../simulator/data/collections.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
 import type { ProjectImage } from '../loader/project-image.ts'
 import type { Coroutine } from '../loop/coroutines.ts'
@@ -120,7 +120,7 @@ export class AsyncCalls implements AsyncTracker {
   }
 
   private listWaiting(): AsyncCall[] {
-    return [...this.unfinished].sort((a, b) => a.waiting!.since - b.waiting!.since)
+    return sortBy(this.unfinished, ({ waiting }) => waiting!.since)
   }
 
   private addAsyncFrame(error: unknown, { name, waiting }: AsyncCall): void {

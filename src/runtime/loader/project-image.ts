@@ -5,6 +5,7 @@ import Module from 'node:module'
 import { dirname, join, posix, relative } from 'node:path'
 import { areUnchanged, findFolderWith, isInstalled } from '../../compiler/files.ts'
 import { type ImportKind, resolveModule } from '../../compiler/resolve.ts'
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import { type Compiled, compileProgramFile, compileScript } from './compiler.ts'
 import { watchFile } from './watch-mode.ts'
@@ -149,13 +150,11 @@ export class ProjectImage {
   }
 
   source(path: string): SourceFile {
-    let source = this.sources.get(path)
-    if (source === undefined) {
-      source = new SourceFile(this, path)
-      this.sources.set(path, source)
+    return getOrCreate(this.sources, path, () => {
+      const source = new SourceFile(this, path)
       this.folders.set(source.folder, dirname(path))
-    }
-    return source
+      return source
+    })
   }
 
   /** The file at a real path, if a program has loaded it. */

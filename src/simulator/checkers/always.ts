@@ -1,6 +1,12 @@
 import type { NodeKind } from '../node/context.ts'
 import { validateProperty } from './arguments.ts'
-import { createEvaluator, listKindNames, prepareEvaluation, type StatesOf } from './predicate.ts'
+import {
+  createEvaluator,
+  type Kinds,
+  listKindNames,
+  prepareEvaluation,
+  type StatesOf,
+} from './predicate.ts'
 import {
   type Answer,
   type NodeView,
@@ -33,7 +39,7 @@ export function always<K extends Readonly<Record<string, NodeKind<unknown>>>>(
 // @__NO_SIDE_EFFECTS__
 export function always(
   name: string,
-  kinds: NodeKind<unknown> | Readonly<Record<string, NodeKind<unknown>>>,
+  kinds: Kinds,
   predicate: (states: never, nodes: never) => Answer,
 ): Property {
   validateProperty('always', name, kinds, { predicate })

@@ -5,6 +5,7 @@ import { checkEventuallyOptions, type EventuallyOptions } from './eventually.ts'
 import {
   createEvaluator,
   type Evaluation,
+  type Kinds,
   listKindNames,
   prepareEvaluation,
   type StatesOf,
@@ -41,7 +42,7 @@ export function eventuallyAlways<K extends Readonly<Record<string, NodeKind<unkn
 ): Property
 export function eventuallyAlways(
   name: string,
-  kinds: NodeKind<unknown> | Readonly<Record<string, NodeKind<unknown>>>,
+  kinds: Kinds,
   predicate: (states: never, nodes: never) => Answer,
   options: EventuallyOptions = {},
 ): Property {

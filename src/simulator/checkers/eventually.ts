@@ -5,6 +5,7 @@ import { validateProperty } from './arguments.ts'
 import {
   createEvaluator,
   type Evaluation,
+  type Kinds,
   listKindNames,
   prepareEvaluation,
   type StatesOf,
@@ -61,7 +62,7 @@ export function eventually<K extends Readonly<Record<string, NodeKind<unknown>>>
 ): Property
 export function eventually(
   name: string,
-  kinds: NodeKind<unknown> | Readonly<Record<string, NodeKind<unknown>>>,
+  kinds: Kinds,
   predicate: (states: never, nodes: never) => Answer,
   options: EventuallyOptions = {},
 ): Property {

@@ -36,7 +36,7 @@ export interface Evaluation {
   readonly missed?: (node: NodeView) => void
 }
 
-type Kinds = NodeKind<unknown> | Readonly<Record<string, NodeKind<unknown>>>
+export type Kinds = NodeKind<unknown> | Readonly<Record<string, NodeKind<unknown>>>
 
 export function listKindNames(kinds: Kinds): string[] {
   return isKind(kinds) ? [kinds.kind] : Object.values(kinds).map(({ kind }) => kind)

@@ -99,3 +99,8 @@ export function fromKeys<Key extends string, Value>(
 export function sortBy<Item>(items: Iterable<Item>, getRank: (item: Item) => number): Item[] {
   return [...items].sort((a, b) => getRank(a) - getRank(b))
 }
+
+/** The index of each item; the last one if it occurs several times. */
+export function mapToIndexes<Item>(items: readonly Item[]): Map<Item, number> {
+  return new Map(items.map((item, index) => [item, index]))
+}

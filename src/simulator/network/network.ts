@@ -1,3 +1,4 @@
+import { getOrCreate } from '../data/collections.ts'
 import { UsageError } from '../kernel/errors.ts'
 import { type Micros, us } from '../kernel/time.ts'
 import * as is from '../options/checks.ts'
@@ -296,12 +297,11 @@ export class Network {
   }
 
   private getDistanceBehaviour(distance: Distance): LinkBehaviour {
-    let behaviour = this.behavioursByDistance.get(distance.name)
-    if (behaviour === undefined) {
-      behaviour = new LinkBehaviour(this.getBaseOptions(distance))
-      this.behavioursByDistance.set(distance.name, behaviour)
-    }
-    return behaviour
+    return getOrCreate(
+      this.behavioursByDistance,
+      distance.name,
+      () => new LinkBehaviour(this.getBaseOptions(distance)),
+    )
   }
 
   /** Returns the link options for a distance, before per-link overrides. */

@@ -1,3 +1,4 @@
+import { mapToIndexes } from '../data/collections.ts'
 import type { Bytes } from '../kernel/bytes.ts'
 import { getNodeRegion, type Location, type Topology } from '../network/topology.ts'
 import * as is from '../options/checks.ts'
@@ -78,7 +79,7 @@ export function assignMachines(
   machines: Readonly<Record<string, MachineOptions>>,
 ): Machine[] {
   const machineByNode = new Map<NodeId, Machine>()
-  const indexes = new Map(nodes.map((node, index) => [node, index]))
+  const indexes = mapToIndexes(nodes)
   for (const [name, { nodes: declared, ...options }] of Object.entries(machines)) {
     // A run that was minimized after a failure may omit some nodes.
     const present = declared.flatMap((node) => indexes.get(node) ?? [])

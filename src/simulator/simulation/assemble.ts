@@ -1,4 +1,5 @@
 import { clone } from '../data/clone.ts'
+import { mapToIndexes } from '../data/collections.ts'
 import type { States } from '../faults/fault.ts'
 import { isIntrusion } from '../faults/traits.ts'
 import { mapPacked } from '../kernel/map-packed.ts'
@@ -73,7 +74,7 @@ export function assembleRun(
   nodes: readonly NodeId[],
   options: SimulationOptions,
 ): RunComponents {
-  const indexes = new Map(nodes.map((id, index) => [id, index]))
+  const indexes = mapToIndexes(nodes)
   const eventList = new EventList(getEventCapacity(scenario, nodes.length))
   const timerOverrides =
     options.timers ?? (plan.timers ? new PinnedTimers(plan.timers, nodes) : null)

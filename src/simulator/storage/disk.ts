@@ -1,4 +1,4 @@
-import { sumBy } from '../data/collections.ts'
+import { getOrCreate, sumBy } from '../data/collections.ts'
 import type { Bytes } from '../kernel/bytes.ts'
 import type { Random } from '../kernel/random.ts'
 import { drawSurvivingPages, type FileWrite } from './page-write-back.ts'
@@ -251,11 +251,6 @@ export class DiskImage {
   }
 
   private open(file: string): File {
-    let opened = this.files.get(file)
-    if (!opened) {
-      opened = new File()
-      this.files.set(file, opened)
-    }
-    return opened
+    return getOrCreate(this.files, file, () => new File())
   }
 }

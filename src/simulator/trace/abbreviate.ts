@@ -1,3 +1,4 @@
+import { sortBy } from '../data/collections.ts'
 import { classify, isObject } from '../data/kind.ts'
 import { shortJson } from './short-json.ts'
 
@@ -89,7 +90,7 @@ function formatFields(fields: readonly Member[], length: number, depth: number):
   if (fields.length > 0 && depth > 0 && (length < lengthMin || depth >= depthMax)) return '…'
   const texts = fields.map(([prefix, child]) => prefix + format(child, length, depth + 1))
   let left = length - 2 * fields.length
-  const shortestFirst = [...texts.keys()].sort((a, b) => texts[a]!.length - texts[b]!.length)
+  const shortestFirst = sortBy(texts.keys(), (index) => texts[index]!.length)
   for (const [rank, index] of shortestFirst.entries()) {
     const [prefix, child] = fields[index]!
     const share = left / (fields.length - rank)

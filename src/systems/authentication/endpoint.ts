@@ -172,7 +172,7 @@ function checkReplayWindow(
   { inbound, windowSize }: Endpoint,
   { from, keyId, number }: Sealed,
 ): SealVerdict {
-  const window: Inbound = getField(inbound, from) ?? { ...newWindow(), firstUnderKey: {} }
+  const window = getField(inbound, from) ?? { ...newWindow(), firstUnderKey: {} }
   setField(inbound, from, window)
   if (
     Object.entries(window.firstUnderKey).some(

@@ -87,7 +87,6 @@ const node = defineNode<Meddler, Sealed, ReturnType<typeof parseOptions>>('meddl
  * A man in the middle that relays sealed (MAC-authenticated) messages and adds forgeries. Unlike
  * the generic `intrusions` faults, it knows the message format; like them, it has no key.
  */
-export const meddler: NodeFactory<Meddler, MeddlerOptions> = withParsedOptions(
-  node,
-  (options: MeddlerOptions) => parseOptions(options, 'meddler'),
+export const meddler: NodeFactory<Meddler, MeddlerOptions> = withParsedOptions(node, (options) =>
+  parseOptions(options, 'meddler'),
 )

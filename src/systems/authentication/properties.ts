@@ -38,7 +38,7 @@ const describeMessage = ({ content, from }: Sealed, to: string): string =>
   `${fingerprint(content)} from ${from} to ${to}`
 
 /** Every accepted message was sent by the claimed sender to this receiver. */
-export const authenticity: Property = defineLogProperty(
+export const authenticity = defineLogProperty(
   'authenticity',
   (sent, { fate, sealed }, { self }) => {
     if (fate === 'sent') sent[describeMessage(sealed, sealed.to)] = 1
@@ -50,7 +50,7 @@ export const authenticity: Property = defineLogProperty(
 )
 
 /** No message is accepted twice, even under a different number. */
-export const noReplay: Property = defineLogProperty(
+export const noReplay = defineLogProperty(
   'no replay',
   (acceptCounts, { fate, sealed }, { self }) => {
     if (fate !== 'accepted') return null
@@ -64,7 +64,7 @@ export const noReplay: Property = defineLogProperty(
  * An unmodified message is accepted, unless it is a duplicate or has fallen out of the replay
  * window.
  */
-export const honestMessagesGetThrough: Property = defineLogProperty(
+export const honestMessagesGetThrough = defineLogProperty(
   'honest messages get through',
   (monitorState, { fate, sealed }, { self, windowSize }) => {
     const { from, number, keyId, tag } = sealed
@@ -86,7 +86,7 @@ export const honestMessagesGetThrough: Property = defineLogProperty(
  * A sender numbers its messages to each receiver consecutively, also across restarts, and never
  * returns to an earlier key.
  */
-export const sendersAdvance: Property = defineLogProperty(
+export const sendersAdvance = defineLogProperty(
   'numbers and keys advance',
   (latest, { fate, sealed: { to, number, keyId } }, { self }) => {
     if (fate !== 'sent') return null
@@ -101,7 +101,7 @@ export const sendersAdvance: Property = defineLogProperty(
 )
 
 /** The verdict on a message with a valid MAC follows from the messages accepted before it. */
-export const verdictsFollowTheWindow: Property = defineLogProperty(
+export const verdictsFollowTheWindow = defineLogProperty(
   'verdicts follow the window',
   (accepted, { fate, sealed: { from, number, keyId } }, { self, secrets, windowSize }) => {
     if (fate === 'sent' || fate === 'forged') return null

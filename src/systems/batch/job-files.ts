@@ -133,11 +133,10 @@ export function getPartPaths(
  */
 export function arbitrateCommit(
   state: BatchMaster,
-  attempt: Attempt,
+  { id, job, index }: Attempt,
   mayCommit: (committer: AttemptId | null) => boolean,
   ctx: MasterContext,
 ): void {
-  const { id, job, index } = attempt
   const output = state.outputs[job]!
   const committer = output.committers[index] ?? null
   if (mayCommit(committer)) {

@@ -29,7 +29,7 @@ const indexWebServers = (nodes: WatchedNodes) =>
  * It acknowledges only what it has logged, and counts only confirmations that were sent. It
  * keeps shipping until all followers have confirmed the log, also after a restart.
  */
-export const databasesKeepTheirLog: Property = createSendProperty<CachingMessage>(
+export const databasesKeepTheirLog = createSendProperty<CachingMessage>(
   'databases keep their log',
   [database],
   (nodes) => {
@@ -84,7 +84,7 @@ export const databasesKeepTheirLog: Property = createSendProperty<CachingMessage
  * A set carries a version that is no older than the database's when the lease was granted, so a
  * write that it misses will revoke the lease. If the key had a remote marker, the master counts.
  */
-export const fillsAreFresh: Property = createSendProperty<CachingMessage>(
+export const fillsAreFresh = createSendProperty<CachingMessage>(
   'fills are as new as their lease',
   [database, webServer],
   (nodes) => {

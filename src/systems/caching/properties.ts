@@ -195,7 +195,7 @@ export const readsReturnWrittenVersions: Property = {
 }
 
 /** Every write made before faults end is confirmed by each database's caches and replicas. */
-export const invalidationsArrive: Property = createRecoveryProperty(
+export const invalidationsArrive = createRecoveryProperty(
   'invalidations arrive',
   (nodes) => {
     const databases = filterByKind(nodes, database) as ConfiguredNodeView<

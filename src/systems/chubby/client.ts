@@ -264,10 +264,9 @@ function followMaster(state: ChubbyClient, { master, epoch }: Messages['master']
 
 function handleSessionOpened(
   state: ChubbyClient,
-  message: Messages['sessionOpened'],
+  { session, epoch, granted }: Messages['sessionOpened'],
   ctx: Ctx,
 ): void {
-  const { session, epoch, granted } = message
   // Ignore a duplicate session; it expires on its own.
   if (state.session !== null || epoch !== state.epoch) return
   // An older session may have been used already, with call numbers that would now repeat.
@@ -279,8 +278,11 @@ function handleSessionOpened(
 }
 
 /** Extends the lease, processes notices and sends the next KeepAlive at once (§2.8). */
-function handleKeepAliveReply(state: ChubbyClient, message: Messages['kept'], ctx: Ctx): void {
-  const { session, epoch, granted, notices } = message
+function handleKeepAliveReply(
+  state: ChubbyClient,
+  { session, epoch, granted, notices }: Messages['kept'],
+  ctx: Ctx,
+): void {
   if (session !== state.session || epoch !== state.epoch) return
   state.isAnswered = true
   extendLease(state, granted, ctx)

@@ -19,8 +19,7 @@ import { chubbyClient } from './client.ts'
 import type { ChubbyAnswer } from './client-state.ts'
 import { root } from './database.ts'
 import type { Stat } from './messages.ts'
-import type { ChubbyClientOptions } from './options.ts'
-import { clientShape } from './options.ts'
+import { type ChubbyClientOptions, clientShape } from './options.ts'
 
 /** Options of `chubbyFileClient`, which treats each file as a register. */
 export interface ChubbyFileClientOptions extends ChubbyClientOptions, RegisterClientOptions {}

@@ -13,8 +13,7 @@ import { chubbyClient } from './client.ts'
 import type { ChubbyAnswer, ChubbyClient } from './client-state.ts'
 import { describeMissingDirectory, getParentPath, root } from './database.ts'
 import type { Path, Sequencer } from './messages.ts'
-import type { ChubbyClientOptions } from './options.ts'
-import { clientShape } from './options.ts'
+import { type ChubbyClientOptions, clientShape } from './options.ts'
 import { lockDelayMax } from './requests.ts'
 
 /** The options of {@link chubbyLock}. */

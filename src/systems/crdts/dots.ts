@@ -1,3 +1,4 @@
+import { sortBy } from '../../simulator/data/collections.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 
 /** Identifies one update of one replica: `n1#3`. */
@@ -80,7 +81,7 @@ function containsDot({ upTo, beyond }: Dotted, dot: Dot): boolean {
 function compact({ dots, upTo, beyond }: Dotted): Dotted {
   const contiguous: Record<NodeId, number> = { ...upTo }
   const remaining: Dot[] = []
-  for (const dot of [...beyond].sort((a, b) => parseDot(a)[1] - parseDot(b)[1])) {
+  for (const dot of sortBy(beyond, (dot) => parseDot(dot)[1])) {
     const [replica, number] = parseDot(dot)
     const known = contiguous[replica] ?? 0
     if (number === known + 1) contiguous[replica] = number

@@ -65,5 +65,5 @@ export const crdtSession: NodeFactory<object, CrdtSessionOptions> = withParsedOp
     // Timers that follow the monotonic clock.
     steady: ['retry'],
   }),
-  (options: CrdtSessionOptions) => parseOptions(options, 'crdtSession'),
+  (options) => parseOptions(options, 'crdtSession'),
 )

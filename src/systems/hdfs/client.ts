@@ -128,7 +128,7 @@ const checkOptions = is.options<HdfsClientOptions>(
  */
 export const hdfsClient: NodeFactory<HdfsClient, HdfsClientOptions> = withParsedOptions(
   definition,
-  (options: HdfsClientOptions) => checkOptions(options, 'hdfsClient()'),
+  (options) => checkOptions(options, 'hdfsClient()'),
 )
 
 /**

@@ -97,7 +97,7 @@ const checkOptions = is.options<HdfsUserOptions>(
  */
 export const hdfsUser: NodeFactory<HdfsUser, HdfsUserOptions> = withParsedOptions(
   definition,
-  (options: HdfsUserOptions) => checkOptions(options, 'hdfsUser()'),
+  (options) => checkOptions(options, 'hdfsUser()'),
 )
 
 function runNextStep(state: HdfsUser, ctx: Ctx): void {

@@ -174,7 +174,7 @@ export const backend: NodeFactory<Backend, BackendOptions> = withParsedOptions(
     },
     timeout: { deadline: (state, ctx, id) => refuse(endCall(state, id, ctx)!, 'timed out', ctx) },
   }),
-  (options: BackendOptions) => parseOptions(options, 'backend'),
+  (options) => parseOptions(options, 'backend'),
 )
 
 /**

@@ -97,7 +97,7 @@ export const backendsFollowTheirOptions: Property = createKindProperty(
  * A balancer considers a server unhealthy once it has left `fall` checks in a row unanswered, and
  * healthy again only after it has answered `rise` in a row.
  */
-export const healthFollowsChecks: Property = createSendProperty<ServingMessage>(
+export const healthFollowsChecks = createSendProperty<ServingMessage>(
   'health follows the checks',
   [balancer],
   () => {
@@ -147,7 +147,7 @@ export const healthFollowsChecks: Property = createSendProperty<ServingMessage>(
  * At the end of the run, balancers and backends have ended the requests that they had sent when
  * faults ended (`healAt`), and each balancer considers every running server healthy.
  */
-export const balancersRecover: Property = createRecoveryProperty(
+export const balancersRecover = createRecoveryProperty(
   'balancers recover',
   (nodes) => {
     const balancers = filterByKind(nodes, balancer)

@@ -75,19 +75,16 @@ function getLoadAndBound(
 }
 
 /** For 'bounded-hash': no request takes a server above ⌈balance × average load⌉. */
-export const loadsAreBounded: Property = defineChoiceProperty(
-  'loads are bounded',
-  (state, choice) => {
-    if (state.promised.policy !== 'bounded-hash') return null
-    const { load, bound } = getLoadAndBound(state, choice.server, choice)
-    return (
-      load <= bound || `has ${load} requests in flight at ${choice.server}, whose bound is ${bound}`
-    )
-  },
-)
+export const loadsAreBounded = defineChoiceProperty('loads are bounded', (state, choice) => {
+  if (state.promised.policy !== 'bounded-hash') return null
+  const { load, bound } = getLoadAndBound(state, choice.server, choice)
+  return (
+    load <= bound || `has ${load} requests in flight at ${choice.server}, whose bound is ${bound}`
+  )
+})
 
 /** For 'bounded-hash': a key skips a usable server only if that server is at its bound. */
-export const onlyFullServersArePassedOver: Property = defineChoiceProperty(
+export const onlyFullServersArePassedOver = defineChoiceProperty(
   'only full servers are passed over',
   (state, choice) => {
     for (const server of choice.passed) {
@@ -100,7 +97,7 @@ export const onlyFullServersArePassedOver: Property = defineChoiceProperty(
 )
 
 /** No request goes to an unhealthy or ejected server, except in panic mode. */
-export const onlyUsableServersAreChosen: Property = defineChoiceProperty(
+export const onlyUsableServersAreChosen = defineChoiceProperty(
   'only usable servers are chosen',
   ({ upstreams, rotation }, { server }) => {
     const { isHealthy, isEjected } = upstreams[server]!
@@ -113,7 +110,7 @@ export const onlyUsableServersAreChosen: Property = defineChoiceProperty(
 )
 
 /** A failing server out of n accounts for at most 2/n of all attempts, plus a tolerance of 20. */
-export const errorsDoNotAttract: Property = defineChoiceProperty(
+export const errorsDoNotAttract = defineChoiceProperty(
   'errors do not attract requests',
   ({ upstreams, sent, servers }, { server }) => {
     const { failed } = upstreams[server]!
@@ -165,7 +162,7 @@ export const ejectionsAreCapped: Property = defineBalancerProperty(
 )
 
 /** With a `budget`: retries are at most half of its tokens, plus its ratio of the successes. */
-export const retriesStayWithinBudget: Property = defineChoiceProperty(
+export const retriesStayWithinBudget = defineChoiceProperty(
   'retries stay within the budget',
   ({ promised: { budget }, retries, succeeded }, { isRetry }) => {
     if (budget === null || !isRetry) return null

@@ -121,10 +121,7 @@ export function mapReduceSafety(cluster: MapReduceCluster): Property[] {
 }
 
 /** Every job ends, and none fails. */
-export const everyJobSucceeds: Property = createAllSucceedProperty(
-  'every job succeeds',
-  mapReduceMaster,
-)
+export const everyJobSucceeds = createAllSucceedProperty('every job succeeds', mapReduceMaster)
 
 /**
  * A custom property of a job's committed output, evaluated once the job has succeeded.

@@ -90,7 +90,7 @@ class RootAccount {
  * The root queries every shard, tries no leaf twice, avoids leaves on probation, pays for each
  * hedge, and cancels the requests that it no longer needs.
  */
-export const queriesAreAccountedFor: Property = createSendProperty<SearchMessage>(
+export const queriesAreAccountedFor = createSendProperty<SearchMessage>(
   'queries are accounted for',
   [searchRoot],
   (nodes) => {

@@ -46,7 +46,7 @@ function definePerResultProperty(
 const formatIds = (hits: readonly Hit[]): string => hits.map(({ id }) => id).join(' ')
 
 /** No result has a document twice. */
-export const eachDocumentOnce: Property = definePerResultProperty(
+export const eachDocumentOnce = definePerResultProperty(
   'each document once',
   () =>
     (_request, { hits }) =>
@@ -122,7 +122,7 @@ export function resultsAreComplete(recovery: Micros): Property {
 }
 
 /** After faults end, no shard is missing from every result. It tolerates overloaded leaves. */
-export const everyShardResponds: Property = createRecoveryProperty(
+export const everyShardResponds = createRecoveryProperty(
   'every shard responds',
   (_nodes, healedAt) =>
     ({ history }) => {

@@ -125,5 +125,5 @@ const users = defineNode<SearchUsers, SearchMessage, ReturnType<typeof parseOpti
 /** An open-loop search workload. It records the metric `latency` and an operation history. */
 export const searchUsers: NodeFactory<SearchUsers, SearchUsersOptions> = withParsedOptions(
   users,
-  (options: SearchUsersOptions) => parseOptions(options, 'searchUsers'),
+  (options) => parseOptions(options, 'searchUsers'),
 )

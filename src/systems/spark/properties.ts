@@ -225,7 +225,7 @@ export function sparkSafety(cluster: SparkCluster): Property[] {
 }
 
 /** Every program finishes without throwing. */
-export const everyApplicationSucceeds: Property = createAllSucceedProperty(
+export const everyApplicationSucceeds = createAllSucceedProperty(
   'every application succeeds',
   sparkDriver,
 )

@@ -170,7 +170,7 @@ const client = defineNode<
 
 /** The ZooKeeper client library. It keeps a session alive, failing over between servers. */
 export const zookeeperClient: NodeFactory<ZookeeperClient, ZookeeperClientOptions> =
-  withParsedOptions(client, (options: ZookeeperClientOptions) => {
+  withParsedOptions(client, (options) => {
     const { sessionTimeout = seconds(10) } = is.options<ZookeeperClientOptions>(sessionShape)(
       options,
       'zookeeperClient()',
@@ -235,8 +235,7 @@ export function getPingInterval(timeout: Micros): Micros {
  * Restarts the timers after a server response. Session expiry counts from when the last connect or
  * ping was sent (`asked`).
  */
-function resetSessionTimers(state: ZookeeperClient, ctx: Ctx): void {
-  const { asked, timeout } = state
+function resetSessionTimers({ asked, timeout }: ZookeeperClient, ctx: Ctx): void {
   ctx.after(getReadTimeout(timeout), 'silence')
   ctx.after(getPingInterval(timeout), 'ping')
   ctx.after(Math.max(asked + timeout - ctx.steadyNow, 0), 'expiry')

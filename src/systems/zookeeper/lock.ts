@@ -158,7 +158,7 @@ const checkOptions = is.options<ZookeeperLockOptions>({ ...sessionShape, bug: is
 /** A client for the distributed lock problem that uses ZooKeeper's lock recipe. */
 export const zookeeperLock: NodeFactory<ZookeeperLocks, ZookeeperLockOptions> = withParsedOptions(
   client,
-  (options: ZookeeperLockOptions) => {
+  (options) => {
     const { bug, ...session } = checkOptions(options, 'zookeeperLock()')
     resolveServerList(session, 'ensemble', 'zookeeperLock')
     return { session, rules: selectRules(bug) }

@@ -236,8 +236,9 @@ export class Configurations {
   /** Returns a message's primary sort key. */
   sortKey(envelope: number): number {
     const { envelopes } = this.local
-    const { links } = this.local.envelopes
-    return this.isInFifoQueue(envelope) ? links.items[envelope]! : envelopes.high.items[envelope]!
+    return this.isInFifoQueue(envelope)
+      ? this.local.envelopes.links.items[envelope]!
+      : envelopes.high.items[envelope]!
   }
 
   /**

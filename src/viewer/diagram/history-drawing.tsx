@@ -28,15 +28,14 @@ function LinearizationLine({
   linearization: DrawnLinearization
 }) {
   const { run, lanes } = scene
-  const { history } = run.recording
-  const points = computeLinearizationPoints(linearization, history, run.timeline.end).flatMap(
-    (point) => {
-      const operation = run.operations[point.operationIndex]
-      return operation
-        ? [{ ...point, x: timeToX(scene, point.at), y: lanes.y[operation.node]! }]
-        : []
-    },
-  )
+  const points = computeLinearizationPoints(
+    linearization,
+    run.recording.history,
+    run.timeline.end,
+  ).flatMap((point) => {
+    const operation = run.operations[point.operationIndex]
+    return operation ? [{ ...point, x: timeToX(scene, point.at), y: lanes.y[operation.node]! }] : []
+  })
   // The operation that cannot be linearized, if any.
   const stuck = linearization.stuck && run.operations[linearization.stuck.place]
   return (

@@ -28,8 +28,11 @@ export function hitTest(scene: Scene, x: number, y: number): Hit | null {
 }
 
 /** The simulated time and the lane at a point, in pixels. */
-export function getTimeAndNodeAt(scene: Scene, x: number, y: number): MenuTarget {
-  const { axis, view, width, lanes } = scene
+export function getTimeAndNodeAt(
+  { axis, view, width, lanes }: Scene,
+  x: number,
+  y: number,
+): MenuTarget {
   const at = axis.timeAt(view.from + (x / width) * (view.to - view.from))
   const node = lanes.y.findIndex((middle) => Math.abs(middle - y) <= lanes.laneSpacing / 2)
   return { type: 'moment', at, node: node < 0 ? null : node }

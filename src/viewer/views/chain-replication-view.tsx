@@ -1,16 +1,17 @@
 import type { ChainMaster } from '../../protocols/chain-replication/master.ts'
 import type { Configuration } from '../../protocols/chain-replication/messages.ts'
 import type { ChainServer } from '../../protocols/chain-replication/state.ts'
+import { sortBy } from '../../simulator/data/collections.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
 import { type LogBox, LogBoxes } from './shared/log-boxes.tsx'
-import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
+import type { ProtocolView } from './shared/protocol-view.ts'
 
 /** Chain replication: the chain from head to tail, with the updates in flight. */
 export default {
   title: 'The chain, from head to tail',
   kinds: ['chain-server', 'chain-master'],
   getStatus(state, id) {
-    const { configuration } = state as ChainServer | ChainMaster
+    const { configuration } = state
     if (configuration === null) return { role: 'waits' }
     const role = isMaster(state) ? 'master' : getRole(id, configuration)
     return {
@@ -19,43 +20,39 @@ export default {
       isEmphasized: role === 'head' || role === 'tail',
     }
   },
-  Panel: Chain,
-} satisfies ProtocolView
-
-/** Acknowledged updates shown before the first unacknowledged one. */
-const acknowledgedShown = 5
-
-function Chain({ nodes }: PanelProps) {
-  const [latest] = nodes
-    .flatMap(({ state }) => (state as ChainServer | ChainMaster).configuration ?? [])
-    .sort((a, b) => b.number - a.number)
-  const servers = nodes.filter(({ state }) => !isMaster(state))
-  if (latest === undefined || servers.length === 0)
-    return <p class="empty">There is no chain yet.</p>
-  const { chain, joining, number } = latest
-  const getSortKey = (id: string) =>
-    chain.includes(id) ? chain.indexOf(id) : id === joining ? 1_000 : 1_001
-  const acknowledged = Math.min(
-    ...servers
-      .filter(({ id }) => chain.includes(id))
-      .map(({ state }) => (state as ChainServer).applied - (state as ChainServer).sent.length),
-  )
-  const first = Math.max(1, acknowledged - acknowledgedShown + 1)
-  return (
-    <LogBoxes
-      rows={servers
-        .toSorted((a, b) => getSortKey(a.id) - getSortKey(b.id))
-        .map(({ id, up, state }) => ({
+  Panel({ nodes }) {
+    const [latest] = nodes
+      .flatMap(({ state }) => state.configuration ?? [])
+      .sort((a, b) => b.number - a.number)
+    const servers = nodes.filter(({ state }) => !isMaster(state))
+    if (latest === undefined || servers.length === 0)
+      return <p class="empty">There is no chain yet.</p>
+    const { chain, joining, number } = latest
+    const getSortKey = (id: string) =>
+      chain.includes(id) ? chain.indexOf(id) : id === joining ? 1_000 : 1_001
+    const acknowledged = Math.min(
+      ...servers
+        .filter(({ id }) => chain.includes(id))
+        .map(({ state }) => (state as ChainServer).applied - (state as ChainServer).sent.length),
+    )
+    const first = Math.max(1, acknowledged - acknowledgedShown + 1)
+    return (
+      <LogBoxes
+        rows={sortBy(servers, ({ id }) => getSortKey(id)).map(({ id, up, state }) => ({
           id,
           up,
           note: getRole(id, latest),
           first,
           boxes: createUpdateBoxes(first, state as ChainServer, number),
         }))}
-      explanation={`Chain ${number}. A box is an update that the server has: filled when the tail has acknowledged it, otherwise in flight.`}
-    />
-  )
-}
+        explanation={`Chain ${number}. A box is an update that the server has: filled when the tail has acknowledged it, otherwise in flight.`}
+      />
+    )
+  },
+} satisfies ProtocolView<ChainServer | ChainMaster>
+
+/** Acknowledged updates shown before the first unacknowledged one. */
+const acknowledgedShown = 5
 
 function createUpdateBoxes(
   first: number,
@@ -83,6 +80,6 @@ function getRole(id: string, { chain, joining }: Configuration): string {
 }
 
 /** Only the master records the heartbeats that it has received (`heard`). */
-function isMaster(state: unknown): state is ChainMaster {
-  return 'heard' in (state as ChainMaster)
+function isMaster(state: object): boolean {
+  return 'heard' in state
 }

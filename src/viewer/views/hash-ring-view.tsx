@@ -11,25 +11,24 @@ import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
 export default {
   title: 'Hash ring of the store',
   kinds: ['store-node'],
-  getStatus(state, id) {
+  getStatus({ view, admitted, transferred }, id) {
     // A view is a membership; it is `complete` once all members have transferred their data.
-    const { view, admitted, transferred } = state as StoreNode
     if (view === null || !admitted || !listInvolvedNodes(view).includes(id))
       return { role: 'outside' }
     const role = view.complete ? 'member' : transferred ? 'has its data' : 'transferring'
     return { role, epoch: String(view.number), isEmphasized: !view.complete }
   },
   Panel: HashRing,
-} satisfies ProtocolView
+} satisfies ProtocolView<StoreNode>
 
 /** In pixels. */
 const [centre, radius, thickness] = [130, 112, 20]
 /** More keys are only counted. */
 const namedKeysMax = 8
 
-function HashRing({ nodes }: PanelProps) {
+function HashRing({ nodes }: PanelProps<StoreNode>) {
   const [selected, select] = useState<string | null>(null)
-  const states = nodes.map(({ state }) => state as StoreNode)
+  const states = nodes.map(({ state }) => state)
   const latest = states.reduce<View | null>(
     (best, { view }) =>
       view !== null && (best === null || view.number > best.number) ? view : best,
@@ -92,8 +91,7 @@ function HashRing({ nodes }: PanelProps) {
         </svg>
       )}
       <Grid titles={['Node', 'view', 'keys held']}>
-        {nodes.map(({ id, up }, index) => {
-          const { view, cells } = states[index]!
+        {nodes.map(({ id, up, state: { view, cells } }) => {
           const held = Object.keys(cells).sort()
           return (
             <tr key={id} class={up ? '' : 'down'}>

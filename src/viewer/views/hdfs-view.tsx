@@ -3,7 +3,7 @@ import type { DataNode } from '../../systems/hdfs/data-node/state.ts'
 import type { JournalNode } from '../../systems/hdfs/journal-node.ts'
 import { type BlockInfo, listFilesBelow } from '../../systems/hdfs/name-node/namespace.ts'
 import type { NameNode } from '../../systems/hdfs/name-node/state.ts'
-import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
+import type { ProtocolView } from './shared/protocol-view.ts'
 
 const rowsMax = 100
 
@@ -14,8 +14,7 @@ const rowsMax = 100
 export default {
   title: 'Blocks of HDFS',
   kinds: ['hdfs-name-node', 'hdfs-journal-node', 'hdfs-data-node'],
-  getStatus(rawState) {
-    const state = rawState as NameNode | JournalNode | DataNode
+  getStatus(state) {
     if ('promisedEpoch' in state) return { role: 'journal', epoch: `${state.promisedEpoch}` }
     if ('receivers' in state)
       return {
@@ -25,64 +24,66 @@ export default {
     if (role !== 'active') return { role: role === 'standby' ? role : 'taking over' }
     return { role: safeMode === null ? role : 'safe mode', epoch: `${epoch}`, isEmphasized: true }
   },
-  Panel: Blocks,
-} satisfies ProtocolView
-
-function Blocks({ nodes }: PanelProps) {
-  const [latest] = nodes
-    .filter(({ kind, up }) => up && kind === 'hdfs-name-node')
-    .map(({ state }) => state as NameNode)
-    .sort((a, b) => b.epoch - a.epoch)
-  if (latest === undefined) return <p class="empty">No NameNode is up.</p>
-  const { root, files, blocks } = latest.namespace
-  const rows = listFilesBelow(root, '/').flatMap(([path, file]) =>
-    files[file]!.blocks.map((id) => [path, blocks[id]!] as const),
-  )
-  if (rows.length === 0) return <p class="empty">There is no block yet.</p>
-  const dataNodes = nodes.filter(({ kind }) => kind === 'hdfs-data-node')
-  return (
-    <table class="grid">
-      <thead>
-        <tr>
-          <th scope="col">records</th>
-          <th scope="col">stamp</th>
-          {dataNodes.map(({ id, state, up }) => (
-            <th key={id} scope="col">
-              {id} <small>{up ? (state as DataNode).rack : 'down'}</small>
-            </th>
-          ))}
-        </tr>
-      </thead>
-      <tbody>
-        {rows.slice(0, rowsMax).map(([path, block]) => (
-          <tr key={block.id}>
-            <th scope="row">
-              {path} <small>{block.id}</small>
-            </th>
-            <td class={block.state === 'complete' ? '' : 'open'} title={block.state}>
-              {block.generationStamp}
-            </td>
-            {dataNodes.map(({ id, state, up }) => {
-              const isReplicationPending =
-                latest.pending[block.id]?.some(({ target }) => target === id) ?? false
-              const [text, tone] = createReplicaCell(state as DataNode, block, isReplicationPending)
-              return (
-                <td key={id} class={up ? tone : ''}>
-                  {text}
-                </td>
-              )
-            })}
-          </tr>
-        ))}
-        {rows.length > rowsMax && (
+  Panel({ nodes }) {
+    const [latest] = nodes
+      .filter(({ kind, up }) => up && kind === 'hdfs-name-node')
+      .map(({ state }) => state as NameNode)
+      .sort((a, b) => b.epoch - a.epoch)
+    if (latest === undefined) return <p class="empty">No NameNode is up.</p>
+    const { root, files, blocks } = latest.namespace
+    const rows = listFilesBelow(root, '/').flatMap(([path, file]) =>
+      files[file]!.blocks.map((id) => [path, blocks[id]!] as const),
+    )
+    if (rows.length === 0) return <p class="empty">There is no block yet.</p>
+    const dataNodes = nodes.filter(({ kind }) => kind === 'hdfs-data-node')
+    return (
+      <table class="grid">
+        <thead>
           <tr>
-            <td colSpan={dataNodes.length + 2}>and {rows.length - rowsMax} more blocks</td>
+            <th scope="col">records</th>
+            <th scope="col">stamp</th>
+            {dataNodes.map(({ id, state, up }) => (
+              <th key={id} scope="col">
+                {id} <small>{up ? (state as DataNode).rack : 'down'}</small>
+              </th>
+            ))}
           </tr>
-        )}
-      </tbody>
-    </table>
-  )
-}
+        </thead>
+        <tbody>
+          {rows.slice(0, rowsMax).map(([path, block]) => (
+            <tr key={block.id}>
+              <th scope="row">
+                {path} <small>{block.id}</small>
+              </th>
+              <td class={block.state === 'complete' ? '' : 'open'} title={block.state}>
+                {block.generationStamp}
+              </td>
+              {dataNodes.map(({ id, state, up }) => {
+                const isReplicationPending =
+                  latest.pending[block.id]?.some(({ target }) => target === id) ?? false
+                const [text, tone] = createReplicaCell(
+                  state as DataNode,
+                  block,
+                  isReplicationPending,
+                )
+                return (
+                  <td key={id} class={up ? tone : ''}>
+                    {text}
+                  </td>
+                )
+              })}
+            </tr>
+          ))}
+          {rows.length > rowsMax && (
+            <tr>
+              <td colSpan={dataNodes.length + 2}>and {rows.length - rowsMax} more blocks</td>
+            </tr>
+          )}
+        </tbody>
+      </table>
+    )
+  },
+} satisfies ProtocolView<NameNode | JournalNode | DataNode>
 
 function createReplicaCell(
   { replicas, temporary }: DataNode,

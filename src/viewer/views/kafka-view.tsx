@@ -6,7 +6,7 @@ import type { Entry } from '../../systems/kafka/log/log.ts'
 import type { PartitionState } from '../../systems/kafka/metadata.ts'
 import { isInternal } from '../../systems/kafka/partitions.ts'
 import { type LogBox, LogBoxes, type LogRow } from './shared/log-boxes.tsx'
-import type { PanelProps, ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { StateGrid } from './shared/state-grid.tsx'
 
 const consumerKinds = ['kafka-consumer', 'kafka-processor']
@@ -18,8 +18,7 @@ const consumerKinds = ['kafka-consumer', 'kafka-processor']
 export default {
   title: 'Partitions of Kafka',
   kinds: ['kafka-broker', 'kafka-controller', ...consumerKinds],
-  getStatus(state) {
-    const node = state as KafkaBroker | KafkaController | Member
+  getStatus(node) {
     if ('role' in node) {
       const isEmphasized = node.role.type === 'leader'
       return {
@@ -41,54 +40,52 @@ export default {
       isEmphasized: led.length > 0,
     }
   },
-  Panel: Cluster,
-} satisfies ProtocolView
+  Panel({ nodes }) {
+    const brokers = nodes.filter(({ kind }) => kind === 'kafka-broker')
+    const [latest] = brokers
+      .map(({ state }) => state as KafkaBroker)
+      .sort((a, b) => b.metadataOffset - a.metadataOffset)
+    const partitions = Object.entries(latest?.image.partitions ?? {})
+    const consumers = nodes.filter(({ kind }) => consumerKinds.includes(kind))
+    return (
+      <>
+        {partitions
+          .filter(([partition]) => !isInternal(partition))
+          .slice(0, maxLogs)
+          .map(([partition, metadata], index) => (
+            <LogBoxes
+              key={partition}
+              rows={brokers.flatMap((broker) => createLogRow(broker, partition, metadata))}
+              explanation={
+                index > 0
+                  ? partition
+                  : `${partition}. A box is a record, by its leader epoch, or a commit ✓ or abort ✗; those below the high watermark (HW) are filled.`
+              }
+            />
+          ))}
+        <StateGrid
+          headings={['Partition', 'Leader', 'Epoch', 'In sync', 'Eligible']}
+          rows={partitions.map(([id, { leader, leaderEpoch, isr, elr, minIsr, replicas }]) => ({
+            id,
+            cells: [
+              leader ?? ['none', 'bad'],
+              leaderEpoch,
+              [
+                isr.join(' '),
+                isr.length < minIsr ? 'bad' : isr.length < replicas.length ? 'open' : 'good',
+              ],
+              elr.join(' '),
+            ],
+          }))}
+        />
+        {consumers.length > 0 && <ConsumerAssignments consumers={consumers} />}
+      </>
+    )
+  },
+} satisfies ProtocolView<KafkaBroker | KafkaController | Member>
 
 /** Number of partitions whose logs are drawn. */
 const maxLogs = 8
-
-function Cluster({ nodes }: PanelProps) {
-  const brokers = nodes.filter(({ kind }) => kind === 'kafka-broker')
-  const [latest] = brokers
-    .map(({ state }) => state as KafkaBroker)
-    .sort((a, b) => b.metadataOffset - a.metadataOffset)
-  const partitions = Object.entries(latest?.image.partitions ?? {})
-  const consumers = nodes.filter(({ kind }) => consumerKinds.includes(kind))
-  return (
-    <>
-      {partitions
-        .filter(([partition]) => !isInternal(partition))
-        .slice(0, maxLogs)
-        .map(([partition, metadata], index) => (
-          <LogBoxes
-            key={partition}
-            rows={brokers.flatMap((broker) => createLogRow(broker, partition, metadata))}
-            explanation={
-              index > 0
-                ? partition
-                : `${partition}. A box is a record, by its leader epoch, or a commit ✓ or abort ✗; those below the high watermark (HW) are filled.`
-            }
-          />
-        ))}
-      <StateGrid
-        headings={['Partition', 'Leader', 'Epoch', 'In sync', 'Eligible']}
-        rows={partitions.map(([id, { leader, leaderEpoch, isr, elr, minIsr, replicas }]) => ({
-          id,
-          cells: [
-            leader ?? ['none', 'bad'],
-            leaderEpoch,
-            [
-              isr.join(' '),
-              isr.length < minIsr ? 'bad' : isr.length < replicas.length ? 'open' : 'good',
-            ],
-            elr.join(' '),
-          ],
-        }))}
-      />
-      {consumers.length > 0 && <ConsumerAssignments consumers={consumers} />}
-    </>
-  )
-}
 
 const markerSymbols: Partial<Record<Entry['kind'], string>> = { commit: '✓', abort: '✗' }
 

@@ -2,7 +2,7 @@ import type { Backend } from '../../systems/load-balancing/backend.ts'
 import type { Autoscaler } from '../../systems/load-balancing/capacity/autoscaler.ts'
 import type { Balancer } from '../../systems/load-balancing/state.ts'
 import { Grid } from './shared/grid.tsx'
-import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
+import type { ProtocolView } from './shared/protocol-view.ts'
 import { type GridRow, StateGrid } from './shared/state-grid.tsx'
 
 /**
@@ -15,7 +15,32 @@ export default {
   getStatus: (state) => ({
     role: getRole(state as Balancer | Backend | Autoscaler),
   }),
-  Panel: Servers,
+  Panel({ nodes }) {
+    const filterByKind = (kind: string) => nodes.filter((node) => node.kind === kind)
+    const fleet = new Map(
+      filterByKind('autoscaler').flatMap(({ state }) =>
+        Object.entries((state as Autoscaler).fleet),
+      ),
+    )
+    const backends = filterByKind('backend').filter(({ id }) => fleet.get(id) !== 'spare')
+    const rows = backends.map(({ id, up, state }): GridRow => {
+      const { running, waiting } = state as Backend
+      const load = waiting >= 10 ? 'bad' : waiting > 0 ? 'open' : ''
+      return { id, up, cells: [fleet.get(id) ?? (up ? 'up' : 'down'), running, [waiting, load]] }
+    })
+    return (
+      <>
+        <StateGrid
+          headings={['server', 'is', 'running', 'waiting']}
+          rows={rows}
+          maxRows={Infinity}
+        />
+        {filterByKind('balancer').map(
+          ({ id, up, state }) => up && <UpstreamTable key={id} id={id} state={state as Balancer} />,
+        )}
+      </>
+    )
+  },
 } satisfies ProtocolView
 
 function getRole(state: Balancer | Backend | Autoscaler): string {
@@ -23,27 +48,6 @@ function getRole(state: Balancer | Backend | Autoscaler): string {
   if ('service' in state) return state.waiting >= 10 ? 'backlog' : state.service
   if (state.breaker.phase !== 'closed') return `breaker ${state.breaker.phase}`
   return state.rotation?.isPanic ? 'panic' : state.promised.policy
-}
-
-function Servers({ nodes }: PanelProps) {
-  const filterByKind = (kind: string) => nodes.filter((node) => node.kind === kind)
-  const fleet = new Map(
-    filterByKind('autoscaler').flatMap(({ state }) => Object.entries((state as Autoscaler).fleet)),
-  )
-  const backends = filterByKind('backend').filter(({ id }) => fleet.get(id) !== 'spare')
-  const rows = backends.map(({ id, up, state }): GridRow => {
-    const { running, waiting } = state as Backend
-    const load = waiting >= 10 ? 'bad' : waiting > 0 ? 'open' : ''
-    return { id, up, cells: [fleet.get(id) ?? (up ? 'up' : 'down'), running, [waiting, load]] }
-  })
-  return (
-    <>
-      <StateGrid headings={['server', 'is', 'running', 'waiting']} rows={rows} maxRows={Infinity} />
-      {filterByKind('balancer').map(
-        ({ id, up, state }) => up && <UpstreamTable key={id} id={id} state={state as Balancer} />,
-      )}
-    </>
-  )
 }
 
 function UpstreamTable({ id, state }: { id: string; state: Balancer }) {

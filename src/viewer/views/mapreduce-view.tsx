@@ -1,5 +1,5 @@
 import type { MapReduceMaster } from '../../systems/mapreduce/state.ts'
-import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
+import type { ProtocolView } from './shared/protocol-view.ts'
 import {
   createProgressRow,
   createWorkerRow,
@@ -14,25 +14,23 @@ export default {
   title: 'Maps and reducers',
   kinds: ['mapreduce-master', 'mapreduce-worker'],
   getStatus: getWorkerStatus,
-  Panel: Jobs,
+  /** The scheduler's `sets` are its task sets; `Outcomes` lists the finished jobs. */
+  Panel({ nodes }) {
+    const master = nodes.find(({ kind }) => kind === 'mapreduce-master')?.state as
+      | MapReduceMaster
+      | undefined
+    return (
+      <>
+        <Table
+          columns={['tasks', ...progressColumns]}
+          rows={Object.values(master?.scheduler.sets ?? {}).map(createProgressRow)}
+        />
+        <Table
+          columns={['worker', 'runs', 'map outputs']}
+          rows={nodes.filter(({ kind }) => kind === 'mapreduce-worker').map(createWorkerRow)}
+        />
+        {master && <Outcomes master={master} />}
+      </>
+    )
+  },
 } satisfies ProtocolView
-
-/** The scheduler's `sets` are its task sets; `Outcomes` lists the finished jobs. */
-function Jobs({ nodes }: PanelProps) {
-  const master = nodes.find(({ kind }) => kind === 'mapreduce-master')?.state as
-    | MapReduceMaster
-    | undefined
-  return (
-    <>
-      <Table
-        columns={['tasks', ...progressColumns]}
-        rows={Object.values(master?.scheduler.sets ?? {}).map(createProgressRow)}
-      />
-      <Table
-        columns={['worker', 'runs', 'map outputs']}
-        rows={nodes.filter(({ kind }) => kind === 'mapreduce-worker').map(createWorkerRow)}
-      />
-      {master && <Outcomes master={master} />}
-    </>
-  )
-}

@@ -1,7 +1,7 @@
 import type { Server } from '../../protocols/raft/state.ts'
 import type { Range } from '../../systems/ranges/range.ts'
 import { getNestedRaftServers } from './shared/nested-raft.ts'
-import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
+import type { ProtocolView } from './shared/protocol-view.ts'
 import { type GridCell, type GridRow, StateGrid } from './shared/state-grid.tsx'
 
 /**
@@ -20,38 +20,36 @@ export default {
     const terms = led.map(({ currentTerm }) => currentTerm).join(', ')
     return { role: `leads ${led.length}`, epoch: terms, isEmphasized: true }
   },
-  Panel: Ranges,
-} satisfies ProtocolView
-
-function Ranges({ nodes }: PanelProps) {
-  const stores = nodes.map(
-    ({ state }) =>
-      new Map(getNestedRaftServers(state, 'ranges').map((group) => [getRange(group).id, group])),
-  )
-  const all = stores.flatMap((groups) => [...groups.values()].map(getRange))
-  const absorbed = new Set(all.flatMap((range) => range.absorbed))
-  const latest = new Map(
-    all.sort((a, b) => a.version - b.version).map((range) => [range.id, range]),
-  )
-  const rows = [...latest.values()]
-    .filter(({ id, version, isOver }) => version > 0 && !isOver && !absorbed.has(id))
-    .sort((a, b) => (a.start < b.start ? -1 : 1))
-    .map(
-      ({ id, start, end, version }): GridRow => ({
-        id,
-        cells: [
-          `[${start || '−∞'}, ${end ?? '∞'})`,
-          ...stores.map((groups) => createReplicaCell(groups.get(id), version)),
-        ],
-      }),
+  Panel({ nodes }) {
+    const stores = nodes.map(
+      ({ state }) =>
+        new Map(getNestedRaftServers(state, 'ranges').map((group) => [getRange(group).id, group])),
     )
-  return (
-    <StateGrid
-      headings={['Range', 'Keys', ...nodes.map(({ id, up }) => (up ? id : `${id}, down`))]}
-      rows={rows}
-    />
-  )
-}
+    const all = stores.flatMap((groups) => [...groups.values()].map(getRange))
+    const absorbed = new Set(all.flatMap((range) => range.absorbed))
+    const latest = new Map(
+      all.sort((a, b) => a.version - b.version).map((range) => [range.id, range]),
+    )
+    const rows = [...latest.values()]
+      .filter(({ id, version, isOver }) => version > 0 && !isOver && !absorbed.has(id))
+      .sort((a, b) => (a.start < b.start ? -1 : 1))
+      .map(
+        ({ id, start, end, version }): GridRow => ({
+          id,
+          cells: [
+            `[${start || '−∞'}, ${end ?? '∞'})`,
+            ...stores.map((groups) => createReplicaCell(groups.get(id), version)),
+          ],
+        }),
+      )
+    return (
+      <StateGrid
+        headings={['Range', 'Keys', ...nodes.map(({ id, up }) => (up ? id : `${id}, down`))]}
+        rows={rows}
+      />
+    )
+  },
+} satisfies ProtocolView
 
 function createReplicaCell(group: Server | undefined, latest: number): GridCell {
   if (group === undefined) return ''

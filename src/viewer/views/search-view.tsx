@@ -1,7 +1,7 @@
 import { formatTime } from '../../simulator/kernel/time.ts'
 import type { SearchLeaf } from '../../systems/search/leaf.ts'
 import type { SearchRoot } from '../../systems/search/state.ts'
-import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
+import type { ProtocolView } from './shared/protocol-view.ts'
 
 const searchesMax = 8
 
@@ -9,59 +9,56 @@ const searchesMax = 8
 export default {
   title: 'Searches and leaves',
   kinds: ['search-root', 'search-leaf'],
-  getStatus(rawState) {
-    const state = rawState as SearchRoot | SearchLeaf
+  getStatus(state) {
     if ('gatherings' in state) return { role: 'root', isEmphasized: true }
     return { role: state.running === null ? 'idle' : 'searches' }
   },
-  Panel: Searches,
-} satisfies ProtocolView
-
-function Searches({ nodes }: PanelProps) {
-  const root = nodes.find(({ kind }) => kind === 'search-root')!
-  const { gatherings, probation, hedges, requests } = root.state as SearchRoot
-  const searches = Object.values(gatherings)
-  return (
-    <table class="grid">
-      <tbody>
-        <tr class={root.up ? '' : 'down'}>
-          <th scope="row">root</th>
-          <td>{searches.length} in flight</td>
-          <td>
-            {hedges} hedges for {requests} requests
-          </td>
-        </tr>
-        {searches.slice(0, searchesMax).map(({ query, attempts, since }) => (
-          <tr key={query.id}>
-            <th scope="row">{query.id}</th>
-            <td>{query.text}</td>
-            <td class="open">
-              waits {formatTime(root.steadyNow - since)} for{' '}
-              {attempts
-                .flatMap(
-                  (shardAttempts) => shardAttempts?.map(({ leaf }) => leaf).join(' or ') ?? [],
-                )
-                .join(', ')}
+  Panel({ nodes }) {
+    const root = nodes.find(({ kind }) => kind === 'search-root')!
+    const { gatherings, probation, hedges, requests } = root.state as SearchRoot
+    const searches = Object.values(gatherings)
+    return (
+      <table class="grid">
+        <tbody>
+          <tr class={root.up ? '' : 'down'}>
+            <th scope="row">root</th>
+            <td>{searches.length} in flight</td>
+            <td>
+              {hedges} hedges for {requests} requests
             </td>
           </tr>
-        ))}
-        {nodes
-          .filter((node) => node !== root)
-          .map(({ id, up, state }) => {
-            const { running, waiting } = state as SearchLeaf
-            return (
-              <tr key={id} class={up ? '' : 'down'}>
-                <th scope="row">{id}</th>
-                {id in probation ? (
-                  <td class="bad">on probation</td>
-                ) : (
-                  <td class={up ? 'good' : ''}>{up ? 'serves' : 'down'}</td>
-                )}
-                <td>{running && `${running.id}, ${Object.keys(waiting).length} waiting`}</td>
-              </tr>
-            )
-          })}
-      </tbody>
-    </table>
-  )
-}
+          {searches.slice(0, searchesMax).map(({ query, attempts, since }) => (
+            <tr key={query.id}>
+              <th scope="row">{query.id}</th>
+              <td>{query.text}</td>
+              <td class="open">
+                waits {formatTime(root.steadyNow - since)} for{' '}
+                {attempts
+                  .flatMap(
+                    (shardAttempts) => shardAttempts?.map(({ leaf }) => leaf).join(' or ') ?? [],
+                  )
+                  .join(', ')}
+              </td>
+            </tr>
+          ))}
+          {nodes
+            .filter((node) => node !== root)
+            .map(({ id, up, state }) => {
+              const { running, waiting } = state as SearchLeaf
+              return (
+                <tr key={id} class={up ? '' : 'down'}>
+                  <th scope="row">{id}</th>
+                  {id in probation ? (
+                    <td class="bad">on probation</td>
+                  ) : (
+                    <td class={up ? 'good' : ''}>{up ? 'serves' : 'down'}</td>
+                  )}
+                  <td>{running && `${running.id}, ${Object.keys(waiting).length} waiting`}</td>
+                </tr>
+              )
+            })}
+        </tbody>
+      </table>
+    )
+  },
+} satisfies ProtocolView<SearchRoot | SearchLeaf>

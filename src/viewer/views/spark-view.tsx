@@ -1,6 +1,6 @@
 import type { SparkExecutor } from '../../systems/spark/executor.ts'
 import type { SparkDriver } from '../../systems/spark/state.ts'
-import type { PanelProps, ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import {
   createProgressRow,
   createWorkerRow,
@@ -16,22 +16,22 @@ export default {
   title: 'Stages and caches',
   kinds: ['spark-driver', 'spark-executor'],
   getStatus: getWorkerStatus,
-  Panel: Stages,
+  Panel({ nodes }) {
+    const driver = nodes.find(({ kind }) => kind === 'spark-driver')?.state as
+      | SparkDriver
+      | undefined
+    return (
+      <>
+        {driver && <Table columns={['stage', ...progressColumns]} rows={createStageRows(driver)} />}
+        <Table
+          columns={['executor', 'runs', 'shuffle files', 'caches']}
+          rows={nodes.filter(({ kind }) => kind === 'spark-executor').map(createExecutorRow)}
+        />
+        {driver && <Outcomes master={driver} />}
+      </>
+    )
+  },
 } satisfies ProtocolView
-
-function Stages({ nodes }: PanelProps) {
-  const driver = nodes.find(({ kind }) => kind === 'spark-driver')?.state as SparkDriver | undefined
-  return (
-    <>
-      {driver && <Table columns={['stage', ...progressColumns]} rows={createStageRows(driver)} />}
-      <Table
-        columns={['executor', 'runs', 'shuffle files', 'caches']}
-        rows={nodes.filter(({ kind }) => kind === 'spark-executor').map(createExecutorRow)}
-      />
-      {driver && <Outcomes master={driver} />}
-    </>
-  )
-}
 
 function createStageRows({ applications, scheduler: { sets } }: SparkDriver): Row[] {
   const stages = Object.values(applications).flatMap(({ stages }) =>

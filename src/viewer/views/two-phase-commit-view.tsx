@@ -1,7 +1,9 @@
 import type { Coordinator } from '../../protocols/two-phase-commit/coordinator.ts'
 import type { Participant } from '../../protocols/two-phase-commit/participant.ts'
-import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
+import type { ProtocolView } from './shared/protocol-view.ts'
 import { TransactionTable } from './shared/transaction-table.tsx'
+
+type Site = Coordinator | Participant
 
 /**
  * Two-phase commit: each transaction's status at each site. The style `open` marks a cell as
@@ -19,36 +21,34 @@ export default {
       if (voting > 0) return { role: 'voting', isEmphasized: true }
       return { role: committed > 0 ? 'committing' : 'idle', isEmphasized: committed > 0 }
     }
-    const transactions = Object.values((state as Participant).transactions)
+    const transactions = Object.values(state.transactions)
     const uncertain = transactions.filter(({ status }) => status === 'uncertain').length
     if (uncertain > 0) return { role: 'uncertain', isEmphasized: true }
     return { role: transactions.at(-1)?.status ?? 'idle' }
   },
-  Panel: Transactions,
-} satisfies ProtocolView
+  Panel({ nodes }) {
+    return (
+      <TransactionTable
+        nodes={nodes}
+        listTransactions={listTransactions}
+        describeStatus={describeStatus}
+      />
+    )
+  },
+} satisfies ProtocolView<Site>
 
-function Transactions({ nodes }: PanelProps) {
-  return (
-    <TransactionTable
-      nodes={nodes}
-      listTransactions={listTransactions}
-      describeStatus={describeStatus}
-    />
-  )
+function isCoordinator(state: Site): state is Coordinator {
+  return 'voting' in state
 }
 
-function isCoordinator(state: unknown): state is Coordinator {
-  return typeof state === 'object' && state !== null && 'voting' in state
-}
-
-function listTransactions(state: unknown): string[] {
-  if (!isCoordinator(state)) return Object.keys((state as Participant).transactions)
+function listTransactions(state: Site): string[] {
+  if (!isCoordinator(state)) return Object.keys(state.transactions)
   const logged = [...state.log, ...state.tail].map(({ transaction }) => transaction)
   return [...logged, ...Object.keys(state.voting), ...Object.keys(state.committed)]
 }
 
 /** A transaction's status at a site, as a CSS class and text. */
-function describeStatus(state: unknown, transaction: string): [tone: string, text: string] {
+function describeStatus(state: Site, transaction: string): [tone: string, text: string] {
   if (isCoordinator(state)) {
     const voting = state.voting[transaction]
     if (voting) return ['open', `${voting.yes.length} of ${voting.participants.length} voted yes`]
@@ -60,7 +60,7 @@ function describeStatus(state: unknown, transaction: string): [tone: string, tex
     if (last === undefined) return ['', '']
     return last.type === 'abort' ? ['bad', '✗ abort'] : ['good', '✓ commit, done']
   }
-  const record = (state as Participant).transactions[transaction]
+  const record = state.transactions[transaction]
   if (record === undefined) return ['', '']
   if (record.status === 'uncertain') return ['open', '? voted yes']
   return record.status === 'commit' ? ['good', '✓ commit'] : ['bad', '✗ abort']

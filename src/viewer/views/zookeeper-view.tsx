@@ -3,7 +3,7 @@ import type { ZookeeperServer } from '../../systems/zookeeper/state.ts'
 import { isAfter } from '../../systems/zookeeper/zab/history.ts'
 import type { ZabServer } from '../../systems/zookeeper/zab/state.ts'
 import { LogBoxes } from './shared/log-boxes.tsx'
-import type { PanelProps, ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { StateGrid } from './shared/state-grid.tsx'
 
 // The cell style `open` is the warning colour, for something pending or out of date.
@@ -21,37 +21,35 @@ export default {
       isEmphasized: role.type === 'leading',
     }
   },
-  Panel: Ensemble,
+  Panel({ nodes }) {
+    const servers = nodes.filter(({ kind, up }) => kind === 'zookeeper' && up)
+    return (
+      <>
+        <LogBoxes
+          rows={nodes.map(({ id, up, state }) => {
+            const { history, purged, lastCommitted, role, currentEpoch } = getZabState(state)
+            // `purged.length` transactions have been compacted out of `history`.
+            const committed = lastCommitted - purged.length
+            return {
+              id,
+              up,
+              note: `${role.type}, epoch ${currentEpoch}`,
+              first: purged.length + 1,
+              boxes: history.map(({ zxid: [epoch, counter], value }, offset) => ({
+                text: String(epoch),
+                epoch: String(epoch),
+                isCommitted: offset < committed,
+                title: `zxid ${epoch}.${counter}: ${shortJson(value, 120)}${offset < committed ? ', committed' : ''}`,
+              })),
+            }
+          })}
+          explanation="A box is a transaction, by its epoch; the committed ones are filled."
+        />
+        {servers.length > 0 && <Znodes servers={servers} />}
+      </>
+    )
+  },
 } satisfies ProtocolView
-
-function Ensemble({ nodes }: PanelProps) {
-  const servers = nodes.filter(({ kind, up }) => kind === 'zookeeper' && up)
-  return (
-    <>
-      <LogBoxes
-        rows={nodes.map(({ id, up, state }) => {
-          const { history, purged, lastCommitted, role, currentEpoch } = getZabState(state)
-          // `purged.length` transactions have been compacted out of `history`.
-          const committed = lastCommitted - purged.length
-          return {
-            id,
-            up,
-            note: `${role.type}, epoch ${currentEpoch}`,
-            first: purged.length + 1,
-            boxes: history.map(({ zxid: [epoch, counter], value }, offset) => ({
-              text: String(epoch),
-              epoch: String(epoch),
-              isCommitted: offset < committed,
-              title: `zxid ${epoch}.${counter}: ${shortJson(value, 120)}${offset < committed ? ', committed' : ''}`,
-            })),
-          }
-        })}
-        explanation="A box is a transaction, by its epoch; the committed ones are filled."
-      />
-      {servers.length > 0 && <Znodes servers={servers} />}
-    </>
-  )
-}
 
 /** The znodes of the most up-to-date server, with the sessions of clients at any server. */
 function Znodes({ servers }: { servers: readonly ViewedNode[] }) {

@@ -23,7 +23,7 @@ import {
 } from '../../../runner/campaign-log/scenario-progress.ts'
 import { computeCodeVersion } from '../../../runner/distributed/code-version.ts'
 import { formatFailureLine } from '../../../runner/distributed/queue-workers.ts'
-import { groupBy } from '../../../simulator/data/collections.ts'
+import { groupBy, sortBy } from '../../../simulator/data/collections.ts'
 import { formatLogSummary, summarizeLog } from '../../output/campaign-log-summary.ts'
 import { validateReportPath, writeLogReport } from '../../pages/campaign-log-page.ts'
 import { parseDurationMs, type RunMode } from './run-options.ts'
@@ -139,7 +139,7 @@ export const runContinuously: RunMode = async (
 function* roundRobin(
   logs: ReadonlyMap<ParallelCampaign, ScenarioLog>,
 ): Generator<ScheduledGeneration> {
-  const order = [...logs].sort(([, a], [, b]) => a.nextSeed - b.nextSeed)
+  const order = sortBy(logs, ([, log]) => log.nextSeed)
   while (order.some(([campaign]) => !campaign.isFinished))
     for (const [campaign, log] of order)
       if (!campaign.isFinished) yield { campaign, generation: log.nextGeneration() }

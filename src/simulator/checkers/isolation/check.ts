@@ -1,3 +1,4 @@
+import { sortBy } from '../../data/collections.ts'
 import * as is from '../../options/checks.ts'
 import type { History } from '../history.ts'
 import {
@@ -156,7 +157,7 @@ export function checkCycles(
     createPrecedenceTest(history),
     budget,
   )
-  for (const { name, cycle } of [...cycles].sort((a, b) => a.cycle.length - b.cycle.length)) {
+  for (const { name, cycle } of sortBy(cycles, ({ cycle }) => cycle.length)) {
     findings.add(name, () => describeCycle(transactions, name, cycle, explainEdge))
   }
   const { model } = findSufficientRequirement(level)

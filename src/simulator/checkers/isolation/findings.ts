@@ -1,4 +1,4 @@
-import { appendTo, increment } from '../../data/collections.ts'
+import { appendTo, fromKeys, increment } from '../../data/collections.ts'
 import type { History, Operation } from '../history.ts'
 import {
   type AnomalyName,
@@ -129,7 +129,7 @@ export class Findings {
           explanation,
         })),
       ),
-      counts: Object.fromEntries(names.map((name) => [name, this.counts.get(name)!])),
+      counts: fromKeys(names, (name) => this.counts.get(name)!),
       ruledOut: weakest,
       alsoRuledOut: ruledOut.filter((model) => !weakest.includes(model)),
       strongestLeft: findStrongest(checkedModels.filter((model) => !ruledOut.includes(model))),

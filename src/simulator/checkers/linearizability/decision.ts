@@ -1,3 +1,4 @@
+import { mapToIndexes } from '../../data/collections.ts'
 import type { Operation } from '../history.ts'
 import type { Model } from './model.ts'
 import { type Limits, LinearizationSearch } from './search.ts'
@@ -65,6 +66,6 @@ function toIndices<Input, Output>(
   order: readonly Operation<Input, Output>[],
   timeline: Timeline<Input, Output>,
 ): readonly number[] {
-  const indices = new Map(timeline.operations.map((operation, index) => [operation, index]))
+  const indices = mapToIndexes(timeline.operations)
   return order.map((operation) => indices.get(operation)!)
 }

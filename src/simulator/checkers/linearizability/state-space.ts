@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../data/collections.ts'
 import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { impossible, type Model } from './model.ts'
@@ -131,11 +132,6 @@ class CustomInterner<State> {
 
   intern(state: State): number {
     const identity = this.model.identity!(state)
-    let id = this.ids.get(identity)
-    if (id === undefined) {
-      id = this.ids.size
-      this.ids.set(identity, id)
-    }
-    return id
+    return getOrCreate(this.ids, identity, () => this.ids.size)
   }
 }

@@ -199,7 +199,7 @@ export class InstanceContext
     environment.send(instance, to, message?.type, message, 0 - caller.call)
   }
 
-  broadcast(message: AnyMessage, to: readonly NodeId[] = this.peers): void {
+  broadcast(message: AnyMessage, to = this.peers): void {
     const { instance, environment } = this
     const type = message?.type
     if (to.length === 0 && to === this.cachedPeers)

@@ -201,7 +201,7 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
     this.parentContext.send(to, this.runsSameProtocol(to) ? this.wrap(message) : message)
   }
 
-  broadcast(message: AnyMessage, to: readonly (NodeId | Connection)[] = this.peers): void {
+  broadcast(message: AnyMessage, to = this.peers): void {
     if (to.every((node) => this.runsSameProtocol(node)))
       this.parentContext.broadcast(this.wrap(message), to)
     else for (const node of to) this.send(node, message)

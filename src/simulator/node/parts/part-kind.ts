@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../data/collections.ts'
 import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { pickFields } from '../../storage/snapshot.ts'
@@ -233,17 +234,12 @@ export class PartKind implements PartDescriptor, PartOwner {
   }
 
   resolveOptions(id: string, given: unknown, options: unknown): unknown {
-    let cache = this.optionsCache.get(options as object)
-    if (cache === undefined) {
-      cache = new Map()
-      this.optionsCache.set(options as object, cache)
-    }
+    const cache = getOrCreate(this.optionsCache, options as object, () => new Map())
     const key = given === undefined ? id : `${id} ${formatValue(given)}`
-    let resolved = cache.get(key)
-    if (resolved === undefined) {
-      resolved = this.node(this.handlers.options(options, id, given)).options
-      cache.set(key, resolved)
-    }
-    return resolved
+    return getOrCreate(
+      cache,
+      key,
+      () => this.node(this.handlers.options(options, id, given)).options,
+    )
   }
 }

@@ -1,4 +1,4 @@
-import { getOrCreate } from '../../data/collections.ts'
+import { getOrCreate, sortBy } from '../../data/collections.ts'
 import { equal } from '../../data/equal.ts'
 import type { UsageError } from '../../kernel/errors.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
@@ -143,5 +143,5 @@ function findConstants(instances: readonly NodeInstance[]): Constant[] {
       if (other.has(object) && !constants.has(object))
         constants.set(object, { object, owner: spec, node: id, size: length + 1 })
   }
-  return [...constants.values()].sort((a, b) => a.size - b.size)
+  return sortBy(constants.values(), ({ size }) => size)
 }

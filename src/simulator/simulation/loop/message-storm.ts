@@ -1,6 +1,7 @@
 // Detects message storms. A protocol that sends several messages for each one it receives grows its
 // backlog exponentially, and would exhaust memory long before the run ends. The backlog is checked
 // between batches of events, so deliveries have no overhead.
+import { sumBy } from '../../data/collections.ts'
 import { classify, isObject, listChildren } from '../../data/kind.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { formatTime } from '../../kernel/time.ts'
@@ -56,8 +57,7 @@ export function checkBacklog(
   max: number,
 ): void {
   // The counters include messages that wait outside the event list, as in a paused node's inbox.
-  let messages = 0
-  for (const type of types) messages += countInFlight(type)
+  const messages = sumBy(types, countInFlight)
   const isTooLong = messages > max || eventList.payloads.length > max
   if (!isTooLong && !isTooLarge(eventList, max * bytesPerMessage)) return
 

@@ -91,8 +91,7 @@ export class NodeEvents {
 
   /** Delivers, queues or drops a message that is due. */
   receive(entry: number): void {
-    const { eventList } = this
-    const instance = this.instances[eventList.getNode(entry)]!
+    const instance = this.instances[this.eventList.getNode(entry)]!
     if (this.network.hasClogs && this.inFlight.holdIfClogged(entry)) return
     if (instance.up === false) {
       this.inFlight.drop(entry, 'node down')

@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../data/collections.ts'
 import { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Location, Topology } from '../../network/topology.ts'
@@ -264,12 +265,7 @@ export class SimulatedEnvironment implements NodeEnvironment {
   }
 
   getHandlers(spec: NodeSpec): MessageHandlers {
-    let handlers = this.handlers.get(spec)
-    if (handlers === undefined) {
-      handlers = []
-      this.handlers.set(spec, handlers)
-    }
-    return handlers
+    return getOrCreate(this.handlers, spec, () => [])
   }
 
   checkEmptyBroadcast(from: NodeInstance, message: AnyMessage): void {

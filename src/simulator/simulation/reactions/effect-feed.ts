@@ -105,8 +105,11 @@ export class EffectFeed {
     recorder.currentEntry = currentEntry
   }
 
-  publishOutput(instance: NodeInstance, value: AnyMessage, part: string): void {
-    const { id: node, index, incarnation } = instance
+  publishOutput(
+    { id: node, index, incarnation }: NodeInstance,
+    value: AnyMessage,
+    part: string,
+  ): void {
     const output = { node, at: this.eventList.now, incarnation, part, value: value as AnyRecord }
     this.recorder.recordOutput(index, output)
     this.latestOutputs.set(value.type, output)

@@ -25,8 +25,11 @@ export function reactsToSends({ faults }: Scenario): boolean {
  * Starts a scenario's script, and the fault triggers that the plan (the run's inputs) enables by
  * listing them in `conditions`.
  */
-export function startReactions(scenario: Scenario, plan: Plan, controls: RunControls): void {
-  const { faults, nodes } = scenario
+export function startReactions(
+  { faults, nodes }: Scenario,
+  plan: Plan,
+  controls: RunControls,
+): void {
   const { readers } = controls.feed
   for (const [index, source] of faults.entries())
     if ('script' in source) {

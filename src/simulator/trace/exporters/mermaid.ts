@@ -1,3 +1,4 @@
+import { sumBy } from '../../data/collections.ts'
 import { formatTime } from '../../kernel/time.ts'
 import type { EventKind, TraceEvent } from '../journal.ts'
 import { formatMessage } from '../message-text.ts'
@@ -91,7 +92,7 @@ const faultKinds: ReadonlySet<EventKind> = new Set(['fault', 'fault-end', 'heal'
 
 /** Includes the line breaks. */
 function getTextLength(lines: readonly string[]): number {
-  return lines.reduce((sum, { length }) => sum + length + 1, 0)
+  return sumBy(lines, ({ length }) => length + 1)
 }
 
 /** Collapses whitespace, and escapes the characters that are special in Mermaid or HTML. */

@@ -1,5 +1,5 @@
 import { computeSafeLeaseDuration } from '../../../problems/leases.ts'
-import type { ConfiguredNodeView, Property } from '../../../simulator/checkers/property.ts'
+import type { ConfiguredNodeView } from '../../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
 import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
 import { chubby, getDatabase } from '../chubby.ts'
@@ -31,7 +31,7 @@ function getExchangeId(message: ChubbyMessage): string | null {
  * Chubby paper), and ends no session while its client may rely on a lease (§2.8). This goes by
  * messages and the simulator's clock, not by any master's record of a lease.
  */
-export const mastersHonourLeases: Property = createSendProperty<ChubbyMessage>(
+export const mastersHonourLeases = createSendProperty<ChubbyMessage>(
   'masters honour leases',
   [chubby],
   () => {

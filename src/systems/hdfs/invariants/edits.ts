@@ -1,7 +1,7 @@
 // A white-box invariant of the namespace. It replays each Active's edits on a copy of the namespace,
 // and checks every edit against the state that precedes it.
 
-import type { Answer, NodeView, Property } from '../../../simulator/checkers/property.ts'
+import type { Answer, NodeView } from '../../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
 import { clone } from '../../../simulator/data/clone.ts'
 import { equal } from '../../../simulator/data/equal.ts'
@@ -75,7 +75,7 @@ function checkChange(change: NamespaceChange, { namespace, recoveryIds }: Replay
  * The Active changes its namespace only through edits, and not in safe mode. It executes a call at
  * most once and only for the lease holder, and never lowers a block's stamp or length.
  */
-export const editsAreValid: Property = createSendProperty<HdfsMessage>(
+export const editsAreValid = createSendProperty<HdfsMessage>(
   'every edit is valid',
   [nameNode],
   () => {

@@ -1,12 +1,7 @@
 // White-box invariants of the edit log: what the JournalNodes promise, and what a NameNode must
 // have made durable before it acts.
 
-import {
-  type Answer,
-  filterByKind,
-  type NodeView,
-  type Property,
-} from '../../../simulator/checkers/property.ts'
+import { type Answer, filterByKind, type NodeView } from '../../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
@@ -40,7 +35,7 @@ function checkSegments(before: readonly Segment[], after: readonly Segment[]): s
  * A JournalNode keeps its promise and its segments, also across a crash, and admits only requests of
  * the promised epoch. Finalized segments agree.
  */
-export const journalNodesKeepPromises: Property = createSendProperty<HdfsMessage>(
+export const journalNodesKeepPromises = createSendProperty<HdfsMessage>(
   'JournalNodes keep their promises',
   [journalNode],
   () => {
@@ -102,7 +97,7 @@ const readOnlyCalls = ['locate', 'list', 'renewLease']
  * a majority has confirmed its epoch since the call was made. Each epoch has one Active, which a
  * majority has promised, and a restart loses neither the epoch nor durable edits.
  */
-export const repliesAreDurable: Property = createSendProperty<HdfsMessage>(
+export const repliesAreDurable = createSendProperty<HdfsMessage>(
   'NameNodes act on durable state',
   [nameNode],
   (nodes) => {

@@ -1,12 +1,7 @@
 // White-box invariants of DataNodes. They compare all replicas of a node with those before the
 // event, so their cost per event grows with the number of replicas.
 
-import {
-  type Answer,
-  filterByKind,
-  type NodeView,
-  type Property,
-} from '../../../simulator/checkers/property.ts'
+import { type Answer, filterByKind, type NodeView } from '../../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
 import { getPeer } from '../../../simulator/node/connection.ts'
 import type { Connection, NodeId } from '../../../simulator/node/context.ts'
@@ -50,7 +45,7 @@ function checkReceivers({ receivers, replicas }: DataNode): string | null {
  * and it disappears only with its disk or by order of the latest Active. Once a DataNode has
  * acknowledged a record, the whole pipeline and every later version of the block have it.
  */
-export const replicasKeepTheirRecords: Property = createSendProperty<HdfsMessage>(
+export const replicasKeepTheirRecords = createSendProperty<HdfsMessage>(
   'replicas keep acknowledged records',
   [dataNode, nameNode],
   (nodes) => {
@@ -167,7 +162,7 @@ function mayServe(
  * A reader gets the length that it asked for or, while the block is written, at least that and only
  * records that some replica has made visible. Copies have valid checksums.
  */
-export const servedRecordsAreValid: Property = createSendProperty<HdfsMessage>(
+export const servedRecordsAreValid = createSendProperty<HdfsMessage>(
   'DataNodes serve only valid records',
   [dataNode],
   () => {

@@ -56,13 +56,13 @@ function createFinalStateProperty(
 }
 
 /** At the end of the run there is an Active, and it has left safe mode. */
-export const safeModeEnds: Property = createFinalStateProperty(
+export const safeModeEnds = createFinalStateProperty(
   'safe mode ends',
   ({ active }) => active.safeMode === null || 'the Active is still in safe mode',
 )
 
 /** At the end of the run every file is closed, by its writer or by lease recovery. */
-export const everyFileGetsClosed: Property = createFinalStateProperty(
+export const everyFileGetsClosed = createFinalStateProperty(
   'every file gets closed',
   ({ active }) => {
     const { root, holders } = active.namespace
@@ -75,7 +75,7 @@ export const everyFileGetsClosed: Property = createFinalStateProperty(
  * At the end of the run each block has exactly its replication factor of good replicas, or one on
  * every remaining DataNode.
  */
-export const everyBlockRegainsItsFactor: Property = createFinalStateProperty(
+export const everyBlockRegainsItsFactor = createFinalStateProperty(
   'every block regains its factor',
   ({ blocks, racks }) => {
     const violating = blocks.find(
@@ -89,7 +89,7 @@ export const everyBlockRegainsItsFactor: Property = createFinalStateProperty(
 )
 
 /** At the end of the run each replicated block spans two racks, if two remain. */
-export const survivesTheLossOfARack: Property = createFinalStateProperty(
+export const survivesTheLossOfARack = createFinalStateProperty(
   'survives the loss of any one rack',
   ({ blocks, racks }) => {
     const needed = Math.min(2, new Set(racks).size)

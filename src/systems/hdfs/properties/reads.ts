@@ -92,35 +92,32 @@ const isDone = ({ input, output }: HdfsOperation, ...types: HdfsRequest['type'][
  * persist once the file is closed. While it is open, an upstream DataNode may show fewer records
  * than a downstream one has shown.
  */
-export const readConsistency: Property = createPerFileProperty(
-  'read consistency',
-  ({ events, longest }) => {
-    let recordsSeenMax = 0
-    let durableRecordCount = 0
-    const recordsSeenAtInvocation = new Map<HdfsOperation, number>()
-    for (const { operation, isReturn } of events) {
-      const records = getRecordsRead(operation)
-      if (isReturn) {
-        recordsSeenMax = Math.max(recordsSeenMax, records?.length ?? 0)
-        if (isDone(operation, 'close', 'append', 'recoverLease'))
-          durableRecordCount = Math.max(durableRecordCount, recordsSeenAtInvocation.get(operation)!)
-      } else if (records === null) recordsSeenAtInvocation.set(operation, recordsSeenMax)
-      else {
-        const position = fingerprintAll(records).findIndex(
-          (record, index) => record !== longest[index],
-        )
-        if (position >= 0)
-          return `${operation.process} reads ${fingerprint(records[position])} where another read has ${longest[position]}`
-        if (records.length < durableRecordCount)
-          return `${operation.process} no longer finds ${longest[records.length]}, which a reader had seen`
-      }
+export const readConsistency = createPerFileProperty('read consistency', ({ events, longest }) => {
+  let recordsSeenMax = 0
+  let durableRecordCount = 0
+  const recordsSeenAtInvocation = new Map<HdfsOperation, number>()
+  for (const { operation, isReturn } of events) {
+    const records = getRecordsRead(operation)
+    if (isReturn) {
+      recordsSeenMax = Math.max(recordsSeenMax, records?.length ?? 0)
+      if (isDone(operation, 'close', 'append', 'recoverLease'))
+        durableRecordCount = Math.max(durableRecordCount, recordsSeenAtInvocation.get(operation)!)
+    } else if (records === null) recordsSeenAtInvocation.set(operation, recordsSeenMax)
+    else {
+      const position = fingerprintAll(records).findIndex(
+        (record, index) => record !== longest[index],
+      )
+      if (position >= 0)
+        return `${operation.process} reads ${fingerprint(records[position])} where another read has ${longest[position]}`
+      if (records.length < durableRecordCount)
+        return `${operation.process} no longer finds ${longest[records.length]}, which a reader had seen`
     }
-    return null
-  },
-)
+  }
+  return null
+})
 
 /** A read has every record whose `hflush`, `close` or `put` had returned before it began. */
-export const flushedRecordsAreDurable: Property = createPerFileProperty(
+export const flushedRecordsAreDurable = createPerFileProperty(
   'durability of hflushed bytes',
   ({ events, longest }) => {
     // `longest` holds the record fingerprints of the longest read of the file.
@@ -153,33 +150,30 @@ export const flushedRecordsAreDurable: Property = createPerFileProperty(
 /**
  * Records written under one lease appear contiguously, in order and once. Requires unique records.
  */
-export const oneLeaseHolder: Property = createPerFileProperty(
-  'one lease holder',
-  ({ events, longest }) => {
-    const lastWrittenByUser = new Map<string, string>()
-    const predecessors = new Map<string, string | undefined>()
-    for (const { operation, isReturn } of events) {
-      const { process: user, input } = operation
-      if (isReturn) continue
-      if (isDone(operation, 'create', 'append', 'put')) lastWrittenByUser.delete(user)
-      if (!('records' in input && isDone(operation, 'write', 'put'))) continue
-      for (const record of fingerprintAll(input.records)) {
-        if (predecessors.has(record)) return null
-        predecessors.set(record, lastWrittenByUser.get(user))
-        lastWrittenByUser.set(user, record)
-      }
+export const oneLeaseHolder = createPerFileProperty('one lease holder', ({ events, longest }) => {
+  const lastWrittenByUser = new Map<string, string>()
+  const predecessors = new Map<string, string | undefined>()
+  for (const { operation, isReturn } of events) {
+    const { process: user, input } = operation
+    if (isReturn) continue
+    if (isDone(operation, 'create', 'append', 'put')) lastWrittenByUser.delete(user)
+    if (!('records' in input && isDone(operation, 'write', 'put'))) continue
+    for (const record of fingerprintAll(input.records)) {
+      if (predecessors.has(record)) return null
+      predecessors.set(record, lastWrittenByUser.get(user))
+      lastWrittenByUser.set(user, record)
     }
-    const found = new Set<string>()
-    for (const [position, record] of longest.entries()) {
-      const predecessor = predecessors.get(record)
-      if (predecessors.has(record) && found.has(record)) return `${record} is there twice`
-      if (predecessor !== undefined && predecessor !== longest[position - 1])
-        return `${record} was written after ${predecessor}, but does not follow it in the file`
-      found.add(record)
-    }
-    return null
-  },
-)
+  }
+  const found = new Set<string>()
+  for (const [position, record] of longest.entries()) {
+    const predecessor = predecessors.get(record)
+    if (predecessors.has(record) && found.has(record)) return `${record} is there twice`
+    if (predecessor !== undefined && predecessor !== longest[position - 1])
+      return `${record} was written after ${predecessor}, but does not follow it in the file`
+    found.add(record)
+  }
+  return null
+})
 
 /** The guarantees for readers, checked on the history of `hdfsUser`. */
 export const hdfsReads: readonly Property[] = [

@@ -54,7 +54,7 @@ export function sizeDoesNotSwing(turns: number): Property {
  * When a server is removed, none of the autoscaler's balancers lists it or has a request in flight
  * to it.
  */
-export const onlyDrainedServersGo: Property = createMemoryProperty<Record<NodeId, number>>(
+export const onlyDrainedServersGo = createMemoryProperty<Record<NodeId, number>>(
   'only drained servers go',
   [autoscaler.kind],
   {

@@ -94,7 +94,7 @@ function createLeaderCompletenessProperty(
  * Primary integrity: before a primary broadcasts, it has delivered every transaction of earlier
  * epochs that any server ever delivers.
  */
-export const primaryIntegrity: Property = createLeaderCompletenessProperty(
+export const primaryIntegrity = createLeaderCompletenessProperty(
   'primary integrity',
   'broadcast',
   ({ zxid }) => zxid[0],
@@ -105,7 +105,7 @@ export const primaryIntegrity: Property = createLeaderCompletenessProperty(
  * Leader log completeness: a transaction delivered in one epoch is in the history of every later
  * leader.
  */
-export const leaderLogCompleteness: Property = createLeaderCompletenessProperty(
+export const leaderLogCompleteness = createLeaderCompletenessProperty(
   'leader log completeness',
   'synchronization',
   ({ epoch }) => epoch,

@@ -1,6 +1,5 @@
 import { keyValueStore } from '../../../problems/machines/key-value-store.ts'
-import type { StateMachine } from '../../../problems/state-machine.ts'
-import { checkStateMachine } from '../../../problems/state-machine.ts'
+import { checkStateMachine, type StateMachine } from '../../../problems/state-machine.ts'
 import { type Micros, ms, seconds } from '../../../simulator/kernel/time.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { selectRules, type ZabBug } from './bugs.ts'

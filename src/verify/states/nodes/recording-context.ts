@@ -228,7 +228,7 @@ export class RecordingContext implements Context, SameKindCheck {
     this.post(caller.node, message, 0 - caller.call)
   }
 
-  broadcast(message: AnyMessage, to: readonly NodeId[] = this.peers): void {
+  broadcast(message: AnyMessage, to = this.peers): void {
     if (to.length === 0 && to === this.peers)
       checkEmptyBroadcast(this.self, this.spec, message, this.specs)
     for (const node of to) this.send(node, message)

@@ -1,3 +1,5 @@
+import { mapToIndexes } from '../../../data/collections.ts'
+
 /**
  * Edge kinds, one bit each so that they combine into masks. WW, WR and RW are the write-write,
  * write-read and read-write (anti-) dependencies of Adya 1999, §3.1.
@@ -63,7 +65,7 @@ export class DependencyGraphBuilder {
   addAllToOthers(sources: readonly number[], targets: readonly number[], kind: number): void {
     if (sources.length === 0) return
     const tree = new TargetTree(this, targets)
-    const indexByTarget = new Map(targets.map((target, i) => [target, i]))
+    const indexByTarget = mapToIndexes(targets)
     for (const source of sources) {
       const ownIndex = indexByTarget.get(source)
       tree.addToPrefix(targets.length, source, kind, ownIndex === undefined ? [] : [ownIndex])
@@ -160,7 +162,7 @@ export class TargetTree {
 /** Returns the subgraph induced by `vertices`, renumbered by their indices in that list. */
 export function subgraph(graph: DependencyGraph, vertices: readonly number[]): DependencyGraph {
   // `vertices` is ascending, so transactions still come before waypoints.
-  const indexByVertex = new Map(vertices.map((vertex, i) => [vertex, i]))
+  const indexByVertex = mapToIndexes(vertices)
   const start = new Int32Array(vertices.length + 1)
   const target: number[] = []
   const kind: number[] = []

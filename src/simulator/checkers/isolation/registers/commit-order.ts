@@ -8,7 +8,7 @@
  * isolation without the rule against concurrent writers of a key, and uses the same search.
  */
 
-import { appendTo, partitionPoint } from '../../../data/collections.ts'
+import { appendTo, partitionPoint, sortBy } from '../../../data/collections.ts'
 import { type ConsistencyModel, isAtLeast, type VisibilityAnomaly } from '../consistency-model.ts'
 import {
   describeCycle,
@@ -129,7 +129,7 @@ function findConflict(
   const { cycles } = findCycles(graph.build(), [0, PROCESS], createPrecedenceTest(history), {
     left: 1_000_000,
   })
-  const [shortest] = [...cycles].sort((a, b) => a.cycle.length - b.cycle.length)
+  const [shortest] = sortBy(cycles, ({ cycle }) => cycle.length)
   if (shortest === undefined) return null
   return describeCycle(
     transactions,

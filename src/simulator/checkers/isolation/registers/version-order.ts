@@ -1,4 +1,4 @@
-import { appendTo } from '../../../data/collections.ts'
+import { appendTo, mapToIndexes } from '../../../data/collections.ts'
 import type { History } from '../../history.ts'
 import { formatItem, listTransactions } from '../explanations.ts'
 import type { Findings } from '../findings.ts'
@@ -116,7 +116,7 @@ function findCyclicKeys(
     // which takes O(log n) edges per version.
     // A version precedes the first `countAfter(version)` entries of `latestFirst`.
     const targets = new TargetTree(graph, versions.latestFirst)
-    const indexByVersion = new Map(versions.latestFirst.map((version, i) => [version, i]))
+    const indexByVersion = mapToIndexes(versions.latestFirst)
     for (const [version, ownIndex] of indexByVersion)
       targets.addToPrefix(versions.countAfter(version), version, WW, [ownIndex])
   }

@@ -1,4 +1,4 @@
-import { appendTo } from '../../../data/collections.ts'
+import { appendTo, mapToIndexes } from '../../../data/collections.ts'
 import type { History } from '../../history.ts'
 import { ORDERS, type Requirement } from '../check.ts'
 import { type ConsistencyModel, forbids } from '../consistency-model.ts'
@@ -236,9 +236,7 @@ function createSingleAntiDependencyCheck(
       createPrecedenceTest(history),
       budget,
     )
-    const positions = orders.map(
-      (writers) => new Map(writers.map((writer, position) => [writer, position])),
-    )
+    const positions = orders.map((writers) => mapToIndexes(writers))
     const isBefore = (key: number, first: number, second: number) => {
       const [firstPosition, secondPosition] = [
         positions[key]!.get(first),
