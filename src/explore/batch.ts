@@ -303,10 +303,10 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
     )
     .map(({ name }) => name)
   const notReached = scenario.reaches
-    .filter(({ name }) => (batch.properties[name]?.exercised ?? 0) === 0)
+    .filter(({ name }) => !batch.properties[name]?.exercised)
     .map(({ name }) => name)
   const notEvaluated = [...scenario.holds, ...scenario.violates]
-    .filter(({ name }) => name !== noCrash.name && (batch.properties[name]?.exercised ?? 0) === 0)
+    .filter(({ name }) => name !== noCrash.name && !batch.properties[name]?.exercised)
     .map(({ name }) => name)
   const notInjected = Object.keys(batch.faults).filter((kind) => batch.faults[kind] === 0)
   // The faults of a trigger are not known in advance.

@@ -255,11 +255,7 @@ export class TransitionSystem {
       // Treat each boot as a separate step, because a slot may change only once per step.
       next.setParent(next.vector.slice(), 0)
       next.beginStep(none, next.high, next.low, true)
-      const before = next.before(node)
-      const boot = local.transition(configurations.getLocal(before), bootInput)
-      const after = configurations.after(before, none, boot)
-      const high = configurations.high(after) - configurations.high(before)
-      next.set(node, after, high, configurations.low(after) - configurations.low(before))
+      const boot = this.applyInput(node, bootInput)
       next.send(node, boot)
       this.observe(node, boot)
       if (node < this.nodeCount - 1) this.onBoot?.(node, next.vector)
@@ -323,17 +319,19 @@ export class TransitionSystem {
       if (local.locals.isTickEnabled.items[configurations.getLocal(next.before(node))] !== 1) return
     next.beginStep(none, this.fromHigh, this.fromLow, true)
     if (this.violations.length > 0) this.violations.length = 0
-    for (let node = 0; node < nodeCount; node++) {
-      const before = next.before(node)
-      const after = configurations.after(
-        before,
-        none,
-        local.transition(configurations.getLocal(before), tickInput),
-      )
-      const high = configurations.high(after) - configurations.high(before)
-      next.set(node, after, high, configurations.low(after) - configurations.low(before))
-    }
+    for (let node = 0; node < nodeCount; node++) this.applyInput(node, tickInput)
     visitor.found(next)
+  }
+
+  /** Changes a node's configuration by a boot or a tick, and returns its transition. */
+  private applyInput(node: number, input: number): number {
+    const { local, configurations, next } = this
+    const before = next.before(node)
+    const transition = local.transition(configurations.getLocal(before), input)
+    const after = configurations.after(before, none, transition)
+    const high = configurations.high(after) - configurations.high(before)
+    next.set(node, after, high, configurations.low(after) - configurations.low(before))
+    return transition
   }
 
   /**

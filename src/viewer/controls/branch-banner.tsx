@@ -2,6 +2,7 @@ import type { ShownRun } from '../model/shown-run.ts'
 import { describeChange } from '../model/what-if/changes.ts'
 import { describeDifference } from '../model/what-if/difference.ts'
 import { useViewer } from '../viewer-context.ts'
+import { Button } from './button.tsx'
 
 /**
  * Lists the what-if changes, summarizes their effect and switches between the two runs. The branch
@@ -33,13 +34,12 @@ export function BranchBanner() {
           ) : (
             <Difference branch={branch.run} />
           )}{' '}
-          <button
-            type="button"
+          <Button
             title="Undo the last change"
             onClick={() => viewer.setChanges(changes.slice(0, -1), true)}
           >
             Undo
-          </button>
+          </Button>
         </p>
       )}
     </section>

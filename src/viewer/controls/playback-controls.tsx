@@ -4,6 +4,7 @@ import { formatCount } from '../format-count.ts'
 import { findNextStop, type StopKind } from '../navigation.ts'
 import { speeds } from '../playback.ts'
 import { useViewer } from '../viewer-context.ts'
+import { Button } from './button.tsx'
 import { Overview } from './overview.tsx'
 
 const paths = {
@@ -49,25 +50,22 @@ export function PlaybackControls() {
         />
       </div>
       <div class="buttons">
-        <button
-          type="button"
+        <Button
           title="Previous fault (Shift+F)"
           aria-label="Previous fault"
           onClick={stepTo('fault', -1)}
         >
           <Icon name="previousStop" />
           <span> fault</span>
-        </button>
-        <button
-          type="button"
+        </Button>
+        <Button
           title="Previous event (←)"
           aria-label="Previous event"
           onClick={stepTo('event', -1)}
         >
           <Icon name="previous" />
-        </button>
-        <button
-          type="button"
+        </Button>
+        <Button
           class="play"
           title="Play (space)"
           aria-label={isPlaying ? 'Pause' : 'Play'}
@@ -76,24 +74,14 @@ export function PlaybackControls() {
           }}
         >
           <Icon name={isPlaying ? 'pause' : 'play'} />
-        </button>
-        <button
-          type="button"
-          title="Next event (→)"
-          aria-label="Next event"
-          onClick={stepTo('event', 1)}
-        >
+        </Button>
+        <Button title="Next event (→)" aria-label="Next event" onClick={stepTo('event', 1)}>
           <Icon name="next" />
-        </button>
-        <button
-          type="button"
-          title="Next fault (F)"
-          aria-label="Next fault"
-          onClick={stepTo('fault', 1)}
-        >
+        </Button>
+        <Button title="Next fault (F)" aria-label="Next fault" onClick={stepTo('fault', 1)}>
           <span>fault </span>
           <Icon name="nextStop" />
-        </button>
+        </Button>
         <label
           class="speed"
           title="At 1×, one event a second, however long nothing happens in between"
@@ -119,37 +107,30 @@ export function PlaybackControls() {
           </small>
         </output>
         <span class="zooms">
-          <button
-            type="button"
+          <Button
             title="Zoom out (−)"
             aria-label="Zoom out"
             onClick={() => viewer.viewport.zoomBy(0.5)}
           >
             −
-          </button>
-          <button
-            type="button"
+          </Button>
+          <Button
             title="Zoom in (+)"
             aria-label="Zoom in"
             onClick={() => viewer.viewport.zoomBy(2)}
           >
             +
-          </button>
-          <button
-            type="button"
-            title="Show the whole run (0)"
-            onClick={() => viewer.viewport.fit()}
-          >
+          </Button>
+          <Button title="Show the whole run (0)" onClick={() => viewer.viewport.fit()}>
             All
-          </button>
-          <button
-            type="button"
+          </Button>
+          <Button
             title="Draw time to scale, or space events evenly (O)"
             aria-pressed={viewer.viewport.axisKind.value !== 'time'}
             onClick={() => viewer.viewport.switchAxis()}
           >
             {viewer.viewport.axisKind.value === 'time' ? 'to scale' : 'event by event'}
-          </button>
+          </Button>
         </span>
       </div>
     </section>

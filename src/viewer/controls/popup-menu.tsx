@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
+import { Button } from './button.tsx'
 import type { MenuAnchor } from './menu-anchor.ts'
 
 interface PopupMenuProps {
@@ -50,9 +51,9 @@ export function PopupMenu({ anchor, name, heading, close, children }: PopupMenuP
     >
       <p class="pointed">
         <span>{heading}</span>
-        <button type="button" aria-label="Close" title="Close (Escape)" onClick={close}>
+        <Button aria-label="Close" title="Close (Escape)" onClick={close}>
           ✕
-        </button>
+        </Button>
       </p>
       {children}
     </div>

@@ -5,6 +5,7 @@ import { copyLink } from '../clipboard.ts'
 import { formatCount } from '../format-count.ts'
 import type { Viewer } from '../viewer.ts'
 import { useViewer } from '../viewer-context.ts'
+import { Button } from './button.tsx'
 
 const displayMs = 4_000
 
@@ -54,12 +55,11 @@ export function TopBar() {
         </p>
       </div>
       <div class="actions">
-        <button type="button" title="Copy a link to this view (Y)" onClick={() => copyLink(viewer)}>
+        <Button title="Copy a link to this view (Y)" onClick={() => copyLink(viewer)}>
           Copy link
-        </button>
+        </Button>
         <SchemeSwitch />
-        <button
-          type="button"
+        <Button
           title="Large text, for a projector (B)"
           aria-label="Large text"
           aria-pressed={viewer.display.isLarge.value}
@@ -68,16 +68,15 @@ export function TopBar() {
           }}
         >
           A
-        </button>
-        <button
-          type="button"
+        </Button>
+        <Button
           title="Keys (?)"
           onClick={() => {
             viewer.display.helpIsOpen.value = true
           }}
         >
           ?
-        </button>
+        </Button>
         <Notice viewer={viewer} />
       </div>
     </header>
@@ -117,8 +116,8 @@ export function SchemeSwitch() {
     root.dataset.scheme = isDark ? 'light' : 'dark'
   }
   return (
-    <button type="button" title="Light or dark" aria-label="Light or dark" onClick={toggle}>
+    <Button title="Light or dark" aria-label="Light or dark" onClick={toggle}>
       ◐
-    </button>
+    </Button>
   )
 }

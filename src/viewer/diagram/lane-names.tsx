@@ -1,5 +1,6 @@
 import type { ReadonlySignal } from '@preact/signals'
 import { useRef } from 'preact/hooks'
+import { Button } from '../controls/button.tsx'
 import { findMarkAt } from '../model/lane-marks.ts'
 import type { ShownRun } from '../model/shown-run.ts'
 import { useViewer } from '../viewer-context.ts'
@@ -48,13 +49,9 @@ export function LaneNames({
     >
       {hiddenCount > 0 && (
         <li class="hidden-lanes">
-          <button
-            type="button"
-            title="Show all lanes (Shift+I)"
-            onClick={() => showAllLanes(viewer)}
-          >
+          <Button title="Show all lanes (Shift+I)" onClick={() => showAllLanes(viewer)}>
             {hiddenCount} hidden
-          </button>
+          </Button>
         </li>
       )}
       {order.map((node) => {
@@ -70,28 +67,20 @@ export function LaneNames({
               dragged.current = { id, startY: event.clientY }
             }}
           >
-            <button type="button" onClick={(event) => viewer.openNodeMenu(node, event, run)}>
+            <Button onClick={(event) => viewer.openNodeMenu(node, event, run)}>
               <b>{id}</b>
               <small>{mark?.role ?? kind}</small>
-            </button>
+            </Button>
             <span class="lane-tools">
-              <button
-                type="button"
-                aria-label={`Move ${id} up`}
-                onClick={() => shiftLane(viewer, id, -1)}
-              >
+              <Button aria-label={`Move ${id} up`} onClick={() => shiftLane(viewer, id, -1)}>
                 ↑
-              </button>
-              <button
-                type="button"
-                aria-label={`Move ${id} down`}
-                onClick={() => shiftLane(viewer, id, 1)}
-              >
+              </Button>
+              <Button aria-label={`Move ${id} down`} onClick={() => shiftLane(viewer, id, 1)}>
                 ↓
-              </button>
-              <button type="button" aria-label={`Hide ${id}`} onClick={() => hideLane(viewer, id)}>
+              </Button>
+              <Button aria-label={`Hide ${id}`} onClick={() => hideLane(viewer, id)}>
                 ×
-              </button>
+              </Button>
             </span>
           </li>
         )

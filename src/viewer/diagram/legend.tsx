@@ -1,4 +1,5 @@
 import type { ReadonlySignal } from '@preact/signals'
+import { Button } from '../controls/button.tsx'
 import { useViewer } from '../viewer-context.ts'
 import type { Colours } from './colours.ts'
 import { listLegendSymbols } from './legend-symbols.tsx'
@@ -77,16 +78,15 @@ function MessageTypeToggles() {
   return (
     <fieldset class="types" aria-label="Types of message">
       {viewer.colours.types.value.map((type) => (
-        <button
+        <Button
           key={type}
-          type="button"
           aria-pressed={!hidden.has(type)}
           title={`${hidden.has(type) ? 'Show' : 'Hide'} ${type}`}
           onClick={() => toggle(type)}
         >
           {by === 'type' && <i style={{ '--colour': `var(--hue-${hueByKey.get(type) ?? 0})` }} />}
           {type}
-        </button>
+        </Button>
       ))}
     </fieldset>
   )

@@ -1,3 +1,4 @@
+import { Button } from '../controls/button.tsx'
 import { InevitabilityPanel } from '../forecast/inevitability-panel.tsx'
 import { useViewer } from '../viewer-context.ts'
 
@@ -14,9 +15,9 @@ export function FailureSummary() {
   return (
     <section class="failure" aria-label="What went wrong">
       <p class="headline">
-        <button type="button" title={shownViolation.message} onClick={() => viewer.showFailure()}>
+        <Button title={shownViolation.message} onClick={() => viewer.showFailure()}>
           ✗ {shownViolation.message.split('\n', 1)[0]}
-        </button>
+        </Button>
       </p>
       <InevitabilityPanel />
       {summary.length > 0 && <p class="summary">{summary.join(' ')}</p>}

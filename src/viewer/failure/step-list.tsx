@@ -1,6 +1,7 @@
 import { useEffect, useRef } from 'preact/hooks'
 import type { FailureStep } from '../../explore/recording/report-origin.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
+import { Button } from '../controls/button.tsx'
 import { useViewer } from '../viewer-context.ts'
 
 /** How much of the next step stays visible below the selected one, in pixels. */
@@ -30,15 +31,14 @@ export function StepList() {
       <ol ref={list}>
         {viewer.steps.map((step, index) => (
           <li key={step.entry} class={step.reasons.join(' ')}>
-            <button
-              type="button"
+            <Button
               aria-current={index === current ? 'step' : undefined}
               title={step.text}
               onClick={() => viewer.showStep(index)}
             >
               <span class="number">{index + 1}</span>
               <StepText step={step} />
-            </button>
+            </Button>
           </li>
         ))}
       </ol>
@@ -72,20 +72,12 @@ function RunChoice() {
   if (shrunk === null) return null
   return (
     <span>
-      <button
-        type="button"
-        aria-pressed={viewer.run.value === shrunk}
-        onClick={() => viewer.showFailure()}
-      >
+      <Button aria-pressed={viewer.run.value === shrunk} onClick={() => viewer.showFailure()}>
         Shrunk run
-      </button>{' '}
-      <button
-        type="button"
-        aria-pressed={viewer.run.value === original}
-        onClick={() => viewer.showOriginalRun()}
-      >
+      </Button>{' '}
+      <Button aria-pressed={viewer.run.value === original} onClick={() => viewer.showOriginalRun()}>
         Original run
-      </button>
+      </Button>
     </span>
   )
 }

@@ -1,3 +1,4 @@
+import { Button } from '../controls/button.tsx'
 import {
   describeTurningPoint,
   type FailureSample,
@@ -24,9 +25,7 @@ export function InevitabilityPanel() {
   if (forecast === null || forecast.run !== run)
     return (
       <p class="inevitable asks">
-        <button type="button" onClick={() => forecaster.start(run, live)}>
-          When did it become inevitable?
-        </button>
+        <Button onClick={() => forecaster.start(run, live)}>When did it become inevitable?</Button>
       </p>
     )
   const { samples, state, error } = forecast
@@ -34,18 +33,14 @@ export function InevitabilityPanel() {
     return (
       <p class="inevitable">
         <FailureRateCurve isByEvent /> {samples.length * futuresPerSample} futures tried{' '}
-        <button type="button" onClick={() => forecaster.stop()}>
-          Stop
-        </button>
+        <Button onClick={() => forecaster.stop()}>Stop</Button>
       </p>
     )
   if (state === 'stopped')
     return (
       <p class="inevitable">
         {error ?? `Stopped after ${samples.length * futuresPerSample} futures.`}{' '}
-        <button type="button" onClick={() => forecaster.start(run, live)}>
-          Try again
-        </button>
+        <Button onClick={() => forecaster.start(run, live)}>Try again</Button>
       </p>
     )
   // The last sample at which the failure was still avoidable.
@@ -54,8 +49,7 @@ export function InevitabilityPanel() {
   return (
     <p class="inevitable" role="status">
       <FailureRateCurve isByEvent />
-      <button
-        type="button"
+      <Button
         class="told"
         title="Go to this point of the run"
         onClick={() =>
@@ -63,7 +57,7 @@ export function InevitabilityPanel() {
         }
       >
         {describeTurningPoint(run, samples)}
-      </button>
+      </Button>
       {before?.passingSeed && <PassingFutureButton {...before} passingSeed={before.passingSeed} />}
     </p>
   )
@@ -73,11 +67,8 @@ export function InevitabilityPanel() {
 function PassingFutureButton({ at, passingSeed }: FailureSample & { passingSeed: string }) {
   const viewer = useViewer()
   return (
-    <button
-      type="button"
-      onClick={() => viewer.addChange({ type: 'chances', at, seed: passingSeed })}
-    >
+    <Button onClick={() => viewer.addChange({ type: 'chances', at, seed: passingSeed })}>
       Show a passing run
-    </button>
+    </Button>
   )
 }

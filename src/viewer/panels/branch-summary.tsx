@@ -1,6 +1,7 @@
 import { serialize } from '../../simulator/data/serialize.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { copy, copyLink } from '../clipboard.ts'
+import { Button } from '../controls/button.tsx'
 import { formatCount } from '../format-count.ts'
 import type { ShownRun } from '../model/shown-run.ts'
 import { describeChange } from '../model/what-if/changes.ts'
@@ -23,8 +24,7 @@ export function BranchSummary() {
             <span>
               {describeChange(change, viewer.runs.basePlan, viewer.runs.baseline.value.recording)}
             </span>
-            <button
-              type="button"
+            <Button
               aria-label="Undo this change"
               title="Undo this change"
               onClick={() =>
@@ -32,7 +32,7 @@ export function BranchSummary() {
               }
             >
               ✕
-            </button>
+            </Button>
           </li>
         ))}
       </ol>
@@ -59,9 +59,9 @@ function BranchOutcome({ run: { recording, timeline } }: { run: ShownRun }) {
         ) : (
           <>
             Both runs have the first {formatCount(divergence)} entries in common; they diverge at{' '}
-            <button type="button" class="link" onClick={() => viewer.select(divergence)}>
+            <Button class="link" onClick={() => viewer.select(divergence)}>
               {formatTime(timeline.times[Math.min(divergence, timeline.length - 1)]!)}
-            </button>
+            </Button>
             .
           </>
         )}
@@ -71,15 +71,9 @@ function BranchOutcome({ run: { recording, timeline } }: { run: ShownRun }) {
         {recording.violations.map(({ property }) => ` ✗ ${property}`)}
       </p>
       <p>
-        <button type="button" onClick={copyPlan}>
-          Copy its plan
-        </button>{' '}
-        <button type="button" onClick={() => copyLink(viewer)}>
-          Copy the link
-        </button>{' '}
-        <button type="button" onClick={() => viewer.setChanges([], false)}>
-          Back to the original
-        </button>
+        <Button onClick={copyPlan}>Copy its plan</Button>{' '}
+        <Button onClick={() => copyLink(viewer)}>Copy the link</Button>{' '}
+        <Button onClick={() => viewer.setChanges([], false)}>Back to the original</Button>
       </p>
     </>
   )

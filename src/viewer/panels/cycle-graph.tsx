@@ -1,4 +1,5 @@
 import type { DrawnCycle } from '../../simulator/checkers/history-diagram.ts'
+import { Button } from '../controls/button.tsx'
 import { describeOperation } from '../model/operations.ts'
 import { useViewer } from '../viewer-context.ts'
 
@@ -70,10 +71,10 @@ export function CycleGraph({ cycle }: { cycle: DrawnCycle }) {
           return (
             shown && (
               <li key={operationIndex}>
-                <button type="button" onClick={() => viewer.select(shown.invoked)}>
+                <Button onClick={() => viewer.select(shown.invoked)}>
                   <b>T{index + 1}</b> {shown.operation.process}:{' '}
                   {describeOperation(shown.operation)}
-                </button>
+                </Button>
               </li>
             )
           )

@@ -3,6 +3,7 @@ import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import type { EventKind } from '../../simulator/trace/journal.ts'
 import { describeEvent } from '../../simulator/trace/transcript.ts'
+import { Button } from '../controls/button.tsx'
 import { formatCount } from '../format-count.ts'
 import { useViewer } from '../viewer-context.ts'
 
@@ -83,13 +84,9 @@ export function EventTable() {
                 >
                   <td>{formatTime(event.at)}</td>
                   <td>
-                    <button
-                      type="button"
-                      tabIndex={isSelected ? 0 : -1}
-                      onClick={() => viewer.select(entry)}
-                    >
+                    <Button tabIndex={isSelected ? 0 : -1} onClick={() => viewer.select(entry)}>
                       {describeEvent(event)}
-                    </button>
+                    </Button>
                   </td>
                 </tr>
               )
@@ -152,12 +149,12 @@ function Search({ count, matchIndex }: { count: number; matchIndex: number }) {
       </output>
       {hasQuery && (
         <>
-          <button type="button" aria-label="Previous match" onClick={() => viewer.goToMatch(-1)}>
+          <Button aria-label="Previous match" onClick={() => viewer.goToMatch(-1)}>
             ↑
-          </button>
-          <button type="button" aria-label="Next match" onClick={() => viewer.goToMatch(1)}>
+          </Button>
+          <Button aria-label="Next match" onClick={() => viewer.goToMatch(1)}>
             ↓
-          </button>
+          </Button>
         </>
       )}
     </search>

@@ -2,6 +2,7 @@ import type {
   DrawnLinearization,
   HistoryPicture,
 } from '../../simulator/checkers/history-diagram.ts'
+import { Button } from '../controls/button.tsx'
 import { describeOperation } from '../model/operations.ts'
 import { useViewer } from '../viewer-context.ts'
 import { CycleGraph } from './cycle-graph.tsx'
@@ -29,16 +30,15 @@ export function HistoryPanel() {
       {pictures.length > 1 && (
         <p>
           {pictures.map(({ property: name }, index) => (
-            <button
+            <Button
               key={name}
-              type="button"
               aria-pressed={index === property}
               onClick={() => {
                 viewer.display.historySelection.value = { property: index, part: 0 }
               }}
             >
               {name}
-            </button>
+            </Button>
           ))}
         </p>
       )}
@@ -56,9 +56,9 @@ export function HistoryPanel() {
         <ol class="story">
           {operations.map(({ operation, invoked }) => (
             <li key={invoked}>
-              <button type="button" onClick={() => viewer.select(invoked)}>
+              <Button onClick={() => viewer.select(invoked)}>
                 <b>{operation.process}</b> {describeOperation(operation)}
-              </button>
+              </Button>
             </li>
           ))}
         </ol>
@@ -79,16 +79,15 @@ function PartSelector({ picture }: { picture: HistoryPicture }) {
   return (
     <p class="choices">
       {names.map((name, index) => (
-        <button
+        <Button
           key={name}
-          type="button"
           aria-pressed={index === part}
           onClick={() => {
             viewer.display.historySelection.value = { property, part: index }
           }}
         >
           {name}
-        </button>
+        </Button>
       ))}
     </p>
   )
@@ -107,9 +106,9 @@ function LinearizationOrder({
   const renderOperation = ({ place, text }: { readonly place: number; readonly text: string }) => {
     const operation = viewer.run.value.operations[place]
     return (
-      <button type="button" onClick={() => operation && viewer.select(operation.invoked)}>
+      <Button onClick={() => operation && viewer.select(operation.invoked)}>
         <b>{operation?.operation.process}</b> {text}
-      </button>
+      </Button>
     )
   }
   return (

@@ -1,5 +1,6 @@
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
+import { Button } from '../controls/button.tsx'
 import type { Flight } from '../model/flights.ts'
 import { useViewer } from '../viewer-context.ts'
 
@@ -19,13 +20,13 @@ export function MessagesInFlight() {
         const { type, ...payload } = flight.message
         return (
           <li key={index}>
-            <button type="button" onClick={() => flight.end >= 0 && viewer.select(flight.end)}>
+            <Button onClick={() => flight.end >= 0 && viewer.select(flight.end)}>
               <b>
                 {recording.nodes[flight.from]!.id} → {recording.nodes[flight.to]!.id}
               </b>{' '}
               {type} <span class="value">{shortJson(payload, 70)}</span>
               <small>{describeDelivery(flight, now)}</small>
-            </button>
+            </Button>
           </li>
         )
       })}

@@ -1,5 +1,6 @@
 import type { ComponentType } from 'preact'
 import { ClusterPanel } from '../cluster/cluster-panel.tsx'
+import { Button } from '../controls/button.tsx'
 import { type Panel, panels, panelTitles } from '../display-options.ts'
 import { useViewer } from '../viewer-context.ts'
 import { EventTable } from './event-table.tsx'
@@ -26,10 +27,9 @@ export function SidePanel() {
     <aside class="side" aria-label="Details">
       <div class="tabs" role="tablist">
         {panels.map((panel) => (
-          <button
+          <Button
             key={panel}
             id={`tab-${panel}`}
-            type="button"
             role="tab"
             aria-selected={panel === active}
             aria-controls="panel"
@@ -38,7 +38,7 @@ export function SidePanel() {
             }}
           >
             {panelTitles[panel]}
-          </button>
+          </Button>
         ))}
       </div>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, so the keyboard must reach it */}

@@ -1,6 +1,7 @@
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
 import { describeEvent } from '../../simulator/trace/transcript.ts'
+import { Button } from '../controls/button.tsx'
 import { formatCount } from '../format-count.ts'
 import { useViewer } from '../viewer-context.ts'
 import { StateTree } from './state-tree.tsx'
@@ -25,26 +26,24 @@ function WatchedField() {
           {recording.nodes[field.node]?.id}.{field.path.join('.')}
         </b>{' '}
         has {formatCount(changes.length)} values (keys X and Shift+X){' '}
-        <button
-          type="button"
+        <Button
           onClick={() => {
             viewer.colours.watchedField.value = null
           }}
         >
           Stop following
-        </button>
+        </Button>
       </p>
       <ol class="story">
         {changes.slice(first, current + contextCount + 1).map(({ entry, value }, offset) => (
           <li key={entry}>
-            <button
-              type="button"
+            <Button
               class={first + offset === current ? 'chosen' : ''}
               onClick={() => viewer.select(entry)}
             >
               <span class="time">{formatTime(timeline.times[entry]!)}</span>{' '}
               <span class="value">{shortJson(value ?? null, 60)}</span>
-            </button>
+            </Button>
           </li>
         ))}
       </ol>
@@ -73,29 +72,27 @@ export function StatePanel() {
         {comparedEventIndex === null ? (
           <>
             Marked: what this event changed.{' '}
-            <button
-              type="button"
+            <Button
               onClick={() => {
                 viewer.comparedTo.value = cursor
               }}
             >
               Compare with this moment
-            </button>
+            </Button>
           </>
         ) : (
           <>
             Marked: the difference from{' '}
-            <button type="button" class="link" onClick={() => viewer.select(comparedEventIndex)}>
+            <Button class="link" onClick={() => viewer.select(comparedEventIndex)}>
               {formatTime(timeline.times[comparedEventIndex]!)}
-            </button>{' '}
-            <button
-              type="button"
+            </Button>{' '}
+            <Button
               onClick={() => {
                 viewer.comparedTo.value = null
               }}
             >
               Stop comparing
-            </button>
+            </Button>
           </>
         )}
       </p>

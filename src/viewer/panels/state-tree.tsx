@@ -2,6 +2,7 @@ import { useSignal } from '@preact/signals'
 import { equal } from '../../simulator/data/equal.ts'
 import { listNamedChildren } from '../../simulator/trace/named-children.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
+import { Button } from '../controls/button.tsx'
 
 /** Longer lists show only their last items until expanded. */
 const maxItems = 12
@@ -47,15 +48,14 @@ function Fields({ value, before, path, ancestors, watch }: FieldsProps) {
     <>
       {skipped > 0 && (
         <li>
-          <button
-            type="button"
+          <Button
             class="link"
             onClick={() => {
               showsAll.value = true
             }}
           >
             … {skipped} more above
-          </button>
+          </Button>
         </li>
       )}
       {entries.slice(skipped).map(([key, part]) => (
@@ -112,8 +112,7 @@ function Field({ value, before, path, ancestors, watch }: FieldsProps) {
 /** A field's name; clicking it watches the field. */
 function FieldName({ path, watch }: { path: readonly string[]; watch: WatchField }) {
   return (
-    <button
-      type="button"
+    <Button
       class="key"
       title="Follow this field"
       onClick={(event) => {
@@ -122,7 +121,7 @@ function FieldName({ path, watch }: { path: readonly string[]; watch: WatchField
       }}
     >
       {path.at(-1)}
-    </button>
+    </Button>
   )
 }
 

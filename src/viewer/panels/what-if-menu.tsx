@@ -1,5 +1,6 @@
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { describeEvent } from '../../simulator/trace/transcript.ts'
+import { Button } from '../controls/button.tsx'
 import { PopupMenu } from '../controls/popup-menu.tsx'
 import { describeFlight } from '../diagram/overlay.tsx'
 import type { ShownRun } from '../model/shown-run.ts'
@@ -50,31 +51,29 @@ export function WhatIfMenu() {
         <fieldset key={subject}>
           <legend>{subject}</legend>
           {options.map(({ label, change }) => (
-            <button key={label} type="button" onClick={() => viewer.addChange(change)}>
+            <Button key={label} onClick={() => viewer.addChange(change)}>
               {label}
-            </button>
+            </Button>
           ))}
         </fieldset>
       ))}
       <p class="look">
-        <button
-          type="button"
+        <Button
           onClick={() => {
             viewer.display.showsCone.value = true
             close()
           }}
         >
           Highlight its causes
-        </button>
-        <button
-          type="button"
+        </Button>
+        <Button
           onClick={() => {
             viewer.display.panel.value = 'state'
             close()
           }}
         >
           See the states
-        </button>
+        </Button>
       </p>
     </PopupMenu>
   )

@@ -5,6 +5,7 @@ import { describeTimedFault } from '../../simulator/faults/describe.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
 import type { PartitionShape } from '../../simulator/network/partition.ts'
+import { Button } from '../controls/button.tsx'
 import { delayPin, dropPin } from '../model/what-if/changes.ts'
 import { pinSentMessage } from '../model/what-if/pins.ts'
 import { useViewer } from '../viewer-context.ts'
@@ -89,9 +90,9 @@ export function WhatIf() {
         </select>
         <div class="choices">
           {Object.entries(nodeFaults).map(([label, fault]) => (
-            <button key={label} type="button" onClick={() => inject(fault)}>
+            <Button key={label} onClick={() => inject(fault)}>
               {label}
-            </button>
+            </Button>
           ))}
         </div>
       </fieldset>
@@ -101,9 +102,7 @@ export function WhatIf() {
           nodes={recording.nodes}
           cut={(cut) => inject({ type: 'partition', cut, ...lasts })}
         />
-        <button type="button" onClick={() => inject({ type: 'heal' })}>
-          Heal all links
-        </button>
+        <Button onClick={() => inject({ type: 'heal' })}>Heal all links</Button>
       </fieldset>
       <fieldset>
         <legend>a message in flight</legend>
@@ -117,13 +116,12 @@ export function WhatIf() {
               const line = describeTimedFault(timed)
               return (
                 <li key={line}>
-                  <button
-                    type="button"
+                  <Button
                     disabled={removedFaults.has(index)}
                     onClick={() => viewer.addChange({ type: 'without', fault: index })}
                   >
                     without
-                  </button>{' '}
+                  </Button>{' '}
                   {line}
                 </li>
               )
@@ -169,18 +167,12 @@ function MessageChanges() {
         const pin = pinSentMessage(recording, flight.sent)
         return (
           <li key={`${flight.sent} ${flight.due}`}>
-            <button
-              type="button"
-              onClick={() => viewer.addChange({ type: 'pin', pin: dropPin(pin) })}
-            >
+            <Button onClick={() => viewer.addChange({ type: 'pin', pin: dropPin(pin) })}>
               drop
-            </button>{' '}
-            <button
-              type="button"
-              onClick={() => viewer.addChange({ type: 'pin', pin: delayPin(pin, 100_000) })}
-            >
+            </Button>{' '}
+            <Button onClick={() => viewer.addChange({ type: 'pin', pin: delayPin(pin, 100_000) })}>
               +100 ms
-            </button>{' '}
+            </Button>{' '}
             {pin.from} → {pin.to} {flight.message.type}
           </li>
         )
@@ -213,15 +205,14 @@ function PartitionForm({
           <input type="checkbox" checked={side.value.has(id)} onChange={() => toggle(id)} /> {id}
         </label>
       ))}
-      <button
-        type="button"
+      <Button
         disabled={!isValid}
         onClick={() => cut({ shape: 'groups', groups: [[...side.value], others] })}
       >
         {isValid
           ? `Cut {${[...side.value].join(' ')} | ${others.join(' ')}}`
           : 'Partition the selected nodes from the rest'}
-      </button>
+      </Button>
     </div>
   )
 }

@@ -4,6 +4,7 @@ import { describeTimedFault } from '../../simulator/faults/describe.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { formatQuantity } from '../../simulator/metrics/format-quantity.ts'
 import { describeEvent } from '../../simulator/trace/transcript.ts'
+import { Button } from '../controls/button.tsx'
 import { ConeRelation } from '../model/cone.ts'
 import { useViewer } from '../viewer-context.ts'
 
@@ -53,13 +54,12 @@ export function Why() {
             const event = timeline.event(entry)
             return (
               <li key={entry}>
-                <button
-                  type="button"
+                <Button
                   class={entry === viewer.cursor.value ? 'chosen' : ''}
                   onClick={() => viewer.select(entry)}
                 >
                   <span class="time">{formatTime(event.at)}</span> {describeEvent(event)}
-                </button>
+                </Button>
               </li>
             )
           })}
@@ -99,22 +99,19 @@ function listCausalChain(entry: number, causes: Int32Array): number[] {
 function PlanScript() {
   const viewer = useViewer()
   const { recording, timeline } = viewer.run.value
-  const lines = recording.plan.faults.map((timed) => ({
-    line: describeTimedFault(timed),
-    at: timed.at,
-  }))
   return (
     <section>
       <h3>Its plan</h3>
       <ol class="script">
         <li>{formatPlanOrigin(recording)}</li>
-        {lines.map(({ line, at }) => (
-          <li key={line}>
-            <button type="button" onClick={() => viewer.select(timeline.lastAt(at))}>
-              {line}
-            </button>
-          </li>
-        ))}
+        {recording.plan.faults.map((timed) => {
+          const line = describeTimedFault(timed)
+          return (
+            <li key={line}>
+              <Button onClick={() => viewer.select(timeline.lastAt(timed.at))}>{line}</Button>
+            </li>
+          )
+        })}
       </ol>
     </section>
   )
@@ -137,12 +134,12 @@ function Properties() {
     <ul class="properties" aria-label="Properties">
       {recording.violations.map(({ property, node, at, message, stack }) => (
         <li key={property} class="violated">
-          <button type="button" onClick={() => viewer.select(findViolationEventIndex(property))}>
+          <Button onClick={() => viewer.select(findViolationEventIndex(property))}>
             <b>✗ {property}</b>
             <small>
               violated{node === null ? '' : ` at ${node}`} after {formatTime(at)}
             </small>
-          </button>
+          </Button>
           <pre>{message}</pre>
           {stack && <pre>{stack}</pre>}
         </li>
@@ -205,16 +202,13 @@ function FailureExplanation({
       </details>
       {!isShown && (
         <p>
-          <button type="button" onClick={() => viewer.showFailure()}>
-            Show this run
-          </button>
+          <Button onClick={() => viewer.showFailure()}>Show this run</Button>
         </p>
       )}
       <ol class="story">
         {story.map(({ entry, text }) => (
           <li key={entry}>
-            <button
-              type="button"
+            <Button
               class={isShown && entry === viewer.cursor.value ? 'chosen' : ''}
               onClick={() => {
                 if (!isShown) viewer.showFailure()
@@ -223,7 +217,7 @@ function FailureExplanation({
             >
               {isShown && <span class="time">{formatTime(timeline.times[entry] ?? 0)} </span>}
               {text}
-            </button>
+            </Button>
           </li>
         ))}
       </ol>

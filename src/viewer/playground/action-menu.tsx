@@ -2,6 +2,7 @@ import type { LiveFlight } from '../../explore/recording/live-run.ts'
 import type { Offer } from '../../explore/recording/playable-scenario.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { formatMessage } from '../../simulator/trace/message-text.ts'
+import { Button } from '../controls/button.tsx'
 import { PopupMenu } from '../controls/popup-menu.tsx'
 import type { Playground } from './playground.ts'
 
@@ -13,9 +14,9 @@ export function OfferButtons({
   offers: readonly Offer[]
 }) {
   return offers.map(({ label, action }) => (
-    <button key={label} type="button" onClick={() => playground.perform(action)}>
+    <Button key={label} onClick={() => playground.perform(action)}>
       {label}
-    </button>
+    </Button>
   ))
 }
 

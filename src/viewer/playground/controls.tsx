@@ -1,5 +1,6 @@
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { copy } from '../clipboard.ts'
+import { Button } from '../controls/button.tsx'
 import { Notice, SchemeSwitch } from '../controls/top-bar.tsx'
 import { handlesKeyItself } from '../key-bindings.ts'
 import { OfferButtons } from './action-menu.tsx'
@@ -75,18 +76,11 @@ export function Header({ playground }: Props) {
             </label>
           </>
         )}
-        <button type="button" onClick={() => playground.restart(setup, story)}>
-          Start over
-        </button>
-        <button type="button" onClick={() => playground.showTrace(null)}>
-          Trace
-        </button>
-        <button
-          type="button"
-          onClick={() => copy(playground, playground.getLink(), 'Link copied.')}
-        >
+        <Button onClick={() => playground.restart(setup, story)}>Start over</Button>
+        <Button onClick={() => playground.showTrace(null)}>Trace</Button>
+        <Button onClick={() => copy(playground, playground.getLink(), 'Link copied.')}>
           Copy link
-        </button>
+        </Button>
         <SchemeSwitch />
         <Notice viewer={playground} />
       </div>
@@ -109,20 +103,15 @@ export function Clock({ playground }: Props) {
   const now = playground.now.value
   return (
     <p class="play-bar">
-      <button type="button" title="Previous event (←)" onClick={() => playground.rewind()}>
+      <Button title="Previous event (←)" onClick={() => playground.rewind()}>
         Back
-      </button>
-      <button
-        type="button"
-        class="primary"
-        title="Space"
-        onClick={() => playground.togglePlaying()}
-      >
+      </Button>
+      <Button class="primary" title="Space" onClick={() => playground.togglePlaying()}>
         {playground.isPlaying.value ? 'Pause' : 'Play'}
-      </button>
-      <button type="button" title="Next event (→)" onClick={() => playground.step()}>
+      </Button>
+      <Button title="Next event (→)" onClick={() => playground.step()}>
         Step
-      </button>
+      </Button>
       <input
         type="range"
         aria-label="Time"

@@ -1,5 +1,6 @@
 import { render } from 'preact'
 import type { PlayableScenario } from '../../explore/recording/playable-scenario.ts'
+import { Button } from '../controls/button.tsx'
 import { Page } from '../page.tsx'
 import { ActionMenu } from './action-menu.tsx'
 import { Clock, Header, handleKey, Requests } from './controls.tsx'
@@ -57,15 +58,14 @@ function PlaygroundPage({ playground }: { playground: Playground }) {
   if (viewer !== null)
     return (
       <>
-        <button
-          type="button"
+        <Button
           class="play-return"
           onClick={() => {
             playground.viewer.value = null
           }}
         >
           ← Back to the cluster
-        </button>
+        </Button>
         <Page viewer={viewer} ownsUrl={false} />
       </>
     )

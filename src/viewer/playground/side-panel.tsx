@@ -3,6 +3,7 @@ import { formatTime } from '../../simulator/kernel/time.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
 import { ProtocolPanels } from '../cluster/protocol-panels.tsx'
+import { Button } from '../controls/button.tsx'
 import type { Playground } from './playground.ts'
 
 type Props = { readonly playground: Playground }
@@ -47,16 +48,15 @@ export function SidePanel({ playground }: Props) {
         {properties.map(({ name }) => {
           const found = violations.find(({ property }) => property === name)
           return found ? (
-            <button
+            <Button
               key={name}
-              type="button"
               class="badge bad"
               onClick={() => {
                 playground.violation.value = found
               }}
             >
               ✗ {name}
-            </button>
+            </Button>
           ) : (
             <span key={name}>✓ {name}</span>
           )
@@ -68,14 +68,13 @@ export function SidePanel({ playground }: Props) {
           .slice(-listedMax)
           .map(({ at, label }) => (
             <li key={`${at} ${label}`}>
-              <button
-                type="button"
+              <Button
                 class="link"
                 title="Rewind to just before it"
                 onClick={() => playground.rewind(at)}
               >
                 {formatTime(at - (at % 1000))}
-              </button>{' '}
+              </Button>{' '}
               {label}
             </li>
           ))}
@@ -84,9 +83,9 @@ export function SidePanel({ playground }: Props) {
         Click a node or a message. Keys: <kbd>1</kbd>–<kbd>9</kbd> a node, <kbd>M</kbd> then{' '}
         <kbd>Enter</kbd> a message, <kbd>Space</kbd> <kbd>←</kbd> <kbd>→</kbd> the clock,{' '}
         <kbd>H</kbd> heal, <kbd>N</kbd> <kbd>P</kbd> a story's steps. Liveness is not checked.{' '}
-        <button type="button" class="link" onClick={() => download('plan.json', session.getPlan())}>
+        <Button class="link" onClick={() => download('plan.json', session.getPlan())}>
           Save the plan
-        </button>
+        </Button>
       </p>
     </aside>
   )
@@ -104,13 +103,9 @@ function StoryCard({ playground }: Props) {
         {lecture.introduction}
         <nav aria-label="Stories">
           {lecture.stories.map(({ title }, index) => (
-            <button
-              key={title}
-              type="button"
-              onClick={() => playground.restart(setup, { index, step: 0 })}
-            >
+            <Button key={title} onClick={() => playground.restart(setup, { index, step: 0 })}>
               ▸ {title}
-            </button>
+            </Button>
           ))}
         </nav>
       </details>
@@ -126,24 +121,19 @@ function StoryCard({ playground }: Props) {
         </b>{' '}
         {steps[position.step]!.text}
       </p>
-      <button type="button" class="primary" title="N" onClick={() => playground.continueStory()}>
+      <Button class="primary" title="N" onClick={() => playground.continueStory()}>
         {isOver ? 'Play on freely' : isStepDone ? 'Next' : 'Skip ahead'}
-      </button>{' '}
-      <button type="button" onClick={() => playground.restart(setup, position)}>
-        Repeat
-      </button>{' '}
+      </Button>{' '}
+      <Button onClick={() => playground.restart(setup, position)}>Repeat</Button>{' '}
       {position.step > 0 && (
-        <button type="button" title="P" onClick={() => playground.rewindStory()}>
+        <Button title="P" onClick={() => playground.rewindStory()}>
           Previous
-        </button>
+        </Button>
       )}{' '}
       {isOver && bug && setup.bug !== bug && (
-        <button
-          type="button"
-          onClick={() => playground.restart({ ...setup, bug }, { ...position, step: 0 })}
-        >
+        <Button onClick={() => playground.restart({ ...setup, bug }, { ...position, step: 0 })}>
           Again, with the bug
-        </button>
+        </Button>
       )}
     </div>
   )
@@ -162,15 +152,9 @@ function ViolationCard({ playground, violation }: Props & { violation: Violation
         <b>✗ {property}</b> is violated at {formatTime(at)}
       </p>
       <p class="reason">{message}</p>
-      <button type="button" onClick={() => playground.showTrace(violation)}>
-        Shrink and explain
-      </button>{' '}
-      <button type="button" onClick={() => playground.togglePlaying()}>
-        Go on
-      </button>{' '}
-      <button type="button" onClick={save}>
-        Save
-      </button>
+      <Button onClick={() => playground.showTrace(violation)}>Shrink and explain</Button>{' '}
+      <Button onClick={() => playground.togglePlaying()}>Go on</Button>{' '}
+      <Button onClick={save}>Save</Button>
       <small>
         <code>npx lightcone explain failure.json</code> makes the saved file a regression test.
       </small>

@@ -1,0 +1,6 @@
+import type { ButtonHTMLAttributes } from 'preact'
+
+/** A button that does not submit a form, as a plain `<button>` would. */
+export function Button(props: ButtonHTMLAttributes<HTMLButtonElement>) {
+  return <button type="button" {...props} />
+}
