@@ -114,7 +114,8 @@ export function compile(
       if (isModule || (output === 'yield' && syntax.staticImports.length > 0))
         transformers.after.push(suspendAtImports(ts, output))
     }
-    let [code, mappings] = ['', '']
+    let code = ''
+    let mappings = ''
     const write = (name: string, content: string) => {
       if (name.endsWith('.map')) mappings = JSON.parse(content).mappings
       else code = content.replace(/\/\/# sourceMappingURL=.*$/, '')

@@ -174,7 +174,8 @@ function findOrderDependence(a: Places, b: Places, keys: readonly string[]): str
 
 function findImbalance(places: Places, keys: readonly string[], imbalance: number): string | null {
   const mean = keys.length / places.nodes.length
-  const [least, most] = [Math.ceil(mean / imbalance / imbalance), Math.floor(mean * imbalance)]
+  const least = Math.ceil(mean / imbalance / imbalance)
+  const most = Math.floor(mean * imbalance)
   for (const [member, load] of loadsOf(places, keys))
     if (load < least || load > most)
       return `${member} is the primary of ${load} of ${keys.length} keys; with ${places.nodes.length} members it should have ${least} to ${most}.`

@@ -174,7 +174,8 @@ function selectRows(rows: readonly Row[], isImportant: (text: string) => boolean
   const unusual = rows.filter(({ isUnusual }) => isUnusual)
   const seen = new Set<string>()
   const score = (transaction: Row[]) => {
-    const [first, last] = [transaction[0]!, transaction.at(-1)!]
+    const first = transaction[0]!
+    const last = transaction.at(-1)!
     const isWrite = transaction.some((row) => row.isWrite)
     // A poll that finds nothing new.
     const shape = getClient(first) + transaction.map(formatActivity).join()

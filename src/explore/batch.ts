@@ -373,7 +373,8 @@ function mergeRecords<Value>(
   const sums = new Map<string, Value>()
   for (const record of records) {
     for (const key of Object.keys(record)) {
-      const [sum, value] = [sums.get(key), record[key]!]
+      const sum = sums.get(key)
+      const value = record[key]!
       sums.set(key, sum === undefined ? value : combine(sum, value))
     }
   }
@@ -387,7 +388,8 @@ function sortBySeed<Run extends { readonly seed: string }>(runs: readonly Run[])
 
 /** Orders numeric seeds first, by value, then other seeds lexicographically. */
 function compareSeeds(a: string, b: string): number {
-  const [x, y] = [Number(a), Number(b)]
+  const x = Number(a)
+  const y = Number(b)
   if (!Number.isNaN(x) && !Number.isNaN(y)) return x - y
   if (Number.isNaN(x) !== Number.isNaN(y)) return Number.isNaN(x) ? 1 : -1
   return a < b ? -1 : a > b ? 1 : 0

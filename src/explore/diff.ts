@@ -99,7 +99,8 @@ export function scriptDifference(
   a: Plan,
   b: Plan,
 ): { readonly onlyA: readonly string[]; readonly onlyB: readonly string[] } {
-  const [left, right] = [formatScript(scenario, a), formatScript(scenario, b)]
+  const left = formatScript(scenario, a)
+  const right = formatScript(scenario, b)
   return { onlyA: subtractLines(right, left), onlyB: subtractLines(left, right) }
 }
 
@@ -135,7 +136,8 @@ function compare(
   const path = findDifferingPath(a.detail, b.detail)
   if (path !== null) {
     const label = detailLabels[a.kind] ?? 'detail'
-    const [left, right] = [valueAt(a.detail, path), valueAt(b.detail, path)]
+    const left = valueAt(a.detail, path)
+    const right = valueAt(b.detail, path)
     const values =
       path.length > 0
         ? ` (${formatPath(path)}: ${shortJson(left, 40)} or ${shortJson(right, 40)})`

@@ -40,7 +40,8 @@ export function summarizeMetrics(seed: string, measures: Measures): Record<strin
 
 export function aggregateMetric({ unit, runs }: MetricTally): MetricOverview {
   const estimate = (statistic: keyof Summary) => estimateMean(runs.map((run) => run[statistic]))
-  let [count, max] = [0, -Infinity]
+  let count = 0
+  let max = -Infinity
   for (const run of runs) {
     count += run.count
     max = Math.max(max, run.max)

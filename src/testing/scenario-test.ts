@@ -116,7 +116,8 @@ function reportFailures(
   const [{ runs, violation, isGuided }, ...unexplained] = failures as [DistinctFailure]
   const [plan, ...others] = runs.map((run) => run.plan) as [Plan]
   const { property } = violation
-  const [seeds, runName] = [formatSeedCount(batch.seeds), formatRunName(plan.seed)]
+  const seeds = formatSeedCount(batch.seeds)
+  const runName = formatRunName(plan.seed)
   const found = isGuided
     ? `None of ${seeds} fails, but ${runName}, which followed them, does.`
     : failuresMax === 1

@@ -26,7 +26,8 @@ export function startPlayback(viewer: Viewer): () => void {
     const tick = (now: number) => {
       const elapsed = (now - startedAt) * viewer.speed.peek()
       const cursor = viewer.cursor.peek()
-      const [from, to] = [timeline.times[cursor]!, timeline.times[next]!]
+      const from = timeline.times[cursor]!
+      const to = timeline.times[next]!
       const progress = reducedMotion.matches ? 0 : Math.min(1, Math.max(0, elapsed / transitionMs))
       batch(() => {
         if (elapsed >= transitionMs && cursor !== next) viewer.cursor.value = next

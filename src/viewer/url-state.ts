@@ -75,7 +75,8 @@ export function parseUrlState(hash: string): UrlState {
   const panel = parameters.get('panel')
   const find = parameters.get('find')
   const changes = parameters.getAll('change').flatMap(parseChange)
-  const [lanes, hidden] = [parameters.getAll('lane'), parameters.getAll('hide')]
+  const lanes = parameters.getAll('lane')
+  const hidden = parameters.getAll('hide')
   return {
     ...(Number.isSafeInteger(event) && event > 0 && { event: event - 1 }),
     ...(panel !== null && { panel }),

@@ -89,7 +89,8 @@ async function checkExercises(
   { salt, part }: LessonOptions,
 ): Promise<ExitCode> {
   const progressLine = new ProgressLine()
-  let [done, invalid] = [0, 0]
+  let done = 0
+  let invalid = 0
   try {
     for (const exercise of exercises) {
       progressLine.show(() => `${done} of ${exercises.length} exercises checked`)

@@ -76,7 +76,8 @@ function compareFailures(
   earlier: readonly LogEntry[],
   recent: readonly LogEntry[],
 ): ScenarioSummary['failures'] {
-  const [allEarlier, current] = [collectFailures(earlier), collectFailures(recent)]
+  const allEarlier = collectFailures(earlier)
+  const current = collectFailures(recent)
   const previousRun = collectFailures(earlier.filter(({ run }) => run === earlier.at(-1)!.run))
   // Older logs lack the type and place (`origin`) of a thrown error, so theirs match any.
   const includes = (failures: readonly LoggedFailure[], { property, origin }: LoggedFailure) =>

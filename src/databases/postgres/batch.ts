@@ -27,7 +27,8 @@ export interface Statement {
 
 /** The ids of `date`, `time`, `timestamp`, `timestamptz` and `timetz`. */
 const timeTypes = [1082, 1083, 1114, 1184, 1266]
-const [intType, oidType] = [23, 26]
+const intType = 23
+const oidType = 26
 /** The server numbers new tables and types across all runs. Clients see them counted from here. */
 const virtualOidStart = 1_987_000_000
 const virtualOid = /(?<!\d)1987000\d{3}(?!\d)/
@@ -142,7 +143,8 @@ export class Batch {
   private normalize(message: string, firstOid: number): string {
     const toVirtual = (oid: number) => (oid < firstOid ? oid : oid - firstOid + virtualOidStart)
     const mapOid = (bytes: string) => int32(toVirtual(readInt32(bytes, 0)))
-    const [count, items] = [message.slice(headerLength, 7), message.slice(7)]
+    const count = message.slice(headerLength, 7)
+    const items = message.slice(7)
     switch (message[0]) {
       case 'T': {
         this.statement.columns = readColumns(message)

@@ -6,7 +6,8 @@ export type RespValue = string | number | null | RespValue[]
 export function parse(bytes: string, start = 0): { value: RespValue; end: number } | null {
   const lineEnd = bytes.indexOf('\r\n', start)
   if (lineEnd < 0) return null
-  const [type, line] = [bytes[start]!, bytes.slice(start + 1, lineEnd)]
+  const type = bytes[start]!
+  const line = bytes.slice(start + 1, lineEnd)
   let end = lineEnd + 2
   if (type === '_' || (line === '-1' && '$*'.includes(type))) return { value: null, end }
   if ('$=!'.includes(type)) {

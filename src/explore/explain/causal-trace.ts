@@ -209,7 +209,8 @@ class Annotator {
           }
         : this.descriptions.get(index)
       // A generator has no handlers, so its steps are located by their requests.
-      const [awaited, firstSend] = [this.awaitedRequests.get(index), ownEffects.sends[0]]
+      const awaited = this.awaitedRequests.get(index)
+      const firstSend = ownEffects.sends[0]
       const request = kind === 'timeout' ? (awaited ?? firstSend) : (firstSend ?? awaited)
       // The recipient may have changed the message since.
       const sent =

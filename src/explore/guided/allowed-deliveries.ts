@@ -94,7 +94,8 @@ export class AllowedDeliveries {
         type === 'degrade' || type === 'delay' || (type === 'partition' && !limitsPartitions),
     )
     const isServer = (id: string) => !scenario.nodes[id]!.definition.client
-    const [first, last] = [nodes.findIndex(isServer), nodes.findLastIndex(isServer)]
+    const first = nodes.findIndex(isServer)
+    const last = nodes.findLastIndex(isServer)
     const behaviour =
       first !== last && this.network.crossesMachines(first, last)
         ? this.network.getBehaviour(first, last)
@@ -115,7 +116,8 @@ export class AllowedDeliveries {
 
   private computeLimits(from: number, to: number): LinkLimits {
     const behaviour = this.network.getBehaviour(from, to)
-    const [sender, receiver] = [this.nodes[from]!, this.nodes[to]!]
+    const sender = this.nodes[from]!
+    const receiver = this.nodes[to]!
     const isRemote = this.network.crossesMachines(from, to)
     const canReorder = isRemote && !behaviour.isFifo
     const { network } = this.scenario
@@ -123,7 +125,9 @@ export class AllowedDeliveries {
     let canDuplicate = canReorder && (linkOptions?.duplication ?? network.duplication ?? 0) > 0
     let loss: OutageLimit | null = null
     let delay: OutageLimit | null = null
-    let [latencyMax, clogMax, extraDelayMax] = [behaviour.latency(highDraw), 0, 0]
+    let latencyMax = behaviour.latency(highDraw)
+    let clogMax = 0
+    let extraDelayMax = 0
     let isSlowed = false
     for (const effect of isRemote ? this.effects : []) {
       const { senders, receivers, outage, latency, replays } = effect

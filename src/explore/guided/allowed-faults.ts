@@ -238,7 +238,8 @@ function isMovable(fault: Fault): boolean {
 }
 
 function findDurationRange(faults: readonly TimedFault[], until: Micros): Span {
-  let [shortest, longest] = [Infinity, 1]
+  let shortest = Infinity
+  let longest = 1
   for (const { at, fault } of faults) {
     const lasts = getDuration(fault)!
     longest = Math.max(longest, lasts)

@@ -37,7 +37,8 @@ export class LossyPartition {
     this.target = target
     this.failureTimes.clear()
     for (const pair of listCutPairs(cut, nodes)) {
-      const [from, to] = [nodes.indexOf(pair[0]), nodes.indexOf(pair[1])]
+      const from = nodes.indexOf(pair[0])
+      const to = nodes.indexOf(pair[1])
       // Both directions of a link fail together.
       const failsAt =
         this.failureTimes.get(to * nodes.length + from) ??

@@ -112,7 +112,8 @@ function withoutNodes(fault: Fault, removedNodes: ReadonlySet<string>): Fault | 
             : { ...fault, cut: { ...cut, sides } }
         }
         case 'oneWay': {
-          const [from, to] = [keepRemaining(cut.from), keepRemaining(cut.to)]
+          const from = keepRemaining(cut.from)
+          const to = keepRemaining(cut.to)
           return from.length === 0 || to.length === 0
             ? null
             : { ...fault, cut: { ...cut, from, to } }
@@ -128,13 +129,15 @@ function withoutNodes(fault: Fault, removedNodes: ReadonlySet<string>): Fault | 
     }
     // A clog holds back the messages on some links.
     case 'clog': {
-      const [from, to] = [keepRemaining(fault.from), keepRemaining(fault.to)]
+      const from = keepRemaining(fault.from)
+      const to = keepRemaining(fault.to)
       return from.length === 0 || to.length === 0 ? null : { ...fault, from, to }
     }
     case 'delay':
     case 'degrade': {
       const { from, to, ...change } = fault
-      const [restFrom, restTo] = [from && keepRemaining(from), to && keepRemaining(to)]
+      const restFrom = from && keepRemaining(from)
+      const restTo = to && keepRemaining(to)
       if (restFrom?.length === 0 || restTo?.length === 0) return null
       return { ...change, ...(restFrom && { from: restFrom }), ...(restTo && { to: restTo }) }
     }

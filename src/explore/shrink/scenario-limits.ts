@@ -112,7 +112,8 @@ export class ScenarioLimits {
 
   /** Whether a pin (a message's fixed arrival times) may be replaced by `variant`. */
   allowsPin(current: Pin, variant: Pin): boolean {
-    const [from, to] = [this.nodes.indexOf(current.from), this.nodes.indexOf(current.to)]
+    const from = this.nodes.indexOf(current.from)
+    const to = this.nodes.indexOf(current.to)
     const latency = this.network.getOwnLatency(from, to)
     const range = latency === null ? this.latencyRange : getLatencyRange(latency)
     return (

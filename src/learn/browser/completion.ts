@@ -81,7 +81,8 @@ function createNameCompletion({ exports, context }: SiteNames): Extension {
         ...(about && { info: () => createTooltip(about) }),
       }),
     )
-  const [exportOptions, contextOptions] = [options(exports), options(context)]
+  const exportOptions = options(exports)
+  const contextOptions = options(context)
   return autocompletion({
     override: [
       (cursor) => {

@@ -82,7 +82,8 @@ function insertStepCounts(code: string): string {
     if (body && !isBlock) insertions.push([body.end, isLoop ? '}' : ')'])
   }
   for (const statement of parseStatements('answer.js', code)) visit(statement)
-  let [result, copied] = ['', 0]
+  let result = ''
+  let copied = 0
   for (const [offset, text] of insertions.sort(([a], [b]) => a - b)) {
     result += code.slice(copied, offset) + text
     copied = offset

@@ -10,7 +10,8 @@ const COPIED_PERCENT_MIN = 30
 
 /** Returns a warning for each solution of a lab of which an answer contains a large part. */
 export function findCopiedSolutions(lab: ExerciseFolder, files: AnswerFiles): string[] {
-  const [given, submitted] = [listFragments(lab.start), listFragments(files)]
+  const given = listFragments(lab.start)
+  const submitted = listFragments(files)
   return lab.solutions.flatMap((solution) => {
     const fragments = [...listFragments(solution.files)].filter((one) => !given.has(one))
     const copied = fragments.filter((one) => submitted.has(one))

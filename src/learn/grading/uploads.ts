@@ -33,7 +33,8 @@ export function readUploads(root: string): Uploads {
   }
   const visit = (path: string) => {
     try {
-      const [file, boundary] = [realpathSync(join(root, path)), realpathSync(root)]
+      const file = realpathSync(join(root, path))
+      const boundary = realpathSync(root)
       if (!join(file, sep).startsWith(join(boundary, sep)))
         throw new Error('It is a link that leaves the submission.')
       const stats = statSync(file)

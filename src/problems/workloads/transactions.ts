@@ -48,7 +48,8 @@ export function transfers(
       if (input.f === 'read')
         return mapValues(accountsOf, (nodeAccounts) => ({ f: 'read', accounts: nodeAccounts }))
       const { from, to, amount } = input
-      const [source, target] = [participantByAccount.get(from)!, participantByAccount.get(to)!]
+      const source = participantByAccount.get(from)!
+      const target = participantByAccount.get(to)!
       if (source === target)
         return { [source]: { f: 'move', by: { [from]: -amount, [to]: amount } } }
       return {

@@ -173,7 +173,8 @@ export function appendEntries(path: string, entries: readonly LogEntry[]): void 
   try {
     const file = openSync(path, 'a+')
     try {
-      const [start, end] = [Buffer.alloc(2), Buffer.from('\n')]
+      const start = Buffer.alloc(2)
+      const end = Buffer.from('\n')
       const { size } = fstatSync(file)
       if (size >= end.length) readSync(file, end, 0, end.length, size - end.length)
       readSync(file, start, 0, start.length, 0)

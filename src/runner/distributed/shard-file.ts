@@ -170,7 +170,8 @@ function fromStored({ harvest: { seeds, games } }: StoredSlice): GenerationResul
 }
 
 function requireSameRun(a: ShardResult, b: ShardResult): void {
-  const [ours, theirs] = [describeRun(a.run), describeRun(b.run)]
+  const ours = describeRun(a.run)
+  const theirs = describeRun(b.run)
   const index = ours.findIndex((fact, index) => fact !== theirs[index])
   if (index !== -1)
     throw new UsageError(

@@ -109,7 +109,8 @@ export function findUserFile(name: string): string | undefined {
 
 /** `lock.ts` and `scenarios/lock.ts` are both `lock` in printed commands and saved failures. */
 export function describeAmbiguousName(name: string): string | null {
-  const [used, other] = [findUserFile(name), findFile([resolve(scenarioFolder(), name)])]
+  const used = findUserFile(name)
+  const other = findFile([resolve(scenarioFolder(), name)])
   if (other === undefined || used === other || isFile(name)) return null
   return `'${name}' names both ${formatPath(used!)}, which is used, and ${formatPath(other)}. Rename one.`
 }

@@ -141,7 +141,8 @@ function getDeclaredNames({ id, declaration, declarations }: SyntaxNode): string
 function insertSwitches(text: string, sites: readonly MutationSite[]): string {
   let next = 0
   const render = (start: number, end: number): string => {
-    let [code, offset] = ['', start]
+    let code = ''
+    let offset = start
     for (let site = sites[next]; site !== undefined && site.start < end; site = sites[next]) {
       next++
       code += text.slice(offset, site.start) + renderSwitch(site, render(site.start, site.end))

@@ -12,7 +12,8 @@ type Exports = Readonly<Record<string, unknown>>
 export async function createReloadableModule(code: string): Promise<() => Promise<Exports>> {
   redirectUserConsole()
   const imported: unknown[] = []
-  let [body, offset] = ['', 0]
+  let body = ''
+  let offset = 0
   for (const statement of parseStatements('mutants.js', code)) {
     const { type, start, end, source, specifiers } = statement
     if (type !== 'ImportDeclaration' && type !== 'ExportNamedDeclaration') continue

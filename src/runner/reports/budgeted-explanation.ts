@@ -60,7 +60,8 @@ export function explainWithinBudget(
     // Each run leaves its event count in `vitals`.
     return () => isOver(Atomics.exchange(vitals, watchdogLayout.eventsOffset, 0))
   }
-  const [isShrinkingOver, isAnalysisOver] = [createLimit(shrinking), createLimit(analysis)]
+  const isShrinkingOver = createLimit(shrinking)
+  const isAnalysisOver = createLimit(analysis)
   let locator: SourceLocator | undefined
   try {
     return explain(scenario, plan, property, {
@@ -91,7 +92,8 @@ export function explainWithinBudget(
 /** Returns a function that is given the events of each run, and says whether the work is spent. */
 export function createDefaultLimit(scenario: Scenario, { work, runsMin } = shrinking) {
   const weight = listPrograms(scenario).length > 0 ? programWeight : 1
-  let [runs, spent] = [0, 0]
+  let runs = 0
+  let spent = 0
   return (events: number): boolean => {
     if (events > 0) {
       runs++

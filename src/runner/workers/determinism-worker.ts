@@ -41,7 +41,8 @@ function describeNondeterminism(scenario: Scenario, options: SimulationOptions):
     // A journal is a run's ordered log of events.
     const length = Math.max(a.journal!.length, b.journal!.length)
     for (; index < length; index++) {
-      const [x, y] = [a.journal!.at(index), b.journal!.at(index)]
+      const x = a.journal!.at(index)
+      const y = b.journal!.at(index)
       if (describeEvent(x) !== describeEvent(y))
         return `event ${index + 1} is ${describeEvent(x)} in one run and ${describeEvent(y)} in the other`
     }

@@ -81,7 +81,10 @@ function toBytes(value: bigint, size = Math.ceil(value.toString(16).length / 2))
 
 /** The modular inverse, by the extended Euclidean algorithm. */
 function invert(value: bigint, modulus: bigint): bigint {
-  let [remainder, next, factor, nextFactor] = [modulus, value % modulus, 0n, 1n]
+  let remainder = modulus
+  let next = value % modulus
+  let factor = 0n
+  let nextFactor = 1n
   while (next !== 0n) {
     const quotient = remainder / next
     ;[remainder, next] = [next, remainder - quotient * next]

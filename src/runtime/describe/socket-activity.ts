@@ -177,7 +177,8 @@ const dataLengthMax = 2_000
 export function formatData(bytes: string, tracked?: ConnectionState): string {
   const text = formatTcpData(bytes, dataLengthMax)
   if (tracked === undefined) return text
-  const [request, status] = [findRequestLine(bytes), findStatusLine(bytes)]
+  const request = findRequestLine(bytes)
+  const status = findStatusLine(bytes)
   if (request !== undefined) {
     tracked.isHttp = true
     tracked.requests.push(request.length > 40 ? `${request.slice(0, 40)}…` : request)

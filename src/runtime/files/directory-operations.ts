@@ -83,7 +83,8 @@ interface CopyOptions {
 function* cp(source: Path, destination: Path, options: CopyOptions = {}): IoSteps<void> {
   const { recursive, force = true, errorOnExist, dereference = false, filter } = options
   const files = getOpenFiles()
-  const [from, to] = [pathToString(source), pathToString(destination)]
+  const from = pathToString(source)
+  const to = pathToString(destination)
   const isSelected = filter?.(from, to) ?? true
   if (typeof isSelected === 'object')
     currentProcess().abortUnsupported('an async filter of fs.cp', 'return a boolean from it')

@@ -29,7 +29,8 @@ export function findShifts(marked: string, input: string): ColumnShift[] {
   const shifts: ColumnShift[] = []
   let inputStart = 0
   for (const [index, line] of marked.split('\n').entries()) {
-    let [removed, previous] = [0, 0]
+    let removed = 0
+    let previous = 0
     for (const { 0: match, 1: offset, index: matchIndex } of line.matchAll(MARK_PATTERN)) {
       const delta = matchIndex - removed - (Number(offset) - inputStart)
       if (delta !== previous) shifts.push([index + 1, matchIndex - removed + 1, delta])

@@ -90,7 +90,8 @@ export const services = {
   // A random replica responds, after merging the value of one other replica.
   'lww-kv': defineService('lww-kv', KEY_VALUE_TYPES, (store, versions, request, { random }) => {
     while (versions.length < LWW_REPLICAS) versions.push(null)
-    const [replica, gossip] = [random.int(0, LWW_REPLICAS - 1), random.pick(versions)]
+    const replica = random.int(0, LWW_REPLICAS - 1)
+    const gossip = random.pick(versions)
     if (gossip && gossip.change > (versions[replica]?.change ?? 0))
       versions[replica] = { ...gossip }
     return applyAt(store, versions, request, replica)

@@ -175,7 +175,9 @@ const kafka: Workload = {
 
 const linearizableKeys: Workload = {
   next(random) {
-    const [key, value, next] = [random.pick(keys), random.int(0, 4), random.int(0, 4)]
+    const key = random.pick(keys)
+    const value = random.int(0, 4)
+    const next = random.int(0, 4)
     return random.pick([
       { f: 'read', key },
       { f: 'write', key, value },

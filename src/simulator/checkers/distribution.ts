@@ -172,7 +172,8 @@ function checkSamples(
       estimate,
       sentence: `${estimateText} in one run, which decides nothing; ${expected}`,
     }
-  const [low, high] = [center - error, center + error]
+  const low = center - error
+  const high = center + error
   const answer =
     low >= from && high <= to ? 'holds' : high < from || low > to ? 'violated' : 'undecided'
   const advice = answer === 'undecided' ? '; more seeds or longer runs may decide it' : ''

@@ -31,7 +31,8 @@ function patch(draft: Fields, previous: Fields, value: Fields, ancestors: readon
   else for (const name of Object.keys(previous)) if (!Object.hasOwn(value, name)) delete draft[name]
   for (const name of Object.keys(value)) {
     const existed = Object.hasOwn(previous, name)
-    const [before, after] = [existed ? previous[name] : undefined, value[name]]
+    const before = existed ? previous[name] : undefined
+    const after = value[name]
     if (existed && identical(before, after)) continue
     if (!isObject(after)) draft[name] = after
     else if (isObject(before) && canPatch(before, after) && !ancestors.includes(after))

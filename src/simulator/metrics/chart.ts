@@ -30,7 +30,12 @@ export interface Chart {
 }
 
 // Chart size and margins in pixels.
-const [width, height, left, right, top, bottom] = [640, 300, 78, 18, 52, 40]
+const width = 640
+const height = 300
+const left = 78
+const right = 18
+const top = 52
+const bottom = 40
 
 /** Per curve: light-theme colour, dark-theme colour and dash pattern. */
 const curveStyles = [
@@ -173,7 +178,8 @@ function createNumericScale(values: readonly number[], isVertical: boolean): Sca
 }
 
 function getExtent(values: readonly number[]): [least: number, most: number] {
-  let [min, max] = [Infinity, -Infinity]
+  let min = Infinity
+  let max = -Infinity
   for (const value of values) {
     min = Math.min(min, value)
     max = Math.max(max, value)
@@ -184,7 +190,8 @@ function getExtent(values: readonly number[]): [least: number, most: number] {
 function createLogScale(min: number, max: number): Scale {
   const ticks: number[] = [floorPowerOfTen(min)]
   while (ticks.at(-1)! < max) ticks.push(Number((ticks.at(-1)! * 10).toPrecision(12)))
-  const [from, to] = [ln(ticks[0]!), ln(ticks.at(-1)!)]
+  const from = ln(ticks[0]!)
+  const to = ln(ticks.at(-1)!)
   return {
     normalize: (value) => (value > 0 ? clampToUnit((ln(value) - from) / (to - from)) : 0),
     ticks,

@@ -84,7 +84,8 @@ export class Series {
 
   /** Returns the samples in the time range [from, to), in µs. Use it to skip a warm-up period. */
   between(from: Micros, to: Micros = Infinity): Series {
-    const [first, last] = [this.lowerBound(from), this.lowerBound(to)]
+    const first = this.lowerBound(from)
+    const last = this.lowerBound(to)
     if (first === 0 && last === this.count) return this
     const { times, values, places } = this
     return new Series(

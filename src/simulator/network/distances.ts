@@ -46,7 +46,8 @@ export class Distances {
     const rack = locations?.[from]?.rack ?? null
     if (topology.rack && rack !== null && rack === locations![to]!.rack)
       return { name: 'rack', latency: topology.rack }
-    const [fromRegion, toRegion] = [this.getRegion(topology, from), this.getRegion(topology, to)]
+    const fromRegion = this.getRegion(topology, from)
+    const toRegion = this.getRegion(topology, to)
     return {
       name: `${fromRegion}>${toRegion}`,
       latency: latencyBetween(topology, fromRegion, toRegion),

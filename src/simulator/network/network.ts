@@ -244,7 +244,8 @@ export class Network {
     this.isUniform = this.blocked === null && this.linkBehaviours === null
     for (const shape of this.partitions.values())
       for (const [a, b] of listCutPairs(shape, this.nodes)) {
-        const [from, to] = [this.getIndex(a), this.getIndex(b)]
+        const from = this.getIndex(a)
+        const to = this.getIndex(b)
         if (!this.distances.areColocated(from, to)) this.blocked![from * this.nodes.length + to] = 1
       }
   }

@@ -147,7 +147,8 @@ function nextVaryingArrival(
       remaining -= periods * periodArea
     }
     for (let index = 1; index < points.length; index++) {
-      const [a, b] = [points[index - 1]!, points[index]!]
+      const a = points[index - 1]!
+      const b = points[index]!
       // A step has zero width.
       if (b.at <= from || b.at === a.at) continue
       const slope = (b.rate - a.rate) / (b.at - a.at)
@@ -169,7 +170,8 @@ function nextVaryingArrival(
 function integrateRate(points: readonly RatePoint[]): number {
   let area = 0
   for (let index = 1; index < points.length; index++) {
-    const [a, b] = [points[index - 1]!, points[index]!]
+    const a = points[index - 1]!
+    const b = points[index]!
     area += ((a.rate + b.rate) / 2) * (b.at - a.at)
   }
   return area

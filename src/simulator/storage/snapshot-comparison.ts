@@ -23,7 +23,8 @@ function haveSameContents(latest: unknown, earlier: unknown): boolean {
     return isUnchangedSubstitute(a, b)
   if (a.kind === 'entry') return identical(a.source, b.source)
   if (!hasParts(a.kind)) return identical(a.values, b.values)
-  const [latestFields, earlierFields] = [withoutUndefinedFields(a), withoutUndefinedFields(b)]
+  const latestFields = withoutUndefinedFields(a)
+  const earlierFields = withoutUndefinedFields(b)
   return (
     latestFields.values.length === earlierFields.values.length &&
     (latestFields.names ?? []).every((name, index) => name === earlierFields.names![index]) &&

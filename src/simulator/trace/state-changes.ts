@@ -61,7 +61,8 @@ function describeChanges(before: unknown, after: unknown, field: Field): string[
     return describeArrayChanges([...before], [...after], field)
   if (before instanceof Set && after instanceof Set) return describeSetChanges(before, after, field)
   if (before instanceof Map && after instanceof Map && depth < style.depthMax) {
-    const [from, to] = [listNamedChildren(before)!, listNamedChildren(after)!]
+    const from = listNamedChildren(before)!
+    const to = listNamedChildren(after)!
     const changes = [...new Set([...from.keys(), ...to.keys()])].flatMap((key) =>
       describeChanges(from.get(key), to.get(key), toChild(`${path}[${key}]`)),
     )

@@ -90,7 +90,8 @@ export const sendersAdvance = defineLogProperty(
   'numbers and keys advance',
   (latest, { fate, sealed: { to, number, keyId } }, { self }) => {
     if (fate !== 'sent') return null
-    const [lastNumber, lastKeyId] = [latest[`${self} ${to}`] ?? 0, latest[self] ?? 0]
+    const lastNumber = latest[`${self} ${to}`] ?? 0
+    const lastKeyId = latest[self] ?? 0
     latest[`${self} ${to}`] = number
     latest[self] = keyId
     return (

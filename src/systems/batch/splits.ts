@@ -19,7 +19,8 @@ export function computeSplits(
     // The preferred nodes for the task that reads the split.
     near: locations,
   }))
-  const [previous, last] = [blocks.at(-2), blocks.at(-1)]
+  const previous = blocks.at(-2)
+  const last = blocks.at(-1)
   if (last === undefined) return [{ path, blocks: [], length: 0, near: [] }]
   if (previous === undefined || previous.bytes + last.bytes > splitSlop * previous.bytes)
     return splits

@@ -88,7 +88,8 @@ export const oneFillAtATime: Property = createKindProperty('one fill at a time',
         const isDeleted = (getField(heldOffUntil, key) ?? -1) >= at
         if (!Object.hasOwn(leases, key) && (isFilled || isDeleted)) delete issued[key]
       }
-      const [lease, previous] = [getField(leases, lastKey), getField(issued, lastKey)]
+      const lease = getField(leases, lastKey)
+      const previous = getField(issued, lastKey)
       if (lease === undefined || lease.token === previous?.token) return null
       const at = (node as ClockedNodeView).inspectClock?.()?.steadyNow ?? lease.at
       setField(issued, lastKey, { token: lease.token, at })

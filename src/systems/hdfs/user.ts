@@ -134,7 +134,8 @@ function generateOperation(
     return { records, bytes: records.length * packetSize }
   }
   const path = random.pick(['/logs/a', '/logs/b'])
-  const [temporary, ownPath] = [`/tmp/${name}`, `/home/${name}`]
+  const temporary = `/tmp/${name}`
+  const ownPath = `/home/${name}`
   const kind = random.pick(['append', 'append', 'read', 'read', 'own'])
   if (kind === 'read') return [pause(), { type: 'read', path }, pause(), { type: 'read', path }]
   if (kind === 'append')

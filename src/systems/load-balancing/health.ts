@@ -64,7 +64,8 @@ export function sweepOutliers(state: Balancer, ctx: Ctx): void {
   for (const server of state.servers) {
     const upstream = state.upstreams[server]!
     const { succeeded, failed, swept } = upstream
-    const [successes, failures] = [succeeded - swept.succeeded, failed - swept.failed]
+    const successes = succeeded - swept.succeeded
+    const failures = failed - swept.failed
     upstream.swept = { succeeded, failed }
     if (upstream.isEjected) continue
     if (failures === 0 && upstream.ejections > 0) upstream.ejections--

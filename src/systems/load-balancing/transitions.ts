@@ -50,7 +50,8 @@ function checkRetry({ before, after, options: { retry, budget }, outcome }: Step
 }
 
 function checkBreaker({ before, after, options, outcome, breaker }: Step): string | null {
-  const [from, to] = [before.breaker.phase, after.breaker.phase]
+  const from = before.breaker.phase
+  const to = after.breaker.phase
   let expected = from === 'open' && to === 'half-open' && outcome === null ? to : from
   if (options.breaker !== null && outcome !== null && outcome.id > breaker.staleUpTo) {
     breaker.failures = outcome.isSuccess ? 0 : breaker.failures + 1
@@ -73,7 +74,8 @@ function checkHealth({ before, after, options: { healthChecks } }: Step): string
   if (healthChecks === null) return null
   const isNewRound = after.healthRound !== before.healthRound
   for (const server of before.servers) {
-    const [old, current] = [before.upstreams[server]!, after.upstreams[server]!]
+    const old = before.upstreams[server]!
+    const current = after.upstreams[server]!
     let { isHealthy, contraryChecks } = old
     if (old.owesCheck && (isNewRound || !current.owesCheck)) {
       const hasPassed = !isNewRound

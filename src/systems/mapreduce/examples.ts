@@ -86,7 +86,8 @@ export function haltonPi(options: ExampleOptions): MapReduceJob {
     map([first, samples], { emit }) {
       let inside = 0
       for (let index = first; index < first + samples; index++) {
-        const [x, y] = [radicalInverse(index, 2) - 0.5, radicalInverse(index, 3) - 0.5]
+        const x = radicalInverse(index, 2) - 0.5
+        const y = radicalInverse(index, 3) - 0.5
         if (x * x + y * y <= 0.25) inside++
       }
       emit('pi', [inside, samples])

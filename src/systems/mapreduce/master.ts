@@ -130,7 +130,8 @@ function startJob(
 ): void {
   const { scheduler } = state
   const submission = ctx.options.jobs[job]!
-  const [splits, reducers] = [found.flat(), getReducerCount(submission)]
+  const splits = found.flat()
+  const reducers = getReducerCount(submission)
   const sets = { map: `${submission.name} maps`, reduce: `${submission.name} reducers` }
   state.running[job] = {
     job,

@@ -71,7 +71,8 @@ function runPhase<Item>(
   }
   const skippedIndexes = new Set(skipped === 'all bad ones' ? [] : skipped)
   items.forEach((item, index) => {
-    const [pairCount, incrementCount] = [pairs.length, increments.length]
+    const pairCount = pairs.length
+    const incrementCount = increments.length
     try {
       if (skippedIndexes.has(index)) collector.count('skipped records')
       else expectNothingReturned(phase, handle(item, collector))

@@ -178,7 +178,8 @@ export function updatesApplyOnce(cluster: SparkCluster): Property {
       if (accumulators === 0 || followsFailure) return null
       evaluate()
       const zeros = new Array<number>(accumulators).fill(0)
-      const [actual, expected] = [addSums(zeros, action.sums), addSums(zeros, local.sums)]
+      const actual = addSums(zeros, action.sums)
+      const expected = addSums(zeros, local.sums)
       return (
         describeMismatch(actual, expected) &&
         `leaves the accumulators at ${actual.join(', ')}, where one machine gets ${expected.join(', ')}`

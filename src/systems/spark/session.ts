@@ -137,7 +137,8 @@ export function getSessionAfter(
   resumptions: readonly Resumption[],
   count = resumptions.length,
 ): Session {
-  const [previous, last] = [resumptions[count - 2], resumptions[count - 1]!]
+  const previous = resumptions[count - 2]
+  const last = resumptions[count - 1]!
   const cached = sessions.get(last)
   if (cached !== undefined) return cached
   const previousSession = previous && sessions.get(previous)

@@ -17,7 +17,8 @@ export function scaledIntegers(min: number, max: number): fc.Arbitrary<number> {
  * range.
  */
 export function scaledDurations(min: Micros, max: Micros, unit: Micros): fc.Arbitrary<Micros> {
-  const [countMin, countMax] = [Math.ceil(min / unit), Math.floor(max / unit)]
+  const countMin = Math.ceil(min / unit)
+  const countMax = Math.floor(max / unit)
   return countMin <= countMax
     ? scaledIntegers(countMin, countMax).map((count) => count * unit)
     : scaledIntegers(min, max)

@@ -54,7 +54,8 @@ function findIdentityDependentHandler(
     )
     const input = local.inputs.items[transition]!
     const stimulus = findMostShared(local.listInputVariants(input, 'layouts'), listReceived)
-    const [stateObjects, messageObjects] = [listShared(before), listReceived(stimulus)]
+    const stateObjects = listShared(before)
+    const messageObjects = listReceived(stimulus)
     const message = stimulus.type === 'deliver' ? stimulus.envelope.message : undefined
     // Skip a constant message without nested objects: it is common, and handlers dispatch on its
     // type.

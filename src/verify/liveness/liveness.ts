@@ -100,7 +100,8 @@ function splitByGroup(
       return callPredicate(name, () => predicate.check(group))
     }
     // Evaluated on demand, since the predicate need not be defined before the group exists.
-    const [evaluated, satisfying] = [new BitSet(), new BitSet()]
+    const evaluated = new BitSet()
+    const satisfying = new BitSet()
     const has = (state: number) => {
       if (evaluated.add(state) && check(graph.getVector(state)) === null) satisfying.add(state)
       return satisfying.has(state)

@@ -79,7 +79,8 @@ export function requireEquivariance(
   // Run the handler on the exact renamed values, bypassing the memoized transition.
   const { next, sent } = local.runner.run(renamedSource, stimulus)
   if (isExpected(local.locals.intern(next, false), sent)) return null
-  const [node, target] = [local.ids[source.node]!, local.ids[renamedSource.node]!]
+  const node = local.ids[source.node]!
+  const target = local.ids[renamedSource.node]!
   throw new UsageError(
     `Expected nodes of a symmetry to behave identically when their names are swapped, but what ${node} does on ${local.describeInput(input)} is not what ${target} does on ${local.describeInput(renamedInput)}; does a handler compare names, or go by their order? Then leave these nodes out of symmetry.`,
   )

@@ -227,7 +227,8 @@ export class LevelCoordinator {
   save(): SavedLevels {
     const { generated, unchanged, states, queued, ends, handlerRuns, depth, level, isLevelDone } =
       this
-    const [violations, reached] = [[...this.violations], [...this.reached]]
+    const violations = [...this.violations]
+    const reached = [...this.reached]
     const levels = [...this.levelSizes]
     const { local, memories } = this.firstShard.system
     return {

@@ -133,7 +133,8 @@ export class RoundScheduler {
     const transfers: ShardCommand['give'][] = []
     if (countQueued(shards[0]!) > 0) return transfers
     while (shards.length > 1) {
-      const [to, from] = [shards.shift()!, shards.pop()!]
+      const to = shards.shift()!
+      const from = shards.pop()!
       const count = (countQueued(from) - countQueued(to)) >> 1
       if (count >= sizeMin) transfers[from] = { to, count }
     }

@@ -11,7 +11,8 @@ export function DistributionCharts() {
       <h3>Metric distributions</h3>
       {charts.distributions.map((chart) => {
         const { points } = chart.curves[0]!
-        const [min, max] = [points[0]!.x, points.at(-1)!.x]
+        const min = points[0]!.x
+        const max = points.at(-1)!.x
         return (
           <div key={chart.title}>
             <LineChart

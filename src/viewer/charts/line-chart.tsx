@@ -21,7 +21,8 @@ export function LineChart({
   onSelect,
 }: LineChartProps) {
   const values = curves.flatMap(({ points }) => points.map((point) => point.y))
-  const [min, max] = [Math.min(0, ...values), Math.max(0, ...values)]
+  const min = Math.min(0, ...values)
+  const max = Math.max(0, ...values)
   const format = (value: number) => formatQuantity(value, y.unit, 3)
   const toPath = ({ points }: Curve) =>
     points.map((point) => `${toFraction(point.x)},${(max - point.y) / (max - min || 1)}`).join(' ')

@@ -45,7 +45,8 @@ export function ClusterDrawing(props: DrawingProps) {
   const { label, size, nodes, messages, cuts = [], onNode, onMessage } = props
   const positions = layOutNodes(nodes, ...size)
   const getLine = (from: number, to: number) => {
-    const [a, b] = [positions[from]!, positions[to]!]
+    const a = positions[from]!
+    const b = positions[to]!
     return { x1: a.x, y1: a.y, x2: b.x, y2: b.y }
   }
   return (
@@ -166,10 +167,12 @@ function layOutMessages(messages: readonly DrawnMessage[], positions: readonly N
     { middle: x, y: y + (isCaptionAbove ? -1 : 1) * (radius + captionGap), width: captionWidth },
   ])
   for (const { from, to, progress, label } of messages) {
-    const [a, b] = [positions[from]!, positions[to]!]
+    const a = positions[from]!
+    const b = positions[to]!
     const length = Math.hypot(b.x - a.x, b.y - a.y) || 1
     const along = (a.radius + progress * (length - a.radius - b.radius)) / length
-    const [x, y] = [a.x + (b.x - a.x) * along, a.y + (b.y - a.y) * along]
+    const x = a.x + (b.x - a.x) * along
+    const y = a.y + (b.y - a.y) * along
     const width = (label.length + 2) * characterWidth
     // The side that is away from the nearest node comes first.
     const away = (along < 0.5 ? a : b).x > x ? -1 : 1
@@ -201,7 +204,8 @@ function layOutNodes(nodes: readonly DrawnNode[], width: number, height: number)
   const clients = nodes.filter(({ client }) => client)
   const left = clients.length > 0 ? 64 : 0
   const radius = Math.min(height / 13, Math.max(11, 170 / Math.max(servers.length, 1)))
-  const [halfWidth, halfHeight] = [(width - left) / 2, height / 2]
+  const halfWidth = (width - left) / 2
+  const halfHeight = height / 2
   const scale = servers.length === 1 ? 0 : 1
   return nodes.map((node) => {
     if (node.client) {

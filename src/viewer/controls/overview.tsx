@@ -48,7 +48,8 @@ export function Overview() {
     for (const { from, to, kind } of bands) {
       context.globalAlpha = kind === 'cut' || kind === 'down' ? 0.28 : 0.14
       context.fillStyle = colours.muted
-      const [left, right] = [(from / end) * width.value, (to / end) * width.value]
+      const left = (from / end) * width.value
+      const right = (to / end) * width.value
       context.fillRect(left, kind === 'cut' ? 0 : height - 10, Math.max(1, right - left), 10)
     }
     context.globalAlpha = 0.75

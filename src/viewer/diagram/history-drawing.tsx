@@ -90,9 +90,11 @@ function Cycle({ scene, cycle }: { scene: Scene; cycle: DrawnCycle }) {
         </marker>
       </defs>
       {cycle.dependencies.map(({ kind, from, to }) => {
-        const [a, b] = [positions[from]!, positions[to]!]
+        const a = positions[from]!
+        const b = positions[to]!
         const bend = (b.x - a.x) * 0.12 + 24
-        const [middleX, middleY] = [(a.x + b.x) / 2, (a.y + b.y) / 2 - bend]
+        const middleX = (a.x + b.x) / 2
+        const middleY = (a.y + b.y) / 2 - bend
         return (
           <g key={`${from} ${to}`} class="dependency">
             <path

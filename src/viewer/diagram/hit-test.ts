@@ -95,7 +95,8 @@ function distanceToSegment(
   x1: number,
   y1: number,
 ): number {
-  const [dx, dy] = [x1 - x0, y1 - y0]
+  const dx = x1 - x0
+  const dy = y1 - y0
   const squared = dx * dx + dy * dy
   const fraction =
     squared === 0 ? 0 : Math.max(0, Math.min(1, ((x - x0) * dx + (y - y0) * dy) / squared))

@@ -93,7 +93,8 @@ export function computeFlightPath(scene: Scene, flight: Flight): FlightPath {
   const { from, to, sentAt, due, endedAt, origin, end, status } = flight
   const startsAtEvent = origin >= 0 && run.timeline.times[origin] === sentAt
   const x0 = startsAtEvent ? entryToX(scene, origin) : timeToX(scene, sentAt)
-  const [y0, target] = [lanes.y[from]!, lanes.y[to]!]
+  const y0 = lanes.y[from]!
+  const target = lanes.y[to]!
   // Lifts a message to oneself off its lane.
   const bulge = from === to ? -lanes.laneSpacing * 0.3 : 0
   if (status === 'lost' && endedAt <= sentAt) {

@@ -32,7 +32,8 @@ function animateViewTo(viewer: Viewer, from: number, to: number): void {
     const progress = Math.min(1, Math.max(0, (now - startedAt) / durationMs))
     const eased = progress * progress * (3 - 2 * progress)
     // The width changes geometrically, and the centre moves in proportion to it.
-    const [startWidth, endWidth] = [start.to - start.from, to - from]
+    const startWidth = start.to - start.from
+    const endWidth = to - from
     const width = startWidth * (endWidth / startWidth) ** eased
     const movedFraction =
       startWidth === endWidth ? eased : (startWidth - width) / (startWidth - endWidth)
@@ -73,7 +74,8 @@ export function Track({
   /** The entries that are shown; `null` for all. Light cones need all of them. */
   const focus = useComputed(() => (viewer.cone.value === null ? viewer.viewport.focus.value : null))
   const isHidden = useComputed(() => {
-    const [types, marks] = [viewer.display.hiddenTypes.value, focus.value]
+    const types = viewer.display.hiddenTypes.value
+    const marks = focus.value
     return (flight: Flight) =>
       types.has(flight.message.type) || (marks !== null && marks[flight.end] !== 1)
   })
@@ -130,7 +132,8 @@ export function Track({
   })
 
   useEffect(() => {
-    const [element, trackElement] = [frame.current!, track.current!]
+    const element = frame.current!
+    const trackElement = track.current!
     const measure = () => {
       size.value = { width: element.clientWidth, height: trackElement.clientHeight }
     }
@@ -191,7 +194,8 @@ export function Track({
     hovered.value = null
     if (!isMain.value) viewer.switchRun(currentRun.value !== viewer.runs.baseline.value)
     const { left, top } = canvas.current!.getBoundingClientRect()
-    const [x, y] = [event.clientX - left, event.clientY - top]
+    const x = event.clientX - left
+    const y = event.clientY - top
     if (hit?.type === 'fold') return expandFold(hit.fold, x)
     const { from, to } = view.value
     if (hit === null) viewer.select(axis.value.entryAt(from + (x / size.value.width) * (to - from)))

@@ -33,7 +33,8 @@ export class Axis {
       this.entryPositions = timeline.times
       return
     }
-    const [own, others] = [listStepTimes(timeline), other ? listStepTimes(other) : []]
+    const own = listStepTimes(timeline)
+    const others = other ? listStepTimes(other) : []
     const focused = new Set(timeline.entrySteps.filter((_, entry) => focus?.[entry]))
     // Together, the routine steps take at most half as much room as the others.
     const routineWidth = focused.size === 0 ? 1 : Math.min(0.3, focused.size / own.length / 2)
@@ -58,8 +59,10 @@ export class Axis {
   timePosition(time: Micros): number {
     if (this.kind === 'time') return time
     const slot = Math.max(0, firstAbove(this.slotTimes, time) - 1)
-    const [before, after] = [this.slotTimes[slot]!, this.slotTimes[slot + 1] ?? this.endTime]
-    const [left, right] = [this.slotPositions[slot]!, this.slotPositions[slot + 1]!]
+    const before = this.slotTimes[slot]!
+    const after = this.slotTimes[slot + 1] ?? this.endTime
+    const left = this.slotPositions[slot]!
+    const right = this.slotPositions[slot + 1]!
     return left + (after > before ? ((right - left) * (time - before)) / (after - before) : 0)
   }
 
@@ -67,8 +70,10 @@ export class Axis {
     if (this.kind === 'time') return Math.max(0, Math.min(this.end, Math.round(position)))
     const next = firstAbove(this.slotPositions, position)
     const slot = Math.max(0, Math.min(this.slotTimes.length, next) - 1)
-    const [from, to] = [this.slotTimes[slot]!, this.slotTimes[slot + 1] ?? this.endTime]
-    const [left, right] = [this.slotPositions[slot]!, this.slotPositions[slot + 1]!]
+    const from = this.slotTimes[slot]!
+    const to = this.slotTimes[slot + 1] ?? this.endTime
+    const left = this.slotPositions[slot]!
+    const right = this.slotPositions[slot + 1]!
     return Math.round(
       from + (to - from) * Math.max(0, Math.min(1, (position - left) / (right - left))),
     )

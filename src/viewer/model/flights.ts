@@ -56,7 +56,8 @@ export function reconstructFlights(timeline: Timeline): Flight[] {
   const flights: Flight[] = []
   for (let entry = 0; entry < timeline.length; entry++) {
     const kind = timeline.kind(entry)
-    const [from, to] = [timeline.entryPeers[entry]!, timeline.entryNodes[entry]!]
+    const from = timeline.entryPeers[entry]!
+    const to = timeline.entryNodes[entry]!
     if (from < 0 || to < 0) continue
     const detail = timeline.detail(entry)
     if (kind === 'held') held.add(detail)

@@ -157,7 +157,8 @@ function isRepetition(a: Burst, b: Burst): boolean {
 function createFold(bursts: readonly Burst[]): Fold {
   const flights = bursts.flatMap((burst) => burst.flights)
   const types = countBy(flights, ({ message }) => message.type)
-  const [start, end] = [bursts[0]!.at, bursts.at(-1)!.at]
+  const start = bursts[0]!.at
+  const end = bursts.at(-1)!.at
   return {
     from: flights[0]!.from,
     to: [...new Set(flights.map(({ to }) => to))].sort((a, b) => a - b),

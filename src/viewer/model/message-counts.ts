@@ -28,7 +28,8 @@ export function countMessages({ flights, timeline }: ShownRun, bucketCount: numb
   }
   // At equal times, count arrivals before sends.
   deltas.sort((a, b) => a.at - b.at || a.delta - b.delta)
-  let [current, bucket] = [0, 0]
+  let current = 0
+  let bucket = 0
   for (const { at, delta } of deltas) {
     for (const target = toBucket(at); bucket < target; ) inFlight[++bucket] = current
     current += delta

@@ -35,10 +35,13 @@ export function CycleGraph({ cycle }: { cycle: DrawnCycle }) {
           </marker>
         </defs>
         {cycle.dependencies.map(({ kind, from, to, because }) => {
-          const [a, b] = [getPosition(from), getPosition(to)]
+          const a = getPosition(from)
+          const b = getPosition(to)
           const length = Math.hypot(b.x - a.x, b.y - a.y) || 1
-          const [dx, dy] = [(b.x - a.x) / length, (b.y - a.y) / length]
-          const [bendX, bendY] = [(a.x + b.x) / 2 + dy * 22, (a.y + b.y) / 2 - dx * 22]
+          const dx = (b.x - a.x) / length
+          const dy = (b.y - a.y) / length
+          const bendX = (a.x + b.x) / 2 + dy * 22
+          const bendY = (a.y + b.y) / 2 - dx * 22
           return (
             <g key={`${from} ${to}`} class="edge">
               <title>{because}</title>

@@ -76,7 +76,8 @@ export function Why() {
 }
 
 function describeCone(cone: Uint8Array): string {
-  let [past, future] = [0, 0]
+  let past = 0
+  let future = 0
   for (const relation of cone) {
     if (relation === ConeRelation.past) past++
     else if (relation === ConeRelation.future) future++

@@ -63,7 +63,8 @@ function readKey(
 ): [value: string, remaining: Micros] {
   const key = state.keys[name]
   if (key === undefined) return ['', 0]
-  const [byMonotonicClock, byWallClock] = [key.until - steadyNow, key.until - now]
+  const byMonotonicClock = key.until - steadyNow
+  const byWallClock = key.until - now
   // The expiry is on the monotonic clock or, with a planted bug, the wall clock. The clocks are
   // minutes apart and keys live for seconds, so the nearer one is the right one.
   return [

@@ -14,10 +14,8 @@ export default {
   kinds: ['coordinator', 'participant'],
   getStatus(state) {
     if (isCoordinator(state)) {
-      const [voting, committed] = [
-        Object.keys(state.voting).length,
-        Object.keys(state.committed).length,
-      ]
+      const voting = Object.keys(state.voting).length
+      const committed = Object.keys(state.committed).length
       if (voting > 0) return { role: 'voting', isEmphasized: true }
       return { role: committed > 0 ? 'committing' : 'idle', isEmphasized: committed > 0 }
     }

@@ -150,7 +150,9 @@ export class RunSession {
     goal: { readonly runs: number } | { readonly time: number },
   ): (increment: Batch, file: ScenarioFile) => void {
     const startTime = Date.now()
-    let [done, failed, faultCount] = [0, 0, 0]
+    let done = 0
+    let failed = 0
+    let faultCount = 0
     return (increment, file) => {
       done += increment.seeds
       failed += increment.failed

@@ -49,7 +49,8 @@ export const runShard: RunMode = async (
     onFailure: (failure, { file }) => session.printReport(formatFailureLine(file.name, failure)),
   }
   const slices: Slice[] = []
-  let [done, failed] = [0, 0]
+  let done = 0
+  let failed = 0
   let code: ExitCode = exitCodes.ok
   for (const [scenarioIndex, loaded] of scenarios.entries()) {
     const campaign = new ParallelCampaign(loaded, dispatcher, campaignOptions)

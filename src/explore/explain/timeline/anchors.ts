@@ -246,7 +246,8 @@ export function findRetries(steps: readonly Step[], reads: PropertyReads): Step[
   }
   const end = steps.at(-1)?.event.at ?? 0
   const lastsToEnd = (group: readonly Step[]) => {
-    const [first, last] = [group[0]!.event.at, group.at(-1)!.event.at]
+    const first = group[0]!.event.at
+    const last = group.at(-1)!.event.at
     return end - last <= (last - first) / 2
   }
   return [...groups.values()]

@@ -73,7 +73,8 @@ function listDifferences(actual: unknown, expected: unknown, depth: number): unk
   if (depth > depthMax || equal(actual, expected)) return []
   if (!isObject(actual) || !isObject(expected)) return [actual, expected]
   if (Symbol.iterator in actual && Symbol.iterator in expected) {
-    const [extra, missing] = [[] as unknown[], [...(expected as Iterable<unknown>)]]
+    const extra = [] as unknown[]
+    const missing = [...(expected as Iterable<unknown>)]
     for (const item of actual as Iterable<unknown>) {
       const index = missing.findIndex((other) => equal(item, other))
       if (index < 0) extra.push(item)

@@ -40,7 +40,8 @@ export function shortenData(
     )
   }
   let excess = items.join('').length - length
-  let [shortened, dropped] = ['', '']
+  let shortened = ''
+  let dropped = ''
   for (const [index, item] of items.entries()) {
     // The rest of an object goes with its start, or it would seem to continue an earlier one.
     const isRest = /[[{]$/.test(dropped)

@@ -196,7 +196,8 @@ function mergePartitions(
   const merged = new Set<number>()
   for (const [first, ...rest] of groups) {
     for (const partition of rest) {
-      const [a, b] = [findRoot(first!), findRoot(partition)]
+      const a = findRoot(first!)
+      const b = findRoot(partition)
       parent[Math.max(a, b)] = Math.min(a, b)
     }
   }
@@ -260,8 +261,10 @@ function buildTimelines<Input, Output>(
   const timelines: Timeline<Input, Output>[] = []
   for (let partition = 0; partition < keys.length; partition++) {
     if (operations[partition]!.length === 0) continue
-    const [from, to] = [operationOffsets[partition]!, operationOffsets[partition + 1]!]
-    const [first, last] = [returnOffsets[partition]!, returnOffsets[partition + 1]!]
+    const from = operationOffsets[partition]!
+    const to = operationOffsets[partition + 1]!
+    const first = returnOffsets[partition]!
+    const last = returnOffsets[partition + 1]!
     timelines.push({
       key: keys[partition],
       operations: operations[partition]!,

@@ -137,7 +137,8 @@ export class Intruder {
     const { message } = intrusion
     // A number is a seed: it selects an observed message and how to tamper with it.
     if (typeof message !== 'number') {
-      const [from, to] = [this.nodes.indexOf(intrusion.from!), this.nodes.indexOf(intrusion.to!)]
+      const from = this.nodes.indexOf(intrusion.from!)
+      const to = this.nodes.indexOf(intrusion.to!)
       return {
         from,
         to,

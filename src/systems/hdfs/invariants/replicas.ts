@@ -116,7 +116,8 @@ export const replicasKeepTheirRecords = createSendProperty<HdfsMessage>(
         delete before.replicas[id]
       }
       for (const id in replicas) {
-        const [old, replica] = [before.replicas[id], replicas[id]!]
+        const old = before.replicas[id]
+        const replica = replicas[id]!
         if (old === replica) continue
         before.replicas[id] = replica
         const violation = checkReplica(id, old, replica)

@@ -184,7 +184,8 @@ export const autoscaler: NodeFactory<Autoscaler, AutoscalerOptions> = withParsed
 
 function decide(state: Autoscaler, ctx: Ctx): void {
   const { options } = ctx
-  const [serving, starting] = [listServers(state, 'serving'), listServers(state, 'starting')]
+  const serving = listServers(state, 'serving')
+  const starting = listServers(state, 'starting')
   const reported = serving.flatMap((server) => state.utilisations[server] ?? [])
   const unknown = { silent: serving.length - reported.length, starting: starting.length }
   const recommended = Math.max(options.min, recommendSize(reported, unknown, options))

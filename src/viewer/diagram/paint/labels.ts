@@ -59,15 +59,18 @@ export class Labels {
     const width = context.measureText(text).width
     const length = Math.hypot(x1 - x0, y1 - y0)
     if (length < width + 36) return false
-    const [dx, dy] = [(x1 - x0) / length, (y1 - y0) / length]
+    const dx = (x1 - x0) / length
+    const dy = (y1 - y0) / length
     const half = colours.fontSize * 0.62
     for (const fraction of [0.5, 0.32, 0.68]) {
-      const [x, y] = [x0 + (x1 - x0) * fraction, y0 + (y1 - y0) * fraction]
+      const x = x0 + (x1 - x0) * fraction
+      const y = y0 + (y1 - y0) * fraction
       const start = length * fraction - width / 2
       if (start < 14 || start + width > length - 14) continue
       const boxes: Box[] = []
       for (let offset = -width / 2; offset <= width / 2; offset += half) {
-        const [centreX, centreY] = [x + dx * offset, y + dy * offset]
+        const centreX = x + dx * offset
+        const centreY = y + dy * offset
         boxes.push({
           left: centreX - half,
           right: centreX + half,

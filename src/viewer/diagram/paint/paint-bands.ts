@@ -12,7 +12,8 @@ const [barTop, barHeight, barRows] = [17, 14, 2]
 export function paintBands(context: CanvasRenderingContext2D, scene: Scene, labels: Labels): void {
   const bars: Bar[] = []
   for (const band of scene.run.bands) {
-    const [from, to] = [timeToX(scene, band.from), timeToX(scene, band.to)]
+    const from = timeToX(scene, band.from)
+    const to = timeToX(scene, band.to)
     if (to < 0 || from > scene.width) continue
     if (band.kind === 'cut') paintPartition(context, scene, band, from, to)
     else if (band.kind !== 'link')
@@ -37,7 +38,8 @@ function paintBlock(
 ): void {
   const height = Math.min(lanes.laneSpacing * 0.6, 30)
   const top = lanes.y[node]! - height / 2
-  const [left, right] = [Math.max(-4, from), Math.min(width + 4, to)]
+  const left = Math.max(-4, from)
+  const right = Math.min(width + 4, to)
   const isHalted = kind === 'down' || kind === 'paused'
   context.save()
   context.beginPath()
@@ -77,7 +79,8 @@ function paintPartition(
   from: number,
   to: number,
 ): void {
-  const [left, right] = [Math.max(0, from), Math.min(width, to)]
+  const left = Math.max(0, from)
+  const right = Math.min(width, to)
   const { sides = new Map() } = band
   context.fillStyle = colours.band
   for (const node of getMinority(band))
@@ -94,7 +97,8 @@ function paintPartition(
   context.beginPath()
   for (const [position, node] of lanes.order.entries()) {
     const next = lanes.order[position + 1]
-    const [side, other] = [sides.get(node), sides.get(next ?? -1)]
+    const side = sides.get(node)
+    const other = sides.get(next ?? -1)
     if (next === undefined || side === undefined || other === undefined || side === other) continue
     const y = lanes.y[node]! + lanes.laneSpacing / 2
     context.moveTo(left, y)
@@ -136,7 +140,8 @@ function paintBar(
   { colours, width }: Scene,
   { from, to, row, bands }: Bar,
 ): void {
-  const [left, right] = [Math.max(0, from), Math.min(width, to)]
+  const left = Math.max(0, from)
+  const right = Math.min(width, to)
   const top = barTop + row * (barHeight + 1)
   context.fillStyle = colours.band
   context.fillRect(left, top, Math.max(2, right - left - 1), barHeight)

@@ -128,7 +128,8 @@ function paintBatch(
 /** A zigzag line marks a corrupted message. */
 function traceZigzag(context: CanvasRenderingContext2D, { x0, y0, x1, y1 }: FlightPath): void {
   const length = Math.hypot(x1 - x0, y1 - y0)
-  const [dx, dy] = [(x1 - x0) / (length || 1), (y1 - y0) / (length || 1)]
+  const dx = (x1 - x0) / (length || 1)
+  const dy = (y1 - y0) / (length || 1)
   context.moveTo(x0, y0)
   for (let distance = 6, side = 1; distance < length - 6; distance += 6, side = -side)
     context.lineTo(x0 + dx * distance - dy * 3 * side, y0 + dy * distance + dx * 3 * side)
@@ -172,8 +173,10 @@ function paintArrowhead(
     context.fill()
     return
   }
-  const [dx, dy] = [(x1 - x0) / length, (y1 - y0) / length]
-  const [tipX, tipY] = [x1 - dx * 5, y1 - dy * 5]
+  const dx = (x1 - x0) / length
+  const dy = (y1 - y0) / length
+  const tipX = x1 - dx * 5
+  const tipY = y1 - dy * 5
   if (duplicated) {
     context.arc(tipX, tipY, 3, 0, 2 * Math.PI)
     context.fillStyle = surface

@@ -6,10 +6,8 @@ import type { Labels } from './labels.ts'
 /** Paints each node's line, coloured by term and thicker while the node is leader. */
 export function paintLanes(context: CanvasRenderingContext2D, scene: Scene): void {
   const { run, lanes, colours, width, axis } = scene
-  const [start, end] = [
-    Math.max(0, positionToX(scene, 0)),
-    Math.min(width, positionToX(scene, axis.end)),
-  ]
+  const start = Math.max(0, positionToX(scene, 0))
+  const end = Math.min(width, positionToX(scene, axis.end))
   for (const node of lanes.order) {
     const y = lanes.y[node]!
     context.strokeStyle = colours.line

@@ -67,7 +67,8 @@ export function listChangeOptions(
       options: [{ label: 'It does not happen', change: { type: 'without', fault: faultIndex } }],
     })
   if (flight !== null) {
-    const [from, to] = [nodes[flight.from]!.id, nodes[flight.to]!.id]
+    const from = nodes[flight.from]!.id
+    const to = nodes[flight.to]!.id
     const cut: Fault = { type: 'partition', cut: { shape: 'oneWay', from: [from], to: [to] } }
     groups.push({
       subject: `${from} → ${to} ${flight.message.type}`,

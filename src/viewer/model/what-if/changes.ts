@@ -110,7 +110,8 @@ function describePinChange(
   )
   if (index < 0) return null
   const message = `${from} → ${to} ${(details[sent.detail[index]!] as { type: string }).type}`
-  const [newDelay, oldDelay] = [arrivals[0], sent.arrivals[index]![0]]
+  const newDelay = arrivals[0]
+  const oldDelay = sent.arrivals[index]![0]
   if (newDelay === undefined) return `${message} is lost`
   if (oldDelay === undefined) return `${message} arrives`
   return `${message} takes ${formatTime(Math.abs(newDelay - oldDelay))} ${newDelay < oldDelay ? 'less' : 'longer'}`

@@ -127,10 +127,8 @@ function compareFinalRoles(branch: MarkedRun, baseline: MarkedRun): string[] {
 function compareResponses({ recording: { history } }: ShownRun, baseline: ShownRun): string[] {
   const countSuccessful = (operations: typeof history) =>
     operations.filter(({ outcome }) => outcome === 'ok').length
-  const [current, previous] = [
-    countSuccessful(history),
-    countSuccessful(baseline.recording.history),
-  ]
+  const current = countSuccessful(history)
+  const previous = countSuccessful(baseline.recording.history)
   if (current === previous) return []
   return [`Clients get ${current} responses instead of ${previous}.`]
 }

@@ -209,11 +209,9 @@ function describeDecisiveEvent(run: ShownRun, first: number): string {
     entry++
   )
     if (cone[entry] === ConeRelation.past && timeline.entryNodes[entry]! >= 0) chosen = entry
-  const [event, node, step] = [
-    timeline.event(chosen),
-    timeline.entryNodes[chosen]!,
-    timeline.entrySteps[chosen]!,
-  ]
+  const event = timeline.event(chosen)
+  const node = timeline.entryNodes[chosen]!
+  const step = timeline.entrySteps[chosen]!
   // The rewinder re-executes the run to recover node states.
   const stateAfter = (steps: number) => rewinder?.getSnapshots(steps)[node]?.state
   const changes =

@@ -23,7 +23,8 @@ export function pinMessagesUntil(recording: Recording, until: Micros): Pin[] {
 /** A pin that reproduces the delivery of the `index`th sent message. */
 export function pinSentMessage(recording: Recording, index: number): Pin {
   const { sent } = recording
-  const [from, to] = [sent.from[index]!, sent.to[index]!]
+  const from = sent.from[index]!
+  const to = sent.to[index]!
   let nth = 0
   for (let earlier = 0; earlier <= index; earlier++)
     if (sent.from[earlier] === from && sent.to[earlier] === to) nth++

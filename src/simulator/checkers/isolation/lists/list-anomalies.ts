@@ -223,7 +223,8 @@ function findDirtyUpdates(
         continue
       }
       if (transactions.operations[writer]!.outcome !== 'ok' || aborted === null) continue
-      const [abortedElement, failedWriter] = [aborted, registry.failedWriter(aborted)]
+      const abortedElement = aborted
+      const failedWriter = registry.failedWriter(aborted)
       aborted = null
       findings.add('dirty-update', () =>
         describeFinding(

@@ -95,7 +95,8 @@ export function inferFromSequentialKeys(
       const earlier = latest.get(process)
       if (outcome === 'ok') latest.set(process, access)
       if (earlier === undefined) continue
-      const [before, after] = [getLastVersion(earlier), getFirstVersion(access)]
+      const before = getLastVersion(earlier)
+      const after = getFirstVersion(access)
       const shownBy = [earlier.transaction, access.transaction]
       if (before !== after) steps.push({ key, before, after, source: 'sequential-keys', shownBy })
     }
@@ -135,7 +136,8 @@ export function orderVersionsByRealTime(
   for (const access of accesses) {
     const { transaction } = access
     const { invoked, returned, outcome } = history[transaction]!
-    const [first, last] = [getFirstVersion(access), getLastVersion(access)]
+    const first = getFirstVersion(access)
+    const last = getLastVersion(access)
     const latest = latestInvocations.get(first)
     if (latest === undefined || invoked > latest.at)
       latestInvocations.set(first, { at: invoked, by: transaction })

@@ -238,10 +238,8 @@ function createSingleAntiDependencyCheck(
     )
     const positions = orders.map((writers) => mapToIndexes(writers))
     const isBefore = (key: number, first: number, second: number) => {
-      const [firstPosition, secondPosition] = [
-        positions[key]!.get(first),
-        positions[key]!.get(second),
-      ]
+      const firstPosition = positions[key]!.get(first)
+      const secondPosition = positions[key]!.get(second)
       return (
         firstPosition !== undefined &&
         secondPosition !== undefined &&
