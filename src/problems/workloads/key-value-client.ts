@@ -11,8 +11,8 @@ import type { KeyValueRequest, KeyValueResponse } from '../key-value.ts'
 import { getGrowingTimeout, pickSuccessor } from '../server-rotation.ts'
 import { type ClientProgress, createOperationsReturnProperty } from './client-progress.ts'
 import { registerWorkload } from './mixes.ts'
-import { type PaceOptions, paceShape, planOperations } from './pace.ts'
-import { checkWorkload, type Workload } from './workload.ts'
+import { type PaceOptions, planOperations, workloadShape } from './pace.ts'
+import type { Workload } from './workload.ts'
 
 /** The options of {@link keyValueClient}. */
 export interface KeyValueClientOptions extends PaceOptions {
@@ -96,9 +96,7 @@ export const keyValueClient = withOptionChecks(
   'keyValueClient()',
   {
     servers: is.nameList(),
-    ...paceShape,
-    workload: checkWorkload,
-    operations: is.size({ min: 0 }),
+    ...workloadShape,
     timeout: is.time(),
     // `is.limit` also accepts `Infinity`.
     giveUpAfter: is.limit(is.number({ min: 0 })),

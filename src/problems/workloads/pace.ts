@@ -4,7 +4,7 @@ import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { invalid } from '../../simulator/options/messages.ts'
-import type { Workload } from './workload.ts'
+import { checkWorkload, type Workload } from './workload.ts'
 
 /** A client's request rate, given as either a think time range or a rate. */
 export interface PaceOptions {
@@ -26,6 +26,13 @@ export const paceShape: is.Shape<PaceOptions> = {
     'operations a second, more than 0',
     (rate) => Number.isFinite(rate) && rate > 0,
   ),
+}
+
+/** The validators of the options from which a client plans its operations. */
+export const workloadShape = {
+  ...paceShape,
+  workload: checkWorkload,
+  operations: is.size({ min: 0 }),
 }
 
 /**

@@ -1,11 +1,10 @@
 import type { RegisterInput } from '../../simulator/checkers/models/register.ts'
 import type { Context, NodeId } from '../../simulator/node/context.ts'
 import type { NodeParts } from '../../simulator/node/definition-fields.ts'
-import * as is from '../../simulator/options/checks.ts'
 import type { ClientProgress } from './client-progress.ts'
 import { registerWorkload } from './mixes.ts'
-import { type PaceOptions, type PlannedOperation, paceShape, planOperations } from './pace.ts'
-import { checkWorkload, type Workload } from './workload.ts'
+import { type PaceOptions, type PlannedOperation, planOperations } from './pace.ts'
+import type { Workload } from './workload.ts'
 
 /** Options for a client of read/write registers. */
 export interface RegisterClientOptions extends PaceOptions {
@@ -19,13 +18,6 @@ export interface RegisterClientOptions extends PaceOptions {
    * @defaultValue 10
    */
   readonly operations?: number
-}
-
-/** The validators of `RegisterClientOptions`. */
-export const registerClientShape: is.Shape<RegisterClientOptions> = {
-  ...paceShape,
-  workload: checkWorkload,
-  operations: is.size({ min: 0 }),
 }
 
 /** The state of a register client. */

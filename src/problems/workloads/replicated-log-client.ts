@@ -15,8 +15,8 @@ import {
 } from '../server-rotation.ts'
 import { type ClientProgress, createOperationsReturnProperty } from './client-progress.ts'
 import { keyValueWorkload } from './mixes.ts'
-import { type PaceOptions, paceShape, planOperations } from './pace.ts'
-import { checkWorkload, type Workload } from './workload.ts'
+import { type PaceOptions, planOperations, workloadShape } from './pace.ts'
+import type { Workload } from './workload.ts'
 
 /** The options of {@link logClient}. */
 export interface LogClientOptions extends PaceOptions {
@@ -127,9 +127,7 @@ export const logClient = withOptionChecks(
   'logClient()',
   {
     servers: is.nameList(),
-    ...paceShape,
-    workload: checkWorkload,
-    operations: is.size({ min: 0 }),
+    ...workloadShape,
     timeout: is.time(),
     // `is.limit` also accepts `Infinity`.
     giveUpAfter: is.limit(is.number({ min: 0 })),

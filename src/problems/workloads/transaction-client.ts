@@ -5,8 +5,7 @@ import { defineProgram } from '../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { CommitRequest, CommitResponse } from '../atomic-commit.ts'
-import { createThinkTimeSampler, type PaceOptions, paceShape } from './pace.ts'
-import { checkWorkload } from './workload.ts'
+import { createThinkTimeSampler, type PaceOptions, workloadShape } from './pace.ts'
 
 /** A generator of distributed transactions. */
 export interface TransactionWorkload<Input = unknown> {
@@ -113,9 +112,7 @@ export const transactionClient = withOptionChecks(
   'transactionClient()',
   {
     coordinators: is.nameList(),
-    ...paceShape,
-    workload: checkWorkload,
-    operations: is.size({ min: 0 }),
+    ...workloadShape,
     timeout: is.time(),
   },
   ['coordinators', 'workload'],

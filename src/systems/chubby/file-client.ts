@@ -1,10 +1,10 @@
 import { createOperationsReturnProperty } from '../../problems/workloads/client-progress.ts'
+import { workloadShape } from '../../problems/workloads/pace.ts'
 import {
   endOperation,
   type RegisterClient,
   type RegisterClientOptions,
   registerClient,
-  registerClientShape,
 } from '../../problems/workloads/register-client.ts'
 import type { RegisterInput } from '../../simulator/checkers/models/register.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
@@ -69,7 +69,7 @@ const definition = defineNode<RegisterClient, never, ChubbyFileClientOptions, 'n
   },
 )
 
-const checkOptions = is.options<ChubbyFileClientOptions>({ ...clientShape, ...registerClientShape })
+const checkOptions = is.options<ChubbyFileClientOptions>({ ...clientShape, ...workloadShape })
 
 /** A client that reads and writes Chubby files and records a history for the register checkers. */
 export const chubbyFileClient = withParsedOptions(

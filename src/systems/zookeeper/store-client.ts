@@ -1,10 +1,10 @@
 import { createOperationsReturnProperty } from '../../problems/workloads/client-progress.ts'
+import { workloadShape } from '../../problems/workloads/pace.ts'
 import {
   endOperation,
   type RegisterClient,
   type RegisterClientOptions,
   registerClient,
-  registerClientShape,
 } from '../../problems/workloads/register-client.ts'
 import type { RegisterInput } from '../../simulator/checkers/models/register.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
@@ -84,7 +84,7 @@ const definition = defineNode<RegisterClient, never, ZookeeperStoreClientOptions
 
 const checkOptions = is.options<ZookeeperStoreClientOptions>({
   ...sessionShape,
-  ...registerClientShape,
+  ...workloadShape,
   watches: is.boolean(),
 })
 
