@@ -388,8 +388,12 @@ export { hmac } from './simulator/node/hmac.ts'
 export type { ClockOptions } from './simulator/node/instance/clock.ts'
 // Detects which portions of a node's state have changed.
 export type { News } from './simulator/node/instance/dirty-tracker.ts'
-export type { Hardware, MachineHardware } from './simulator/node/machine.ts'
-export { type MachineOptions, racks } from './simulator/node/machine.ts'
+export {
+  type Hardware,
+  type MachineHardware,
+  type MachineOptions,
+  racks,
+} from './simulator/node/machine.ts'
 // A part is a protocol nested in a node; `PartParts` holds its options.
 export {
   type AnyPart,

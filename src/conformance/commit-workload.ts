@@ -117,9 +117,14 @@ export const boundedWorker = defineNode<
   client: true,
   initial: () => ({ refuser: null, pending: null }),
   boot(state, ctx) {
-    const work: Record<NodeId, AppendWork> = {}
-    for (const id of ctx.options.participants)
-      work[id] = { id: `${ctx.self}.1`, keys: ['x'], vote: id === state.refuser ? 'no' : 'yes' }
+    const work = fromKeys(
+      ctx.options.participants,
+      (id): AppendWork => ({
+        id: `${ctx.self}.1`,
+        keys: ['x'],
+        vote: id === state.refuser ? 'no' : 'yes',
+      }),
+    )
     state.pending = ctx.invoke(work)
     ctx.send('coordinator', { type: 'begin', request: 1, work })
   },

@@ -13,8 +13,7 @@ export { type SparkBug, sparkBugs } from '../systems/spark/bugs.ts'
 export { type SparkOptions, sparkCluster } from '../systems/spark/cluster.ts'
 export { sparkDriver } from '../systems/spark/driver.ts'
 export { kMeans, type Point, pageRank } from '../systems/spark/examples.ts'
-export type { SparkCluster } from '../systems/spark/executor.ts'
-export { type SparkExecutor, sparkExecutor } from '../systems/spark/executor.ts'
+export { type SparkCluster, type SparkExecutor, sparkExecutor } from '../systems/spark/executor.ts'
 export type { Action } from '../systems/spark/graph.ts'
 export {
   eachPartitionCanBeComputed,

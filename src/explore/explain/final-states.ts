@@ -1,3 +1,4 @@
+import { sortBy } from '../../simulator/data/collections.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { abbreviate } from '../../simulator/trace/abbreviate.ts'
 import type { FinalNode } from './causal-trace.ts'
@@ -30,7 +31,7 @@ export function formatFinalStates(
     .filter((node) => node.status !== 'absent' && rank(node) > 0)
     .map((node) => ({ node, text: formatFinalState(node, shown, findings) }))
     .filter(({ text }) => text !== '')
-  const chosen = new Set(rows.toSorted((a, b) => rank(b.node) - rank(a.node)).slice(0, nodesMax))
+  const chosen = new Set(sortBy(rows, ({ node }) => -rank(node)).slice(0, nodesMax))
   const width = Math.max(0, ...[...chosen].map(({ node }) => node.id.length))
   return rows
     .filter((row) => chosen.has(row))

@@ -89,8 +89,7 @@ export class OutgoingHeaders extends stream.Stream {
   }
 
   protected _find(key: string): Header | undefined {
-    for (const header of this.#headers) if (header.key === key) return header
-    return undefined
+    return this.#headers.find((header) => header.key === key)
   }
 
   /** Returns true if the program has neither set nor removed a header, so its default applies. */

@@ -2,7 +2,7 @@
 // are its operations, notes and outputs, and its `origin` is the sending of its message. Only a
 // Node.js program's steps have a `description`: its runtime's own account of the event.
 
-import { groupBy } from '../../../simulator/data/collections.ts'
+import { groupBy, sortBy } from '../../../simulator/data/collections.ts'
 import { describeFault } from '../../../simulator/faults/describe.ts'
 import type { Fault } from '../../../simulator/faults/fault.ts'
 import { formatTime } from '../../../simulator/kernel/time.ts'
@@ -229,7 +229,7 @@ export function joinWithinLength(
   const scores = new Map(items.map((item) => [item, score(item)]))
   const chosen = new Set<string>()
   let used = 0
-  for (const item of items.toSorted((a, b) => scores.get(b)! - scores.get(a)!)) {
+  for (const item of sortBy(items, (item) => -scores.get(item)!)) {
     const size = shortenPath(item).length
     if (used > 0 && used + size > length) continue
     chosen.add(item)
@@ -280,7 +280,7 @@ function formatSends(
   const getRecipient = (send: Send) => send.to ?? getOutcomes(send)[0]?.event.node ?? 'a connection'
   const isReply = (copies: Send[]) =>
     Number(copies.length === 1 && getRecipient(copies[0]!) === event.peer)
-  const groups = [...byContent.values()].sort((a, b) => isReply(b) - isReply(a))
+  const groups = sortBy(byContent.values(), (group) => -isReply(group))
   let left = length
   const texts = groups.slice(0, sendsListedMax).map((copies) => {
     const { message } = copies[0]!

@@ -1,4 +1,4 @@
-import { appendTo, fromKeys, increment } from '../../data/collections.ts'
+import { appendTo, fromKeys, increment, sortBy } from '../../data/collections.ts'
 import type { History, Operation } from '../history.ts'
 import {
   type AnomalyName,
@@ -107,7 +107,7 @@ export class Findings {
     const severity = new Map(
       [...this.counts.keys()].map((name) => [name, modelsRuledOutBy([name]).length]),
     )
-    const names = [...this.counts.keys()].sort((a, b) => severity.get(b)! - severity.get(a)!)
+    const names = sortBy(this.counts.keys(), (name) => -severity.get(name)!)
     const weakest = findWeakest(ruledOut)
     const forbidden = names.filter((name) => forbids(level, name))
     const verdict = forbidden.length > 0 ? 'invalid' : unknown === null ? 'valid' : 'unknown'

@@ -134,9 +134,7 @@ function sortByDrainIndex(
 ): number[] {
   const order = Array.from({ length: count }, (_, value) => value)
   const drainIndex = (value: number) => getDrain(dequeues[value])?.[1] ?? -1
-  return dequeues.some((dequeue) => getDrain(dequeue))
-    ? order.sort((a, b) => drainIndex(a) - drainIndex(b))
-    : order
+  return dequeues.some((dequeue) => getDrain(dequeue)) ? sortBy(order, drainIndex) : order
 }
 
 function getDrain(

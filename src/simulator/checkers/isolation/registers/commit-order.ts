@@ -78,7 +78,7 @@ export function checkCommitOrder(
 
   // `PROCESS` edges are the session order, and `CONTINUATION` edges leave auxiliary vertices.
   const components = findStronglyConnectedComponents(dependencies, WR | PROCESS | CONTINUATION)
-  const order = [...transactions.operations.keys()].sort((a, b) => components[b]! - components[a]!)
+  const order = sortBy(transactions.operations.keys(), (transaction) => -components[transaction]!)
   const forcedOrders = listCausalOrders(observations, order, { ...budget })
   if (
     forcedOrders !== null &&
