@@ -47,7 +47,7 @@ export interface MembershipService {
   admitted: Record<NodeId, number[]>
   /** The sequence number of each administrator's latest request. */
   sequences: Record<NodeId, number>
-  /** The number of hellos since the view began to wait for a member that is queued to leave. */
+  /** The number of hellos since views began to wait for a member that is queued to leave. */
   blockedHellos?: number
 }
 
@@ -192,6 +192,7 @@ function abandonBlockedView(state: MembershipService, ctx: Ctx): void {
   state.blockedHellos = (state.blockedHellos ?? 0) + 1
   if (state.blockedHellos < blockedHellosMax * view.members.length) return
   ctx.note('a blocked view is abandoned')
+  delete state.blockedHellos
   state.queue = queue.filter((change, index) => index > last || 'rebuild' in change)
   const { number, baseNumber = number - 1 } = view
   beginView(state, cloneView({ ...view, number: number + 1, members, baseNumber }))
@@ -223,6 +224,8 @@ function beginChange(state: MembershipService, change: QueuedChange, ctx: Ctx): 
   const begin = (members: readonly Member[], rebuilding: readonly NodeId[]) =>
     beginView(state, cloneView({ number: number + 1, members, base, rebuilding, complete: false }))
   if (!('rebuild' in change)) {
+    // Not for a rebuild, or a member that keeps losing its disk would postpone its leave for ever.
+    delete state.blockedHellos
     const members = applyChange(base, change, ctx)
     if (members !== null) begin(members, [])
     return members !== null
@@ -248,7 +251,6 @@ function applyChange(
 function beginView(state: MembershipService, view: View): void {
   state.view = view
   state.transferred = []
-  delete state.blockedHellos
 }
 
 function cloneView({ number, members, base, baseNumber, rebuilding, complete }: View): View {

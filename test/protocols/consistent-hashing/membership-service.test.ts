@@ -4,6 +4,7 @@ import {
   cluster,
   constant,
   crash,
+  delayMessages,
   isolate,
   keyValueClient,
   membershipService,
@@ -75,6 +76,24 @@ describe('the membership service', () => {
     simulation.runUntil(seconds(2))
     expect(getView(simulation)).toMatchObject({ number: 2, complete: true })
     expect(names(simulation)).toEqual(['n1', 'n2', 'n3'])
+  })
+
+  it('lets a member leave that loses its disk again during every rebuild', () => {
+    const simulation = createStoreSimulation({
+      members,
+      store: { virtualNodes: 4 },
+      changes: [{ after: ms(500), leave: 'n1' }],
+      faults: [
+        { at: ms(100), fault: delayMessages({ type: 'pull', by: ms(200), count: 1e6 }) },
+        ...Array.from({ length: 60 }, (_, index) => ({
+          at: ms(100 * (index + 2)),
+          fault: wipe('n1', { lasts: ms(5) }),
+        })),
+      ],
+    })
+    simulation.runUntil(seconds(6))
+    expect(names(simulation)).toEqual(['n2', 'n3', 'n4'])
+    expect(getView(simulation).complete).toBe(true)
   })
 
   it('applies a retried request only once', () => {
