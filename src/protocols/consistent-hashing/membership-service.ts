@@ -181,12 +181,13 @@ const blockedHellosMax = 12
 function abandonBlockedView(state: MembershipService, ctx: Ctx): void {
   const { view, queue, transferred } = state
   if (view.complete) return
+  // A member with a queued rebuild has to transfer again before any leave begins.
+  const isAwaited = (id: NodeId) => !transferred.includes(id) || findRebuild(state, id)
   let { members } = view
   const last = queue.findIndex((change) => {
     if ('rebuild' in change) return false
     members = applyChange(members, change, ctx) ?? members
-    const isAwaited = ({ id }: Member) => !transferred.includes(id) && !isMember(members, id)
-    return view.members.some(isAwaited)
+    return view.members.some(({ id }) => isAwaited(id) && !isMember(members, id))
   })
   if (last === -1) return
   state.blockedHellos = (state.blockedHellos ?? 0) + 1

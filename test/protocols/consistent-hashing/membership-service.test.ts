@@ -96,6 +96,27 @@ describe('the membership service', () => {
     expect(getView(simulation).complete).toBe(true)
   })
 
+  it('lets a member leave whose endless rebuilds wait only for another member', () => {
+    const simulation = createStoreSimulation({
+      members,
+      store: { virtualNodes: 4 },
+      changes: [{ after: ms(500), leave: 'n1' }],
+      faults: [
+        {
+          at: ms(100),
+          fault: delayMessages({ from: ['n2'], to: ['membership'], by: ms(480), count: 1e6 }),
+        },
+        ...Array.from({ length: 30 }, (_, index) => ({
+          at: ms(310 * (index + 1)),
+          fault: wipe('n1', { lasts: ms(5) }),
+        })),
+      ],
+    })
+    simulation.runUntil(seconds(8))
+    expect(names(simulation)).toEqual(['n2', 'n3', 'n4'])
+    expect(getView(simulation).complete).toBe(true)
+  })
+
   it('applies a retried request only once', () => {
     const simulation = createStoreSimulation({
       members,
