@@ -145,10 +145,12 @@ export const membershipService = withParsedOptions(definition, (options: Members
 function admit(state: MembershipService, node: NodeId, incarnation: number): void {
   const incarnations = state.admitted[node]
   if (incarnations?.includes(incarnation)) return
-  if (incarnations === undefined || !listInvolvedNodes(state.view).includes(node))
+  const rebuild = findRebuild(state, node)
+  if (incarnations === undefined || !listInvolvedNodes(state.view).includes(node)) {
     state.admitted[node] = [...(incarnations ?? []), incarnation]
-  else if (findRebuild(state, node)?.confirmed !== true)
-    queueRebuild(state, { rebuild: node, incarnation })
+    // This incarnation may be alive, so a view that the node joins must await its transfer.
+    if (rebuild?.confirmed) state.queue = state.queue.filter((queued) => queued !== rebuild)
+  } else if (!rebuild?.confirmed) queueRebuild(state, { rebuild: node, incarnation })
 }
 
 /** Rebuilds go before joins and leaves, and each node has at most one. */

@@ -117,6 +117,33 @@ describe('the membership service', () => {
     expect(getView(simulation).complete).toBe(true)
   })
 
+  it('awaits the transfer of a joiner that lost its disk, left and joined again', () => {
+    const simulation = createStoreSimulation({
+      members: [...members, 'n5'],
+      others: ['n6'],
+      store: { replicas: 5, virtualNodes: 4 },
+      changes: [
+        { after: ms(500), join: { id: 'n6' } },
+        { after: ms(500), leave: 'n6' },
+        { after: 0, join: { id: 'n6' } },
+        { after: 0, leave: 'n1' },
+      ],
+      faults: [
+        at(0, delayMessages({ from: ['n1'], type: 'transferred', by: seconds(9), count: 1e6 })),
+        at(0, delayMessages({ from: ['n6'], type: 'pull', by: seconds(1), count: 1e6 })),
+        // The loss of n6 is confirmed, and that of n1 never is, so the join stays incomplete.
+        at(ms(700), wipe('n1', { lasts: ms(5) })),
+        at(ms(750), crash('n1')),
+        at(ms(900), wipe('n6', { lasts: ms(5) })),
+      ],
+      holds: storeInvariants,
+    })
+    simulation.runUntil(seconds(12))
+    expect(simulation.violations).toEqual([])
+    expect(names(simulation)).toEqual(['n2', 'n3', 'n4', 'n5', 'n6'])
+    expect(getView(simulation).complete).toBe(true)
+  })
+
   it('applies a retried request only once', () => {
     const simulation = createStoreSimulation({
       members,
