@@ -35,10 +35,11 @@ export function pickNextServer<Server>(
   rotation.failingSince ??= steadyNow
   const previous =
     steadyNow - rotation.failingSince < hintedDuration
-      ? servers.indexOf(failed)
-      : rotation.pickIndex!
-  rotation.pickIndex = (previous + 1) % servers.length
-  return servers[rotation.pickIndex]!
+      ? failed
+      : servers[rotation.pickIndex! % servers.length]!
+  const next = pickSuccessor(servers, previous)
+  rotation.pickIndex = servers.indexOf(next)
+  return next
 }
 
 /** Ends the search, which every success must do. Leaves nothing of it in the client's state. */
@@ -47,7 +48,10 @@ export function resetRotation(rotation: ServerRotation): void {
   delete rotation.pickIndex
 }
 
-/** Picks the server after the one that failed, even if `servers` lists some more than once. */
+/**
+ * Picks the server after the one that failed, even if `servers` lists some more than once. That is
+ * all that a client needs if it follows no hints.
+ */
 export function pickSuccessor<Server>(servers: readonly Server[], failed: Server): Server {
   const distinct = [...new Set(servers)]
   return distinct[(distinct.indexOf(failed) + 1) % distinct.length]!
