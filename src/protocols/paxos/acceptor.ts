@@ -53,8 +53,10 @@ export const acceptorHandlers = {
   },
   /** Answers a learner that polls for the accepted proposal. */
   inquire(state: Acceptor, { subscribes }: Messages['inquire'], ctx: Ctx): void {
-    const { learners = resolvePaxosOptions(ctx).learners } = state
-    if (subscribes && !learners.includes(ctx.from)) state.learners = [...learners, ctx.from]
+    if (subscribes) {
+      const learners = state.learners ?? resolvePaxosOptions(ctx).learners
+      if (!learners.includes(ctx.from)) state.learners = [...learners, ctx.from]
+    }
     if (state.accepted !== null) ctx.reply({ type: 'accepted', ...state.accepted })
   },
 }

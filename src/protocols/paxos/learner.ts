@@ -33,8 +33,7 @@ export const createLearner = (): Learner => ({ heard: [], inquiries: 0, decided:
 export function inquire(state: Learner, ctx: Ctx): void {
   if (state.decided !== null) return
   const { acceptors, proposers, inquireEvery } = resolvePaxosOptions(ctx)
-  // While ballots keep coming, polls that arrive at different times may never see the same one.
-  const subscribes = state.heard.length > inquiriesMax
+  const subscribes = state.heard.length > polledReportsMax
   ctx.broadcast({ type: 'inquire', ...(subscribes && { subscribes }) }, acceptors)
   if (state.inquiries++ > 0) ctx.broadcast({ type: 'unlearned' }, proposers)
   ctx.after(inquireEvery, 'inquire')
@@ -45,6 +44,18 @@ export function inquire(state: Learner, ctx: Ctx): void {
  * acceptor could always report the next ballot before a far one completes the quorum of the last.
  */
 const inquiriesMax = 50
+
+/**
+ * With more reports than this and no quorum, a learner subscribes to the acceptors. While ballots
+ * keep coming, polls that arrive at different times may never see the same one.
+ */
+const polledReportsMax = 50
+
+/**
+ * A learner that reaches no quorum retains this many reports for each acceptor: the oldest, which
+ * a slow acceptor may still confirm, and the newest.
+ */
+const reportsPerAcceptorMax = 200
 
 export const learnerHandlers = {
   /** A value is chosen once a majority of acceptors has accepted it in one ballot. */
@@ -57,6 +68,8 @@ export const learnerHandlers = {
     if (previous && compareBallots(ballot, previous.proposal.ballot) <= 0) return
     state.heard = state.heard.filter((report) => !isReplaced(report))
     state.heard.push({ acceptor: ctx.from, proposal: { ballot, value } })
+    if (state.heard.length > reportsPerAcceptorMax * settings.acceptors.length)
+      state.heard.splice(state.heard.length >> 1, 1)
     const inThisBallot = state.heard.flatMap(({ acceptor, proposal }) =>
       compareBallots(proposal.ballot, ballot) === 0 ? [acceptor] : [],
     )
