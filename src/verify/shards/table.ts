@@ -51,7 +51,7 @@ const slotsMin = 1 << 4
  * below `mediumTableSlots`. Beyond that it doubles, to save memory.
  */
 const smallTableSlots = 1 << 16
-const mediumTableSlots = 1 << 22
+const mediumTableSlots = 1 << 24
 /**
  * XOR probing leaves a page of this many slots only if it is full, which does not happen at a load
  * factor of 2/3.
