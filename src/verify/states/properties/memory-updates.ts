@@ -21,6 +21,8 @@ export class MemoryUpdates {
   low = 0
   /** Whether the last `predict` call depended only on the stepping node. */
   isLocal = true
+  /** Scratch space for the state after a step. */
+  readonly vector: Int32Array
 
   private readonly system: TransitionSystem
   private readonly cache = new PairCache()
@@ -37,6 +39,7 @@ export class MemoryUpdates {
 
   constructor(system: TransitionSystem) {
     this.system = system
+    this.vector = new Int32Array(system.length)
     this.allNodes = Int32Array.from(system.local.ids.keys())
   }
 
@@ -101,13 +104,15 @@ export class MemoryUpdates {
     const { system, tuples, memoriesHash } = this
     const { memories, firstMemorySlot, steps } = system
     const node = steps.getNode(step)
-    const vector = this.chunk.slice(this.start, this.start + system.length)
+    const { vector } = this
+    for (let slot = 0; slot < vector.length; slot++) vector[slot] = this.chunk[this.start + slot]!
     vector[node] = steps.rows.items[step + stepNextOffset]!
     const local = system.configurations.getLocal(vector[node]!)
-    for (const [index, memory] of memories.entries()) {
+    for (let index = 0; index < memories.length; index++) {
+      const memory = memories[index]!
       if (!memory.reads(node)) continue
       const slot = firstMemorySlot + index
-      vector[slot] = memory.next(vector[slot]!, local, { vector })
+      vector[slot] = memory.next(vector[slot]!, local, this)
       if (memory.isGlobalUpdate && !isGlobal) return dependsOnOthers
       if (memory.message !== null) return violated
     }
