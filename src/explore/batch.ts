@@ -78,6 +78,8 @@ export interface Batch {
   readonly hash: string
   /** Injection count by fault kind; 0 for a kind that was allowed but never injected. */
   readonly faults: Readonly<Record<string, number>>
+  /** @internal */
+  readonly callbackUses?: Run['callbackUses']
   readonly properties: Readonly<Record<string, PropertyTally>>
   /** Counts of unhandled messages, by node kind and message type. */
   readonly ignored: IgnoredMessages
@@ -151,6 +153,7 @@ function createBatch(scenario: Scenario, { plan, ...run }: Run, isGuided: boolea
     eventsOfGames: 0,
     hash: hash.digest(),
     faults: run.stats.faults,
+    callbackUses: run.callbackUses,
     properties: Object.fromEntries(
       run.properties.map(({ name, type, violated, exercised, measured }) => [
         name,
@@ -229,6 +232,10 @@ export function mergeBatches(...batches: readonly Batch[]): Batch {
       batches.map(({ faults }) => faults),
       sum,
     ),
+    callbackUses: mergeRecords(
+      batches.map(({ callbackUses }) => callbackUses ?? {}),
+      sum,
+    ),
     properties: mergeRecords(
       batches.map(({ properties }) => properties),
       addTallies,
@@ -273,7 +280,7 @@ interface BatchVerdict {
   readonly notShown: readonly string[]
   /** Properties that some run must satisfy (`scenario.reaches`), but none did. */
   readonly notReached: readonly string[]
-  /** Properties that were never evaluated, and fault kinds that were never injected. */
+  /** Properties that were never evaluated, fault kinds never injected, and idle callbacks. */
   readonly notExercised: readonly string[]
   /** Warnings about gaps in fault coverage. Empty unless the scenario passed. */
   readonly neverMet: readonly string[]
@@ -308,11 +315,7 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
   const notEvaluated = [...scenario.holds, ...scenario.violates]
     .filter(({ name }) => name !== noCrash.name && !batch.properties[name]?.exercised)
     .map(({ name }) => name)
-  const notInjected = Object.keys(batch.faults).filter((kind) => batch.faults[kind] === 0)
-  // The faults of a trigger are not known in advance.
-  if (!hasInjectedFault(batch))
-    for (const source of scenario.faults)
-      if ('trigger' in source) notInjected.push(`trigger '${source.name}'`)
+  const notInjected = Object.keys(batch.faults).filter((kind) => !batch.faults[kind])
   const asDeclared =
     violated.length +
       notShown.length +
@@ -325,11 +328,24 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
     violated,
     notShown,
     notReached,
-    notExercised: [...notEvaluated, ...notInjected.map((kind) => `fault ${kind}`)],
+    notExercised: [
+      ...notEvaluated,
+      ...notInjected.map((kind) => `fault ${kind}`),
+      ...listIdleCallbacks(batch),
+    ],
     neverMet: asDeclared ? describeCoverageGaps(scenario, batch.perils) : [],
     judgements,
     open: undecidedNames,
   }
+}
+
+/** Names the triggers, conditions and views that selected nothing in any run. */
+export function listIdleCallbacks(batch: Batch): string[] {
+  const uses = batch.callbackUses ?? {}
+  // A trigger may fire, and yet return only faults that have no effect.
+  return Object.keys(uses).filter(
+    (name) => !uses[name] || (name.startsWith('fault') && !hasInjectedFault(batch)),
+  )
 }
 
 export function hasInjectedFault({ faults }: Batch): boolean {

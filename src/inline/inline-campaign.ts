@@ -4,7 +4,7 @@
 // failing run before it is reported. A plan is all inputs of a run: seed, faults and workload.
 
 import type { SavedFailure } from '../corpus/corpus.ts'
-import type { Batch } from '../explore/batch.ts'
+import { type Batch, listIdleCallbacks } from '../explore/batch.ts'
 import { Campaign, formatSeedCount, listSeeds, listUnmetExpectations } from '../explore/campaign.ts'
 import { hasAimableFaults } from '../explore/guided/allowed-faults.ts'
 import { findGuidedFailure } from '../explore/guided/guided-search.ts'
@@ -237,6 +237,9 @@ export class InlineCampaign {
         `The option operations returned an empty list in all ${formatSeedCount(runs.length)}.`,
       )
     if (problems.length > 0) throw new Error(problems.join('\n'))
+    if (runs.length > 1)
+      for (const name of listIdleCallbacks(batch))
+        console.warn(`${scenario.title}: not exercised: ${name}`)
   }
 }
 

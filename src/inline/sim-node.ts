@@ -3,11 +3,13 @@
 // only in a replay for a failure report, and `refuse` fails the test with a usage error.
 
 import { clone } from '../simulator/data/clone.ts'
+import { faultTraits } from '../simulator/faults/traits.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { formatTime, type Micros, seconds } from '../simulator/kernel/time.ts'
 import type { AnyMessage, Caller } from '../simulator/node/context.ts'
 import { isThenable } from '../simulator/node/step.ts'
 import * as is from '../simulator/options/checks.ts'
+import { refuseExtraArgument } from '../simulator/options/extra-arguments.ts'
 import { findCurrentNode, type Incarnation } from './incarnation.ts'
 import { copyData, getContents, toMessage } from './messages.ts'
 import { formatContents } from './node-describer.ts'
@@ -23,13 +25,23 @@ const handlerOrigins = new WeakMap<Incarnation, CapturedStack>()
 /**
  * Wraps a function of the API so that a usage error fails the test, even if the calling code
  * catches it and retries.
+ * @param name Given for a function that must not drop a check or a fault in an extra argument.
  */
 export function reportMisuse<Args extends unknown[], Result>(
   node: Incarnation,
   action: (...args: Args) => Result,
+  name?: string,
 ): (...args: Args) => Result {
   return (...args) => {
     try {
+      // A listener may also receive any other object.
+      if (name)
+        refuseExtraArgument(
+          name,
+          action.length,
+          args,
+          (extra) => typeof extra === 'function' || Object(extra).type in faultTraits,
+        )
       return action(...args)
     } catch (error) {
       throw error instanceof UsageError ? node.run.refuse(error) : error

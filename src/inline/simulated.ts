@@ -3,6 +3,7 @@ import { types } from 'node:util'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { seconds } from '../simulator/kernel/time.ts'
 import * as is from '../simulator/options/checks.ts'
+import { refuseExtraArgument } from '../simulator/options/extra-arguments.ts'
 import type { Parameters } from '../simulator/simulation/scenario/scenario.ts'
 import { findCallerFile } from '../testing/caller-file.ts'
 import { FailureFiles } from './failure-files.ts'
@@ -44,6 +45,7 @@ export function simulated<Operation = unknown, Drawn = Parameters>(
   options: SimulatedOptions<Operation, Drawn>,
   body: (sim: Sim<Operation, Drawn>) => unknown,
 ): Promise<SimulatedResult> {
+  refuseExtraArgument('simulated', 2, arguments)
   return simulateVariants(options as unknown as SimulatedOptions, body as (sim: Sim) => unknown)
 }
 

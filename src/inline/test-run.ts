@@ -215,15 +215,19 @@ export class TestRun {
     return {
       ...createSimNode(test, this.scenario !== null),
       // `reportMisuse` makes a usage error fail the test, even if the calling code catches it.
-      node: reportMisuse(test, (name: string, declaration: NodeDeclaration) =>
-        this.declareNode(test, name, declaration),
+      node: reportMisuse(
+        test,
+        (name: string, declaration: NodeDeclaration) => this.declareNode(test, name, declaration),
+        'sim.node',
       ) as Sim['node'],
-      sleep: reportMisuse(test, (duration) => this.sleep(duration)),
-      until: reportMisuse(test, (condition: () => unknown) =>
-        this.until(condition),
+      sleep: reportMisuse(test, (duration) => this.sleep(duration), 'sim.sleep'),
+      until: reportMisuse(
+        test,
+        (condition: () => unknown) => this.until(condition),
+        'sim.until',
       ) as Sim['until'],
-      always: reportMisuse(test, (check) => this.always(test, check)),
-      inject: reportMisuse(test, (fault) => this.inject(fault)),
+      always: reportMisuse(test, (check) => this.always(test, check), 'sim.always'),
+      inject: reportMisuse(test, (fault) => this.inject(fault), 'sim.inject'),
     }
   }
 
@@ -262,7 +266,7 @@ export class TestRun {
       get value() {
         return getValue()
       },
-      run: reportMisuse(test, run) as NodeHandle<unknown>['run'],
+      run: reportMisuse(test, run, 'run') as NodeHandle<unknown>['run'],
     }
   }
 

@@ -1,4 +1,5 @@
 import { alwaysWithMemory } from '../simulator/checkers/always-with-memory.ts'
+import { watchView } from '../simulator/checkers/arguments.ts'
 import { eventually } from '../simulator/checkers/eventually.ts'
 import type { Property } from '../simulator/checkers/property.ts'
 import { clone } from '../simulator/data/clone.ts'
@@ -7,6 +8,7 @@ import { formatValue } from '../simulator/data/format.ts'
 import type { Micros } from '../simulator/kernel/time.ts'
 import type { NodeKind } from '../simulator/node/context.ts'
 import * as is from '../simulator/options/checks.ts'
+import { refuseExtraArgument } from '../simulator/options/extra-arguments.ts'
 
 /** A client's request that a value be chosen. Clients repeat it until they get a response. */
 export type ConsensusRequest = { readonly type: 'propose'; readonly value: string }
@@ -25,21 +27,26 @@ export type Decided<State> = (state: State) => unknown
  * Agreement: all nodes that decide choose the same value and never change it, even across crashes.
  */
 export function agreement<State>(kind: NodeKind<State>, decided: Decided<State>): Property {
-  return alwaysWithMemory(
-    'agreement',
-    kind,
-    // The history variable: the first decision, and the node that made it.
-    () => ({ first: null as { value: unknown; by: string } | null }),
-    (memory, state, { id }) => {
-      const decision = decided(state)
-      if (decision === null || decision === undefined) return true
-      memory.first ??= { value: clone(decision), by: id }
-      return (
-        equal(memory.first.value, decision) ||
-        `${id} decided ${formatValue(decision)}, where ${memory.first.by} had decided ${formatValue(memory.first.value)}`
-      )
-    },
-  )
+  refuseExtraArgument('agreement', 2, arguments)
+  const watchedView = watchView(decided)
+  return {
+    ...alwaysWithMemory(
+      'agreement',
+      kind,
+      // The history variable: the first decision, and the node that made it.
+      () => ({ first: null as { value: unknown; by: string } | null }),
+      (memory, state, { id }) => {
+        const decision = watchedView(state)
+        if (decision === null || decision === undefined) return true
+        memory.first ??= { value: clone(decision), by: id }
+        return (
+          equal(memory.first.value, decision) ||
+          `${id} decided ${formatValue(decision)}, where ${memory.first.by} had decided ${formatValue(memory.first.value)}`
+        )
+      },
+    ),
+    watchedView,
+  }
 }
 
 /**

@@ -5,7 +5,7 @@ import type { Property } from '../simulator/checkers/property.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { didYouMean } from '../simulator/kernel/nearest.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
-import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { hasProperties, type Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import type { Run } from '../simulator/simulation/simulation.ts'
 
 /**
@@ -38,10 +38,9 @@ export function resolveProperty(
 
 /** Says that a scenario lists no property, if so. */
 export function describeMissingProperties(scenario: Scenario): string | null {
-  const { title, holds, violates, reaches } = scenario
-  return holds.length + violates.length + reaches.length > 0
+  return hasProperties(scenario)
     ? null
-    : `'${title}' has no property, so its runs show only that no handler throws. List properties under holds, or say that this is enough with holds: [noCrash].`
+    : `'${scenario.title}' has no property, so its runs show only that no handler throws. List properties under holds, or say that this is enough with holds: [noCrash].`
 }
 
 /** Whether the scenario declares the property, so that the command line can check it too. */

@@ -2,7 +2,7 @@
 
 import { saveFailure } from '../corpus/corpus.ts'
 import { defaultCorpusFolder } from '../corpus/project.ts'
-import { evaluateBatch, hasInjectedFault } from '../explore/batch.ts'
+import { evaluateBatch, hasInjectedFault, listIdleCallbacks } from '../explore/batch.ts'
 import {
   type CampaignPolicy,
   type CampaignResult,
@@ -19,6 +19,7 @@ import { UsageError } from '../simulator/kernel/errors.ts'
 import { identifyFailure } from '../simulator/simulation/properties/failure-identity.ts'
 import type { Plan } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { checkScenarioCopy } from '../simulator/simulation/scenario/validate-scenario.ts'
 import { explainFailure } from './explained-failure.ts'
 import type { ReportOptions } from './failure-options.ts'
 import type { Palette } from './palette.ts'
@@ -70,13 +71,15 @@ export function testScenario(test: ScenarioTest, policy: TestPolicy): TestOutcom
   const missing = describeMissingProperties(scenario)
   if (missing !== null) unmet.push(missing)
   const { violated, notExercised } = evaluateBatch(scenario, result.batch)
-  const vacuous = scenario.holds.filter(({ name }) => notExercised.includes(name))
   if (unmet.length === 0 && policy.warnsOfVacuity) {
-    for (const { name } of vacuous) console.warn(`${scenario.title}: not exercised: '${name}'`)
+    const warn = (warning: string) => console.warn(`${scenario.title}: ${warning}`)
+    for (const { name } of scenario.holds)
+      if (notExercised.includes(name)) warn(`not exercised: '${name}'`)
+    for (const name of listIdleCallbacks(result.batch)) warn(`not exercised: ${name}`)
     if (scenario.faults.length > 0 && !hasInjectedFault(result.batch))
-      console.warn(`${scenario.title}: no seed injected any of its faults`)
-    for (const warning of describeIgnoredMessages(scenario, result.batch.ignored))
-      console.warn(`${scenario.title}: ${warning}`)
+      warn('no seed injected any of its faults')
+    checkScenarioCopy(scenario).forEach(warn)
+    describeIgnoredMessages(scenario, result.batch.ignored).forEach(warn)
   }
   return {
     verdict: violated.length > 0 ? 'violated' : unmet.length > 0 ? 'undecided' : 'passed',

@@ -2,6 +2,7 @@ import * as is from '../simulator/options/checks.ts'
 import { invalidValue } from '../simulator/options/messages.ts'
 import type { Seed } from '../simulator/simulation/scenario/plan.ts'
 import { isScenario, type Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { checkScenarioCopy } from '../simulator/simulation/scenario/validate-scenario.ts'
 import {
   type VerifyBounds,
   validateVerifyBounds,
@@ -71,6 +72,7 @@ const checkFields = is.options<VerifyOptions>({
 export function checkVerifyOptions(options: VerifyOptions, scenario: Scenario): VerifyOptions {
   if (!isScenario(scenario))
     throw invalidValue('the first argument of verify(…)', 'made by scenario({ … })', scenario)
+  checkScenarioCopy(scenario)
   const { bounds } = checkFields(options, 'verify()')
   is.ensure(
     bounds?.parameters === undefined,

@@ -240,7 +240,7 @@ it.for([
   expect(
     evaluateBatch(model, runCampaign(model, { seeds: ['1'], firstGuidedRun: null }).batch)
       .notExercised,
-  ).toEqual([name])
+  ).toContain(name)
 })
 
 it('a write of several registers under another name is not taken for a read', () => {

@@ -116,6 +116,9 @@ for (const [title, fault] of [['Idle', null], ['Active', { type: 'pause', node: 
     const faults = [faultTrigger('t', { onTimer: () => fault, start: 1 })]
     expect({ ...passes, title, faults }).toUphold({ seeds: 1 })
   })
+it('a misspelt key', () => expect({ ...passes, untill: 1 }).toUphold({ seeds: 1 }))
+it('an inline trigger', () =>
+  simulated({ seeds: 2, faults: [faultTrigger('inline', { onSend() {} })] }, (sim) => sim.sleep(1)))
 it('work that ends', () => simulated({ seed: 1 }, (sim) => [sim.sleep(ms(5)).then(() => {})]))
 it('a late check', () => simulated({ seed: 1 }, () => [setTimeout(() => expect(1).toBe(2), 100)]))
 it('full', () => expect(second).toUphold({ seeds: 1, full: true }))
@@ -209,8 +212,14 @@ describe('the front ends', { tags: 'slow' }, () => {
 
   it('warn of a trigger that injected no fault', () => {
     expect(failures[0]).toContain('Idle: no seed injected any of its faults')
-    expect(failures[0]).not.toContain('Active: no seed')
+    expect(failures[0]).toContain("Idle: not exercised: fault trigger 't'")
+    expect(failures[0]).toContain("not exercised: fault trigger 'inline'")
+    expect(failures[0]).not.toContain('Active: no')
     expect(findPrinted('Active')).toBeUndefined()
+  })
+
+  it('warn of a misspelt key in a copy of a scenario', () => {
+    expect(failures[0]).toContain("unknown key 'untill', which is ignored. Did you mean 'until'?")
   })
 
   it('warn of unawaited work only if it was dropped', () => {

@@ -11,6 +11,7 @@ import { appendTo, sumBy } from '../../simulator/data/collections.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import { hasProperties } from '../../simulator/simulation/scenario/scenario.ts'
+import { checkScenarioCopy } from '../../simulator/simulation/scenario/validate-scenario.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { getSeedArgs } from '../options/parameters.ts'
 import { colorize, formatMark, STATUS_COLORS, type Status } from './colors.ts'
@@ -185,10 +186,12 @@ export function formatCoverageGaps(outcomes: readonly ScenarioOutcome[]): string
   )
 }
 
-/** Lists the message types that nodes ignored because they have no handler. */
+/** Lists the keys of a scenario that are ignored, and the message types that have no handler. */
 export function formatIgnoredReport(outcomes: readonly ScenarioOutcome[]): string[] {
   return outcomes.flatMap(({ scenario, batch, file }) =>
-    describeIgnoredMessages(scenario, batch.ignored).map((message) => `${file.name}: ${message}`),
+    [...checkScenarioCopy(scenario), ...describeIgnoredMessages(scenario, batch.ignored)].map(
+      (message) => `${file.name}: ${message}`,
+    ),
   )
 }
 

@@ -1,7 +1,8 @@
 import { isFlatRecord, isObject } from '../data/kind.ts'
 import { RetainedValue } from '../data/retained-value.ts'
 import type { NodeKind } from '../node/context.ts'
-import { validateProperty } from './arguments.ts'
+import { refuseExtraArgument } from '../options/extra-arguments.ts'
+import { validateProperty, watchView } from './arguments.ts'
 import {
   type Answer,
   filterByKind,
@@ -27,11 +28,16 @@ export function alwaysStep<State, View>(
   view: (state: State) => View,
   predicate: (before: View, after: View, node: NodeView<State>) => Answer,
 ): Property {
-  return alwaysStepUncopied(name, kind, view, predicate, (value, state) => {
-    // A record of primitives that each call creates cannot be part of the state.
-    const isSnapshot = !isObject(value) || (isFlatRecord(value) && view(state) !== value)
-    return isSnapshot ? value : new RetainedValue(value)
-  })
+  refuseExtraArgument('alwaysStep', 4, arguments)
+  const watchedView = watchView(view)
+  return {
+    ...alwaysStepUncopied(name, kind, watchedView, predicate, (value, state) => {
+      // A record of primitives that each call creates cannot be part of the state.
+      const isSnapshot = !isObject(value) || (isFlatRecord(value) && view(state) !== value)
+      return isSnapshot ? value : new RetainedValue(value)
+    }),
+    watchedView,
+  }
 }
 
 /** A faster {@link alwaysStep}, for a view that contains nothing that a handler will mutate. */
@@ -42,13 +48,12 @@ export function alwaysStepUncopied<State, View>(
   predicate: (before: View, after: View, node: NodeView<State>) => Answer,
   retain = (value: View, _state: State): View | RetainedValue<View> => value,
 ): Property {
-  validateProperty('alwaysStep', name, kind, { view, predicate })
+  const fields = validateProperty('alwaysStep', name, kind, { view, predicate })
   const check: typeof predicate = (before, after, node) =>
     requireAnswer(predicate(before, after, node), name)
   return {
-    name,
+    ...fields,
     type: 'always',
-    kinds: [kind.kind],
     // The model checker's form of the property, which receives only nodes of this kind.
     rule: { type: 'step', view, holds: check } as unknown as Rule,
     monitor(nodes) {
@@ -61,10 +66,10 @@ export function alwaysStepUncopied<State, View>(
           const after = view(node.state)
           const retained = views.get(node.id)
           const before = retained instanceof RetainedValue ? retained.read() : retained
-          const result = predicate(before as View, after, node)
+          const result = check(before as View, after, node)
           views.set(node.id, retain(after, node.state))
           checkCount++
-          return toViolationMessage(requireAnswer(result, name))
+          return toViolationMessage(result)
         },
         // On a membership change. A node that joins (`isThere`) starts afresh, so it is not
         // compared with its old state.

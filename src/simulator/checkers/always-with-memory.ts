@@ -1,4 +1,5 @@
 import type { NodeKind } from '../node/context.ts'
+import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import { guardMemory, validateProperty } from './arguments.ts'
 import { type Answer, createMemoryProperty, type NodeView, type Property } from './property.ts'
 
@@ -16,6 +17,7 @@ export function alwaysWithMemory<State, Memory extends object>(
   memory: () => Memory,
   observe: (memory: Memory, state: State, node: NodeView<State>) => Answer,
 ): Property {
+  refuseExtraArgument('alwaysWithMemory', 4, arguments)
   validateProperty('alwaysWithMemory', name, kind, { memory, observer: observe })
   return createMemoryProperty(name, [kind.kind], {
     memory: guardMemory(name, memory, observe),

@@ -1,12 +1,7 @@
 import type { NodeKind } from '../node/context.ts'
+import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import { validateProperty } from './arguments.ts'
-import {
-  createEvaluator,
-  type Kinds,
-  listKindNames,
-  prepareEvaluation,
-  type StatesOf,
-} from './predicate.ts'
+import { createEvaluator, type Kinds, prepareEvaluation, type StatesOf } from './predicate.ts'
 import {
   type Answer,
   type NodeView,
@@ -42,11 +37,11 @@ export function always(
   kinds: Kinds,
   predicate: (states: never, nodes: never) => Answer,
 ): Property {
-  validateProperty('always', name, kinds, { predicate })
+  refuseExtraArgument('always', 3, arguments)
+  const fields = validateProperty('always', name, kinds, { predicate })
   return {
-    name,
+    ...fields,
     type: 'always',
-    kinds: listKindNames(kinds),
     rule: {
       type: 'state',
       begin(nodes) {
@@ -58,11 +53,12 @@ export function always(
       // `evaluation.answer(node)` evaluates the predicate after that node has changed.
       let evaluation = prepareEvaluation(kinds, predicate, nodes)
       let checkCount = 0
+      const changed = (node: NodeView | null) => {
+        checkCount++
+        return toViolationMessage(requireAnswer(evaluation.answer(node), name))
+      }
       return {
-        changed(node) {
-          checkCount++
-          return toViolationMessage(requireAnswer(evaluation.answer(node), name))
-        },
+        changed,
         // Records a change that is not checked now, because it is not yet durable.
         missed: (node) => evaluation.missed?.(node),
         /**
@@ -70,9 +66,7 @@ export function always(
          */
         regrouped({ isThere }) {
           evaluation = prepareEvaluation(kinds, predicate, nodes)
-          if (isThere) return null
-          checkCount++
-          return toViolationMessage(requireAnswer(evaluation.answer(null), name))
+          return isThere ? null : changed(null)
         },
         // The number of checks that could have failed.
         exercised: () => checkCount,

@@ -1,12 +1,11 @@
 import { isObject } from '../data/kind.ts'
 import * as is from '../options/checks.ts'
 import { invalidValue } from '../options/messages.ts'
-
-const isKind = (value: unknown) =>
-  typeof (value as { kind?: unknown } | null | undefined)?.kind === 'string'
+import { isKind, type Kinds, listKindNames } from './predicate.ts'
 
 /**
- * Validates the arguments of a property constructor such as `always`.
+ * Validates the arguments of a property constructor such as `always`, and returns the fields
+ * of the property that follow from them.
  * @param kinds a node kind, or a record of node kinds
  * @param callbacks the arguments that must be functions, keyed by name
  */
@@ -15,7 +14,7 @@ export function validateProperty(
   name: string,
   kinds: unknown,
   callbacks: Readonly<Record<string, unknown>> = {},
-): void {
+) {
   is.name()(name, `the first argument of ${constructorName}(name, …)`)
   const call = `${constructorName}('${name}', …)`
   const kindList = is.isObject(kinds) ? Object.values(kinds) : []
@@ -27,6 +26,11 @@ export function validateProperty(
     )
   for (const [role, value] of Object.entries(callbacks))
     is.callback()(value, `the ${role} of ${call}`)
+  return {
+    name,
+    kinds: listKindNames(kinds as Kinds),
+    watchedView: Object(callbacks.predicate).watchedView,
+  }
 }
 
 /**
@@ -52,4 +56,15 @@ export function guardMemory<Memory>(
     )
     return value
   }
+}
+
+/** Wraps a view of a state, to record whether it is ever defined. One with a typo never is. */
+export function watchView<State, View>(view: (state: State) => View) {
+  is.callback()(view, 'the view of a property')
+  const watched: typeof view & { hasValue?: boolean } = (state) => {
+    const value = view(state)
+    watched.hasValue ||= value !== undefined
+    return value
+  }
+  return watched
 }

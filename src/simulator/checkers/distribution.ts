@@ -48,7 +48,7 @@ export function mean(name: string, measure: string, bound: Bound): Property {
 export function percentile(name: string, measure: string, percent: number, bound: Bound): Property {
   if (!(percent > 0 && percent <= 100))
     throw invalid(
-      `Expected percentile('${name}', '${measure}', percent, …) with percent above 0 and up to 100, such as 99, got ${String(percent)}.`,
+      `Expected percentile('${name}', '${measure}', percent, …) with percent above 0 and up to 100, such as 99, got ${percent}.`,
     )
   const statisticName = percent === 50 ? 'the median' : `the ${formatOrdinal(percent)} percentile`
   return createDistributionProperty(name, measure, bound, statisticName, (series) =>
@@ -109,17 +109,15 @@ interface Range {
 }
 
 function parseRange(name: string, bound: Bound): Range {
-  const [below, above, near] = (['below', 'above', 'near'] as const).map((key) =>
-    key in bound ? (bound as unknown as Record<string, unknown>)[key] : undefined,
-  )
+  const { below, above, near, within = 50_000 } = Object(bound)
   const limits = [below, above, near].filter((value) => value !== undefined)
-  if (limits.length !== 1 || !Number.isFinite(limits[0]))
+  if (limits.length !== 1)
     throw invalid(
       `Expected '${name}' to have one bound, such as { below: ms(50) }, { above: 100 } or { near: ms(20), within: percent(5) }, got ${formatValue(bound)}.`,
     )
   if (near === undefined && 'within' in bound && bound.within !== undefined)
     throw invalid(`Expected within in the bound of '${name}' only together with near.`)
-  const value = limits[0] as number
+  const value: number = limits[0]
   if (below !== undefined)
     return {
       from: -Infinity,
@@ -132,10 +130,9 @@ function parseRange(name: string, bound: Bound): Range {
       to: Infinity,
       describe: (unit) => `above ${formatQuantity(value, unit)}`,
     }
-  const { within = 50_000 } = bound as { readonly within?: PerMillion }
   if (!(within > 0 && within <= 1_000_000) || value === 0)
     throw invalid(
-      `Expected '${name}' to be near a value other than 0, with a relative tolerance such as within: percent(5), got ${value} within ${String(within)}.`,
+      `Expected '${name}' to be near a value other than 0, with a relative tolerance such as within: percent(5), got ${value} within ${within}.`,
     )
   const tolerance = Math.abs(value) * (within / 1_000_000)
   return {

@@ -1,3 +1,4 @@
+import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import { IndexSet } from './index-set.ts'
 import type { Predicate } from './predicate.ts'
 import type { Answer, NodeView } from './property.ts'
@@ -13,6 +14,7 @@ import type { Answer, NodeView } from './property.ts'
 export function each<State, Result extends Answer>(
   predicate: (state: State, node: NodeView<State>) => Result,
 ): Predicate<State, Result | true> {
+  refuseExtraArgument('each', 1, arguments)
   const evaluateAll = (states: readonly State[], nodes: readonly NodeView<State>[]) => {
     for (const [index, node] of nodes.entries()) {
       const result = predicate(states[index]!, node)

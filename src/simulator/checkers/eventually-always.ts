@@ -6,7 +6,6 @@ import {
   createEvaluator,
   type Evaluation,
   type Kinds,
-  listKindNames,
   prepareEvaluation,
   type StatesOf,
 } from './predicate.ts'
@@ -46,12 +45,11 @@ export function eventuallyAlways(
   predicate: (states: never, nodes: never) => Answer,
   options: EventuallyOptions = {},
 ): Property {
-  validateProperty('eventuallyAlways', name, kinds, { predicate })
+  const fields = validateProperty('eventuallyAlways', name, kinds, { predicate })
   const { within } = checkEventuallyOptions(options, `eventuallyAlways('${name}')`)
   return {
-    name,
+    ...fields,
     type: 'eventually',
-    kinds: listKindNames(kinds),
     // The model checker's form of the property. `mustStay` requires it to remain true, and `begin`
     // binds the predicate to the nodes.
     rule: {

@@ -6,7 +6,6 @@ import {
   createEvaluator,
   type Evaluation,
   type Kinds,
-  listKindNames,
   prepareEvaluation,
   type StatesOf,
 } from './predicate.ts'
@@ -66,12 +65,11 @@ export function eventually(
   predicate: (states: never, nodes: never) => Answer,
   options: EventuallyOptions = {},
 ): Property {
-  validateProperty('eventually', name, kinds, { predicate })
+  const fields = validateProperty('eventually', name, kinds, { predicate })
   const { within } = checkEventuallyOptions(options, `eventually('${name}')`)
   return {
-    name,
+    ...fields,
     type: 'eventually',
-    kinds: listKindNames(kinds),
     rule: { type: 'state', begin: (nodes) => createEvaluator(kinds, predicate, nodes) },
     monitor: (nodes) => createMonitor(() => prepareEvaluation(kinds, predicate, nodes), within),
   }

@@ -134,6 +134,6 @@ function findPresentNodes(nodes: WatchedNodes, kind: NodeKind<unknown>): NodeVie
   return filterByKind(nodes, kind).filter(({ isThere }) => isThere !== false)
 }
 
-function isKind(kinds: Kinds): kinds is NodeKind<unknown> {
-  return typeof kinds.kind === 'string'
+export function isKind(kinds: unknown): kinds is NodeKind<unknown> {
+  return typeof Object(kinds).kind === 'string'
 }

@@ -1,6 +1,7 @@
 import type { NodeKind } from '../node/context.ts'
 import { isThenable } from '../node/step.ts'
 import * as is from '../options/checks.ts'
+import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import { validateProperty } from './arguments.ts'
 import { createEvaluator, prepareEvaluation } from './predicate.ts'
 import type { NodeView, Property } from './property.ts'
@@ -24,6 +25,7 @@ export function sometimes<State>(
   kind?: NodeKind<State>,
   predicate?: (states: readonly State[], nodes: readonly NodeView<State>[]) => boolean,
 ): Property {
+  refuseExtraArgument('sometimes', 3, arguments)
   if (kind === undefined && predicate === undefined)
     is.name()(name, 'the argument of sometimes(name)')
   else validateProperty('sometimes', name, kind, { predicate })
@@ -48,11 +50,12 @@ export function sometimes<State>(
         }
       // `goal.answer(node)` evaluates the predicate after that node has changed.
       let goal = prepareEvaluation(kind, predicate, nodes)
+      const changed = (node: NodeView | null) => {
+        if (reachedCount === 0 && isReached(goal.answer(node))) reachedCount = 1
+        return null
+      }
       return {
-        changed(node) {
-          if (reachedCount === 0 && isReached(goal.answer(node))) reachedCount = 1
-          return null
-        },
+        changed,
         // Records a change that is not checked now, because it is not yet durable.
         missed: (node) => goal.missed?.(node),
         /**
@@ -60,8 +63,7 @@ export function sometimes<State>(
          */
         regrouped({ isThere }) {
           goal = prepareEvaluation(kind, predicate, nodes)
-          if (reachedCount === 0 && !isThere && isReached(goal.answer(null))) reachedCount = 1
-          return null
+          return isThere ? null : changed(null)
         },
         // `changed` calls are needed only until the goal is reached.
         isAttentive: () => reachedCount === 0,

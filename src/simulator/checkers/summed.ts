@@ -1,4 +1,5 @@
 import { UsageError } from '../kernel/errors.ts'
+import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import type { Predicate } from './predicate.ts'
 import type { Answer, NodeView } from './property.ts'
 
@@ -21,6 +22,7 @@ export function summed<State, Counted extends Sums, Result extends Answer>(
   getContribution: (state: State, node: NodeView<State>) => Counted,
   predicate: (sums: Counted) => Result,
 ): Predicate<State, Result> {
+  refuseExtraArgument('summed', 2, arguments)
   const evaluateAll = (states: readonly State[], nodes: readonly NodeView<State>[]) => {
     const totals = new Totals()
     for (const [index, node] of nodes.entries())

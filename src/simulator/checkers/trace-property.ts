@@ -2,6 +2,7 @@ import type { Bytes } from '../kernel/bytes.ts'
 import type { AnyMessage } from '../node/context.ts'
 import type { AnyRecord, Output, Send } from '../node/effects.ts'
 import * as is from '../options/checks.ts'
+import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import { formatMessage } from '../trace/message-text.ts'
 import { guardMemory } from './arguments.ts'
 import {
@@ -77,6 +78,7 @@ export function traceProperty<
   Value extends AnyMessage = AnyRecord,
   Message extends AnyMessage = AnyRecord,
 >(name: string, options: TracePropertyOptions<Memory, Value, Message>): Property {
+  refuseExtraArgument('traceProperty', 2, arguments)
   is.name()(name, 'the first argument of traceProperty(name, …)')
   const { onOutput, onSend, atEnd, liveness } = checkOptions(options, 'traceProperty()')
   is.ensure(
@@ -173,7 +175,7 @@ export function messageLimit<Message extends AnyMessage = AnyRecord>(
   return traceProperty(name, {
     memory: () => ({ count: 0, bytes: 0 }),
     onSend(total, send) {
-      if (where !== undefined && !where(send)) return null
+      if (where && !where(send)) return null
       total.count++
       if (count !== undefined && total.count > count)
         return `more than ${count} messages; the last: ${describeSend(send)}`

@@ -3,6 +3,7 @@ import type { LinkOptions } from '../network/link-behaviour.ts'
 import type { PartitionShape } from '../network/partition.ts'
 import type { RuntimeFaultKind } from '../node/runtime-fault-kinds.ts'
 import * as is from '../options/checks.ts'
+import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import type { DiskFaultKind } from '../storage/disk.ts'
 import type { Delay } from './delay.ts'
 
@@ -145,7 +146,6 @@ const checkDurationOptions = is.options<DurationOptions>({ lasts }, [], {
   duration: 'lasts',
   lastFor: 'lasts',
 })
-const checkDegradation = is.options({ lasts, from: is.names(), to: is.names() })
 const endpointsShape = { from: is.name(), to: is.name() }
 
 /**
@@ -157,12 +157,14 @@ export interface NodeFaultFactory {
   <Id extends string>(node: Id, options?: DurationOptions): Fault<Id>
 }
 
-const createFaultFactory = (type: 'crash' | 'wipe' | 'pause'): NodeFaultFactory =>
+const createFaultFactory = (type: Outage['fault']): NodeFaultFactory =>
   ((target: string | Place, options: DurationOptions = {}): Fault => {
     checkDurationOptions(options, `${type}()`)
     return typeof target === 'object'
       ? { type: 'outage', fault: type, place: target, ...options }
-      : { type, node: target, ...options }
+      : type === 'isolate'
+        ? { type: 'partition', cut: { shape: type, node: target }, ...options }
+        : { type, node: target, ...options }
   }) as NodeFaultFactory
 
 /**
@@ -271,22 +273,7 @@ export const partitionRing = <const Id extends string>(
   ...checkDurationOptions(options, 'partitionRing()'),
 })
 /** Cuts a node, or a failure domain, from all other nodes. */
-export const isolate: NodeFaultFactory = ((
-  target: string | Place,
-  options: DurationOptions = {},
-): Fault =>
-  typeof target === 'object'
-    ? {
-        type: 'outage',
-        fault: 'isolate',
-        place: target,
-        ...checkDurationOptions(options, 'isolate()'),
-      }
-    : {
-        type: 'partition',
-        cut: { shape: 'isolate', node: target },
-        ...checkDurationOptions(options, 'isolate()'),
-      }) as NodeFaultFactory
+export const isolate: NodeFaultFactory = createFaultFactory('isolate')
 /** Holds messages on these links, and delivers them when the clog ends. */
 export const clog = <const Id extends string>(
   from: readonly Id[],
@@ -299,11 +286,8 @@ export function degrade<const Id extends string>(
   change: Partial<LinkOptions>,
   options: DurationOptions & { from?: readonly Id[]; to?: readonly Id[] },
 ): Fault<Id>
-export function degrade(
-  change: Partial<LinkOptions>,
-  options: DurationOptions & { from?: readonly string[]; to?: readonly string[] } = {},
-): Fault {
-  checkDegradation(options, 'degrade()')
+export function degrade(change: Partial<LinkOptions>, options: DurationOptions = {}): Fault {
+  is.options({ lasts, from: is.names(), to: is.names() })(options, 'degrade()')
   return { type: 'degrade', change, ...options }
 }
 /** Ends every partition, clog, degradation and delay. */
@@ -409,10 +393,10 @@ export interface TimedFault<Id extends string = string> {
  * @example
  * faults: [at(ms(120), crash('n1')), at(ms(500), restart('n1'))]
  */
-export const at = <Id extends string>(time: Micros, fault: Fault<Id>): TimedFault<Id> => ({
-  at: time,
-  fault,
-})
+export function at<Id extends string>(time: Micros, fault: Fault<Id>): TimedFault<Id> {
+  refuseExtraArgument('at', 2, arguments)
+  return { at: time, fault }
+}
 
 /** The states of all nodes, by node id. */
 export type States = Readonly<Record<string, unknown>>

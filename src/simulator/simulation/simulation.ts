@@ -21,10 +21,12 @@ import { runEventLoop } from './loop/event-loop.ts'
 import { checkBacklog, eventsPerCheck, getBacklogMax } from './loop/message-storm.ts'
 import { noCrash, PropertyChecker, type PropertyReport } from './properties/property-checker.ts'
 import type { Violation } from './properties/violation.ts'
+import { takeCallbackUses } from './recording/callback-uses.ts'
 import type { Statistics } from './recording/statistics.ts'
 import { getNodeLocations, type Plan, planOf, validatePlan } from './scenario/plan.ts'
 import { isScenario, type Scenario } from './scenario/scenario.ts'
 import { selectVariant } from './scenario/swarm.ts'
+import { checkScenarioCopy } from './scenario/validate-scenario.ts'
 import { checkSimulationOptions, type SimulationOptions } from './simulation-options.ts'
 import { createSnapshotsView, createStatesView } from './states-view.ts'
 import type { IndexedMessage, SentMessage } from './transport/pinned-network.ts'
@@ -71,6 +73,8 @@ export interface Run {
    * recovery code occurred.
    */
   readonly perils?: readonly FaultCoveragePoint[]
+  /** @internal See `takeCallbackUses`. */
+  readonly callbackUses?: Record<string, number>
   /** With `record`: the run's trace. */
   readonly trace?: Trace
 }
@@ -137,6 +141,7 @@ export class Simulation {
       throw new UsageError(
         `Expected a scenario to simulate, made by scenario({ … }), got ${abbreviateValue(scenario)}.`,
       )
+    checkScenarioCopy(scenario)
     checkSimulationOptions(options, 'simulate()')
     if (options?.seed === undefined && options?.plan === undefined)
       throw new UsageError(
@@ -467,6 +472,7 @@ export class Simulation {
       states: Object.fromEntries(this.hosts.map(({ id, state }) => [id, state])),
       plan,
       ...(controls && { triggered: controls.injected.filter(({ at }) => at <= this.now) }),
+      callbackUses: takeCallbackUses(scenario, recorder.counters.matched),
       ...(sent && { sent: sent.all }),
       ...(faultCoverage && { perils: faultCoverage.getCoverage(this.hosts) }),
       ...(journal && {

@@ -1,3 +1,5 @@
+import { refuseExtraArgument } from '../../options/extra-arguments.ts'
+import { watchView } from '../arguments.ts'
 import { IndexSet } from '../index-set.ts'
 import type { Predicate } from '../predicate.ts'
 import type { NodeView } from '../property.ts'
@@ -11,6 +13,8 @@ import { fingerprintState } from './replica-fingerprints.ts'
  * eventuallyAlways('all stores converge', store, allEqual(({ entries }) => entries))
  */
 export function allEqual<State>(view: (state: State) => unknown): Predicate<State, true | string> {
+  refuseExtraArgument('allEqual', 1, arguments)
+  const watchedView = watchView(view)
   // Creates the incremental evaluator, which receives the indices of the changed nodes.
   const follow = (nodes: readonly NodeView<State>[]) => {
     const fingerprints: string[] = []
@@ -20,7 +24,10 @@ export function allEqual<State>(view: (state: State) => unknown): Predicate<Stat
     return (changed: readonly number[]) => {
       for (const index of changed) {
         const { state, id } = nodes[index]!
-        fingerprints[index] = fingerprintState(view(state), () => `what allEqual(…) reads of ${id}`)
+        fingerprints[index] = fingerprintState(
+          watchedView(state),
+          () => `what allEqual(…) reads of ${id}`,
+        )
       }
       const hasFirstChanged = fingerprints[0] !== undefined && fingerprints[0] !== firstFingerprint
       if (hasFirstChanged) firstFingerprint = fingerprints[0]!
@@ -33,7 +40,7 @@ export function allEqual<State>(view: (state: State) => unknown): Predicate<Stat
       )
     }
   }
-  const evaluateAll = (_states: readonly State[], nodes: readonly NodeView<State>[]) =>
+  const evaluateAll = (_states: unknown, nodes: readonly NodeView<State>[]) =>
     follow(nodes)([...nodes.keys()])
-  return Object.assign(evaluateAll, { follow })
+  return Object.assign(evaluateAll, { follow, watchedView })
 }

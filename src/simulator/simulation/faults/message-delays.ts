@@ -4,6 +4,7 @@ import type { Fault } from '../../faults/fault.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
+import { evaluateFilter } from '../filter.ts'
 import { type EventList, entryKinds } from '../loop/event-list.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { Scenario } from '../scenario/scenario.ts'
@@ -153,6 +154,7 @@ export class MessageDelays {
       if (count === fault.count || (predicate && !evaluate(predicate, message))) return false
       // Reports count the fault only once it has had an effect.
       if (counts.size === 0) this.recorder.counters.countFault('delay')
+      this.recorder.counters.matched.add(predicate)
       counts.set(key, count + 1)
       return true
     })
@@ -179,7 +181,7 @@ function findPredicate(
 
 function evaluate(predicate: MessagePredicate, message: IndexedMessage['message']): boolean {
   try {
-    return predicate(message as Parameters<MessagePredicate>[0])
+    return evaluateFilter('where', () => predicate(message as Parameters<MessagePredicate>[0]))
   } catch (error) {
     throw new UsageError(
       `delayMessages({ where }) threw ${String(error)} for a message of type '${message.type}'. Add { type } to choose the type first.`,

@@ -4,6 +4,7 @@ import { UsageError } from '../../kernel/errors.ts'
 import { dropWarmUp } from '../../metrics/series.ts'
 import type { Output, Send } from '../../node/effects.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import { evaluateFilter } from '../filter.ts'
 import { PredicateGuard } from '../isolation/predicate-guard.ts'
 import { type EventList, entryKinds } from '../loop/event-list.ts'
 import type { EffectFeed, EffectReader } from '../reactions/effect-feed.ts'
@@ -160,13 +161,15 @@ export class Observer implements EffectReader {
     const met = this.conditions.filter((condition) => this.isMet(condition))
     if (met.length === 0) return
     this.conditions = this.conditions.filter((condition) => !met.includes(condition))
-    for (const { fault, delay } of met)
+    for (const { when, fault, delay } of met) {
+      this.recorder.counters.matched.add(when)
       this.eventList.schedule(this.eventList.now + (delay ?? 0), entryKinds.fault, -1, fault)
+    }
   }
 
   private isMet(condition: ConditionalFault): boolean {
     try {
-      return condition.when(this.states)
+      return evaluateFilter('when', () => condition.when(this.states))
     } catch (error) {
       const index = this.scenario.faults.indexOf(condition)
       throw new UsageError(

@@ -26,9 +26,9 @@ export class RunControls {
   readonly instances: readonly NodeInstance[]
   /** The faults injected through `inject`, in order. */
   readonly injected: TimedFault[] = []
+  readonly recorder: RunRecorder
   private readonly scenario: Scenario
   private readonly eventList: EventList
-  private readonly recorder: RunRecorder
   private readonly transmission: Transmission
 
   constructor(

@@ -9,9 +9,9 @@ import { formatTime, type Micros, seconds } from '../../kernel/time.ts'
 import { checkMessage } from '../../node/argument-checks.ts'
 import type { AnyMessage, NodeId } from '../../node/context.ts'
 import type { Output, Send } from '../../node/effects.ts'
-import { isThenable } from '../../node/step.ts'
 import * as is from '../../options/checks.ts'
 import { formatMessage } from '../../trace/message-text.ts'
+import { evaluateFilter } from '../filter.ts'
 import type {
   ExpectOptions,
   MessagePattern,
@@ -199,15 +199,9 @@ export class ScriptSession {
     return (send) =>
       (to === undefined || send.to === to) &&
       (typeof pattern === 'function'
-        ? requireSynchronous(pattern(send))
+        ? evaluateFilter("a script's pattern", () => pattern(send))
         : Object.keys(pattern).every((field) => equal(send.message[field], pattern[field])))
   }
-}
-
-/** A promise is truthy, so it would match every message. */
-function requireSynchronous(isMatch: boolean): boolean {
-  is.ensure(!isThenable(isMatch), "A script's pattern returned a promise. It must be synchronous.")
-  return isMatch
 }
 
 /** Formats `because`, the protocol rule that the user cites, as a suffix for a failure message. */

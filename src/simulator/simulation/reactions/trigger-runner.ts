@@ -62,6 +62,7 @@ export class TriggerRunner implements EffectReader, TimerTarget {
     const { skip = 0, every = 0, delay = 0 } = source.trigger
     if (faults.length === 0 || ++this.matches <= skip) return
     this.readyAt = now + every
+    controls.recorder.counters.matched.add(source.trigger)
     for (const fault of faults)
       controls.inject(fault, now + delay, `the result of faultTrigger('${source.name}')`)
   }

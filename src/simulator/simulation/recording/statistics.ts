@@ -55,6 +55,8 @@ export class Counters {
   }
   readonly faults = new Map<string, number>()
   readonly notes = new Map<string, number>()
+  /** Each `trigger`, `when` and `where` of a fault that has selected something. */
+  readonly matched = new Set()
   private readonly ignored: Record<string, Record<string, number>> = {}
   unhandled = 0
   timeouts = 0

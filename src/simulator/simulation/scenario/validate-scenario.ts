@@ -2,6 +2,7 @@ import { listPartPaths } from '../../checkers/parts/part-path.ts'
 import type { Property } from '../../checkers/property.ts'
 import { isInheritedName } from '../../data/kind.ts'
 import { validateFault } from '../../faults/validate.ts'
+import { didYouMean } from '../../kernel/nearest.ts'
 import { formatTime } from '../../kernel/time.ts'
 import { validateNetwork } from '../../network/network.ts'
 import type { NodeSpec } from '../../node/definition.ts'
@@ -11,7 +12,7 @@ import type { StorageLatencies } from '../../node/node-environment.ts'
 import { checkNodeSpec } from '../../node/validate-definition.ts'
 import * as is from '../../options/checks.ts'
 import { formatValue, invalid, invalidValue, locate } from '../../options/messages.ts'
-import type { MeasureOptions, ScenarioParts } from './scenario.ts'
+import type { MeasureOptions, Scenario, ScenarioParts } from './scenario.ts'
 import { validatePlacement } from './validate-machines.ts'
 import { validateVerifyBounds } from './verify-bounds.ts'
 
@@ -59,64 +60,86 @@ export function validateParts(value: unknown): void {
   if (parts.verify) validateVerifyBounds(parts.verify, ids, formatPath('verify'))
 }
 
+const time = is.time({ min: 0 })
+const object = is.satisfying('an object', is.isObject)
+const properties = is.list(
+  is.satisfying<Property>(
+    'a property, made by always(…), eventually(…), …',
+    (property) => typeof property.monitor === 'function',
+  ),
+)
+
+const fields = {
+  title: is.satisfying(
+    "a descriptive title, such as 'A leader dies'",
+    (title) => typeof title === 'string' && title !== '',
+  ),
+  nodes: is.record(checkNodeSpec),
+  machines: object,
+  hardware: checkHardware,
+  network: object,
+  storage: is.options<StorageLatencies>({
+    persist: time,
+    read: time,
+    write: time,
+    fsync: time,
+  }),
+  clocks: object,
+  // The processing time per event.
+  handling: time,
+  measures: is.options<MeasureOptions>({ every: is.time(), warmUp: time }),
+  faults: is.list(checkFaultSource),
+  versions: is.record(checkNodeSpec),
+  healAt: time,
+  until: time,
+  // `is.limit` also accepts `Infinity`.
+  events: is.limit(is.integer()),
+  abstract: is.callback(),
+  holds: properties,
+  violates: properties,
+  reaches: properties,
+  verify: object,
+  swarm: object,
+  guidedSwarm: object,
+  seeds: is.integer(),
+  unboundedOutages: is.boolean(),
+}
+
 /** Checks the keys and the values that do not depend on the scenario's nodes. */
-function checkFields(value: unknown, where: string): Definition {
-  const time = is.time({ min: 0 })
-  const object = is.satisfying('an object', is.isObject)
-  const properties = is.list(
-    is.satisfying<Property>(
-      'a property, made by always(…), eventually(…), …',
-      (property) => typeof property.monitor === 'function',
-    ),
-  )
-  return is.options<Definition>(
-    {
-      title: is.satisfying(
-        "a descriptive title, such as 'A leader dies'",
-        (title) => typeof title === 'string' && title !== '',
-      ),
-      nodes: is.record(checkNodeSpec),
-      machines: object,
-      hardware: checkHardware,
-      network: object,
-      storage: is.options<StorageLatencies>({
-        persist: time,
-        read: time,
-        write: time,
-        fsync: time,
-      }),
-      clocks: object,
-      // The processing time per event.
-      handling: time,
-      measures: is.options<MeasureOptions>({ every: is.time(), warmUp: time }),
-      faults: is.list(checkFaultSource),
-      versions: is.record(checkNodeSpec),
-      healAt: time,
-      until: time,
-      // `is.limit` also accepts `Infinity`.
-      events: is.limit(is.integer()),
-      abstract: is.callback(),
-      holds: properties,
-      violates: properties,
-      reaches: properties,
-      verify: object,
-      swarm: object,
-      guidedSwarm: object,
-      seeds: is.integer(),
-      unboundedOutages: is.boolean(),
-    },
-    ['title', 'nodes', 'until'],
-    // Names that other tools use, each with the option to suggest instead.
-    {
-      invariants: 'holds',
-      properties: 'holds',
-      safety: 'holds',
-      liveness: 'holds',
-      name: 'title',
-      duration: 'until',
-      nemesis: 'faults',
-    },
-  )(value, where)
+const checkFields = is.options<Definition>(
+  fields,
+  ['title', 'nodes', 'until'],
+  // Names that other tools use, each with the option to suggest instead.
+  {
+    invariants: 'holds',
+    properties: 'holds',
+    safety: 'holds',
+    liveness: 'holds',
+    name: 'title',
+    duration: 'until',
+    nemesis: 'faults',
+  },
+)
+
+/**
+ * Checks a copy, `{ ...scenario, hold: […] }`, which may carry data of the user's own, as a row in
+ * a table of tests does. Returns a warning for each unknown key that resembles a known one, or has
+ * properties or faults.
+ * @throws UsageError for a key that does both, or a fault without a time, which would be ignored.
+ */
+export function checkScenarioCopy(scenario: Scenario): string[] {
+  for (const source of scenario.faults)
+    if ('type' in source) checkFaultSource(source, "each item of a scenario's faults")
+  return Object.entries(scenario).flatMap(([key, value]) => {
+    if (key in fields || key === 'variable') return []
+    const hint = didYouMean(key, Object.keys(fields))
+    const hasChecks = Array.isArray(value)
+      ? value.some((it) => it?.monitor ?? it?.generate ?? it?.trigger ?? it?.fault)
+      : value?.monitor
+    const message = `A copy of a scenario has the unknown key '${key}', which is ignored.${hint}`
+    if (hint && hasChecks) throw invalid(message)
+    return hint || hasChecks ? message : []
+  })
 }
 
 function checkFaultSource(value: unknown, where: string): unknown {
@@ -129,7 +152,6 @@ function checkFaultSource(value: unknown, where: string): unknown {
   if ('generate' in value) return is.callback()(value.generate, locate(where, 'generate'))
   // `faultTrigger` and `scriptedScenario` have validated what they return.
   if ('trigger' in value || 'script' in value) return value
-  const time = is.time({ min: 0 })
   const fault = is.anything
   return 'at' in value
     ? is.options({ at: time, fault }, ['at', 'fault'])(value, where)

@@ -1,0 +1,24 @@
+import type { Scenario } from '../scenario/scenario.ts'
+
+/**
+ * For each trigger, `when`, filter of a delay and view of a property, by its name in reports: 1 if
+ * it selected something in the run that has just ended, or else 0. One that never does in a
+ * campaign, as after a typo, tests nothing. Resets the views for the next run.
+ */
+export function takeCallbackUses({ faults, holds, violates }: Scenario, matched: Set<unknown>) {
+  const uses: Record<string, number> = {}
+  // An expected violation shows that the faults suffice.
+  if (violates.length === 0)
+    faults.forEach((source, index) => {
+      const { name, trigger, when, fault } = Object(source)
+      const callback = trigger ?? when ?? fault?.where
+      if (callback)
+        uses[trigger ? `fault trigger '${name}'` : `the condition of faults[${index}]`] ||=
+          +matched.has(callback)
+    })
+  for (const { name, watchedView: { hasValue } = {} } of holds)
+    if (hasValue !== undefined) uses[`the view of '${name}' (always undefined)`] = +hasValue
+  // Separately, since properties may share a view.
+  for (const { watchedView } of holds) delete watchedView?.hasValue
+  return uses
+}

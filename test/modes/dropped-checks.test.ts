@@ -1,0 +1,248 @@
+import { EventEmitter } from 'node:events'
+import {
+  agreement,
+  allEqual,
+  always,
+  alwaysStep,
+  alwaysWithMemory,
+  at,
+  chaos,
+  cluster,
+  crash,
+  defineNode,
+  delayMessages,
+  each,
+  eventually,
+  eventuallyAlways,
+  faultTrigger,
+  heal,
+  scenario,
+  scriptedScenario,
+  simulate,
+  sometimes,
+  summed,
+  traceProperty,
+  verify,
+} from 'lightcone'
+import { simulated } from 'lightcone/inline'
+import 'lightcone/vitest'
+import { describe, expect, it } from 'vitest'
+import { evaluateBatch } from '../../src/explore/batch.ts'
+import { listUnmetExpectations, runCampaign } from '../../src/explore/campaign.ts'
+import { checkScenarioCopy } from '../../src/simulator/simulation/scenario/validate-scenario.ts'
+
+const kind = defineNode('node', {
+  initial: () => ({ log: [], leader: null }),
+  boot: (_state, ctx) => ctx.after(5, 'tick'),
+  on: { add() {} },
+  timeout: {
+    tick(state, ctx) {
+      Object.assign(state, { batch: [], leader: 'n1', callback: yes })
+      if (ctx.random.chance(1, 4)) state.rare = 1
+      ctx.broadcast({ type: 'add', entries: [] })
+    },
+  },
+})
+const yes = () => true
+const no = () => false
+const holds = [always('true', kind, yes)]
+const failing = always('false', kind, no)
+const parts = {
+  title: 'Test',
+  nodes: cluster(2, kind()),
+  until: 100_000,
+  holds,
+  verify: { timeouts: 1 },
+}
+const create = (overrides = {}) => scenario({ ...parts, ...overrides })
+const run = (model) => simulate(model, { seed: 1 })
+const options = { seeds: 2, corpus: false }
+
+function listNotExercised(model) {
+  const { batch } = runCampaign(model, { seeds: [1, 2, 3, 4, 5, 6], firstGuidedRun: null })
+  return evaluateBatch(model, batch).notExercised
+}
+
+describe('an extra argument', () => {
+  it.for([
+    () => at(1, crash('n1'), crash('n2')),
+    () => at(1, crash('n1'), [heal()]),
+    () => at(1, crash('n1'), at(2, heal())),
+    () => at(1, crash('n1'), chaos()),
+    () => always('p', kind, yes, no),
+    () => always('p', kind, yes, failing),
+    () => alwaysStep('p', kind, yes, yes, no),
+    () => alwaysWithMemory('p', kind, Object, yes, no),
+    () => sometimes('p', kind, yes, no),
+    () => each(yes, no),
+    () => allEqual(yes, no),
+    () => summed(Object, yes, no),
+    () => agreement(kind, yes, no),
+    () => traceProperty('p', { memory: Object, onOutput: yes }, { atEnd: no }),
+    () => faultTrigger('t', { onOutput: no }, { onSend: no }),
+    () => simulated(options, yes, no),
+  ])('is refused if it is a check, a fault or a callback (%#)', (call) => {
+    expect(call).toThrow('would be ignored')
+  })
+
+  it.for([
+    (sim) => sim.always(yes, no),
+    (sim) => sim.until(yes, no),
+    (sim) => sim.sleep(1, no),
+    (sim) => sim.inject(heal(), heal()),
+    (sim) => sim.node('a', yes, no),
+    (sim) => sim.node('a', yes).run(yes, no),
+  ])('is refused in an inline test (%#)', (body) =>
+    expect(simulated(options, body)).rejects.toThrow('would be ignored'),
+  )
+
+  it('may be a label, or come from a collection', () => {
+    const checks = [yes, no]
+    expect([...checks.map(each), ...Array.from(checks, allEqual)]).toHaveLength(4)
+    expect([heal(), heal()].map(at.bind(null, 1))).toEqual([at(1, heal()), at(1, heal())])
+    expect(always('p', kind, yes, { description: 'text' }).name).toBe('p')
+    expect(always('p', kind, yes, null).name).toBe('p')
+  })
+
+  it('may come from a collection, an emitter or a promise in an inline test', () =>
+    simulated(options, async (sim) => {
+      const node = sim.node('a', (self) => self.send('test', 1))
+      new Set([yes]).forEach(sim.always)
+      new Map([[no, yes]]).forEach(sim.always)
+      new Set([heal()]).forEach(sim.inject)
+      new EventEmitter().on('fault', sim.inject).emit('fault', heal(), { type: 'manual', node, no })
+      expect(await new Promise(sim.onMessage)).toBe(1)
+      await Promise.all([yes, yes].map(node.run))
+    }))
+})
+
+describe('an unknown key in a copy of a scenario', () => {
+  it.for([
+    { hold: [failing] },
+    { hold: failing },
+    { fault: [at(1, crash('n1'))] },
+    { Faults: [chaos()] },
+  ])('is refused if it misspells a list of properties or faults (%#)', (keys) => {
+    const copy = { ...create(), ...keys }
+    expect(() => run(copy)).toThrow('Did you mean')
+    expect(() => verify(copy)).toThrow('Did you mean')
+  })
+
+  it.for([{ untill: 5 }, { seed: 1 }, { fault: crash('n1') }, { invariants: [failing] }])(
+    'is reported if it may be data of the test (%#)',
+    (keys) => {
+      const copy = { ...create(), ...keys }
+      expect(run(copy).verdict).toBe('passed')
+      expect(checkScenarioCopy(copy)[0]).toMatch(`unknown key '${Object.keys(keys)}'`)
+    },
+  )
+
+  it('is refused like a fault without a time', () => {
+    expect(() => run({ ...create(), faults: [crash('n1')] })).toThrow('at(time, fault)')
+  })
+
+  it('is otherwise accepted', () => {
+    const copy = { ...create(), name: 'a', expected: [1], setUp: yes, owner: null, seeds: 2 }
+    expect(checkScenarioCopy(copy)).toEqual([])
+  })
+})
+
+describe('a callback that selects nothing in a campaign', () => {
+  const others = [at(9_000, crash('n2')), at(0, delayMessages({ by: 1 }))]
+
+  it.for([
+    [faultTrigger('t', { onSend() {} }), "fault trigger 't'"],
+    [{ when: ({ n1 }) => n1.typo, fault: crash('n1') }, 'the condition of faults[0]'],
+    [at(0, delayMessages({ by: 1, where() {} })), 'the condition of faults[0]'],
+  ])('is reported beside other faults (%#)', ([source, name]) => {
+    const model = create({ faults: [source, ...others] })
+    expect(listNotExercised(model)).toEqual([name])
+  })
+
+  it.for([
+    (view) => always('p', kind, allEqual(view)),
+    (view) => eventually('p', kind, allEqual(view)),
+    (view) => eventuallyAlways('p', kind, allEqual(view)),
+    (view) => alwaysStep('p', kind, view, yes),
+    (view) => ({ ...agreement(kind, view), name: 'p' }),
+  ])('is reported if it is a view (%#)', (createProperty) => {
+    const list = (view) => listNotExercised(create({ holds: [createProperty(view)] }))
+    const name = "the view of 'p' (always undefined)"
+    expect(list(({ typo }) => typo)).toContain(name)
+    expect(list(() => null)).not.toContain(name)
+  })
+
+  it('does not fail a test, since a view may have to stay undefined', () => {
+    const property = alwaysStep(
+      'p',
+      kind,
+      ({ error }) => error,
+      (_, error) => error === undefined,
+    )
+    const model = create({ holds: [property] })
+    const { batch } = runCampaign(model, { seeds: [1], firstGuidedRun: null })
+    expect(listUnmetExpectations(model, batch, 'each')).toEqual([])
+  })
+
+  it('is not a view that a replaced monitor never evaluates', () => {
+    const property = { ...alwaysStep('p', kind, yes, yes), monitor: holds[0].monitor }
+    expect(listNotExercised(create({ holds: [property] }))).toEqual([])
+  })
+
+  it('is not one that only some runs use, or that properties share', () => {
+    const defined = allEqual(({ log }) => log)
+    const model = create({
+      faults: [
+        { when: ({ n1 }) => n1.rare, fault: crash('n1') },
+        faultTrigger('t', { onSend: (_, { states }) => states.n1.rare && crash('n2') }),
+        at(0, delayMessages({ by: 1, where: yes })),
+      ],
+      holds: [
+        always('a', kind, defined),
+        always('b', kind, defined),
+        alwaysStep('c', kind, ({ rare }) => rare, yes),
+      ],
+    })
+    expect(listNotExercised(model)).toEqual([])
+  })
+})
+
+describe('the result of a filter', () => {
+  const uses = [
+    (filter) => create({ faults: [{ when: filter, fault: crash('n1') }] }),
+    (where) => create({ faults: [at(0, delayMessages({ by: 1, where }))] }),
+    (filter) =>
+      scriptedScenario({
+        title: 'Test',
+        node: kind(),
+        peers: ['n2'],
+        *script(ctx) {
+          yield* ctx.expect(filter)
+        },
+      }),
+  ]
+
+  it.for([() => [1].filter(no), () => [1].map(no), async () => false, () => each(no)])(
+    'is refused if it is truthy by accident (%#)',
+    (filter) => {
+      const [when, where, pattern] = uses.map((use) => use(filter))
+      expect(() => run(when)).toThrow('counts as true')
+      expect(() => run(pattern)).toThrow('counts as true')
+      // Evaluated while a handler sends.
+      expect(run(where).violations[0].message).toMatch('counts as true')
+    },
+  )
+
+  const entries = []
+  it.for([() => entries, () => 'n1', () => 'add'.match(/a/), () => yes, () => ({})])(
+    'may be a value that is present (%#)',
+    (filter) => {
+      for (const use of uses) expect(run(use(filter)).verdict).toBe('passed')
+    },
+  )
+
+  it('may be an empty list in a state or a message', () => {
+    expect(run(uses[0](({ n1 }) => n1.batch)).stats.faults).toEqual({ crash: 1 })
+    expect(run(uses[1](({ entries }) => entries)).stats.faults).toEqual({ delay: 1 })
+  })
+})
