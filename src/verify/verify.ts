@@ -4,6 +4,7 @@ import { planOf } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { Audit, type UnsoundReduction } from './audit/audit.ts'
 import type { Gap } from './audit/calls.ts'
+import { linkSearches } from './audit/reachable-layouts.ts'
 import { createCounterexample, createWitness, isConfirmed } from './counterexample.ts'
 import { findLivenessViolations } from './liveness/liveness-counterexamples.ts'
 import type { OrderName } from './order/order-names.ts'
@@ -13,7 +14,6 @@ import { requireBounds, requireSearchable, selectCheckedVariant } from './requir
 import { Search } from './search.ts'
 import { LevelCoordinator } from './shards/level-coordinator.ts'
 import { Shard } from './shards/shard.ts'
-import type { LocalStates } from './states/nodes/local-states.ts'
 import type { SearchReductions, TransitionSystem } from './states/transition-system.ts'
 import { createVerification, restsOnAllStates, type Verification } from './verification.ts'
 import { checkVerifyOptions, type VerifyOptions } from './verify-options.ts'
@@ -150,7 +150,8 @@ export function createShardedSearch(original: Scenario, options: SearchOptions):
 /**
  * Tries a search without merging in place of an audit that would run at least `auditRuns` handlers
  * and cost about as much as the first search. It gives up at twice the size of that search.
- * @returns Its tables, if both searches are complete, violate nothing and reach the same targets.
+ * @returns Whether both searches are complete, violate nothing, reach the same targets and take
+ *   the same transitions.
  */
 function searchExactly(
   scenario: Scenario,
@@ -158,22 +159,23 @@ function searchExactly(
   first: LevelCoordinator,
   { shardCount, model }: Shard,
   auditRuns: number,
-): LocalStates | null {
+): boolean {
   const hasPassed = ({ isComplete, violations }: LevelCoordinator) =>
     isComplete && violations.length === 0
   const measureCost = ({ handlerRuns, states }: LevelCoordinator) =>
     handlerRuns + states / statesPerHandlerRun
   const cost = measureCost(first)
   const isWorthTrying = auditRuns >= Math.max(auditRunsMin, 0.75 * cost)
-  if (!isWorthTrying || !hasPassed(first) || shardCount > 1 || model.symmetry !== null) return null
+  if (!isWorthTrying || !hasPassed(first) || shardCount > 1 || model.symmetry !== null) return false
   const reductions = { ...options.reductions, layout: false }
   const exact = createShardedSearch(scenario, { ...options, reductions })
   const { levels, shard } = exact
+  const haveSameTransitions = linkSearches(shard.system.local, model.system.local)
   runLevels(exact, { ...options, stop: () => (measureCost(levels) > 2 * cost ? 'stopped' : null) })
   const listReached = ({ reached }: LevelCoordinator) =>
     reached.map(({ property, depth }) => [property, depth])
   const agrees = hasPassed(levels) && equal(listReached(levels), listReached(first))
-  return agrees && levels.gaps.size === 0 ? shard.system.local : null
+  return agrees && levels.gaps.size === 0 && haveSameTransitions()
 }
 
 function verifyInOrder(order: OrderName, original: Scenario, options: SearchOptions): Verification {

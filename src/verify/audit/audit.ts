@@ -60,7 +60,7 @@ const sampleInterval = 32
 export class Audit {
   /**
    * Searches without merging, if that is likely to cost less than this many handler executions.
-   * Returns that search's tables if it confirms the verdict, and otherwise `null`.
+   * Returns whether that search confirms the verdict.
    */
   searchExactly: ExactSearch = null
 

@@ -15,11 +15,10 @@ import type { LocalStates } from '../states/nodes/local-states.ts'
 import type { Stimulus } from '../states/nodes/stimulus.ts'
 import { type Call, identityRenaming } from './calls.ts'
 import { hasKeyOrder, OrderProbe } from './order-probe.ts'
-import { haveSameTransitions } from './reachable-layouts.ts'
 import { findInvalidCall, isSameOutcome, passes } from './repetition.ts'
 
 /** See `Audit.searchExactly`. */
-export type ExactSearch = ((runs: number) => LocalStates | null) | null
+export type ExactSearch = ((runs: number) => boolean) | null
 
 /**
  * Above this many combinations of node layouts, a property is tested on a subset that covers each
@@ -83,8 +82,7 @@ export class LayoutAudit {
     let runs = 0
     for (let transition = 0; transition < this.local.transitions.size; transition++)
       runs += this.listStates(transition).length * this.countMessages(transition) - 1
-    const exact = searchExactly(runs)
-    this.isConfirmed = exact !== null && passes(() => haveSameTransitions(exact, this.local))
+    this.isConfirmed = searchExactly(runs)
     return this.isConfirmed
   }
 

@@ -6,6 +6,7 @@
  *
  * A value's shape is its layout without the key order.
  */
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import { classify, type Fields, isObject, listChildren } from '../../simulator/data/kind.ts'
 import type { Sharing } from '../states/nodes/sharing.ts'
 
@@ -22,40 +23,48 @@ const exhaustiveMax = 24
  */
 export function describeLayout(
   root: unknown,
-  { shared = [] }: Sharing = {},
+  { shared }: Sharing = {},
   omitted?: 'order' | 'sharing',
 ): string {
   const sharedMarker = omitted === 'sharing' ? '' : '!'
-  const lookup = shared.length > 8 ? new Set(shared) : null
+  const lookup = new Set(shared)
   const indexByObject = new Map<object, number>()
   const ancestors: object[] = []
-  let text = ''
+  // Concatenation would return a tree of strings, many times the size of the text.
+  const parts: string[] = []
   const visit = (value: object, isInShared: boolean) => {
-    const isShared = isInShared || (lookup?.has(value) ?? shared.includes(value))
+    const isShared = isInShared || lookup.has(value)
     const referenceIndex = isShared ? ancestors.indexOf(value) : (indexByObject.get(value) ?? -1)
     if (referenceIndex >= 0) {
-      text += `@${referenceIndex}`
+      parts.push(`@${referenceIndex}`)
       return
     }
     if (!isShared) indexByObject.set(value, indexByObject.size)
-    else if (!isInShared) text += sharedMarker
+    else if (!isInShared) parts.push(sharedMarker)
     ancestors.push(value)
     const kind = classify(value)
-    text += '('
+    parts.push('(')
     // `forEach` and `every` skip a hole, but not `undefined`.
-    if (Array.isArray(value) && value.includes(undefined)) text += Object.keys(value)
+    if (Array.isArray(value) && value.includes(undefined)) parts.push(Object.keys(value).join())
     if (kind === 'record')
       for (const key of omitted === 'order' ? Object.keys(value).sort() : Object.keys(value)) {
-        text += `${key.length}:${key}`
+        parts.push(`${key.length}:${key}`)
         const part = (value as Fields)[key]
         if (isObject(part)) visit(part, isShared)
       }
     else for (const part of listChildren(value, kind)) if (isObject(part)) visit(part, isShared)
-    text += ')'
+    parts.push(')')
     ancestors.pop()
   }
   if (isObject(root)) visit(root, false)
-  return text
+  return parts.join('')
+}
+
+/** One layout of the value `id`, with the first copy that had it. The search uses `index` 0. */
+export interface Layout<Value> {
+  readonly id: number
+  readonly index: number
+  readonly value: Value
 }
 
 /**
@@ -69,6 +78,8 @@ export class Layouts<Value extends Sharing> {
   readonly skipped = { layouts: false, shapes: false }
   /** Whether a value that was known at `seal` has been seen in a new layout since. */
   hasSealedValueChanged = false
+  /** The layout of each value that was passed to `add`, even if that layout was left out. */
+  readonly byValue = new WeakMap<Value, Layout<Value>>()
   private sealedCount = 0
   private readonly contents: (value: Value) => unknown
   private readonly entries: Entry<Value>[] = []
@@ -126,8 +137,10 @@ export class Layouts<Value extends Sharing> {
   /** Records a value's layout. Returns true if it is new and kept. */
   add(id: number, value: Value): boolean {
     const entry = this.entries[id]
-    if (entry === undefined) this.entries[id] = { values: [value] }
-    else if (this.isNew(id, value)) {
+    if (entry === undefined) {
+      this.entries[id] = { values: [value] }
+      this.byValue.set(value, { id, index: 0, value })
+    } else if (this.isNew(id, value)) {
       entry.values.push(value)
       entry.structures = undefined
       entry.shapes = undefined
@@ -139,10 +152,15 @@ export class Layouts<Value extends Sharing> {
   private isNew(id: number, value: Value): boolean {
     const entry = this.entries[id]!
     const describe = (layout: Value) => describeLayout(this.contents(layout), layout)
-    entry.layoutKeys ??= new Set(entry.values.map(describe))
-    const text = describe(value)
-    if (entry.layoutKeys.has(text)) return false
-    entry.layoutKeys.add(text)
+    entry.byText ??= new Map(
+      entry.values.map((first) => [describe(first), this.byValue.get(first)!]),
+    )
+    const index = entry.byText.size
+    this.byValue.set(
+      value,
+      getOrCreate(entry.byText, describe(value), () => ({ id, index, value })),
+    )
+    if (entry.byText.size === index) return false
     this.hasSealedValueChanged ||= id < this.sealedCount
     if (entry.values.length >= exhaustiveMax) {
       const list = (layout: Value) => listFeatures(this.contents(layout), layout)
@@ -167,7 +185,7 @@ export class Layouts<Value extends Sharing> {
 interface Entry<Value> {
   readonly values: Value[]
   // The remaining fields are computed lazily.
-  layoutKeys?: Set<string>
+  byText?: Map<string, Layout<Value>>
   features?: Set<string>
   structures?: readonly Value[] | undefined
   shapes?: readonly Value[] | undefined

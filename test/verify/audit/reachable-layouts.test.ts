@@ -1,5 +1,6 @@
-import { always, cluster, defineNode, scenario, seconds } from 'lightcone'
+import { always, cluster, defineNode, scenario, seconds, sometimes } from 'lightcone'
 import { describe, expect, it } from 'vitest'
+import { linkSearches } from '../../../src/verify/audit/reachable-layouts.ts'
 import { Shards } from '../shards/in-process.ts'
 
 /**
@@ -54,9 +55,8 @@ function search(model, triesExactly = true) {
     const { searchExactly } = audit
     // Pretend that the audit is expensive.
     audit.searchExactly = () => {
-      const exact = triesExactly ? searchExactly(Infinity) : null
-      isConfirmed = exact !== null
-      return exact
+      isConfirmed = triesExactly && searchExactly(Infinity)
+      return isConfirmed
     }
   })
   shards.run(shards.levels.rounds())
@@ -70,7 +70,7 @@ const recordFirst = (state) => (state.result = Object.keys(state.seen)[0])
 describe('a search without merging, in place of the audit', () => {
   it.each([
     ['nothing depends on the order', createCounter(), 'verified', true],
-    ['a handler depends on it harmlessly', createCounter(recordFirst), 'verified', true],
+    ['a handler depends on it harmlessly', createCounter(recordFirst), 'verified', false],
     ...['n1', 'n2'].map((first) => [
       `a property fails if ${first} comes first`,
       createCounter(undefined, ({ seen, count }) => count < 10 || Object.keys(seen)[0] !== first),
@@ -86,5 +86,80 @@ describe('a search without merging, in place of the audit', () => {
 
   it('names a handler that depends on the order', () => {
     expect(search(createCounter(recordFirst)).result.repeated).toMatch(/what counter does on/)
+  })
+})
+
+/** Runs a search without its audit. If `first` is given, builds on that search. */
+function explore(model, reductions, first = null) {
+  let local = null
+  let haveSameTransitions = null
+  const shards = new Shards(1, model, {}, reductions, [], undefined, ({ system, audit }) => {
+    local = system.local
+    if (first !== null) haveSameTransitions = linkSearches(local, first.local)
+    audit.run = () => null
+  })
+  const { levels } = shards
+  shards.run(levels.rounds())
+  const listTexts = (table) => table.values.map((value) => table.toText(value)).sort()
+  const result = {
+    sizes: levels.progress.levels,
+    generated: levels.generated,
+    reached: levels.reached.map(({ property, depth }) => [property, depth]),
+    states: listTexts(local.locals),
+    messages: listTexts(local.envelopes),
+    transitions: local.transitions.size,
+  }
+  return { result, local, haveSameTransitions }
+}
+
+/** n1 collects keys in the order of arrival, and passes them on to n2. */
+function createGossip({ sendsCopy, readsOrder, bounds = {} }) {
+  const node = defineNode('gossiper', {
+    initial: () => ({ seen: {}, fromSecond: null, first: null }),
+    boot: (_state, ctx) => ctx.broadcast({ type: 'keys', keys: { [ctx.self]: true } }),
+    on: {
+      keys(state, message, ctx) {
+        state.seen = { ...state.seen, ...message.keys }
+        if (ctx.from === 'n2') state.fromSecond = message.keys
+        if (ctx.self === 'n1' && Object.keys(state.seen).length === 2) ctx.after(1, 'forward')
+      },
+    },
+    timeout: {
+      forward(state, ctx) {
+        ctx.note('forwarded')
+        if (readsOrder) state.first = Object.keys(state.seen)[0]
+        ctx.send('n2', { type: 'keys', keys: sendsCopy ? { ...state.seen } : state.seen })
+      },
+    },
+  })
+  return scenario({
+    title: 'Gossip',
+    nodes: cluster(3, node()),
+    until: seconds(1),
+    reaches: [sometimes('forwarded')],
+    holds: [always('fine', node, () => true)],
+    verify: bounds,
+  })
+}
+
+describe('a search without merging that builds on the one with merging', () => {
+  it.each([{}, { sendsCopy: true }, { readsOrder: true }, { bounds: { drops: 1 } }])(
+    'visits the states of one that runs on its own: %j',
+    (options) => {
+      const model = createGossip(options)
+      const first = explore(model, {})
+      const { result, haveSameTransitions } = explore(model, { layout: false }, first)
+      expect(result).toEqual(explore(model, { layout: false }).result)
+      expect(result.generated).toBeGreaterThan(first.result.generated)
+      expect(haveSameTransitions()).toBe(!options.readsOrder)
+    },
+  )
+
+  it('runs no handler again on the layouts that the first search used', () => {
+    const model = createGossip({})
+    const first = explore(model, {})
+    const { result } = explore(model, { layout: false }, first)
+    // The first search's runner executes the handlers of both searches.
+    expect(first.local.runner.runs).toBe(result.transitions)
   })
 })

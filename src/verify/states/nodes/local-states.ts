@@ -20,7 +20,7 @@ import {
   tickInput,
 } from './local-state.ts'
 import { isFailure, isLost } from './model-connections.ts'
-import { NodeRunner } from './node-runner.ts'
+import { NodeRunner, type StepOutcome } from './node-runner.ts'
 import { ReceiveGuards } from './receive-guards.ts'
 import type { HistoryStep } from './recording-context.ts'
 import type { Stimulus } from './stimulus.ts'
@@ -43,6 +43,9 @@ interface TransitionEffects {
  */
 const bytesPerEffects = 200
 
+/** The most outcomes that are retained for the audit, at about 300 bytes each. */
+const outcomesMax = 100_000
+
 const emptyEffects: TransitionEffects = {
   sent: [],
   settings: [],
@@ -64,12 +67,17 @@ export class LocalStates {
   readonly histories = new Interned<readonly HistoryStep[]>()
   /** Called for every new transition. */
   onTransition: ((transition: number, before: number, input: number) => void) | null = null
+  /** Computes the outcome of a new transition. `reachable-layouts.ts` replaces it. */
+  run = (local: number, input: number) =>
+    this.runner.run(this.locals.values[local]!, this.decodeInput(input))
   /** The labels that some handler has passed to `ctx.note`. */
   readonly notedLabels = new Set<string>()
 
   readonly transitions = new Transitions()
   /** By transition. */
   readonly transitionEffects: TransitionEffects[] = []
+  /** The outcomes of the first transitions, in the layouts that their handlers produced. */
+  readonly outcomes: StepOutcome[] = []
 
   /** Per transition, its source local state and its input. */
   readonly sources = new GrowingInts()
@@ -193,10 +201,11 @@ export class LocalStates {
 
   private computeTransition(local: number, input: number): number {
     const before = this.locals.values[local]!
-    const outcome = this.runner.run(before, this.decodeInput(input))
+    const outcome = this.run(local, input)
     // The handler may have changed a message that it keeps outside its state.
     this.envelopes.clearTextCache()
     const { effects, violations, isUnobserved = false } = outcome
+    const { notes, settings, history } = effects
     const next = this.locals.intern(outcome.next)
     const sent = mapPacked(outcome.sent, (envelope) => this.envelopes.intern(envelope))
     const sends = sent.filter(
@@ -207,11 +216,19 @@ export class LocalStates {
     this.transitions.add({
       next,
       sends,
-      history: this.internHistorySteps(before.node, effects.history),
+      history: this.internHistorySteps(before.node, history),
     })
     this.sources.push(local)
     this.inputs.push(input)
-    const { notes, settings } = effects
+    // Retain only the copies that the tables hold anyway.
+    if (id < outcomesMax && !this.rules.keepsLayouts)
+      this.outcomes[id] = {
+        next: this.locals.layouts.byValue.get(outcome.next)!.value,
+        sent: outcome.sent.map((envelope) => this.envelopes.layouts.byValue.get(envelope)!.value),
+        effects: { notes, settings, history },
+        violations,
+        isUnobserved,
+      }
     for (const label of notes) this.notedLabels.add(label)
     const hasNoEffects = violations.length + sent.length + settings.length === 0 && !isUnobserved
     this.transitionEffects.push(

@@ -41,10 +41,10 @@ import { prepareInput, type Stimulus } from './stimulus.ts'
 export interface StepOutcome {
   readonly next: LocalState
   readonly sent: readonly Envelope[]
-  readonly effects: Effects
+  readonly effects: Pick<Effects, 'notes' | 'settings' | 'history'>
   readonly violations: readonly StepViolation[]
   /** No node code ran, so, as in a simulation, properties do not observe the step. */
-  readonly isUnobserved?: true
+  readonly isUnobserved?: boolean
 }
 
 /** Private copies of a state and a message, for a handler to mutate. */

@@ -85,8 +85,7 @@ export class SharingAnalysis {
 }
 
 function collect(value: unknown, objects: Set<object>): Set<object> {
-  if (!isObject(value) || objects.has(value)) return objects
-  objects.add(value)
+  if (!isObject(value) || objects.size === objects.add(value).size) return objects
   for (const part of listChildren(value)) collect(part, objects)
   return objects
 }

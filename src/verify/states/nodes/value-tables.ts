@@ -41,6 +41,8 @@ export class LocalStateTable extends Interned<LocalState> {
   readonly isTickEnabled = new GrowingInts()
   /** The variants of each state that differ only in key order or aliasing. */
   readonly layouts = new Layouts<LocalState>(({ state }) => state)
+  /** Set if another table identifies values and tracks their objects (`reachable-layouts.ts`). */
+  identify: ((local: LocalState) => string) | null = null
   private readonly nodeIds: readonly NodeId[]
   private readonly rules: LocalRules
   /** Tracks the objects that several nodes can reach. */
@@ -66,14 +68,18 @@ export class LocalStateTable extends Interned<LocalState> {
    *   execution.
    */
   intern(local: LocalState, isReachable = true): number {
-    const id = this.getOrAdd(this.toText(local), () => {
+    const id = this.getOrAdd(this.identify?.(local) ?? this.toText(local), () => {
       const copy = copyLocalState(local)
       copy.timers = local.timers.toSorted()
       return copy
     })
     // If layouts are part of the key, a known state has no new one.
     const mayHaveNewLayout = isReachable && !this.rules.keepsLayouts
-    if ((mayHaveNewLayout || id === this.timersByState.length) && this.layouts.add(id, local))
+    if (
+      (mayHaveNewLayout || id === this.timersByState.length) &&
+      this.layouts.add(id, local) &&
+      !this.identify
+    )
       this.sharing.rememberObjects(local.state)
     if (id === this.timersByState.length) {
       const { clock } = this.rules
@@ -99,7 +105,9 @@ export class LocalStateTable extends Interned<LocalState> {
     const layout = this.rules.keepsLayouts ? describeLayout(state, local) : ''
     const labels =
       timers.length === 0 ? '[]' : JSON.stringify(timers.length === 1 ? timers : timers.toSorted())
-    return `${time}${node} ${up} ${invoked} ${labels} ${text}${disk}${connections}${layout}${this.describeGenerator(local)}`
+    const contents = text + disk + connections + layout + this.describeGenerator(local)
+    // `join` returns a flat string, which V8 hashes and compares faster than a concatenated one.
+    return [time + node, up, invoked, labels, contents].join(' ')
   }
 
   /**
@@ -145,6 +153,8 @@ export class EnvelopeTable extends Interned<Envelope> {
   private readonly loopbacks = new GrowingInts()
   /** The variants of each message that differ only in key order or aliasing. */
   readonly layouts = new Layouts<Envelope>(({ message }) => message)
+  /** Set if another table identifies values and tracks their objects (`reachable-layouts.ts`). */
+  identify: ((envelope: Envelope) => string) | null = null
   /** Caches the last message's fingerprint, which a broadcast needs once per recipient. */
   private lastMessage: { readonly message: object; readonly text: string } | null = null
   private readonly nodeIds: readonly NodeId[]
@@ -164,9 +174,13 @@ export class EnvelopeTable extends Interned<Envelope> {
    * @param isReachable False for a message renamed by symmetry, which need not occur in any run.
    */
   intern(envelope: Envelope, isReachable = true): number {
-    const id = this.getOrAdd(this.toText(envelope), () => envelope)
+    const id = this.getOrAdd(this.identify?.(envelope) ?? this.toText(envelope), () => envelope)
     const mayHaveNewLayout = isReachable && !this.rules.keepsLayouts
-    if ((mayHaveNewLayout || id === this.receivers.length) && this.layouts.add(id, envelope))
+    if (
+      (mayHaveNewLayout || id === this.receivers.length) &&
+      this.layouts.add(id, envelope) &&
+      !this.identify
+    )
       this.sharing.rememberObjects(envelope.message)
     if (id === this.receivers.length) {
       this.receivers.push(envelope.to)
