@@ -16,16 +16,14 @@ import type { Sharing } from '../states/nodes/sharing.ts'
  */
 const exhaustiveMax = 24
 
+type Aspect = 'order' | 'sharing'
+
 /**
  * Returns a string that is the same for equal values exactly if they have the same layout. Aliasing
  * among shared objects is omitted, because they are never mutated.
  * @param omitted An aspect of the layout to leave out.
  */
-export function describeLayout(
-  root: unknown,
-  { shared }: Sharing = {},
-  omitted?: 'order' | 'sharing',
-): string {
+export function describeLayout(root: unknown, { shared }: Sharing = {}, omitted?: Aspect): string {
   const sharedMarker = omitted === 'sharing' ? '' : '!'
   const lookup = new Set(shared)
   const indexByObject = new Map<object, number>()
@@ -96,32 +94,12 @@ export class Layouts<Value extends Sharing> {
 
   /** Returns the layouts that differ in more than sharing, which a predicate cannot observe. */
   getStructures(id: number): readonly Value[] {
-    const entry = this.entries[id]!
-    if (entry.values.length === 1) return entry.values
-    entry.structures ??= [
-      ...new Map(
-        entry.values.map((value) => [
-          describeLayout(this.contents(value), value, 'sharing'),
-          value,
-        ]),
-      ).values(),
-    ]
-    return entry.structures
+    return this.getDistinct(id, 'sharing')
   }
 
   /** The first layout of each shape of a value. Later layouts only add to the end of the list. */
   getShapes(id: number): readonly Value[] {
-    const entry = this.entries[id]!
-    if (entry.values.length === 1) return entry.values
-    if (entry.shapes === undefined) {
-      const firstByShape = new Map<string, Value>()
-      for (const value of entry.values) {
-        const shape = describeLayout(this.contents(value), value, 'order')
-        if (!firstByShape.has(shape)) firstByShape.set(shape, value)
-      }
-      entry.shapes = [...firstByShape.values()]
-    }
-    return entry.shapes
+    return this.getDistinct(id, 'order')
   }
 
   /** Whether some value was seen in two layouts that differ only in key order. */
@@ -142,23 +120,39 @@ export class Layouts<Value extends Sharing> {
       this.byValue.set(value, { id, index: 0, value })
     } else if (this.isNew(id, value)) {
       entry.values.push(value)
-      entry.structures = undefined
-      entry.shapes = undefined
+      entry.distinct = undefined
     } else return false
     this.all.push(value)
     return true
   }
 
+  private describe(value: Value, omitted?: Aspect): string {
+    return describeLayout(this.contents(value), value, omitted)
+  }
+
+  /** The first of each group of layouts that differ only in the `omitted` aspect. */
+  private getDistinct(id: number, omitted: Aspect): readonly Value[] {
+    const entry = this.entries[id]!
+    if (entry.values.length === 1) return entry.values
+    entry.distinct ??= {}
+    if (entry.distinct[omitted] === undefined) {
+      const firsts = new Map<string, Value>()
+      for (const value of entry.values)
+        getOrCreate(firsts, this.describe(value, omitted), () => value)
+      entry.distinct[omitted] = [...firsts.values()]
+    }
+    return entry.distinct[omitted]
+  }
+
   private isNew(id: number, value: Value): boolean {
     const entry = this.entries[id]!
-    const describe = (layout: Value) => describeLayout(this.contents(layout), layout)
     entry.byText ??= new Map(
-      entry.values.map((first) => [describe(first), this.byValue.get(first)!]),
+      entry.values.map((first) => [this.describe(first), this.byValue.get(first)!]),
     )
     const index = entry.byText.size
     this.byValue.set(
       value,
-      getOrCreate(entry.byText, describe(value), () => ({ id, index, value })),
+      getOrCreate(entry.byText, this.describe(value), () => ({ id, index, value })),
     )
     if (entry.byText.size === index) return false
     this.hasSealedValueChanged ||= id < this.sealedCount
@@ -168,8 +162,7 @@ export class Layouts<Value extends Sharing> {
       const { size } = entry.features
       for (const feature of list(value)) entry.features.add(feature)
       if (entry.features.size === size) {
-        const describeShape = (layout: Value) =>
-          describeLayout(this.contents(layout), layout, 'order')
+        const describeShape = (layout: Value) => this.describe(layout, 'order')
         this.skipped.layouts = true
         this.skipped.shapes ||= !this.getShapes(id)
           .map(describeShape)
@@ -181,14 +174,13 @@ export class Layouts<Value extends Sharing> {
   }
 }
 
-/** The layouts of one value. `structures` and `shapes` cache `getStructures` and `getShapes`. */
+/** The layouts of one value. `distinct` caches `getDistinct`. */
 interface Entry<Value> {
   readonly values: Value[]
   // The remaining fields are computed lazily.
   byText?: Map<string, Layout<Value>>
   features?: Set<string>
-  structures?: readonly Value[] | undefined
-  shapes?: readonly Value[] | undefined
+  distinct?: Partial<Record<Aspect, Value[]>> | undefined
 }
 
 /** Lists the position of each key, each alias and each shared object, by path. */
