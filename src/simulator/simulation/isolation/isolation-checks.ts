@@ -51,8 +51,11 @@ export class IsolationChecks {
     const isFirst =
       messages === 'shared' && !freeze && !interceptor && !checkedNodes.has(this.nodes)
     if (isFirst || messages === 'checked') {
-      this.sharing = new SharingDetector(instances, isFirst ? firstRunFlatMessagesMax : Infinity)
-      recorder.attachSharingDetector(this.sharing)
+      const flatMessagesMax = isFirst ? firstRunFlatMessagesMax : Infinity
+      this.sharing = new SharingDetector(instances, flatMessagesMax, () => {
+        if (!this.hasRealCode) recorder.setSharingDetector(null)
+      })
+      recorder.setSharingDetector(this.sharing)
     }
     this.constants = new SharedConstants(scenario, instances, this.sharing !== null)
     this.checksInputs = messages === 'checked'

@@ -1,7 +1,14 @@
 // Detects the mutation of single objects, by comparing their direct contents with a snapshot.
 
 import { identical } from '../../data/equal.ts'
-import { type Binary, binaryElements, classify, isObject, listChildren } from '../../data/kind.ts'
+import {
+  type Binary,
+  binaryElements,
+  classify,
+  isFlatRecord,
+  isObject,
+  listChildren,
+} from '../../data/kind.ts'
 import { unwrapProxy } from '../../data/tracked-proxy.ts'
 import { findUnsupported } from '../../data/validate.ts'
 import { UsageError } from '../../kernel/errors.ts'
@@ -20,6 +27,7 @@ const corrupted = new WeakSet<object>()
 const elementsMax = 4096
 
 export function readContents(object: object): Contents {
+  if (isFlatRecord(object)) return Object.keys(object).concat(Object.values(object))
   const kind = classify(object)
   if (kind === 'binary')
     return Array.prototype.slice.call(binaryElements(object as Binary), 0, elementsMax)
@@ -54,7 +62,8 @@ export function readGraph(
   root: object,
   includes?: (object: object) => boolean,
 ): Map<object, Contents> {
-  const graph = new Map([[root, readContents(root)]])
+  const graph = new Map<object, Contents>().set(root, readContents(root))
+  if (isFlatRecord(root)) return graph
   for (const contents of graph.values())
     for (const child of contents)
       if (isObject(child) && !graph.has(child) && includes?.(child) !== false)
@@ -100,6 +109,8 @@ export function createMessageError(
 /** One for each object, and for every 16 keys and values. */
 export function estimateCost(graph: ReadonlyMap<object, Contents>): number {
   let cost = graph.size
-  for (const { length } of graph.values()) cost += length >> 4
+  graph.forEach(({ length }) => {
+    cost += length >> 4
+  })
   return cost
 }

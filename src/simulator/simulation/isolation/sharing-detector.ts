@@ -7,6 +7,9 @@
  * or when it was last sent. A changed object is an error if two nodes hold it, or if it belongs to
  * the options or the workload. So a node may mutate a message that it alone holds. Scans are paid
  * for by a budget that grows with each event, so they become rarer as the states grow.
+ *
+ * Maps are traversed with `forEach`, because V8 takes longer to compile `for…of` on a Map than a
+ * whole check takes.
  */
 import { cloneGraph } from '../../data/clone.ts'
 import { identical } from '../../data/equal.ts'
@@ -54,9 +57,14 @@ export class SharingDetector {
   /** Consecutive messages that contained no object and were not the first of their type. */
   private flatMessages = 0
   private readonly flatMessagesMax: number
+  private readonly onStop: () => void
 
-  /** @param flatMessagesMax Checks pause after this many, until any other message is sent. */
-  constructor(instances: readonly NodeInstance[], flatMessagesMax: number) {
+  /**
+   * @param flatMessagesMax Checks pause after this many, until any other message is sent.
+   * @param onStop Called when the rest of the run is not checked.
+   */
+  constructor(instances: readonly NodeInstance[], flatMessagesMax: number, onStop: () => void) {
+    this.onStop = onStop
     this.instances = instances
     this.flatMessagesMax = flatMessagesMax
     this.inputs = readGraph(
@@ -86,11 +94,15 @@ export class SharingDetector {
     const graph = readGraph(message)
     this.spend(estimateCost(graph))
     // Sending forgets earlier changes, so first check whether another node saw them.
-    if (this.scanBudget > -initialScanBudget && this.listChanged(graph).length > 0) this.scan()
-    for (const [object, contents] of graph) {
+    let isChanged = false
+    graph.forEach((contents, object) => {
+      isChanged ||= this.hasChanged(object, contents)
+    })
+    if (isChanged && this.scanBudget > -initialScanBudget) this.scan()
+    graph.forEach((contents, object) => {
       this.contents.set(object, contents)
       if (!this.sentObjects.has(object)) this.sentObjects.set(object, [message, contents])
-    }
+    })
     const earlier = this.sent.get(message)
     if (earlier !== undefined && earlier.undelivered > 0) earlier.undelivered++
     else
@@ -127,6 +139,7 @@ export class SharingDetector {
     this.work += cost
     if (this.work > workMax) this.scan()
     this.isActive &&= this.work <= workMax && this.error === null
+    if (!this.isActive) this.onStop()
   }
 
   /** Returns the error for a mutated input, even if no state holds it. */
@@ -145,11 +158,8 @@ export class SharingDetector {
     return null
   }
 
-  private listChanged(graph: Map<object, Contents>): object[] {
-    const changed: object[] = []
-    for (const [object, contents] of graph)
-      if (hasChanged(object, this.contents.get(object) ?? contents, contents)) changed.push(object)
-    return changed
+  private hasChanged(object: object, contents: Contents): boolean {
+    return hasChanged(object, this.contents.get(object) ?? contents, contents)
   }
 
   /** Real code keeps its memory outside its state, and sends only copies. */
@@ -159,27 +169,31 @@ export class SharingDetector {
 
   private scan(): void {
     if (!this.isActive) return
-    const nodes = this.listModelledNodes()
-    const graphs = nodes.map(({ state }) => readGraph(state))
     const holders = new Map<object, NodeInstance>()
-    for (const [index, graph] of graphs.entries()) {
+    const scanned = new Map<object, Contents>()
+    this.listModelledNodes().forEach((node) => {
+      const graph = readGraph(node.state)
       this.scanBudget -= estimateCost(graph)
-      const node = nodes[index]!
-      for (const object of this.listChanged(graph)) {
+      graph.forEach((contents, object) => {
         const other = holders.get(object)
         holders.set(object, node)
-        if (other === undefined && !this.inputs.has(object)) continue
-        const owner = other
-          ? `${findPath({ state: other.state }, object)} of ${other.id}`
-          : 'a part of the options, ctx.operations or ctx.nodes'
-        this.error ??= createSharingError(
-          `${findPath({ state: node.state }, object)} of ${node.id} is the same object as ${owner}, and was mutated`,
-          object,
-        )
-        return
-      }
-    }
-    for (const graph of graphs)
-      for (const [object, contents] of graph) this.contents.set(object, contents)
+        scanned.set(object, contents)
+        if ((other !== undefined || this.inputs.has(object)) && this.hasChanged(object, contents))
+          this.error ??= createStateError(object, node, other)
+      })
+    })
+    scanned.forEach((contents, object) => {
+      this.contents.set(object, contents)
+    })
   }
+}
+
+/** @param other The other node that holds the object, unless it is an input. */
+function createStateError(object: object, node: NodeInstance, other?: NodeInstance): UsageError {
+  const locate = ({ state, id }: NodeInstance) => `${findPath({ state }, object)} of ${id}`
+  const owner = other ? locate(other) : 'a part of the options, ctx.operations or ctx.nodes'
+  return createSharingError(
+    `${locate(node)} is the same object as ${owner}, and was mutated`,
+    object,
+  )
 }

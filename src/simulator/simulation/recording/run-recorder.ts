@@ -68,7 +68,7 @@ export class RunRecorder {
   readonly journal: Journal | null
   readonly deepHash: boolean
   /** Whether messages are copied, frozen or checked when sent. */
-  transformsMessages: boolean
+  transformsMessages = false
   sharingDetector: SharingDetector | null = null
   private readonly messageMode: MessageMode
   /** Whether messages and operations are frozen to catch later mutation. */
@@ -79,7 +79,7 @@ export class RunRecorder {
   readonly sent: SentMessageLog | null
   private readonly watchdogCounters: Int32Array | null
   /** Whether a journal, watchdog or metric sampler needs to see each event. */
-  private hasObservers: boolean
+  private hasObservers = false
   /** Samples the built-in metrics, if the scenario enables them. */
   gauges: GaugeSampler | null = null
   /** `null` until the first metric is recorded. */
@@ -95,14 +95,13 @@ export class RunRecorder {
     this.journal = options.record ? new Journal(nodes) : null
     this.messageMode = options.messages ?? 'shared'
     this.freezes = options.freeze || this.messageMode === 'frozen'
-    this.transformsMessages = this.freezes || this.messageMode === 'copied'
     this.history = new HistoryRecorder(this.freezes || options.record)
     this.sent = options.recordSent ? new SentMessageLog(nodes) : null
     this.valueHasher = options.deepHash ? new ValueHash(options.deepHash === 'exact') : null
     this.deepHash = this.valueHasher !== null
     this.watchdogCounters = options.vitals ?? null
-    this.hasObservers = this.journal !== null || this.watchdogCounters !== null
     this.nodes = nodes
+    this.setSharingDetector(null)
   }
 
   /** The write-only logs and counters, which a copy of the run can drop. */
@@ -219,10 +218,10 @@ export class RunRecorder {
     this.addJournalEntry('held', to, from, message, cause)
   }
 
-  attachSharingDetector(detector: SharingDetector): void {
+  setSharingDetector(detector: SharingDetector | null): void {
     this.sharingDetector = detector
-    this.transformsMessages = true
-    this.hasObservers = true
+    this.transformsMessages = detector !== null || this.freezes || this.messageMode === 'copied'
+    this.hasObservers = (detector ?? this.journal ?? this.watchdogCounters ?? this.gauges) !== null
   }
 
   attachGauges(gauges: GaugeSampler): void {
