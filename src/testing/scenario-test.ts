@@ -14,7 +14,7 @@ import {
 import { formatRunName } from '../explore/guided/run-name.ts'
 import { describeIgnoredMessages } from '../explore/ignored-messages.ts'
 import { createFailureRecord } from '../explore/replay/create-failure-record.ts'
-import { takeAssumptionWarnings } from '../simulator/checkers/serializable.ts'
+import { takeAssumptionWarnings } from '../simulator/checkers/assumption-warnings.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { identifyFailure } from '../simulator/simulation/properties/failure-identity.ts'
 import type { Plan } from '../simulator/simulation/scenario/plan.ts'

@@ -505,6 +505,6 @@ it('run does not load the model checker, protocols or history checkers unless th
   const loaded = command.loadedSources('of-lock')
   expect(loaded).toContain('simulator/simulation/simulate.ts')
   const unneeded =
-    /^(verify\/verify|explore\/explain\/explain|course\/|protocols\/|checkers\/linearizability\/check)/
+    /^(verify\/verify|explore\/explain\/explain|course\/|protocols\/|simulator\/checkers\/(linearizability|isolation)\/check)/
   expect(loaded.filter((path) => unneeded.test(path))).toEqual([])
 })

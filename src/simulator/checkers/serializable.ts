@@ -1,5 +1,6 @@
 import { UsageError } from '../kernel/errors.ts'
 import * as is from '../options/checks.ts'
+import { assumptionWarnings } from './assumption-warnings.ts'
 import type { History } from './history.ts'
 import { type IsolationOptions, isolationChecks } from './isolation/check.ts'
 import { type ConsistencyModel, parseConsistencyModel } from './isolation/consistency-model.ts'
@@ -45,8 +46,10 @@ export function serializable(
   const check = (history: History) => {
     const result = checkers[kind](history, { ...options, level })
     const start = result.reason.indexOf(assumedValuesPrefix)
-    if (start >= 0 && !warnings.has(property))
-      warnings.set(property, [`Warning: '${level}' holds in a run.${result.reason.slice(start)}`])
+    if (start >= 0 && !assumptionWarnings.has(property))
+      assumptionWarnings.set(property, [
+        `Warning: '${level}' holds in a run.${result.reason.slice(start)}`,
+      ])
     return result
   }
   const property: Property = {
@@ -96,13 +99,6 @@ export function serializable(
     },
   }
   return property
-}
-
-const warnings = new WeakMap<Property, string[]>()
-
-/** Returns a warning, once, for each of these properties that has assumed an initial value. */
-export function takeAssumptionWarnings(properties: readonly Property[]): string[] {
-  return properties.flatMap((property) => warnings.get(property)?.splice(0) ?? [])
 }
 
 function toViolation(

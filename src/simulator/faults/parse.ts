@@ -20,7 +20,8 @@ interface GrammarRule {
   readonly fault: (captures: MatchGroups) => Fault
 }
 
-const timePattern = String.raw`\d+(?:\.\d+)?\s*(?:us|µs|ms|s|min|m|h)`
+// Not `String.raw`, in which the build cannot escape the µ.
+const timePattern = '\\d+(?:\\.\\d+)?\\s*(?:us|µs|ms|s|min|m|h)'
 const numberPattern = String.raw`\d+(?:\.\d+)?(?:e[+-]?\d+)?`
 const arrowPattern = '(?:→|->)'
 const optionalDuration = `(?: for (?<lasts>${timePattern}))?`

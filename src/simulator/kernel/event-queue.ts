@@ -134,8 +134,11 @@ export class EventQueue {
     return false
   }
 
-  /** Dequeues the next entry due by `limit` µs and sets `time`. Returns −1 if there is none. */
-  pop(limit: Micros = Infinity): number {
+  /**
+   * Dequeues the next entry due by `limit` µs and sets `time`. Returns −1 if there is none. With
+   * `Infinity` for `Number.POSITIVE_INFINITY`, it would be short enough for V8 to inline.
+   */
+  pop(limit: Micros = Number.POSITIVE_INFINITY): number {
     const { list, words, groupMask } = this
     if (list !== null) {
       const time = list.nextTime()
@@ -145,7 +148,7 @@ export class EventQueue {
     }
     if (groupMask === 0) {
       if (this.overflowTimes.length === 0) return -1
-      this.rebase(Infinity)
+      this.rebase(Number.POSITIVE_INFINITY)
       return this.pop(limit)
     }
     const group = 31 - Math.clz32(groupMask & -groupMask)

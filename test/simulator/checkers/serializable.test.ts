@@ -1,11 +1,9 @@
 import fc from 'fast-check'
 import { defineNode, type Property, scenario, seconds, verify } from 'lightcone'
 import { describe, expect, it } from 'vitest'
+import { takeAssumptionWarnings } from '../../../src/simulator/checkers/assumption-warnings.ts'
 import type { Operation } from '../../../src/simulator/checkers/history.ts'
-import {
-  serializable,
-  takeAssumptionWarnings,
-} from '../../../src/simulator/checkers/serializable.ts'
+import { serializable } from '../../../src/simulator/checkers/serializable.ts'
 import { cases } from '../../cases.ts'
 import { plans, runDatabase } from './isolation/database.ts'
 
