@@ -9,7 +9,7 @@ import { keyValueStore } from '../../problems/machines/key-value-store.ts'
 import { newReplica } from '../../problems/sessions.ts'
 import { clone } from '../../simulator/data/clone.ts'
 import { selectRules } from './bugs.ts'
-import type { Configuration, Messages } from './messages.ts'
+import type { Configuration } from './messages.ts'
 import {
   type ChainServer,
   type Ctx,
@@ -17,6 +17,7 @@ import {
   fromSuccessor,
   getPredecessor,
   getSuccessor,
+  type Handlers,
   isHead,
   isTail,
   isUpToDate,
@@ -113,16 +114,16 @@ function markComplete(state: ChainServer, ctx: Ctx): void {
 }
 
 export const linkHandlers = {
-  configure(state: ChainServer, { configuration }: Messages['configure'], ctx: Ctx): void {
+  configure(state, { configuration }, ctx) {
     configure(state, configuration, ctx)
     // The first configuration is never broadcast, so this is a reply to the server's own heartbeat.
     if (configuration.number === 1) delete state.needsConfirmation
   },
-  confirm(state: ChainServer, { configuration }: Messages['confirm'], ctx: Ctx): void {
+  confirm(state, { configuration }, ctx) {
     configure(state, configuration, ctx)
     delete state.needsConfirmation
   },
-  succeed(state: ChainServer, message: Messages['succeed'], ctx: Ctx): void {
+  succeed(state, message, ctx) {
     const { configuration, acknowledged } = message
     configure(state, configuration, ctx)
     // The message is for an earlier incarnation of this server.
@@ -149,10 +150,10 @@ export const linkHandlers = {
       ctx.reply({ type: 'incomplete' })
     }
   },
-  incomplete: fromSuccessor<Messages['incomplete']>((state, _message, ctx) => {
+  incomplete: fromSuccessor((state, _message, ctx) => {
     ctx.reply({ type: 'copy', applied: state.applied, replica: clone(state.replica) })
   }),
-  copy: fromPredecessor<Messages['copy']>((state, { applied, replica }, ctx) => {
+  copy: fromPredecessor((state, { applied, replica }, ctx) => {
     // Each `succeed` that arrives before the first copy triggers another copy, which has nothing
     // new.
     const isInnerServer = isUpToDate(state, ctx.self) && !isTail(state, ctx.self)
@@ -168,8 +169,8 @@ export const linkHandlers = {
     ctx.note('a new server gets the history')
     markComplete(state, ctx)
   }),
-  disconnected: fromSuccessor<Messages['disconnected']>((state, _message, ctx) => {
+  disconnected: fromSuccessor((state, _message, ctx) => {
     state.downstream = null
     connectToSuccessor(state, ctx)
   }),
-}
+} satisfies Handlers

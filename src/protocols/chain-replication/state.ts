@@ -2,6 +2,7 @@ import type { Applied, LoggedCommand, Replica } from '../../problems/sessions.ts
 import type { StateMachine } from '../../problems/state-machine.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Connection, Context, NodeId } from '../../simulator/node/context.ts'
+import type { NodeParts } from '../../simulator/node/definition-fields.ts'
 import type { ChainReplicationBug } from './bugs.ts'
 import type { ChainMessage, Configuration, Update } from './messages.ts'
 
@@ -70,6 +71,15 @@ export interface ChainServer {
 }
 
 export type Ctx = Context<ChainMessage, ChainServerOptions, 'heartbeat'>
+
+/** The handlers of some message types, to be spread into the node's `on`. */
+export type Handlers = NodeParts<
+  ChainServer,
+  ChainMessage,
+  ChainServerOptions,
+  'heartbeat',
+  never
+>['on']
 
 export function getHeartbeatInterval({
   heartbeat = ms(50),

@@ -8,12 +8,13 @@ import { applyOnce } from '../../problems/sessions.ts'
 import type { KeyValueInput } from '../../simulator/checkers/models/key-value.ts'
 import type { Caller } from '../../simulator/node/context.ts'
 import { selectRules } from './bugs.ts'
-import type { DirtyRead, Messages, Update } from './messages.ts'
+import type { DirtyRead, Update } from './messages.ts'
 import {
   type ChainServer,
   type Ctx,
   fromPredecessor,
   fromSuccessor,
+  type Handlers,
   isHead,
   isTail,
   isUpToDate,
@@ -113,22 +114,22 @@ export const updateHandlers = {
   register: handleRequest,
   command: handleRequest,
   query: handleRequest,
-  forward(state: ChainServer, { request: message, caller }: Messages['forward'], ctx: Ctx): void {
+  forward(state, { request: message, caller }, ctx) {
     if (!serve(state, message, caller, ctx))
       ctx.replyTo(caller, { type: 'notLeader', leader: null })
   },
-  update: fromPredecessor<Messages['update']>((state, { index, entry, caller }, ctx) => {
+  update: fromPredecessor((state, { index, entry, caller }, ctx) => {
     // The server has a gap in its history, and waits for a full copy of the state.
     if (!state.isComplete) return
     if (index > state.applied) applyUpdate(state, { index, entry, caller }, ctx)
     else if (isTail(state, ctx.self)) acknowledge(state, ctx)
   }),
-  versionQuery(state: ChainServer, { read }: Messages['versionQuery'], ctx: Ctx): void {
+  versionQuery(state, { read }, ctx) {
     if (isTail(state, ctx.self) && !state.needsConfirmation)
       ctx.reply({ type: 'version', read, index: state.applied })
     else ctx.replyTo(read.caller, { type: 'notLeader', leader: null })
   },
-  version(state: ChainServer, { read, index }: Messages['version'], ctx: Ctx): void {
+  version(state, { read, index }, ctx) {
     if (!isUpToDate(state, ctx.self) || state.configuration!.number !== read.number) {
       ctx.replyTo(read.caller, { type: 'notLeader', leader: null })
       return
@@ -137,8 +138,8 @@ export const updateHandlers = {
     commit(state, index, ctx)
     respondToRead(state, read, ctx)
   },
-  ack: fromSuccessor<Messages['ack']>((state, { index }, ctx) => {
+  ack: fromSuccessor((state, { index }, ctx) => {
     commit(state, index, ctx)
     if (state.upstream !== null) ctx.send(state.upstream, { type: 'ack', index })
   }),
-}
+} satisfies Handlers

@@ -2,9 +2,9 @@ import type { NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
 import { type Ballot, compareBallots } from './ballot.ts'
 import { selectRules } from './bugs.ts'
-import type { Messages, PaxosMessage, Proposal } from './messages.ts'
+import type { PaxosMessage, Proposal } from './messages.ts'
 import {
-  type Ctx,
+  type Handlers,
   type PaxosOptions,
   resolvePaxosOptions,
   type Timeout,
@@ -28,7 +28,7 @@ export const createAcceptor = (): Acceptor => ({ promised: null, accepted: null 
 
 export const acceptorHandlers = {
   /** Phase 1b: a promise, unless one for a higher ballot has been made. */
-  prepare(state: Acceptor, { ballot }: Messages['prepare'], ctx: Ctx): void {
+  prepare(state, { ballot }, ctx) {
     if (compareBallots(ballot, state.promised) < 0) {
       ctx.reply({ type: 'rejected', ballot, promised: state.promised! })
       return
@@ -40,7 +40,7 @@ export const acceptorHandlers = {
    * Phase 2b: accepts, "unless it has already responded to a prepare request having a number
    * greater".
    */
-  accept(state: Acceptor, { ballot, value }: Messages['accept'], ctx: Ctx): void {
+  accept(state, { ballot, value }, ctx) {
     const { rules, learners } = resolvePaxosOptions(ctx)
     if (!rules.mayAccept(state.promised, ballot)) {
       ctx.reply({ type: 'rejected', ballot, promised: state.promised! })
@@ -52,14 +52,14 @@ export const acceptorHandlers = {
     ctx.broadcast({ type: 'accepted', ballot, value }, state.learners ?? learners)
   },
   /** Answers a learner that polls for the accepted proposal. */
-  inquire(state: Acceptor, { subscribes }: Messages['inquire'], ctx: Ctx): void {
+  inquire(state, { subscribes }, ctx) {
     if (subscribes) {
       const learners = state.learners ?? resolvePaxosOptions(ctx).learners
       if (!learners.includes(ctx.from)) state.learners = [...learners, ctx.from]
     }
     if (state.accepted !== null) ctx.reply({ type: 'accepted', ...state.accepted })
   },
-}
+} satisfies Handlers<Acceptor>
 
 const definition = defineNode<Acceptor, PaxosMessage, PaxosOptions, Timeout>('acceptor', {
   initial: createAcceptor,

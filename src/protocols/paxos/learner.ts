@@ -1,9 +1,10 @@
 import type { NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
 import { compareBallots } from './ballot.ts'
-import type { Messages, PaxosMessage, Proposal, Value } from './messages.ts'
+import type { PaxosMessage, Proposal, Value } from './messages.ts'
 import {
   type Ctx,
+  type Handlers,
   isPhaseQuorum,
   type PaxosOptions,
   resolvePaxosOptions,
@@ -59,7 +60,7 @@ const reportsPerAcceptorMax = 200
 
 export const learnerHandlers = {
   /** A value is chosen once a majority of acceptors has accepted it in one ballot. */
-  accepted(state: Learner, { ballot, value }: Messages['accepted'], ctx: Ctx): void {
+  accepted(state, { ballot, value }, ctx) {
     const settings = resolvePaxosOptions(ctx)
     const keepsAllBallots = state.decided === null && state.inquiries > inquiriesMax
     const isReplaced = ({ acceptor, proposal }: Learner['heard'][number]) =>
@@ -85,7 +86,7 @@ export const learnerHandlers = {
     // Announced in every ballot, so that restarted proposers learn it too.
     ctx.broadcast({ type: 'chosen', value }, settings.proposers)
   },
-}
+} satisfies Handlers<Learner>
 
 const definition = defineNode<Learner, PaxosMessage, PaxosOptions, Timeout>('learner', {
   initial: createLearner,

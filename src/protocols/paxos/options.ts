@@ -8,6 +8,7 @@ import { validateQuorums } from '../../problems/quorums/validation.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../simulator/node/context.ts'
 import type { NodeFactory } from '../../simulator/node/definition.ts'
+import type { NodeParts } from '../../simulator/node/definition-fields.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { selectRules } from './bugs.ts'
@@ -42,6 +43,9 @@ export interface PaxosOptions {
 export type Timeout = 'propose' | 'inquire'
 
 export type Ctx = Context<PaxosMessage, PaxosOptions, Timeout>
+
+/** The handlers of some message types, to be spread into the node's `on`. */
+export type Handlers<State> = NodeParts<State, PaxosMessage, PaxosOptions, Timeout, never>['on']
 
 /** Returns a node's options with the defaults filled in. */
 export function resolvePaxosOptions(ctx: Ctx) {

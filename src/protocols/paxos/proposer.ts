@@ -4,9 +4,10 @@ import { defineNode } from '../../simulator/node/define-node.ts'
 import { ignore } from '../../simulator/node/ignore.ts'
 import { type Ballot, compareBallots } from './ballot.ts'
 import { selectRules } from './bugs.ts'
-import type { Messages, PaxosMessage, Proposal, Value } from './messages.ts'
+import type { PaxosMessage, Proposal, Value } from './messages.ts'
 import {
   type Ctx,
+  type Handlers,
   isPhaseQuorum,
   type PaxosOptions,
   resolvePaxosOptions,
@@ -94,7 +95,7 @@ function extendBackoff({ round }: Proposer, ctx: Ctx): void {
 
 export const proposerHandlers = {
   /** Phase 2a, once a majority has promised. */
-  promise(state: Proposer, { ballot, accepted }: Messages['promise'], ctx: Ctx): void {
+  promise(state, { ballot, accepted }, ctx) {
     const { attempt } = state
     const settings = resolvePaxosOptions(ctx)
     const { acceptors, rules } = settings
@@ -117,7 +118,7 @@ export const proposerHandlers = {
    * Abandons the attempt. After the backoff, the next one uses a round above the acceptor's
    * promise.
    */
-  rejected(state: Proposer, { ballot, promised }: Messages['rejected'], ctx: Ctx): void {
+  rejected(state, { ballot, promised }, ctx) {
     // The proposer's own next `prepare` has overtaken this request.
     if (promised.proposer === ballot.proposer) extendBackoff(state, ctx)
     state.round = Math.max(state.round, promised.round)
@@ -127,18 +128,18 @@ export const proposerHandlers = {
    * A learner still lacks the decision, so propose again: a value may be chosen even though the
    * acceptors' latest proposals do not show it.
    */
-  unlearned(state: Proposer, _message: Messages['unlearned'], ctx: Ctx): void {
+  unlearned(state, _message, ctx) {
     if (!state.isDone) return
     state.isDone = false
     scheduleProposal(ctx)
   },
   /** A learner has announced the chosen value, so stop proposing. */
-  chosen(state: Proposer, _message: Messages['chosen'], ctx: Ctx): void {
+  chosen(state, _message, ctx) {
     state.isDone = true
     state.attempt = null
     ctx.cancel('propose')
   },
-}
+} satisfies Handlers<Proposer>
 
 const definition = defineNode<Proposer, PaxosMessage, PaxosOptions, Timeout>('proposer', {
   initial: createProposer,

@@ -1,8 +1,10 @@
 import { readUptime } from '../../problems/uptime.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Context } from '../../simulator/node/context.ts'
+import type { NodeParts } from '../../simulator/node/definition-fields.ts'
 import type { Message } from './messages.ts'
 import type { Settings } from './options.ts'
+import type { Server } from './state.ts'
 
 /**
  * The timers of a Raft server. `transfer` limits a leadership transfer. `change` and `catchUp`
@@ -18,6 +20,9 @@ export type TimeoutName =
 
 /** The context of a Raft server's handlers: its options, clock, timers and network. */
 export type Ctx = Context<Message, Settings, TimeoutName>
+
+/** The handlers of some message types, to be spread into the node's `on`. */
+export type Handlers = NodeParts<Server, Message, Settings, TimeoutName, never>['on']
 
 /** Returns 0 if no enabled option needs a clock, so that the model checker then needs none. */
 export function readClock(ctx: Ctx): Micros {

@@ -10,7 +10,7 @@
  * mistaken for a response to one of that leader's heartbeats.
  */
 
-import type { Ctx } from './context.ts'
+import type { Ctx, Handlers } from './context.ts'
 import {
   handlePreVote,
   handlePreVoteResponse,
@@ -19,14 +19,14 @@ import {
   handleTimeoutNow,
 } from './election.ts'
 import { handleInstallSnapshot, handleInstallSnapshotResponse } from './install-snapshot.ts'
-import { type Messages, noRound, type Round } from './messages.ts'
+import { noRound, type Round } from './messages.ts'
 import { handleAppendEntries, handleAppendEntriesResponse } from './replication.ts'
 import { observeTerm } from './roles.ts'
 import type { Leader, Server } from './state.ts'
 
 export const serverMessageHandlers = {
   /** The term of a pre-vote is the one that its sender would start. */
-  preVote(server: Server, message: Messages['preVote'], ctx: Ctx): void {
+  preVote(server, message, ctx) {
     const term = server.currentTerm
     if (message.term > term) handlePreVote(server, message, ctx)
     else {
@@ -35,29 +35,29 @@ export const serverMessageHandlers = {
     }
   },
 
-  preVoteResponse(server: Server, message: Messages['preVoteResponse'], ctx: Ctx): void {
+  preVoteResponse(server, message, ctx) {
     observeTerm(server, message.term, ctx)
     if (message.forTerm === server.currentTerm + 1) handlePreVoteResponse(server, message, ctx)
   },
 
-  requestVote(server: Server, message: Messages['requestVote'], ctx: Ctx): void {
+  requestVote(server, message, ctx) {
     if (message.term >= server.currentTerm) handleRequestVote(server, message, ctx)
     else ctx.reply({ type: 'requestVoteResponse', term: server.currentTerm, voteGranted: false })
   },
 
-  requestVoteResponse(server: Server, message: Messages['requestVoteResponse'], ctx: Ctx): void {
+  requestVoteResponse(server, message, ctx) {
     observeTerm(server, message.term, ctx)
     if (ctx.options.rules.isForThisElection(message.term, server.currentTerm))
       handleRequestVoteResponse(server, message, ctx)
   },
 
-  timeoutNow(server: Server, message: Messages['timeoutNow'], ctx: Ctx): void {
+  timeoutNow(server, message, ctx) {
     const { term, lastLogIndex = Infinity } = message
     if (term === server.currentTerm && server.configurationIndex <= lastLogIndex)
       handleTimeoutNow(server, ctx)
   },
 
-  appendEntries(server: Server, message: Messages['appendEntries'], ctx: Ctx): void {
+  appendEntries(server, message, ctx) {
     if (message.term >= server.currentTerm) handleAppendEntries(server, message, ctx)
     else
       ctx.reply({
@@ -72,16 +72,12 @@ export const serverMessageHandlers = {
       })
   },
 
-  appendEntriesResponse(
-    server: Server,
-    message: Messages['appendEntriesResponse'],
-    ctx: Ctx,
-  ): void {
+  appendEntriesResponse(server, message, ctx) {
     const leader = getLeaderForResponse(server, message, ctx)
     if (leader !== null) handleAppendEntriesResponse(server, leader, message, ctx)
   },
 
-  installSnapshot(server: Server, message: Messages['installSnapshot'], ctx: Ctx): void {
+  installSnapshot(server, message, ctx) {
     if (message.term >= server.currentTerm) handleInstallSnapshot(server, message, ctx)
     else
       ctx.reply({
@@ -95,15 +91,11 @@ export const serverMessageHandlers = {
       })
   },
 
-  installSnapshotResponse(
-    server: Server,
-    message: Messages['installSnapshotResponse'],
-    ctx: Ctx,
-  ): void {
+  installSnapshotResponse(server, message, ctx) {
     const leader = getLeaderForResponse(server, message, ctx)
     if (leader !== null) handleInstallSnapshotResponse(server, leader, message, ctx)
   },
-}
+} satisfies Handlers
 
 /**
  * Returns the server's leader state if the response answers a request of its current term, or else

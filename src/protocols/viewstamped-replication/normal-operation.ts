@@ -10,6 +10,7 @@ import {
   getHeartbeatInterval,
   getOpNumber,
   getPrimaryTimeout,
+  type Handlers,
   isMajority,
   type Primary,
   type ViewstampedReplica,
@@ -132,24 +133,20 @@ function acknowledgeAndCommit(
 }
 
 export const normalHandlers = {
-  prepare(state: ViewstampedReplica, message: Messages['prepare'], ctx: Ctx): void {
+  prepare(state, message, ctx) {
     if (!acceptFromPrimary(state, message.viewNumber, ctx)) return
     if (message.opNumber === getOpNumber(state) + 1) state.log.push(message.command)
     acknowledgeAndCommit(state, message, 0, ctx)
   },
-  commit(state: ViewstampedReplica, message: Messages['commit'], ctx: Ctx): void {
+  commit(state, message, ctx) {
     if (acceptFromPrimary(state, message.viewNumber, ctx))
       acknowledgeAndCommit(state, message, message.round, ctx)
   },
-  prepareOk(
-    state: ViewstampedReplica,
-    { viewNumber, opNumber, round }: Messages['prepareOk'],
-    ctx: Ctx,
-  ): void {
+  prepareOk(state, { viewNumber, opNumber, round }, ctx) {
     const { status } = state
     if (status.type !== 'primary' || viewNumber !== state.viewNumber) return
     status.prepared[ctx.from] = Math.max(status.prepared[ctx.from] ?? 0, opNumber)
     status.heard[ctx.from] = Math.max(status.heard[ctx.from] ?? 0, round)
     commitPrepared(state, status, ctx)
   },
-}
+} satisfies Handlers

@@ -2,11 +2,11 @@
 
 import { selectRules } from './bugs.ts'
 import { getLogSuffix, getSuffixEnd } from './log.ts'
-import type { Messages } from './messages.ts'
 import {
   type Ctx,
   getHeartbeatInterval,
   getOpNumber,
+  type Handlers,
   isMajority,
   type ViewstampedReplica,
 } from './state.ts'
@@ -18,16 +18,12 @@ import { changeView, enterView } from './view-change.ts'
  * because a view change in between may need its uncommitted operations.
  */
 export const stateTransferHandlers = {
-  getState(
-    state: ViewstampedReplica,
-    { viewNumber, opNumber }: Messages['getState'],
-    ctx: Ctx,
-  ): void {
+  getState(state, { viewNumber, opNumber }, ctx) {
     const { status, commitNumber } = state
     if (status.type !== 'primary' || viewNumber !== state.viewNumber) return
     ctx.reply({ type: 'newState', viewNumber, log: getLogSuffix(state, opNumber), commitNumber })
   },
-  newState(state: ViewstampedReplica, message: Messages['newState'], ctx: Ctx): void {
+  newState(state, message, ctx) {
     const { status, viewNumber, commitNumber } = state
     const { log } = message
     const isCurrentView = message.viewNumber === viewNumber && status.type !== 'viewChange'
@@ -44,7 +40,7 @@ export const stateTransferHandlers = {
       round: 0,
     })
   },
-}
+} satisfies Handlers
 
 /** Broadcasts a recovery request, repeating until enough replicas have responded (§4.3, step 1). */
 export function recover(state: ViewstampedReplica, ctx: Ctx): void {
@@ -63,7 +59,7 @@ export function recover(state: ViewstampedReplica, ctx: Ctx): void {
  * Stable Storage", 2017).
  */
 export const recoveryHandlers = {
-  recovery(state: ViewstampedReplica, { viewNumber, nonce }: Messages['recovery'], ctx: Ctx): void {
+  recovery(state, { viewNumber, nonce }, ctx) {
     const { status, commitNumber } = state
     if (status.type !== 'primary' && status.type !== 'backup') return
     if (viewNumber > state.viewNumber) {
@@ -74,11 +70,7 @@ export const recoveryHandlers = {
     const log = status.type === 'primary' ? getLogSuffix(state, 0) : null
     ctx.reply({ type: 'recoveryResponse', viewNumber: state.viewNumber, nonce, log, commitNumber })
   },
-  recoveryResponse(
-    state: ViewstampedReplica,
-    message: Messages['recoveryResponse'],
-    ctx: Ctx,
-  ): void {
+  recoveryResponse(state, message, ctx) {
     const { status } = state
     if (status.type !== 'recovering' || message.nonce !== state.starts) return
     status.responses = status.responses.filter(({ from }) => from !== ctx.from)
@@ -94,4 +86,4 @@ export const recoveryHandlers = {
     ctx.note('a replica recovers')
     enterView(state, { ...primary, log: primary.log }, ctx)
   },
-}
+} satisfies Handlers

@@ -2,6 +2,7 @@ import type { LoggedCommand, Replica } from '../../problems/sessions.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../simulator/node/context.ts'
+import type { NodeParts } from '../../simulator/node/definition-fields.ts'
 import type { ViewstampedReplicationBug } from './bugs.ts'
 import type { Checkpoint, Messages, ViewstampedReplicationMessage } from './messages.ts'
 
@@ -91,6 +92,15 @@ export function getPrimaryTimeout({
 export type Timeout = 'primary' | 'commit' | 'recovery'
 
 export type Ctx = Context<ViewstampedReplicationMessage, ViewstampedReplicationOptions, Timeout>
+
+/** The handlers of some message types, to be spread into the node's `on`. */
+export type Handlers = NodeParts<
+  ViewstampedReplica,
+  ViewstampedReplicationMessage,
+  ViewstampedReplicationOptions,
+  Timeout,
+  never
+>['on']
 
 export function getHeartbeatInterval({
   heartbeat = ms(50),

@@ -3,7 +3,7 @@
 import { findDueRound } from '../../problems/quorums/quorum-check.ts'
 import { selectRules } from './bugs.ts'
 import { commitUpTo, getLogSuffix, getSuffixEnd, replaceLog } from './log.ts'
-import type { LogSuffix, Messages } from './messages.ts'
+import type { LogSuffix } from './messages.ts'
 import { resetPrimaryTimer, serveAsPrimary } from './normal-operation.ts'
 import { isConfirmed, sendCommit } from './reads.ts'
 import {
@@ -12,6 +12,7 @@ import {
   getOpNumber,
   getPrimary,
   getPrimaryTimeout,
+  type Handlers,
   isMajority,
   type ViewChange,
   type ViewstampedReplica,
@@ -144,22 +145,18 @@ function joinViewChange(
 }
 
 export const viewChangeHandlers = {
-  startViewChange(
-    state: ViewstampedReplica,
-    { viewNumber }: Messages['startViewChange'],
-    ctx: Ctx,
-  ): void {
+  startViewChange(state, { viewNumber }, ctx) {
     const change = joinViewChange(state, viewNumber, ctx)
     if (change !== null) sendDoViewChange(state, change, ctx)
   },
-  doViewChange(state: ViewstampedReplica, message: Messages['doViewChange'], ctx: Ctx): void {
+  doViewChange(state, message, ctx) {
     const change = joinViewChange(state, message.viewNumber, ctx)
     if (change === null || change.logs.some(({ from }) => from === ctx.from)) return
     change.logs.push({ ...message, from: ctx.from })
     if (change.hasSentLog) startView(state, change, ctx)
     else sendDoViewChange(state, change, ctx)
   },
-  startView(state: ViewstampedReplica, message: Messages['startView'], ctx: Ctx): void {
+  startView(state, message, ctx) {
     const { status, viewNumber } = state
     if (message.viewNumber === viewNumber && status.type !== 'viewChange') return
     enterView(state, message, ctx)
@@ -171,4 +168,4 @@ export const viewChangeHandlers = {
       round: 0,
     })
   },
-}
+} satisfies Handlers

@@ -10,10 +10,7 @@ import * as is from '../../simulator/options/checks.ts'
 import { checkConsistency, consistencies } from './consistency.ts'
 import {
   createGossipState,
-  handleDigestAck,
-  handleDigestAck2,
-  handleDigestSyn,
-  handleEchoReply,
+  gossipHandlers,
   runGossipRound,
   startGossip,
   trackRingMembers,
@@ -24,7 +21,7 @@ import {
   type CassandraSettings,
   resolveCassandraOptions,
 } from './options.ts'
-import { handleCommit, handlePrepare, handlePropose } from './paxos-acceptor.ts'
+import { acceptorHandlers } from './paxos-acceptor.ts'
 import {
   coordinateRead,
   handleReadRepairAck,
@@ -32,43 +29,24 @@ import {
   retrySpeculatively,
   sendRead,
 } from './reads.ts'
-import {
-  compareTrees,
-  handleSync,
-  handleSynced,
-  handleValidation,
-  markRepaired,
-  repair,
-} from './repair.ts'
-import {
-  handleHint,
-  handleMutation,
-  handleRead,
-  purgeTombstones,
-  scheduleAllPurges,
-} from './replica.ts'
+import { repair, repairHandlers } from './repair.ts'
+import { handleMutation, purgeTombstones, replicaHandlers, scheduleAllPurges } from './replica.ts'
 import { isSystemKey, type Ring, ringKey } from './ring.ts'
 import {
   advanceRingChange,
   createRingChangeProgress,
-  decommission,
   dropUnownedKeys,
   getFirstRing,
-  handleRingKnown,
-  handleStream,
-  handleStreamAck,
+  ringChangeHandlers,
   streamKeysTo,
   takeAgreedRing,
 } from './ring-changes.ts'
 import { type CassandraNode, type Ctx, endRequest, type Timeout } from './state.ts'
 import {
   coordinateTransaction,
-  handleAccepted,
-  handleCommitted,
-  handlePromise,
-  handleRejected,
   restartTransaction,
   retryTransaction,
+  transactionHandlers,
 } from './transactions.ts'
 import {
   coordinateWrite,
@@ -161,41 +139,24 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
       if (request?.type === 'write') handleWriteAck(state, name, request, ctx)
       else if (request?.type === 'read') handleReadRepairAck(state, name, id, request, ctx)
     },
-    read: handleRead,
+    ...replicaHandlers,
     readResponse: handleReadResponse,
-    hint: handleHint,
     hinted: handleHintAck,
-    paxosPrepare: handlePrepare,
-    paxosPromise: handlePromise,
-    paxosPropose: handlePropose,
-    paxosAccepted: handleAccepted,
-    paxosCommit: handleCommit,
-    paxosCommitted: handleCommitted,
-    paxosRejected: handleRejected,
+    ...acceptorHandlers,
+    ...transactionHandlers,
     repair,
-    validation: handleValidation,
-    validated: compareTrees,
-    sync: handleSync,
-    synced: handleSynced,
-    // A repair has found that all replicas have certain tombstones.
-    agreed: markRepaired,
-    gossipDigestSyn: handleDigestSyn,
-    gossipDigestAck: handleDigestAck,
-    gossipDigestAck2: handleDigestAck2,
+    ...repairHandlers,
+    ...gossipHandlers,
     echo: (_state, _message, ctx) => ctx.reply({ type: 'echoed' }),
-    echoed: handleEchoReply,
     ring(state, { ring }, ctx) {
       installRing(state, ring, ctx)
       ctx.reply({ type: 'ringKnown', epoch: state.ring!.epoch })
     },
-    ringKnown: handleRingKnown,
+    ...ringChangeHandlers,
     streamWanted(state, { ring }, ctx) {
       installRing(state, ring, ctx)
       if (state.ring!.epoch === ring.epoch) streamKeysTo(state, ctx.from, ctx)
     },
-    stream: handleStream,
-    streamTaken: handleStreamAck,
-    decommission,
     // Responses to this node's own ring-change transactions.
     compared: handleRingProposalResult,
     timedOut: handleRingProposalResult,

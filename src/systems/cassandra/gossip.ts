@@ -10,9 +10,9 @@ import {
 import { fromKeys } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
-import type { Heartbeat, Messages } from './messages.ts'
+import type { Heartbeat } from './messages.ts'
 import type { Ring } from './ring.ts'
-import type { CassandraNode, Ctx, Gossip } from './state.ts'
+import type { CassandraNode, Ctx, Gossip, Handlers } from './state.ts'
 import { deliverHints } from './writes.ts'
 
 const LN_10 = 2.302585092994046
@@ -118,40 +118,38 @@ function markDown(gossip: Gossip, node: NodeId, ctx: Ctx): void {
 const isNewer = (a: Heartbeat, b: Heartbeat | undefined) =>
   b === undefined || a[0] > b[0] || (a[0] === b[0] && a[1] > b[1])
 
-export function handleDigestSyn(
-  state: CassandraNode,
-  { digests, epoch }: Messages['gossipDigestSyn'],
-  ctx: Ctx,
-): void {
-  const { heartbeats } = state.gossip
-  const wanted = Object.keys(digests).filter((node) => isNewer(digests[node]!, heartbeats[node]))
-  const newer = Object.keys(heartbeats).filter((node) => isNewer(heartbeats[node]!, digests[node]))
-  const updates = fromKeys(newer, (node) => heartbeats[node]!)
-  ctx.reply({ type: 'gossipDigestAck', news: updates, wanted, epoch: state.ring?.epoch ?? 0 })
-  requestRingIfNewer(state, epoch, ctx)
-}
-
-export function handleDigestAck(
-  state: CassandraNode,
-  { news: updates, wanted, epoch }: Messages['gossipDigestAck'],
-  ctx: Ctx,
-): void {
-  mergeHeartbeats(state, updates, ctx)
-  const { heartbeats } = state.gossip
-  // This node may have restarted since it sent the SYN and lost some of the wanted heartbeats.
-  const available = wanted.filter((node) => heartbeats[node] !== undefined)
-  const requested = fromKeys(available, (node) => heartbeats[node]!)
-  ctx.reply({ type: 'gossipDigestAck2', news: requested })
-  requestRingIfNewer(state, epoch, ctx)
-}
-
-export function handleDigestAck2(
-  state: CassandraNode,
-  { news: updates }: Messages['gossipDigestAck2'],
-  ctx: Ctx,
-): void {
-  mergeHeartbeats(state, updates, ctx)
-}
+export const gossipHandlers = {
+  gossipDigestSyn(state, { digests, epoch }, ctx) {
+    const { heartbeats } = state.gossip
+    const wanted = Object.keys(digests).filter((node) => isNewer(digests[node]!, heartbeats[node]))
+    const newer = Object.keys(heartbeats).filter((node) =>
+      isNewer(heartbeats[node]!, digests[node]),
+    )
+    const updates = fromKeys(newer, (node) => heartbeats[node]!)
+    ctx.reply({ type: 'gossipDigestAck', news: updates, wanted, epoch: state.ring?.epoch ?? 0 })
+    requestRingIfNewer(state, epoch, ctx)
+  },
+  gossipDigestAck(state, { news: updates, wanted, epoch }, ctx) {
+    mergeHeartbeats(state, updates, ctx)
+    const { heartbeats } = state.gossip
+    // This node may have restarted since it sent the SYN and lost some of the wanted heartbeats.
+    const available = wanted.filter((node) => heartbeats[node] !== undefined)
+    const requested = fromKeys(available, (node) => heartbeats[node]!)
+    ctx.reply({ type: 'gossipDigestAck2', news: requested })
+    requestRingIfNewer(state, epoch, ctx)
+  },
+  gossipDigestAck2(state, { news: updates }, ctx) {
+    mergeHeartbeats(state, updates, ctx)
+  },
+  echoed(state, _message, ctx) {
+    const { gossip } = state
+    if (gossip.down[ctx.from] === undefined) return
+    delete gossip.down[ctx.from]
+    gossip.heard[ctx.from]!.last = ctx.steadyNow
+    ctx.note('a node is up again')
+    deliverHints(state, ctx)
+  },
+} satisfies Handlers
 
 function requestRingIfNewer({ ring }: CassandraNode, epoch: number, ctx: Ctx): void {
   if (epoch > (ring?.epoch ?? 0)) ctx.reply({ type: 'ringWanted' })
@@ -178,17 +176,4 @@ function mergeHeartbeats(
       peerState.last = ctx.steadyNow
     }
   }
-}
-
-export function handleEchoReply(
-  state: CassandraNode,
-  _message: Messages['echoed'],
-  ctx: Ctx,
-): void {
-  const { gossip } = state
-  if (gossip.down[ctx.from] === undefined) return
-  delete gossip.down[ctx.from]
-  gossip.heard[ctx.from]!.last = ctx.steadyNow
-  ctx.note('a node is up again')
-  deliverHints(state, ctx)
 }

@@ -6,7 +6,7 @@ import type { Messages } from './messages.ts'
 import { applyWrite, checkRingEpoch, isReplica, purgeTombstones } from './replica.ts'
 import { isSystemKey } from './ring.ts'
 import { digestRow, latestDeletionTime, type Row } from './rows.ts'
-import { type CassandraNode, type Ctx, getLayout, type Repair } from './state.ts'
+import { type CassandraNode, type Ctx, getLayout, type Handlers, type Repair } from './state.ts'
 
 /**
  * Starts an anti-entropy repair of this node's primary range. The node compares Merkle trees with
@@ -45,37 +45,61 @@ function digestPrimaryRange(
   return fromKeys(keys, (key) => digestRow(state.rows[key]!))
 }
 
-export function handleValidation(
-  state: CassandraNode,
-  { repair, epoch }: Messages['validation'],
-  ctx: Ctx,
-): void {
-  if (checkRingEpoch(state, epoch, ctx))
-    ctx.reply({
-      type: 'validated',
-      repair,
-      tree: buildMerkleTree(digestPrimaryRange(state, ctx.from, ctx)),
-    })
-}
-
-export function compareTrees(state: CassandraNode, message: Messages['validated'], ctx: Ctx): void {
-  const repair = findRepair(state, message.repair)
-  if (repair === null || repair.differing[ctx.from] !== undefined) return
-  const placement = getLayout(state.ring!, ctx)
-  const shared = Object.entries(repair.digests).filter(([key]) =>
-    placement.replicasOf(key).natural.includes(ctx.from),
-  )
-  const leaves = findDifferingLeaves(buildMerkleTree(Object.fromEntries(shared)), message.tree)
-  repair.differing[ctx.from] = leaves
-  if (leaves.length === 0) completePeer(state, repair, ctx)
-  else
-    ctx.reply({
-      type: 'sync',
-      repair: repair.name,
-      leaves,
-      rows: collectRowsInLeaves(state, leaves, ctx.self, ctx.from, ctx),
-    })
-}
+export const repairHandlers = {
+  validation(state, { repair, epoch }, ctx) {
+    if (checkRingEpoch(state, epoch, ctx))
+      ctx.reply({
+        type: 'validated',
+        repair,
+        tree: buildMerkleTree(digestPrimaryRange(state, ctx.from, ctx)),
+      })
+  },
+  validated(state, message, ctx) {
+    const repair = findRepair(state, message.repair)
+    if (repair === null || repair.differing[ctx.from] !== undefined) return
+    const placement = getLayout(state.ring!, ctx)
+    const shared = Object.entries(repair.digests).filter(([key]) =>
+      placement.replicasOf(key).natural.includes(ctx.from),
+    )
+    const leaves = findDifferingLeaves(buildMerkleTree(Object.fromEntries(shared)), message.tree)
+    repair.differing[ctx.from] = leaves
+    if (leaves.length === 0) completePeer(state, repair, ctx)
+    else
+      ctx.reply({
+        type: 'sync',
+        repair: repair.name,
+        leaves,
+        rows: collectRowsInLeaves(state, leaves, ctx.self, ctx.from, ctx),
+      })
+  },
+  sync(state, message, ctx) {
+    const { repair, leaves, rows } = message
+    const localRows = collectRowsInLeaves(state, leaves, ctx.from, ctx.from, ctx)
+    // The message may be older than the ring.
+    for (const [key, row] of Object.entries(rows))
+      if (isReplica(state, key, ctx)) applyWrite(state, key, row, ctx)
+    ctx.reply({ type: 'synced', repair, rows: localRows })
+  },
+  synced(state, message, ctx) {
+    const repair = findRepair(state, message.repair)
+    if (repair === null) return
+    for (const [key, row] of Object.entries(message.rows)) {
+      applyWrite(state, key, row, ctx)
+      repair.hasLearned ||=
+        digestRow(getField(state.rows, key) ?? row) !== getField(repair.digests, key)
+    }
+    ctx.note('a repair finds a difference')
+    completePeer(state, repair, ctx)
+  },
+  /** Records that all replicas have these rows' tombstones, which may now be purged. */
+  agreed(state, { digests }, ctx) {
+    for (const [key, digest] of Object.entries(digests)) {
+      if (!Object.hasOwn(state.rows, key)) continue
+      setField(state.repaired, key, digest)
+      purgeTombstones(state, ctx, key)
+    }
+  },
+} satisfies Handlers
 
 /** The local rows in the given leaves of `primary`'s range that `other` also replicates. */
 function collectRowsInLeaves(
@@ -97,27 +121,6 @@ function collectRowsInLeaves(
   })
   ctx.measure('rows sent by a repair', rows.length)
   return Object.fromEntries(rows)
-}
-
-export function handleSync(state: CassandraNode, message: Messages['sync'], ctx: Ctx): void {
-  const { repair, leaves, rows } = message
-  const localRows = collectRowsInLeaves(state, leaves, ctx.from, ctx.from, ctx)
-  // The message may be older than the ring.
-  for (const [key, row] of Object.entries(rows))
-    if (isReplica(state, key, ctx)) applyWrite(state, key, row, ctx)
-  ctx.reply({ type: 'synced', repair, rows: localRows })
-}
-
-export function handleSynced(state: CassandraNode, message: Messages['synced'], ctx: Ctx): void {
-  const repair = findRepair(state, message.repair)
-  if (repair === null) return
-  for (const [key, row] of Object.entries(message.rows)) {
-    applyWrite(state, key, row, ctx)
-    repair.hasLearned ||=
-      digestRow(getField(state.rows, key) ?? row) !== getField(repair.digests, key)
-  }
-  ctx.note('a repair finds a difference')
-  completePeer(state, repair, ctx)
 }
 
 const findRepair = ({ repair }: CassandraNode, name: string) =>
@@ -149,17 +152,4 @@ function completePeer(state: CassandraNode, repair: Repair, ctx: Ctx): void {
   if (agreed.length > 0) ctx.broadcast({ type: 'agreed', digests }, state.ring!.members)
   ctx.replyTo(repair.caller, { type: 'done', command: repair.command })
   state.repair = null
-}
-
-/** Records that all replicas have these rows' tombstones, which may now be purged. */
-export function markRepaired(
-  state: CassandraNode,
-  { digests }: Messages['agreed'],
-  ctx: Ctx,
-): void {
-  for (const [key, digest] of Object.entries(digests)) {
-    if (!Object.hasOwn(state.rows, key)) continue
-    setField(state.repaired, key, digest)
-    purgeTombstones(state, ctx, key)
-  }
 }

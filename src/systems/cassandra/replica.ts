@@ -2,7 +2,7 @@
 
 import { getField, setField } from '../../simulator/data/kind.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
-import type { Messages, Mutation } from './messages.ts'
+import type { Mutation } from './messages.ts'
 import {
   digestRow,
   emptyRow,
@@ -11,7 +11,7 @@ import {
   type Row,
   withoutTombstones,
 } from './rows.ts'
-import { type CassandraNode, type Ctx, getLayout } from './state.ts'
+import { type CassandraNode, type Ctx, getLayout, type Handlers } from './state.ts'
 
 /** Merges a write into the local row; the newer version of each cell wins. */
 export function applyWrite(state: CassandraNode, key: string, row: Row, ctx: Ctx): void {
@@ -86,12 +86,20 @@ export function handleMutation(
   ctx.reply({ type: 'mutated', request })
 }
 
-export function handleRead(state: CassandraNode, message: Messages['read'], ctx: Ctx): void {
-  const { request, epoch, key, isDigest } = message
-  if (!checkRingEpoch(state, epoch, ctx)) return
-  const row = getField(state.rows, key) ?? emptyRow
-  ctx.reply({ type: 'readResponse', request, digest: digestRow(row), row: isDigest ? null : row })
-}
+export const replicaHandlers = {
+  read(state, message, ctx) {
+    const { request, epoch, key, isDigest } = message
+    if (!checkRingEpoch(state, epoch, ctx)) return
+    const row = getField(state.rows, key) ?? emptyRow
+    ctx.reply({ type: 'readResponse', request, digest: digestRow(row), row: isDigest ? null : row })
+  },
+  /** Applies a hint, unless this node no longer replicates the key. */
+  hint(state, { hint, key, row }, ctx) {
+    if (state.ring === null) return
+    if (isReplica(state, key, ctx)) applyWrite(state, key, row, ctx)
+    ctx.reply({ type: 'hinted', hint })
+  },
+} satisfies Handlers
 
 /**
  * Whether this node receives the key's writes under its current ring, as a regular (`natural`)
@@ -100,15 +108,4 @@ export function handleRead(state: CassandraNode, message: Messages['read'], ctx:
 export function isReplica({ ring }: CassandraNode, key: string, ctx: Ctx): boolean {
   const { natural, pending } = getLayout(ring!, ctx).replicasOf(key)
   return natural.includes(ctx.self) || pending.includes(ctx.self)
-}
-
-/** Applies a hint, unless this node no longer replicates the key. */
-export function handleHint(
-  state: CassandraNode,
-  { hint, key, row }: Messages['hint'],
-  ctx: Ctx,
-): void {
-  if (state.ring === null) return
-  if (isReplica(state, key, ctx)) applyWrite(state, key, row, ctx)
-  ctx.reply({ type: 'hinted', hint })
 }

@@ -16,7 +16,13 @@ import {
 import type { CassandraOptions } from './options.ts'
 import { applyWrite } from './replica.ts'
 import { createInitialRing, isSystemKey, membersAfterMove, type Ring, ringKey } from './ring.ts'
-import { type CassandraNode, type Ctx, getLayout, type RingChangeProgress } from './state.ts'
+import {
+  type CassandraNode,
+  type Ctx,
+  getLayout,
+  type Handlers,
+  type RingChangeProgress,
+} from './state.ts'
 
 const RETRY_INTERVAL = ms(200)
 
@@ -106,24 +112,37 @@ function getDesiredChange(
   return hasLeft ? null : 'join'
 }
 
-/** Starts removing this node from the ring. */
-export function decommission(
-  state: CassandraNode,
-  { command }: Messages['decommission'],
-  ctx: Ctx,
-): void {
-  const { ring, moving } = state
-  if (ring === null) return
-  if (ring.keepers.includes(ctx.self)) {
-    ctx.note('a keeper of the ring is to leave, and stays')
-    return
-  }
-  moving.commands = [
-    ...moving.commands.filter((known) => known.command !== command),
-    { command, caller: ctx.caller },
-  ]
-  advanceRingChange(state, ctx)
-}
+export const ringChangeHandlers = {
+  /** Starts removing this node from the ring. */
+  decommission(state, { command }, ctx) {
+    const { ring, moving } = state
+    if (ring === null) return
+    if (ring.keepers.includes(ctx.self)) {
+      ctx.note('a keeper of the ring is to leave, and stays')
+      return
+    }
+    moving.commands = [
+      ...moving.commands.filter((known) => known.command !== command),
+      { command, caller: ctx.caller },
+    ]
+    advanceRingChange(state, ctx)
+  },
+  ringKnown(state, { epoch }, ctx) {
+    if (!state.hasLeft) recordAck(state, 'knownTo', epoch, ctx)
+    else if (epoch >= state.ring!.epoch && state.moving.knownTo.length === 0) {
+      state.moving.knownTo.push(ctx.from)
+      advanceRingChange(state, ctx)
+    }
+  },
+  streamTaken(state, { epoch }, ctx) {
+    recordAck(state, 'streamed', epoch, ctx)
+  },
+  stream(state, message, ctx) {
+    if (!applyStream(state, message, ctx)) return
+    if (state.ring!.moving?.node === ctx.self) recordAck(state, 'streamed', message.epoch, ctx)
+    else ctx.reply({ type: 'streamTaken', epoch: message.epoch })
+  },
+} satisfies Handlers
 
 function computeNextRing(ring: Ring): Ring {
   const epoch = ring.epoch + 1
@@ -176,32 +195,6 @@ export function takeAgreedRing({ moving }: CassandraNode, message: StatementResp
   moving.proposed = null
   if (message.type !== 'compared') return null
   return message.isApplied ? proposed : ((message.columns.ring as Ring | undefined) ?? null)
-}
-
-export function handleRingKnown(
-  state: CassandraNode,
-  { epoch }: Messages['ringKnown'],
-  ctx: Ctx,
-): void {
-  if (!state.hasLeft) recordAck(state, 'knownTo', epoch, ctx)
-  else if (epoch >= state.ring!.epoch && state.moving.knownTo.length === 0) {
-    state.moving.knownTo.push(ctx.from)
-    advanceRingChange(state, ctx)
-  }
-}
-
-export function handleStreamAck(
-  state: CassandraNode,
-  { epoch }: Messages['streamTaken'],
-  ctx: Ctx,
-): void {
-  recordAck(state, 'streamed', epoch, ctx)
-}
-
-export function handleStream(state: CassandraNode, message: Messages['stream'], ctx: Ctx): void {
-  if (!applyStream(state, message, ctx)) return
-  if (state.ring!.moving?.node === ctx.self) recordAck(state, 'streamed', message.epoch, ctx)
-  else ctx.reply({ type: 'streamTaken', epoch: message.epoch })
 }
 
 /** Records a member's acknowledgement, and advances the ring change after the last one. */

@@ -3,6 +3,7 @@ import type { Ballot } from '../../protocols/paxos/ballot.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../simulator/node/context.ts'
+import type { NodeParts } from '../../simulator/node/definition-fields.ts'
 import type { AckRequirement, Consistency } from './consistency.ts'
 import type {
   CassandraMessage,
@@ -176,6 +177,15 @@ export type Request = WriteRequest | ReadRequest | PaxosRequest
 export type Timeout = 'gossip' | 'timeout' | 'speculate' | 'purge' | 'back-off' | 'move'
 
 export type Ctx = Context<CassandraMessage, CassandraSettings, Timeout>
+
+/** The handlers of some message types, to be spread into the node's `on`. */
+export type Handlers = NodeParts<
+  CassandraNode,
+  CassandraMessage,
+  CassandraSettings,
+  Timeout,
+  never
+>['on']
 
 /** Registers a request, starts its timeout and returns its id, which is unique across restarts. */
 export function registerRequest(state: CassandraNode, request: Request, ctx: Ctx): string {

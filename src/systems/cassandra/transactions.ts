@@ -6,7 +6,6 @@ import type { NodeId } from '../../simulator/node/context.ts'
 import { isMet, requiredAcks } from './consistency.ts'
 import {
   compareProposals,
-  type Messages,
   type Proposal,
   type SerialConsistency,
   type StatementResponse,
@@ -20,6 +19,7 @@ import {
   createNodeLocator,
   endRequest,
   getLayout,
+  type Handlers,
   isUp,
   type PaxosRequest,
   registerRequest,
@@ -128,18 +128,60 @@ function findTransaction(
   return compareBallots(ballot, expected) === 0 ? transaction : null
 }
 
-export function handlePromise(
-  state: CassandraNode,
-  message: Messages['paxosPromise'],
-  ctx: Ctx,
-): void {
-  const transaction = findTransaction(state, message, 'prepare')
-  if (transaction === null) return
-  const { accepted, committed, row } = message
-  transaction.promises[ctx.from] = { accepted, committed, row }
-  if (isMet(transaction.needs, Object.keys(transaction.promises), createNodeLocator(ctx)))
-    handlePromiseQuorum(state, message.request, transaction, ctx)
-}
+export const transactionHandlers = {
+  paxosPromise(state, message, ctx) {
+    const transaction = findTransaction(state, message, 'prepare')
+    if (transaction === null) return
+    const { accepted, committed, row } = message
+    transaction.promises[ctx.from] = { accepted, committed, row }
+    if (isMet(transaction.needs, Object.keys(transaction.promises), createNodeLocator(ctx)))
+      handlePromiseQuorum(state, message.request, transaction, ctx)
+  },
+  paxosAccepted(state, message, ctx) {
+    const transaction = findTransaction(state, message, 'propose')
+    if (transaction === null) return
+    if (!recordAckAndCheckQuorum(transaction, ctx)) {
+      timeOutIfIndeterminate(state, message.request, transaction, ctx)
+      return
+    }
+    const { proposal, result } = transaction
+    // A no-op needs no commit.
+    if (proposal!.row === null) endRequest(state, message.request, result!, ctx)
+    else sendCommit(state, message.request, transaction, proposal!, [], ctx)
+  },
+  paxosCommitted(state, message, ctx) {
+    const transaction = findTransaction(state, message, 'commit')
+    if (transaction === null || !recordAckAndCheckQuorum(transaction, ctx)) return
+    if (transaction.result === null) prepare(state, message.request, transaction, ctx)
+    else endRequest(state, message.request, transaction.result, ctx)
+  },
+  /**
+   * Handles a rejection in favour of a higher ballot: backs off and retries, unless the client's
+   * write could still be chosen.
+   */
+  paxosRejected(state, message, ctx) {
+    const { request, promised: other } = message
+    const transaction =
+      findTransaction(state, message, 'prepare') ?? findTransaction(state, message, 'propose')
+    if (transaction === null) return
+    const { refusedBy, sentTo } = transaction
+    if (mayTakeEffect(transaction)) {
+      // The proposal can overtake its prepare, whose rejection then says nothing about the write.
+      if (message.mayHaveAccepted) return
+      if (!refusedBy.includes(ctx.from)) refusedBy.push(ctx.from)
+      if (refusedBy.length < sentTo.length) {
+        timeOutIfIndeterminate(state, request, transaction, ctx)
+        return
+      }
+    }
+    transaction.phase = 'back-off'
+    transaction.ballot = {
+      ...transaction.ballot,
+      round: Math.max(transaction.ballot.round, other.round),
+    }
+    ctx.after(BACK_OFF, 'back-off', request)
+  },
+} satisfies Handlers
 
 const findHighestProposal = (proposals: readonly (Proposal | null)[]): Proposal | null =>
   proposals.reduce((a, b) => (compareProposals(b, a) > 0 ? b : a), null)
@@ -220,23 +262,6 @@ function propose(
   )
 }
 
-export function handleAccepted(
-  state: CassandraNode,
-  message: Messages['paxosAccepted'],
-  ctx: Ctx,
-): void {
-  const transaction = findTransaction(state, message, 'propose')
-  if (transaction === null) return
-  if (!recordAckAndCheckQuorum(transaction, ctx)) {
-    timeOutIfIndeterminate(state, message.request, transaction, ctx)
-    return
-  }
-  const { proposal, result } = transaction
-  // A no-op needs no commit.
-  if (proposal!.row === null) endRequest(state, message.request, result!, ctx)
-  else sendCommit(state, message.request, transaction, proposal!, [], ctx)
-}
-
 /** Records the sender's acknowledgement and returns whether a quorum is reached. */
 function recordAckAndCheckQuorum({ answeredBy, needs }: PaxosRequest, ctx: Ctx): boolean {
   if (answeredBy.includes(ctx.from)) return false
@@ -260,48 +285,6 @@ function sendCommit(
     { type: 'paxosCommit', request: requestId, epoch, key: statement.key, proposal },
     staleReplicas,
   )
-}
-
-export function handleCommitted(
-  state: CassandraNode,
-  message: Messages['paxosCommitted'],
-  ctx: Ctx,
-): void {
-  const transaction = findTransaction(state, message, 'commit')
-  if (transaction === null || !recordAckAndCheckQuorum(transaction, ctx)) return
-  if (transaction.result === null) prepare(state, message.request, transaction, ctx)
-  else endRequest(state, message.request, transaction.result, ctx)
-}
-
-/**
- * Handles a rejection in favour of a higher ballot: backs off and retries, unless the client's
- * write could still be chosen.
- */
-export function handleRejected(
-  state: CassandraNode,
-  message: Messages['paxosRejected'],
-  ctx: Ctx,
-): void {
-  const { request, promised: other } = message
-  const transaction =
-    findTransaction(state, message, 'prepare') ?? findTransaction(state, message, 'propose')
-  if (transaction === null) return
-  const { refusedBy, sentTo } = transaction
-  if (mayTakeEffect(transaction)) {
-    // The proposal can overtake its prepare, whose rejection then says nothing about the write.
-    if (message.mayHaveAccepted) return
-    if (!refusedBy.includes(ctx.from)) refusedBy.push(ctx.from)
-    if (refusedBy.length < sentTo.length) {
-      timeOutIfIndeterminate(state, request, transaction, ctx)
-      return
-    }
-  }
-  transaction.phase = 'back-off'
-  transaction.ballot = {
-    ...transaction.ballot,
-    round: Math.max(transaction.ballot.round, other.round),
-  }
-  ctx.after(BACK_OFF, 'back-off', request)
 }
 
 /** Whether the client's own write has been proposed. */

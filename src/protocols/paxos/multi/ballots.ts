@@ -22,63 +22,59 @@ import {
 import { handleCatchUp, learnAll } from './learning.ts'
 import { isBoundByLease } from './master-lease.ts'
 import { handleHeartbeatAck } from './reads.ts'
-import type { Ctx, Messages, MultiPaxosNode } from './state.ts'
+import type { Ctx, Handlers, MultiPaxosNode } from './state.ts'
 
 export const replicaMessageHandlers = {
-  prepareAll(state: MultiPaxosNode, message: Messages['prepareAll'], ctx: Ctx): void {
+  prepareAll(state, message, ctx) {
     // Ignore the request while a lease that this replica granted to another leader is running.
     if (isBoundByLease(state, message.ballot.proposer, ctx)) return
     if (admitRequest(state, message.ballot, null, ctx)) handlePrepareAll(state, message, ctx)
   },
 
-  acceptSlot(state: MultiPaxosNode, message: Messages['acceptSlot'], ctx: Ctx): void {
+  acceptSlot(state, message, ctx) {
     if (admitRequest(state, message.ballot, ctx.from, ctx)) handleAcceptSlot(state, message, ctx)
   },
 
-  heartbeat(state: MultiPaxosNode, message: Messages['heartbeat'], ctx: Ctx): void {
+  heartbeat(state, message, ctx) {
     if (admitRequest(state, message.ballot, ctx.from, ctx)) handleHeartbeat(state, message, ctx)
   },
 
-  promiseAll(state: MultiPaxosNode, message: Messages['promiseAll'], ctx: Ctx): void {
+  promiseAll(state, message, ctx) {
     const { role } = state
     if (role.type === 'candidate' && isCurrent(state, message.ballot))
       handlePromiseAll(state, role, message, ctx)
   },
 
-  acceptedSlot(state: MultiPaxosNode, { ballot, slot }: Messages['acceptedSlot'], ctx: Ctx): void {
+  acceptedSlot(state, { ballot, slot }, ctx) {
     const { role } = state
     if (role.type === 'leader' && isCurrent(state, ballot))
       countAccepted(state, role, slot, ctx.from, ctx)
   },
 
-  heartbeatHeard(
-    state: MultiPaxosNode,
-    { ballot, round }: Messages['heartbeatHeard'],
-    ctx: Ctx,
-  ): void {
+  heartbeatHeard(state, { ballot, round }, ctx) {
     const { role } = state
     if (role.type === 'leader' && isCurrent(state, ballot))
       handleHeartbeatAck(state, role, round, ctx)
   },
 
-  outbid(state: MultiPaxosNode, { promised }: Messages['outbid'], ctx: Ctx): void {
+  outbid(state, { promised }, ctx) {
     if (compareBallots(promised, state.promised) > 0) handleOutbid(state, promised, ctx)
   },
 
-  probe(state: MultiPaxosNode, _message: Messages['probe'], ctx: Ctx): void {
+  probe(state, _message, ctx) {
     if (!isBoundByLease(state, ctx.from, ctx)) ctx.reply({ type: 'probeResponse' })
   },
 
-  probeResponse(state: MultiPaxosNode, _message: Messages['probeResponse'], ctx: Ctx): void {
+  probeResponse(state, _message, ctx) {
     countProbeResponse(state, ctx.from, ctx)
   },
 
   catchUp: handleCatchUp,
 
-  known(state: MultiPaxosNode, { known }: Messages['known'], ctx: Ctx): void {
+  known(state, { known }, ctx) {
     if (selectRules(ctx.options.bug).mayCatchUp(state.role)) learnAll(state, known, ctx)
   },
-}
+} satisfies Handlers
 
 /**
  * Returns whether `ballot` is the current one. A candidate's or leader's ballot is its own promise.

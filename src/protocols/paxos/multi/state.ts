@@ -5,6 +5,7 @@ import type { LoggedCommand, Replica } from '../../../problems/sessions.ts'
 import type { StateMachine } from '../../../problems/state-machine.ts'
 import { type Micros, ms } from '../../../simulator/kernel/time.ts'
 import type { Caller, Context, MessagesByType, NodeId } from '../../../simulator/node/context.ts'
+import type { NodeParts } from '../../../simulator/node/definition-fields.ts'
 import type { Ballot } from '../ballot.ts'
 
 /** A slot's value: a client command, or a no-op that fills a gap (Lamport 2001, §3). */
@@ -198,6 +199,15 @@ export interface MultiPaxosNode {
 export type Timeout = 'leader' | 'heartbeat'
 
 export type Ctx = Context<MultiPaxosMessage, MultiPaxosOptions, Timeout>
+
+/** The handlers of some message types, to be spread into the node's `on`. */
+export type Handlers = NodeParts<
+  MultiPaxosNode,
+  MultiPaxosMessage,
+  MultiPaxosOptions,
+  Timeout,
+  never
+>['on']
 
 export function getMachine({ machine = keyValueStore }: MultiPaxosOptions): StateMachine {
   return machine

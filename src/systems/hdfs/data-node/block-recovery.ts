@@ -4,7 +4,7 @@
 
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { type Block, type BlockId, packetsUpTo, toBlockVersion } from '../blocks.ts'
-import type { DataNodeCommand, Messages, ReplicaReport } from '../messages.ts'
+import type { DataNodeCommand, ReplicaReport } from '../messages.ts'
 import type { Rules } from '../rules.ts'
 import { stopWriter } from './pipeline.ts'
 import {
@@ -12,6 +12,7 @@ import {
   createReplica,
   createReplicaReport,
   type DataNode,
+  type Handlers,
   isCurrent,
   latestStamp,
   sendToNameNodes,
@@ -35,63 +36,51 @@ export function recoverBlock(
   ctx.after(ctx.options.timeout, 'recovery', block.id)
 }
 
-export function initReplicaRecovery(
-  state: DataNode,
-  { block, recoveryId }: Messages['initReplicaRecovery'],
-  ctx: Ctx,
-): void {
-  const { id } = block
-  const localReplica = state.replicas[id]
-  // A late duplicate must not put a recovered replica under recovery again.
-  if (localReplica?.generationStamp === recoveryId) return
-  const participates =
-    isCurrent(localReplica, block) &&
-    latestStamp(localReplica) <= recoveryId &&
-    verifyReplica(state, id, ctx)
-  if (participates) {
-    stopWriter(state, id, ctx)
-    updateReplica(state, id, { recoveryId })
-  }
-  ctx.reply({
-    type: 'replicaRecoveryInfo',
-    id,
-    recoveryId,
-    isUpdated: false,
-    replica: participates ? createReplicaReport(state, id) : null,
-  })
-}
-
-export function updateReplicaUnderRecovery(
-  state: DataNode,
-  { block }: Messages['updateReplicaUnderRecovery'],
-  ctx: Ctx,
-): void {
-  const { id, generationStamp: recoveryId, length } = block
-  const localReplica = state.replicas[id]
-  if (localReplica?.recoveryId === recoveryId && !localReplica.isCorrupt)
-    storeReplica(
-      state,
+export const recoveryHandlers = {
+  initReplicaRecovery(state, { block, recoveryId }, ctx) {
+    const { id } = block
+    const localReplica = state.replicas[id]
+    // A late duplicate must not put a recovered replica under recovery again.
+    if (localReplica?.generationStamp === recoveryId) return
+    const participates =
+      isCurrent(localReplica, block) &&
+      latestStamp(localReplica) <= recoveryId &&
+      verifyReplica(state, id, ctx)
+    if (participates) {
+      stopWriter(state, id, ctx)
+      updateReplica(state, id, { recoveryId })
+    }
+    ctx.reply({
+      type: 'replicaRecoveryInfo',
       id,
-      createReplica(block, 'FINALIZED', packetsUpTo(localReplica.packets, length)),
-      ctx,
-    )
-  const replica =
-    state.replicas[id]?.generationStamp === recoveryId ? createReplicaReport(state, id) : null
-  ctx.reply({ type: 'replicaRecoveryInfo', id, recoveryId, isUpdated: true, replica })
-}
-
-export function handleRecoveryInfo(
-  state: DataNode,
-  { id, recoveryId, isUpdated, replica }: Messages['replicaRecoveryInfo'],
-  ctx: Ctx,
-): void {
-  const recovery = state.recoveries[id]
-  // Ignore responses to another attempt or phase.
-  if (recovery?.recoveryId !== recoveryId || isUpdated !== (recovery.agreed !== null)) return
-  recovery.awaited = recovery.awaited.filter((node) => node !== ctx.from)
-  if (replica !== null) recovery.replicas[ctx.from] = replica
-  if (recovery.awaited.length === 0) advanceRecovery(state, ctx, id)
-}
+      recoveryId,
+      isUpdated: false,
+      replica: participates ? createReplicaReport(state, id) : null,
+    })
+  },
+  updateReplicaUnderRecovery(state, { block }, ctx) {
+    const { id, generationStamp: recoveryId, length } = block
+    const localReplica = state.replicas[id]
+    if (localReplica?.recoveryId === recoveryId && !localReplica.isCorrupt)
+      storeReplica(
+        state,
+        id,
+        createReplica(block, 'FINALIZED', packetsUpTo(localReplica.packets, length)),
+        ctx,
+      )
+    const replica =
+      state.replicas[id]?.generationStamp === recoveryId ? createReplicaReport(state, id) : null
+    ctx.reply({ type: 'replicaRecoveryInfo', id, recoveryId, isUpdated: true, replica })
+  },
+  replicaRecoveryInfo(state, { id, recoveryId, isUpdated, replica }, ctx) {
+    const recovery = state.recoveries[id]
+    // Ignore responses to another attempt or phase.
+    if (recovery?.recoveryId !== recoveryId || isUpdated !== (recovery.agreed !== null)) return
+    recovery.awaited = recovery.awaited.filter((node) => node !== ctx.from)
+    if (replica !== null) recovery.replicas[ctx.from] = replica
+    if (recovery.awaited.length === 0) advanceRecovery(state, ctx, id)
+  },
+} satisfies Handlers
 
 /**
  * Moves to the next phase with the replicas that responded: first choose the block's final version

@@ -5,21 +5,13 @@ import type { NodeId, NodeKind } from '../../../simulator/node/context.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import { type Block, packetsUpTo, totalBytes } from '../blocks.ts'
 import { type DataNodeCommand, type HdfsMessage, type Messages, sizes } from '../messages.ts'
-import {
-  advanceRecovery,
-  handleRecoveryInfo,
-  initReplicaRecovery,
-  recoverBlock,
-  updateReplicaUnderRecovery,
-} from './block-recovery.ts'
+import { advanceRecovery, recoverBlock, recoveryHandlers } from './block-recovery.ts'
 import {
   checkPipelines,
-  handlePacket,
   handlePacketWritten,
-  handlePipelineAck,
   handlePipelineDisconnect,
+  pipelineHandlers,
   stopWriter,
-  writeBlock,
 } from './pipeline.ts'
 import {
   type Ctx,
@@ -81,10 +73,8 @@ export const createDataNode = defineNode<DataNode, HdfsMessage, DataNodeSettings
     },
     on: {
       heartbeatReply: handleHeartbeatReply,
-      writeBlock,
-      packet: handlePacket,
+      ...pipelineHandlers,
       packetWritten: handlePacketWritten,
-      pipelineAck: handlePipelineAck,
       readBlock,
       blockData(state, read, ctx) {
         endRead(state, ctx)
@@ -99,9 +89,7 @@ export const createDataNode = defineNode<DataNode, HdfsMessage, DataNodeSettings
         ctx.work({ disk: block.bytes }, { type: 'copyWritten', block, packets })
       },
       copyWritten: handleCopyWritten,
-      initReplicaRecovery,
-      updateReplicaUnderRecovery,
-      replicaRecoveryInfo: handleRecoveryInfo,
+      ...recoveryHandlers,
       disconnected(state, _message, ctx) {
         endRead(state, ctx)
         if (state.nameNodes[ctx.from] === ctx.connection) delete state.nameNodes[ctx.from]

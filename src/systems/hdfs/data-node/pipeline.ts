@@ -9,6 +9,7 @@ import {
   type Ctx,
   createReplica,
   type DataNode,
+  type Handlers,
   isCurrent,
   latestStamp,
   storeReplica,
@@ -16,74 +17,86 @@ import {
   verifyReplica,
 } from './state.ts'
 
-/**
- * Joins a pipeline, for a new block, an append or a pipeline recovery. `newcomers` have no replica
- * yet and start from the packets in `copy`.
- */
-export function writeBlock(state: DataNode, message: Messages['writeBlock'], ctx: Ctx): void {
-  const { block, newStamp, downstream: downstreamNodes, newcomers, copy } = message
-  const { id } = block
-  const localReplica = state.replicas[id]
-  const isNew = newcomers.includes(ctx.self)
-  if (
-    latestStamp(localReplica) > newStamp ||
-    !(isNew || (isCurrent(localReplica, block) && verifyReplica(state, id, ctx)))
-  ) {
-    ctx.reply({ type: 'pipelineAck', failed: ctx.self })
-    return
-  }
-  stopWriter(state, id, ctx)
-  const packets = isNew ? copy : localReplica!.packets
-  storeReplica(
-    state,
-    id,
-    createReplica({ ...block, generationStamp: newStamp }, 'RBW', packets),
-    ctx,
-  )
-  const [next, ...rest] = downstreamNodes
-  const upstream = ctx.connection
-  const downstream = next === undefined ? null : ctx.connect(next)
-  // The setup is acknowledged like a first packet.
-  const unacknowledged = [{ end: block.length, isLast: false }]
-  state.receivers[id] = {
-    upstream,
-    downstream,
-    behind: downstreamNodes,
-    unacknowledged,
-    // How many unacknowledged packets are on this disk, and on all downstream disks.
-    written: 0,
-    confirmed: 0,
-    since: ctx.steadyNow,
-  }
-  state.connections[upstream] = id
-  if (downstream !== null) {
-    state.connections[downstream] = id
-    ctx.send(downstream, {
-      ...message,
-      downstream: rest,
-      copy: newcomers.includes(next!) ? packets : [],
-    })
-  }
-  if (copy.length > 0) ctx.work({ disk: totalBytes(copy) }, { type: 'packetWritten', upstream })
-  else handlePacketWritten(state, { type: 'packetWritten', upstream }, ctx)
-}
-
-/**
- * Forwards a packet while writing it to disk. After a recovery the replica may already contain it.
- */
-export function handlePacket(state: DataNode, message: Messages['packet'], ctx: Ctx): void {
-  const id = state.connections[ctx.connection]
-  if (id === undefined) return
-  const receiver = state.receivers[id]!
-  const { packets } = state.replicas[id]!
-  const end = endOffset(message.packet)
-  if (end > countRecords(packets))
-    updateReplica(state, id, { packets: [...packets, message.packet] })
-  if (receiver.confirmed === receiver.unacknowledged.length) receiver.since = ctx.steadyNow
-  receiver.unacknowledged.push({ end, isLast: message.isLast })
-  if (receiver.downstream !== null) ctx.send(receiver.downstream, message)
-  ctx.work({ disk: message.packet.bytes }, { type: 'packetWritten', upstream: receiver.upstream })
-}
+export const pipelineHandlers = {
+  /**
+   * Joins a pipeline, for a new block, an append or a pipeline recovery. `newcomers` have no replica
+   * yet and start from the packets in `copy`.
+   */
+  writeBlock(state, message, ctx) {
+    const { block, newStamp, downstream: downstreamNodes, newcomers, copy } = message
+    const { id } = block
+    const localReplica = state.replicas[id]
+    const isNew = newcomers.includes(ctx.self)
+    if (
+      latestStamp(localReplica) > newStamp ||
+      !(isNew || (isCurrent(localReplica, block) && verifyReplica(state, id, ctx)))
+    ) {
+      ctx.reply({ type: 'pipelineAck', failed: ctx.self })
+      return
+    }
+    stopWriter(state, id, ctx)
+    const packets = isNew ? copy : localReplica!.packets
+    storeReplica(
+      state,
+      id,
+      createReplica({ ...block, generationStamp: newStamp }, 'RBW', packets),
+      ctx,
+    )
+    const [next, ...rest] = downstreamNodes
+    const upstream = ctx.connection
+    const downstream = next === undefined ? null : ctx.connect(next)
+    // The setup is acknowledged like a first packet.
+    const unacknowledged = [{ end: block.length, isLast: false }]
+    state.receivers[id] = {
+      upstream,
+      downstream,
+      behind: downstreamNodes,
+      unacknowledged,
+      // How many unacknowledged packets are on this disk, and on all downstream disks.
+      written: 0,
+      confirmed: 0,
+      since: ctx.steadyNow,
+    }
+    state.connections[upstream] = id
+    if (downstream !== null) {
+      state.connections[downstream] = id
+      ctx.send(downstream, {
+        ...message,
+        downstream: rest,
+        copy: newcomers.includes(next!) ? packets : [],
+      })
+    }
+    if (copy.length > 0) ctx.work({ disk: totalBytes(copy) }, { type: 'packetWritten', upstream })
+    else handlePacketWritten(state, { type: 'packetWritten', upstream }, ctx)
+  },
+  /**
+   * Forwards a packet while writing it to disk. After a recovery the replica may already contain it.
+   */
+  packet(state, message, ctx) {
+    const id = state.connections[ctx.connection]
+    if (id === undefined) return
+    const receiver = state.receivers[id]!
+    const { packets } = state.replicas[id]!
+    const end = endOffset(message.packet)
+    if (end > countRecords(packets))
+      updateReplica(state, id, { packets: [...packets, message.packet] })
+    if (receiver.confirmed === receiver.unacknowledged.length) receiver.since = ctx.steadyNow
+    receiver.unacknowledged.push({ end, isLast: message.isLast })
+    if (receiver.downstream !== null) ctx.send(receiver.downstream, message)
+    ctx.work({ disk: message.packet.bytes }, { type: 'packetWritten', upstream: receiver.upstream })
+  },
+  pipelineAck(state, { failed }, ctx) {
+    const id = state.connections[ctx.connection]
+    if (id === undefined) return
+    if (failed !== null) {
+      leavePipeline(state, id, failed, ctx)
+      return
+    }
+    state.receivers[id]!.confirmed++
+    state.receivers[id]!.since = ctx.steadyNow
+    acknowledge(state, id, ctx)
+  },
+} satisfies Handlers
 
 export function handlePacketWritten(
   state: DataNode,
@@ -95,22 +108,6 @@ export function handlePacketWritten(
   const receiver = state.receivers[id]!
   receiver.written++
   if (receiver.downstream === null) receiver.confirmed++
-  acknowledge(state, id, ctx)
-}
-
-export function handlePipelineAck(
-  state: DataNode,
-  { failed }: Messages['pipelineAck'],
-  ctx: Ctx,
-): void {
-  const id = state.connections[ctx.connection]
-  if (id === undefined) return
-  if (failed !== null) {
-    leavePipeline(state, id, failed, ctx)
-    return
-  }
-  state.receivers[id]!.confirmed++
-  state.receivers[id]!.since = ctx.steadyNow
   acknowledge(state, id, ctx)
 }
 

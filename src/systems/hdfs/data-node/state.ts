@@ -1,5 +1,6 @@
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { Connection, Context, NodeId } from '../../../simulator/node/context.ts'
+import type { NodeParts } from '../../../simulator/node/definition-fields.ts'
 import {
   areIntact,
   type Block,
@@ -84,6 +85,9 @@ export interface DataNodeSettings extends Settings {
 /** `report` sends a full block report, `scan` verifies replicas, `recovery` advances a recovery. */
 export type Timeout = 'heartbeat' | 'report' | 'scan' | 'recovery'
 export type Ctx = Context<HdfsMessage, DataNodeSettings, Timeout>
+
+/** The handlers of some message types, to be spread into the node's `on`. */
+export type Handlers = NodeParts<DataNode, HdfsMessage, DataNodeSettings, Timeout, never>['on']
 
 // How a DataNode stores, verifies and reports its replicas.
 

@@ -15,9 +15,8 @@ import {
   addPartitionsToTxn,
   endTxn,
   handleTransactionTimeout,
-  handleTxnMarkerWritten,
   initTransactions,
-  writeTxnMarker,
+  markerHandlers,
 } from '../coordinators/transactions.ts'
 import { compact, deleteBefore, flush, recover } from '../log/partition-log.ts'
 import type { Message, Messages } from '../messages.ts'
@@ -28,19 +27,8 @@ import type { Header } from '../requests.ts'
 import { completeConsumerFetch, handleConsumerFetch, listOffsets } from './consumer-fetch.ts'
 import { leaderResponseHandlers, sendToLeader } from './follower.ts'
 import { adoptPartitionState, sendAlterPartition, shrinkIsr } from './isr.ts'
-import {
-  completeFollowerFetch,
-  handleOffsetForLeaderEpoch,
-  handleProduce,
-  handleReplicaFetch,
-} from './leader.ts'
-import {
-  fetchMetadata,
-  handleMetadataFetched,
-  handleNotController,
-  sendHeartbeat,
-  tryNextController,
-} from './lifecycle.ts'
+import { completeFollowerFetch, followerRequestHandlers, handleProduce } from './leader.ts'
+import { fetchMetadata, metadataHandlers, sendHeartbeat, tryNextController } from './lifecycle.ts'
 import {
   type Ctx,
   getLocalPartition,
@@ -117,14 +105,12 @@ export const broker = defineNode<KafkaBroker, Message, Settings, (typeof timers)
       ctx.after(ctx.options.cleanerInterval, 'clean')
     },
     on: {
-      metadataFetched: handleMetadataFetched,
-      notController: handleNotController,
+      ...metadataHandlers,
       partitionAltered(state, message, ctx) {
         const local = getLocalPartition(state, message.partition)
         if (isLeader(local)) adoptPartitionState(local, message.state, ctx)
       },
-      replicaFetch: handleReplicaFetch,
-      offsetForLeaderEpoch: handleOffsetForLeaderEpoch,
+      ...followerRequestHandlers,
       ...leaderResponseHandlers,
       describeTopics(_state, { header }, ctx) {
         const { partitionCounts, fetchWait, groupHeartbeatInterval } = ctx.options
@@ -153,8 +139,7 @@ export const broker = defineNode<KafkaBroker, Message, Settings, (typeof timers)
       initTransactions: asLeader(initTransactions),
       addPartitionsToTxn: asLeader(addPartitionsToTxn),
       endTxn: asLeader(endTxn),
-      writeTxnMarker,
-      txnMarkerWritten: handleTxnMarkerWritten,
+      ...markerHandlers,
       joinGroup: asLeader(joinGroup),
       syncGroup: asLeader(syncGroup),
       heartbeat: asLeader(handleGroupHeartbeat),

@@ -18,6 +18,7 @@ import { advanceWatermark, expandIsr } from './isr.ts'
 import {
   type Ctx,
   getLocalPartition,
+  type Handlers,
   isLeader,
   isUnderMinIsr,
   type KafkaBroker,
@@ -99,49 +100,42 @@ function checkFollowerRequest(
   return null
 }
 
-export function handleOffsetForLeaderEpoch(
-  broker: KafkaBroker,
-  { id, epoch }: Messages['offsetForLeaderEpoch'],
-  ctx: Ctx,
-): void {
-  const local = checkFollowerRequest(broker, id, ctx.options.rules.fencesFollowers, ctx)
-  if (local !== null) ctx.reply({ type: 'epochEnd', id, end: findEpochEnd(local.log, epoch) })
-}
-
-export function handleReplicaFetch(
-  broker: KafkaBroker,
-  { id, end }: Messages['replicaFetch'],
-  ctx: Ctx,
-): void {
-  const local = checkFollowerRequest(broker, id, ctx.options.rules.fencesWatermark, ctx)
-  if (local === null) return
-  const { log, role } = local
-  const { rules, fetchWait } = ctx.options
-  const previousFetchId = role.followers[ctx.from]?.id
-  // Ignore duplicate and reordered fetches.
-  if (
-    previousFetchId !== undefined &&
-    (id.brokerEpoch - previousFetchId.brokerEpoch || id.serial - previousFetchId.serial) <= 0
-  )
-    return
-  const diverging =
-    rules.truncation === 'onFetch'
-      ? findDivergence(log, end)
-      : end.offset > log.endOffset
-        ? getEndPosition(log)
-        : null
-  if (diverging !== null) {
-    if (rules.countsDivergingFetch) recordFollowerProgress(local, id, end.offset, ctx)
-    ctx.reply({ type: 'divergingEpoch', id, end: diverging, highWatermark: log.highWatermark })
-  } else if (end.offset < log.start.offset)
-    ctx.reply({ type: 'logStart', id, start: log.start, epochs: [...log.epochs] })
-  else {
-    recordFollowerProgress(local, id, end.offset, ctx)
-    role.followers[ctx.from]!.isWaiting = true
-    if (end.offset < log.endOffset) completeFollowerFetch(local, ctx.from, ctx)
-    else ctx.after(fetchWait, 'fetchWait', `${local.partition} ${ctx.from}`)
-  }
-}
+export const followerRequestHandlers = {
+  offsetForLeaderEpoch(broker, { id, epoch }, ctx) {
+    const local = checkFollowerRequest(broker, id, ctx.options.rules.fencesFollowers, ctx)
+    if (local !== null) ctx.reply({ type: 'epochEnd', id, end: findEpochEnd(local.log, epoch) })
+  },
+  replicaFetch(broker, { id, end }, ctx) {
+    const local = checkFollowerRequest(broker, id, ctx.options.rules.fencesWatermark, ctx)
+    if (local === null) return
+    const { log, role } = local
+    const { rules, fetchWait } = ctx.options
+    const previousFetchId = role.followers[ctx.from]?.id
+    // Ignore duplicate and reordered fetches.
+    if (
+      previousFetchId !== undefined &&
+      (id.brokerEpoch - previousFetchId.brokerEpoch || id.serial - previousFetchId.serial) <= 0
+    )
+      return
+    const diverging =
+      rules.truncation === 'onFetch'
+        ? findDivergence(log, end)
+        : end.offset > log.endOffset
+          ? getEndPosition(log)
+          : null
+    if (diverging !== null) {
+      if (rules.countsDivergingFetch) recordFollowerProgress(local, id, end.offset, ctx)
+      ctx.reply({ type: 'divergingEpoch', id, end: diverging, highWatermark: log.highWatermark })
+    } else if (end.offset < log.start.offset)
+      ctx.reply({ type: 'logStart', id, start: log.start, epochs: [...log.epochs] })
+    else {
+      recordFollowerProgress(local, id, end.offset, ctx)
+      role.followers[ctx.from]!.isWaiting = true
+      if (end.offset < log.endOffset) completeFollowerFetch(local, ctx.from, ctx)
+      else ctx.after(fetchWait, 'fetchWait', `${local.partition} ${ctx.from}`)
+    }
+  },
+} satisfies Handlers
 
 /** A fetch acknowledges all entries before its offset. */
 function recordFollowerProgress(

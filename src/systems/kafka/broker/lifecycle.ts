@@ -8,7 +8,6 @@ import { loadCoordinator } from '../coordinators/state.ts'
 import { resumeTransactions } from '../coordinators/transactions.ts'
 import { beginEpoch, truncate } from '../log/log.ts'
 import { createPartitionLog, type PartitionLog } from '../log/partition-log.ts'
-import type { Messages } from '../messages.ts'
 import { applyEntry, type PartitionState } from '../metadata.ts'
 import { isInternal } from '../partitions.ts'
 import { completeConsumerFetch } from './consumer-fetch.ts'
@@ -18,6 +17,7 @@ import {
   type Ctx,
   type Follower,
   getLocalPartition,
+  type Handlers,
   isLeader,
   type KafkaBroker,
   type Leader,
@@ -55,52 +55,45 @@ export function tryNextController(broker: KafkaBroker, ctx: Ctx): void {
   fetchMetadata(broker, ctx)
 }
 
-export function handleNotController(
-  broker: KafkaBroker,
-  { leader }: Messages['notController'],
-  ctx: Ctx,
-): void {
-  if (ctx.from !== broker.controller) return
-  if (leader === null) ctx.after(ctx.options.fetchWait, 'metadata')
-  else {
-    broker.controller = leader
+export const metadataHandlers = {
+  notController(broker, { leader }, ctx) {
+    if (ctx.from !== broker.controller) return
+    if (leader === null) ctx.after(ctx.options.fetchWait, 'metadata')
+    else {
+      broker.controller = leader
+      fetchMetadata(broker, ctx)
+    }
+  },
+  /**
+   * Applies a batch of metadata. The broker acts only on the resulting state, so it may skip leader
+   * epochs.
+   */
+  metadataFetched(broker, { offset, entries }, ctx) {
+    if (offset !== broker.metadataOffset || ctx.from !== broker.controller) return
+    broker.metadataOffset += entries.length
+    resetRotation(broker)
     fetchMetadata(broker, ctx)
-  }
-}
-
-/**
- * Applies a batch of metadata. The broker acts only on the resulting state, so it may skip leader
- * epochs.
- */
-export function handleMetadataFetched(
-  broker: KafkaBroker,
-  { offset, entries }: Messages['metadataFetched'],
-  ctx: Ctx,
-): void {
-  if (offset !== broker.metadataOffset || ctx.from !== broker.controller) return
-  broker.metadataOffset += entries.length
-  resetRotation(broker)
-  fetchMetadata(broker, ctx)
-  if (entries.length === 0) return
-  const { image } = broker
-  const previous = image.brokers[ctx.self]
-  let changed = entries.flatMap((entry) => Object.keys(applyEntry(image, entry).partitions))
-  const registration = image.brokers[ctx.self]
-  if (
-    registration === undefined ? offset === 0 : registration !== previous && registration.isFenced
-  )
-    sendHeartbeat(broker, ctx)
-  if (
-    registration?.incarnation === broker.incarnation &&
-    registration.brokerEpoch !== broker.brokerEpoch
-  ) {
-    broker.brokerEpoch = registration.brokerEpoch
-    changed = Object.keys(image.partitions)
-  }
-  // Metadata from before this incarnation's registration was meant for the previous incarnation.
-  if (broker.brokerEpoch !== null)
-    for (const partition of new Set(changed)) applyPartitionMetadata(broker, partition, ctx)
-}
+    if (entries.length === 0) return
+    const { image } = broker
+    const previous = image.brokers[ctx.self]
+    let changed = entries.flatMap((entry) => Object.keys(applyEntry(image, entry).partitions))
+    const registration = image.brokers[ctx.self]
+    if (
+      registration === undefined ? offset === 0 : registration !== previous && registration.isFenced
+    )
+      sendHeartbeat(broker, ctx)
+    if (
+      registration?.incarnation === broker.incarnation &&
+      registration.brokerEpoch !== broker.brokerEpoch
+    ) {
+      broker.brokerEpoch = registration.brokerEpoch
+      changed = Object.keys(image.partitions)
+    }
+    // Metadata from before this incarnation's registration was meant for the previous incarnation.
+    if (broker.brokerEpoch !== null)
+      for (const partition of new Set(changed)) applyPartitionMetadata(broker, partition, ctx)
+  },
+} satisfies Handlers
 
 function applyPartitionMetadata(broker: KafkaBroker, partition: string, ctx: Ctx): void {
   const metadata = broker.image.partitions[partition]!

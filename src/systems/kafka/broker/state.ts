@@ -1,6 +1,7 @@
 import type { ServerRotation } from '../../../problems/server-rotation.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../../simulator/node/context.ts'
+import type { NodeParts } from '../../../simulator/node/definition-fields.ts'
 import type { Coordinator } from '../coordinators/state.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { FetchId, Message, Messages } from '../messages.ts'
@@ -97,6 +98,15 @@ export const timers = [
 ] as const
 
 export type Ctx = Context<Message, Settings, (typeof timers)[number]>
+
+/** The handlers of some message types, to be spread into the node's `on`. */
+export type Handlers = NodeParts<
+  KafkaBroker,
+  Message,
+  Settings,
+  (typeof timers)[number],
+  never
+>['on']
 
 /** A handler's view of one partition on this broker. */
 export interface LocalPartition<Role = Leader | Follower> {

@@ -5,9 +5,9 @@ import { appendBatch, replyWhenCommitted } from '../broker/leader.ts'
 import {
   type Ctx,
   getLocalPartition,
+  type Handlers,
   isLeader,
   isUnderMinIsr,
-  type KafkaBroker,
   type LeaderPartition,
 } from '../broker/state.ts'
 import type { Messages } from '../messages.ts'
@@ -154,45 +154,38 @@ function sendMarkers(local: LeaderPartition, producerId: string, ctx: Ctx): void
   ctx.after(ctx.options.heartbeatInterval, 'transaction', `${local.partition} ${producerId}`)
 }
 
-/**
- * Runs on the leader of a participating partition. A duplicate marker must not end the producer's
- * next transaction.
- */
-export function writeTxnMarker(
-  broker: KafkaBroker,
-  { partition, producer, commits }: Messages['writeTxnMarker'],
-  ctx: Ctx,
-): void {
-  const local = getLocalPartition(broker, partition)
-  if (!isLeader(local) || isUnderMinIsr(local)) return
-  if (producer.producerEpoch > (local.log.producers.byId[producer.producerId]?.epoch ?? -1)) {
-    const [marker] = appendBatch(
-      local,
-      [{ key: null, value: null, timestamp: ctx.now }],
-      createCoordinatorBatchHeader(producer),
-      commits ? 'commit' : 'abort',
-      ctx,
-    )
-    if (local.role.coordinator !== null) applyCoordinatorEntry(local.role.coordinator, marker!)
-  }
-  replyWhenCommitted(local, { type: 'txnMarkerWritten', partition, producer }, ctx)
-}
-
-export function handleTxnMarkerWritten(
-  broker: KafkaBroker,
-  { partition, producer }: Messages['txnMarkerWritten'],
-  ctx: Ctx,
-): void {
-  const { producerId } = producer
-  const local = getLocalPartition(broker, getTransactionPartition(producerId))
-  if (!isLeader(local)) return
-  const { status, producerEpoch } = getTransaction(local, producerId)
-  if (status !== 'prepared' || producerEpoch !== producer.producerEpoch) return
-  const { unmarked } = getCoordinator(local)
-  unmarked[producerId] = unmarked[producerId]!.filter((other) => other !== partition)
-  if (unmarked[producerId].length === 0)
-    updateTransaction(local, producerId, { status: 'complete', partitions: [] }, ctx)
-}
+export const markerHandlers = {
+  /**
+   * Runs on the leader of a participating partition. A duplicate marker must not end the producer's
+   * next transaction.
+   */
+  writeTxnMarker(broker, { partition, producer, commits }, ctx) {
+    const local = getLocalPartition(broker, partition)
+    if (!isLeader(local) || isUnderMinIsr(local)) return
+    if (producer.producerEpoch > (local.log.producers.byId[producer.producerId]?.epoch ?? -1)) {
+      const [marker] = appendBatch(
+        local,
+        [{ key: null, value: null, timestamp: ctx.now }],
+        createCoordinatorBatchHeader(producer),
+        commits ? 'commit' : 'abort',
+        ctx,
+      )
+      if (local.role.coordinator !== null) applyCoordinatorEntry(local.role.coordinator, marker!)
+    }
+    replyWhenCommitted(local, { type: 'txnMarkerWritten', partition, producer }, ctx)
+  },
+  txnMarkerWritten(broker, { partition, producer }, ctx) {
+    const { producerId } = producer
+    const local = getLocalPartition(broker, getTransactionPartition(producerId))
+    if (!isLeader(local)) return
+    const { status, producerEpoch } = getTransaction(local, producerId)
+    if (status !== 'prepared' || producerEpoch !== producer.producerEpoch) return
+    const { unmarked } = getCoordinator(local)
+    unmarked[producerId] = unmarked[producerId]!.filter((other) => other !== partition)
+    if (unmarked[producerId].length === 0)
+      updateTransaction(local, producerId, { status: 'complete', partitions: [] }, ctx)
+  },
+} satisfies Handlers
 
 function startTimeout(local: LeaderPartition, id: string, ctx: Ctx): void {
   ctx.after(ctx.options.transactionTimeout, 'transaction', `${local.partition} ${id}`)

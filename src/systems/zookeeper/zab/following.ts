@@ -4,11 +4,11 @@
 
 import { ms } from '../../../simulator/kernel/time.ts'
 import type { Connection } from '../../../simulator/node/context.ts'
-import type { Ctx } from './context.ts'
+import type { Ctx, Handlers } from './context.ts'
 import { deliver } from './delivery.ts'
 import { lengthUpTo, logLength, type Transaction } from './history.ts'
 import { startElection } from './looking.ts'
-import type { Messages, Vote } from './messages.ts'
+import type { Vote } from './messages.ts'
 import { installSnapshot } from './snapshots.ts'
 import type { Following, ZabServer } from './state.ts'
 
@@ -40,63 +40,71 @@ export function leaveLeader(server: ZabServer, { connection }: Following, ctx: C
   startElection(server, ctx)
 }
 
-/** Promises to follow no leader of an earlier epoch (phase 1). */
-export function handleNewEpoch(
-  server: ZabServer,
-  role: Following,
-  { epoch }: Messages['newEpoch'],
-  ctx: Ctx,
-): void {
-  if (epoch < server.acceptedEpoch) {
-    leaveLeader(server, role, ctx)
-    return
-  }
-  // A repeated promise does not count, because the first may have gone to another leader of this
-  // epoch.
-  const isPromise = epoch > server.acceptedEpoch
-  server.acceptedEpoch = epoch
-  role.phase = 'synchronization'
-  const lastZxid = ctx.options.rules.lastZxid(server)
-  ctx.reply({ type: 'ackEpoch', currentEpoch: isPromise ? server.currentEpoch : null, lastZxid })
-}
-
-/** Drops the transactions that the leader does not have (phase 2). */
-export function handleTrunc(
-  server: ZabServer,
-  _role: Following,
-  { zxid }: Messages['trunc'],
-  ctx: Ctx,
-): void {
-  ctx.note('a follower truncates its history')
-  server.history.splice(lengthUpTo(server, zxid) - server.purged.length)
-  server.lastCommitted = Math.min(server.lastCommitted, logLength(server))
-}
-
-/** Installs a snapshot, sent because the follower lacks transactions that the leader has purged. */
-export function handleSnap(
-  server: ZabServer,
-  _role: Following,
-  { snapshot }: Messages['snap'],
-  ctx: Ctx,
-): void {
-  ctx.note('a follower is sent a snapshot')
-  installSnapshot(server, snapshot)
-}
-
-export function handleDiff(
-  server: ZabServer,
-  role: Following,
-  { transactions }: Messages['diff'],
-  ctx: Ctx,
-): void {
-  const { rules } = ctx.options
-  if (rules.waitsForDisk('diff')) {
-    for (const transaction of transactions) writeLater(server, transaction, null, ctx)
-    return
-  }
-  role.unlogged = role.unlogged.concat(transactions)
-  if (rules.logsAtOnce()) appendUnlogged(server, role)
-}
+export const followerHandlers = {
+  /** Promises to follow no leader of an earlier epoch (phase 1). */
+  newEpoch: asFollower((server, role, { epoch }, ctx) => {
+    if (epoch < server.acceptedEpoch) {
+      leaveLeader(server, role, ctx)
+      return
+    }
+    // A repeated promise does not count, because the first may have gone to another leader of this
+    // epoch.
+    const isPromise = epoch > server.acceptedEpoch
+    server.acceptedEpoch = epoch
+    role.phase = 'synchronization'
+    const lastZxid = ctx.options.rules.lastZxid(server)
+    ctx.reply({ type: 'ackEpoch', currentEpoch: isPromise ? server.currentEpoch : null, lastZxid })
+  }),
+  /** Drops the transactions that the leader does not have (phase 2). */
+  trunc: asFollower((server, _role, { zxid }, ctx) => {
+    ctx.note('a follower truncates its history')
+    server.history.splice(lengthUpTo(server, zxid) - server.purged.length)
+    server.lastCommitted = Math.min(server.lastCommitted, logLength(server))
+  }),
+  /** Installs a snapshot, sent because the follower lacks transactions that the leader has purged. */
+  snap: asFollower((server, _role, { snapshot }, ctx) => {
+    ctx.note('a follower is sent a snapshot')
+    installSnapshot(server, snapshot)
+  }),
+  diff: asFollower((server, role, { transactions }, ctx) => {
+    const { rules } = ctx.options
+    if (rules.waitsForDisk('diff')) {
+      for (const transaction of transactions) writeLater(server, transaction, null, ctx)
+      return
+    }
+    role.unlogged = role.unlogged.concat(transactions)
+    if (rules.logsAtOnce()) appendUnlogged(server, role)
+  }),
+  /**
+   * Records the epoch after the history, so that a crash between the two leaves the server in its old
+   * epoch.
+   */
+  newLeader: asFollower((server, _role, { epoch }, ctx) => {
+    server.currentEpoch = epoch
+    // ACK-LD acknowledges NEWLEADER.
+    ctx.reply({ type: 'ackLd' })
+  }),
+  /** Handles COMMIT-LD, with which the new leader commits its initial history. */
+  commitLd: asFollower((server, role, { zxid }, ctx) => {
+    appendUnlogged(server, role)
+    role.phase = 'broadcast'
+    deliver(server, zxid, ctx)
+    resetSyncTimeout(ctx)
+  }),
+  /** Logs and acknowledges a proposal (phase 3). */
+  propose: asFollower((server, role, { transaction }, ctx) => {
+    if (server.unwritten.length > 0 || ctx.options.rules.waitsForDisk('proposal')) {
+      writeLater(server, transaction, ctx.connection, ctx)
+      return
+    }
+    appendUnlogged(server, role)
+    server.history.push(transaction)
+    ctx.reply({ type: 'ack', zxid: transaction.zxid })
+  }),
+  commit: asFollower((server, _role, { zxid }, ctx) => {
+    deliver(server, zxid, ctx)
+  }),
+} satisfies Handlers
 
 function writeLater(
   server: ZabServer,
@@ -122,59 +130,6 @@ export function flushUnwritten(server: ZabServer, ctx: Ctx): void {
 function appendUnlogged(server: ZabServer, role: Following): void {
   for (const transaction of role.unlogged) server.history.push(transaction)
   role.unlogged = []
-}
-
-/**
- * Records the epoch after the history, so that a crash between the two leaves the server in its old
- * epoch.
- */
-export function handleNewLeader(
-  server: ZabServer,
-  _role: Following,
-  { epoch }: Messages['newLeader'],
-  ctx: Ctx,
-): void {
-  server.currentEpoch = epoch
-  // ACK-LD acknowledges NEWLEADER.
-  ctx.reply({ type: 'ackLd' })
-}
-
-/** Handles COMMIT-LD, with which the new leader commits its initial history. */
-export function handleCommitLd(
-  server: ZabServer,
-  role: Following,
-  { zxid }: Messages['commitLd'],
-  ctx: Ctx,
-): void {
-  appendUnlogged(server, role)
-  role.phase = 'broadcast'
-  deliver(server, zxid, ctx)
-  resetSyncTimeout(ctx)
-}
-
-/** Logs and acknowledges a proposal (phase 3). */
-export function handlePropose(
-  server: ZabServer,
-  role: Following,
-  { transaction }: Messages['propose'],
-  ctx: Ctx,
-): void {
-  if (server.unwritten.length > 0 || ctx.options.rules.waitsForDisk('proposal')) {
-    writeLater(server, transaction, ctx.connection, ctx)
-    return
-  }
-  appendUnlogged(server, role)
-  server.history.push(transaction)
-  ctx.reply({ type: 'ack', zxid: transaction.zxid })
-}
-
-export function handleCommit(
-  server: ZabServer,
-  _role: Following,
-  { zxid }: Messages['commit'],
-  ctx: Ctx,
-): void {
-  deliver(server, zxid, ctx)
 }
 
 export function resetSyncTimeout(ctx: Ctx): void {

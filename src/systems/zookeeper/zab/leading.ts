@@ -3,7 +3,7 @@
 // `acknowledged` the length that the learner has logged.
 
 import type { LogRequest } from '../../../problems/replicated-log.ts'
-import { type Ctx, isQuorum } from './context.ts'
+import { type Ctx, type Handlers, isQuorum } from './context.ts'
 import { deliver } from './delivery.ts'
 import {
   isAfter,
@@ -68,31 +68,62 @@ export function stepDown(server: ZabServer, { learners, waiting }: Leading, ctx:
   startElection(server, ctx)
 }
 
-/**
- * Handles a request to follow this server. If its election is still running, the request is queued
- * in `early`.
- */
-export function handleCEpoch(
-  server: ZabServer,
-  { acceptedEpoch }: Messages['cEpoch'],
-  ctx: Ctx,
-): void {
-  const { role } = server
-  const followerInfo = { connection: ctx.connection, node: ctx.from, acceptedEpoch }
-  if (role.type === 'following') ctx.close(ctx.connection)
-  else if (role.type === 'looking') role.early.push(followerInfo)
-  else if (role.phase === 'broadcast' && acceptedEpoch > server.acceptedEpoch) {
-    // The sender has promised a later epoch, so it can never follow this one. Adopting its promise
-    // makes the next epoch that this server helps to choose later than both.
-    ctx.note('a leader learns of a later epoch')
-    server.acceptedEpoch = acceptedEpoch
-    ctx.close(ctx.connection)
-    stepDown(server, role, ctx)
-  } else {
-    addLearner(server, role, followerInfo, ctx)
-    chooseEpoch(server, role, ctx)
-  }
-}
+export const leaderHandlers = {
+  /**
+   * Handles a request to follow this server. If its election is still running, the request is queued
+   * in `early`.
+   */
+  cEpoch(server, { acceptedEpoch }, ctx) {
+    const { role } = server
+    const followerInfo = { connection: ctx.connection, node: ctx.from, acceptedEpoch }
+    if (role.type === 'following') ctx.close(ctx.connection)
+    else if (role.type === 'looking') role.early.push(followerInfo)
+    else if (role.phase === 'broadcast' && acceptedEpoch > server.acceptedEpoch) {
+      // The sender has promised a later epoch, so it can never follow this one. Adopting its promise
+      // makes the next epoch that this server helps to choose later than both.
+      ctx.note('a leader learns of a later epoch')
+      server.acceptedEpoch = acceptedEpoch
+      ctx.close(ctx.connection)
+      stepDown(server, role, ctx)
+    } else {
+      addLearner(server, role, followerInfo, ctx)
+      chooseEpoch(server, role, ctx)
+    }
+  },
+  ackEpoch: asLeader((server, role, learner, { currentEpoch, lastZxid }, ctx) => {
+    if (currentEpoch !== null && role.phase === 'discovery') {
+      const ownSummary = {
+        currentEpoch: server.currentEpoch,
+        lastZxid: ctx.options.rules.lastZxid(server),
+      }
+      // Drop a follower with a more recent history: it may have committed transactions that this
+      // leader lacks.
+      if (ctx.options.rules.isMoreRecent({ currentEpoch, lastZxid }, ownSummary)) {
+        role.learners = role.learners.filter((other) => other !== learner)
+        ctx.close(learner.connection)
+        return
+      }
+      if (!role.promises.includes(learner.node)) role.promises.push(learner.node)
+    }
+    learner.lastZxid = lastZxid
+    if (role.phase === 'discovery') beginEpoch(server, role, ctx)
+    else synchronize(server, learner, ctx)
+  }),
+  /** Handles ACK-LD, a follower's acknowledgement of NEWLEADER. */
+  ackLd: asLeader((server, role, learner, _message, ctx) => {
+    learner.acknowledged = learner.sent
+    if (role.phase !== 'broadcast') {
+      beginBroadcast(server, role, ctx)
+      return
+    }
+    ctx.reply({ type: 'commitLd', zxid: zxidAt(server, server.lastCommitted) })
+    commitAcknowledged(server, role, ctx)
+  }),
+  ack: asLeader((server, role, learner, { zxid: [, counter] }, ctx) => {
+    learner.acknowledged = role.initialLength + counter
+    commitAcknowledged(server, role, ctx)
+  }),
+} satisfies Handlers
 
 function addLearner(server: ZabServer, role: Leading, followerInfo: FollowerInfo, ctx: Ctx): void {
   role.learners = role.learners.filter(({ node }) => node !== followerInfo.node)
@@ -114,32 +145,6 @@ function chooseEpoch(server: ZabServer, role: Leading, ctx: Ctx): void {
   role.promises.push(ctx.self)
   sendToLearners(role.learners, { type: 'newEpoch', epoch: server.acceptedEpoch }, ctx)
   beginEpoch(server, role, ctx)
-}
-
-export function handleAckEpoch(
-  server: ZabServer,
-  role: Leading,
-  learner: Learner,
-  { currentEpoch, lastZxid }: Messages['ackEpoch'],
-  ctx: Ctx,
-): void {
-  if (currentEpoch !== null && role.phase === 'discovery') {
-    const ownSummary = {
-      currentEpoch: server.currentEpoch,
-      lastZxid: ctx.options.rules.lastZxid(server),
-    }
-    // Drop a follower with a more recent history: it may have committed transactions that this
-    // leader lacks.
-    if (ctx.options.rules.isMoreRecent({ currentEpoch, lastZxid }, ownSummary)) {
-      role.learners = role.learners.filter((other) => other !== learner)
-      ctx.close(learner.connection)
-      return
-    }
-    if (!role.promises.includes(learner.node)) role.promises.push(learner.node)
-  }
-  learner.lastZxid = lastZxid
-  if (role.phase === 'discovery') beginEpoch(server, role, ctx)
-  else synchronize(server, learner, ctx)
 }
 
 /**
@@ -169,23 +174,6 @@ function synchronize(server: ZabServer, learner: Learner, ctx: Ctx): void {
   if (transactions.length > 0) ctx.send(connection, { type: 'diff', transactions })
   ctx.send(connection, { type: 'newLeader', epoch: currentEpoch })
   learner.sent = logLength(server)
-}
-
-/** Handles ACK-LD, a follower's acknowledgement of NEWLEADER. */
-export function handleAckLd(
-  server: ZabServer,
-  role: Leading,
-  learner: Learner,
-  _message: Messages['ackLd'],
-  ctx: Ctx,
-): void {
-  learner.acknowledged = learner.sent
-  if (role.phase !== 'broadcast') {
-    beginBroadcast(server, role, ctx)
-    return
-  }
-  ctx.reply({ type: 'commitLd', zxid: zxidAt(server, server.lastCommitted) })
-  commitAcknowledged(server, role, ctx)
 }
 
 /** The learners that have acknowledged NEWLEADER. */
@@ -226,17 +214,6 @@ export function handleRequest(
   role.waiting.push({ place: logLength(server), caller: ctx.caller })
   const { hearsProposals: receivesProposals } = ctx.options.rules
   sendToLearners(role.learners.filter(receivesProposals), { type: 'propose', transaction }, ctx)
-  commitAcknowledged(server, role, ctx)
-}
-
-export function handleAck(
-  server: ZabServer,
-  role: Leading,
-  learner: Learner,
-  { zxid: [, counter] }: Messages['ack'],
-  ctx: Ctx,
-): void {
-  learner.acknowledged = role.initialLength + counter
   commitAcknowledged(server, role, ctx)
 }
 
