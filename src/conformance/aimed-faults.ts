@@ -3,6 +3,8 @@
  * message that it has not sent lately has probably changed its role (it votes, takes over or
  * recovers), and that is when a fault is most likely to expose a bug.
  */
+
+import { difference, without } from '../problems/node-lists.ts'
 import { delayMessages } from '../simulator/faults/delay.ts'
 import { crash, type Fault, partition, partitionOneWay, pause } from '../simulator/faults/fault.ts'
 import { drawLogUniform } from '../simulator/faults/generator.ts'
@@ -70,7 +72,7 @@ function drawFaults(
   random: Random,
   { kinds, targets, crashTargets, timeout }: AimSettings,
 ): Fault[] {
-  const listOthers = (node: NodeId) => targets.filter((id) => id !== node)
+  const listOthers = (node: NodeId) => without(targets, node)
   const others = listOthers(from)
   const peer = others.find((id) => id === to)
   const oneIn = (count: number) => random.int(1, count) === 1
@@ -94,7 +96,7 @@ function drawFaults(
       // Clients stay connected to both sides. With the recipient on its side, only part of
       // a broadcast from the sender arrives.
       const side = others.length > 1 && peer !== undefined && oneIn(2) ? [from, peer] : [from]
-      const rest = targets.filter((id) => !side.includes(id))
+      const rest = difference(targets, side)
       return [
         oneIn(6) ? partitionOneWay(rest, side, { lasts }) : partition([side, rest], { lasts }),
       ]

@@ -10,6 +10,8 @@
  * Nothing is known about the protocol: the type of message that is broadcast most is taken for the
  * heartbeat, and a server has taken over if it sends one after a broadcast of another type.
  */
+
+import { difference } from '../problems/node-lists.ts'
 import { delayMessages } from '../simulator/faults/delay.ts'
 import { crash, type Fault, heal, partition } from '../simulator/faults/fault.ts'
 import { type FaultTrigger, faultTrigger } from '../simulator/faults/trigger.ts'
@@ -39,7 +41,7 @@ export function createComebacks(settings: SequenceSettings): FaultTrigger {
   const { targets, crashTargets, timeout, isTolerated } = settings
   /** The most followers with which a leader has no majority. */
   const spare = (targets.length >> 1) - 1
-  const omit = (nodes: readonly NodeId[]) => targets.filter((id) => !nodes.includes(id))
+  const omit = (nodes: readonly NodeId[]) => difference(targets, nodes)
   const cutOff = (id: NodeId) => partition([[id], omit([id])])
 
   function listFollowers({ turn, order, isOverwritten }: Progress): NodeId[] {

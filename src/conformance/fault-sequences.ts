@@ -4,6 +4,8 @@
  * sender becomes its subject. Each stage injects faults, and says which later send starts the next
  * stage. One sequence runs at a time, and none knows anything about the protocol.
  */
+
+import { without } from '../problems/node-lists.ts'
 import { delayMessages } from '../simulator/faults/delay.ts'
 import { clockDrift, crash, type Fault, partition, pause } from '../simulator/faults/fault.ts'
 import { drawLogUniform } from '../simulator/faults/generator.ts'
@@ -178,7 +180,7 @@ export function createFaultSequences(settings: SequenceSettings): FaultTrigger {
       if (progress.stage === 0) progress.subject = sender
       const { subject, stage } = progress
       const { stages } = tolerated[progress.sequence]!
-      const others = targets.filter((id) => id !== subject)
+      const others = without(targets, subject)
       const { faults, next } = stages[stage]!({ ...settings, subject, others, sender, random })
       const isOver = next === undefined || stage === stages.length - 1
       const cue = isOver ? { wait: 3 * timeout, skip: drawSkip(random) } : next

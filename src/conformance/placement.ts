@@ -1,3 +1,4 @@
+import { difference } from '../problems/node-lists.ts'
 import {
   loadsOf,
   monotonicity,
@@ -138,7 +139,7 @@ export function placementSuite(
     },
     balance: (members) => findImbalance(build(members), manyKeys, imbalance),
   }
-  const names = propertyNames.filter((name) => !except.includes(name))
+  const names = difference(propertyNames, except)
   is.ensure(names.length > 0, 'Expected except of placementSuite() to leave a property to check.')
   const membership = defineMembership(names.map((name) => [name, checks[name]]))
   return scenario({

@@ -3,6 +3,8 @@
  * seed draws a fault profile (the parameter `faults`) and a cluster size (`servers`). All durations
  * are multiples of the protocol's declared timeout, so a suite fits protocols of any speed.
  */
+
+import { numberedIds } from '../problems/node-lists.ts'
 import type { Property } from '../simulator/checkers/property.ts'
 import { formatTime, type Micros, ms } from '../simulator/kernel/time.ts'
 import { uniform } from '../simulator/network/latency.ts'
@@ -167,7 +169,7 @@ export function defineSuite(problem: Problem, options: SuiteOptions): Scenario {
 }
 
 export function nameServers(count: number): NodeId[] {
-  return Array.from({ length: count }, (_, index) => `n${index + 1}`)
+  return numberedIds('n', count)
 }
 
 function listServers(nodes: Nodes): NodeId[] {

@@ -31,13 +31,8 @@ function parseDeadline(
 /**
  * Creates the atomic commitment properties (Bernstein, Hadzilacos & Goodman 1987, §7.3) for a
  * protocol's processes.
- * @param getBalances Returns the balances of a node whose resource is a ledger (bank accounts), or
- *   `null` for other nodes.
  */
-export function atomicCommitProperties(
-  processes: readonly CommitProcess[],
-  getBalances: (node: NodeView) => Balances | null,
-) {
+export function atomicCommitProperties(processes: readonly CommitProcess[]) {
   return {
     agreement: commitAgreement(processes),
     noReversal: noReversal(processes),
@@ -55,4 +50,9 @@ export function atomicCommitProperties(
     /** Applies to nodes whose resource is a ledger. */
     moneyConserved: moneyConserved(processes, getBalances),
   }
+}
+
+/** Returns the balances of a node whose resource is a ledger, or `null` if it has no resource. */
+function getBalances({ state }: NodeView): Balances | null {
+  return (state as { readonly database?: Balances }).database ?? null
 }

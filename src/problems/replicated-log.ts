@@ -30,9 +30,7 @@ export type LogRequest =
   | { readonly type: 'query'; readonly command: unknown }
 
 /** Converts a request to its log entry, keeping only the fields that replicas need. */
-export function toLoggedCommand(
-  request: Exclude<LogRequest, { readonly type: 'query' }>,
-): LoggedCommand {
+export function toLoggedCommand(request: WriteRequest): LoggedCommand {
   if (request.type === 'register') return { type: 'register' }
   const { type, session, sequence, command } = request
   return { type, session, sequence, command }
@@ -135,3 +133,6 @@ export function sameLogSameState<State>(
 export function isSameEntry(a: unknown, b: unknown): boolean {
   return a === b || equal(a, b)
 }
+
+/** A request that is appended to the log. */
+export type WriteRequest = Exclude<LogRequest, { type: 'query' }>

@@ -1,6 +1,7 @@
 // The properties of chain replication (van Renesse & Schneider 2004). An observer returns `null`
 // when it has nothing to check.
 
+import { difference, indexById } from '../../problems/node-lists.ts'
 import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
 import {
   capture,
@@ -114,7 +115,7 @@ export const inprocessRequests: Property = createKindProperty(
     /** The length of each chain member's gap-free history. */
     memory: () => ({}) as Record<string, number | null>,
     observer(nodes) {
-      const servers = new Map(nodes.map((node) => [node.id, node]))
+      const servers = indexById(nodes)
       return (gapFreeLengths, changed, { id }) => {
         const { applied, sent, downstream } = changed
         if (!isUpToDate(changed, id)) gapFreeLengths[id] = null
@@ -141,7 +142,7 @@ export function chainIsWhole(options: { readonly within?: Micros } = {}): Proper
     chainMaster,
     ([master]) => {
       const { chain, starts } = master!.configuration
-      const missing = Object.keys(starts).filter((server) => !chain.includes(server))
+      const missing = difference(Object.keys(starts), chain)
       return missing.length === 0 || `${missing.join(', ')} are not in the chain`
     },
     options,

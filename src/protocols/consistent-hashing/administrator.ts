@@ -1,5 +1,6 @@
 // A simulated client that makes nodes join and leave the consistent-hashing store.
 
+import { without } from '../../problems/node-lists.ts'
 import { getGrowingTimeout } from '../../problems/server-rotation.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { BaseContext, NodeId } from '../../simulator/node/context.ts'
@@ -116,14 +117,13 @@ function generateChanges(
     const after = random.int(min, max)
     const joins = currentMembers.length <= least || (nonMembers.length > 0 && random.chance(1, 2))
     const node = random.pick(joins ? nonMembers : currentMembers)
-    const without = (nodes: readonly NodeId[]) => nodes.filter((other) => other !== node)
     if (joins) {
       currentMembers = [...currentMembers, node]
-      nonMembers = without(nonMembers)
+      nonMembers = without(nonMembers, node)
       const join: Member = { id: node, weight: 1 }
       return { after, join }
     }
-    currentMembers = without(currentMembers)
+    currentMembers = without(currentMembers, node)
     nonMembers = [...nonMembers, node]
     return { after, leave: node }
   })

@@ -6,6 +6,7 @@ import {
   type KeyValueRequest,
   neverWritten,
 } from '../../problems/key-value.ts'
+import { difference } from '../../problems/node-lists.ts'
 import { ms } from '../../simulator/kernel/time.ts'
 import { selectRules } from './bugs.ts'
 import {
@@ -68,9 +69,7 @@ function findOperation({ operations }: StoreNode, id: string): Operation | undef
 function sendPhaseRequests(state: StoreNode, operation: Operation, ctx: StoreContext): void {
   const { id, key, view, phase, cell } = operation
   const responded = phase === 'query' ? operation.answered : operation.holders
-  const recipients = getReplicas(state, state.view!, key).filter(
-    (node) => !responded.includes(node),
-  )
+  const recipients = difference(getReplicas(state, state.view!, key), responded)
   if (phase === 'query') ctx.broadcast({ type: 'query', operation: id, view, key }, recipients)
   else ctx.broadcast({ type: 'store', operation: id, view, key, cell }, recipients)
   ctx.after(RETRY_INTERVAL, 'retry', id)

@@ -2,6 +2,7 @@
 // view is complete once its members have finished their *transfer*: fetching their new keys from
 // `base`, the previous view's members.
 
+import { addOnce, without } from '../../problems/node-lists.ts'
 import type { Context, NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
@@ -97,7 +98,7 @@ const definition = defineNode<MembershipService, StoreMessage, MembershipOptions
       transferred(state, { incarnation, view }, ctx) {
         if (view !== state.view.number || state.view.complete) return
         if (!state.admitted[ctx.from]?.includes(incarnation)) return
-        if (!state.transferred.includes(ctx.from)) state.transferred.push(ctx.from)
+        addOnce(state.transferred, ctx.from)
         advanceViews(state, ctx)
       },
       change(state, { sequence, change }, ctx) {
@@ -149,14 +150,14 @@ function admit(state: MembershipService, node: NodeId, incarnation: number): voi
   if (incarnations === undefined || !listInvolvedNodes(state.view).includes(node)) {
     state.admitted[node] = [...(incarnations ?? []), incarnation]
     // This incarnation may be alive, so a view that the node joins must await its transfer.
-    if (rebuild?.confirmed) state.queue = state.queue.filter((queued) => queued !== rebuild)
+    if (rebuild?.confirmed) state.queue = without(state.queue, rebuild)
   } else if (!rebuild?.confirmed) queueRebuild(state, { rebuild: node, incarnation })
 }
 
 /** Rebuilds go before joins and leaves, and each node has at most one. */
 function queueRebuild(state: MembershipService, rebuild: Rebuild): void {
   const previous = findRebuild(state, rebuild.rebuild)
-  state.queue = [rebuild, ...state.queue.filter((queued) => queued !== previous)]
+  state.queue = [rebuild, ...without(state.queue, previous)]
 }
 
 function findRebuild({ queue }: MembershipService, node: NodeId): Rebuild | undefined {

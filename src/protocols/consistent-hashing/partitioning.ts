@@ -1,3 +1,4 @@
+import { difference } from '../../problems/node-lists.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import type { ConsistentHashingBug } from './bugs.ts'
@@ -103,7 +104,7 @@ function findReceivers({ before, after }: Repartitioning): readonly NodeId[] {
   if (!(before.placement instanceof RingPlacement && after.placement instanceof RingPlacement))
     return after.placement.nodes
   return transfers(before.placement, after.placement, after.settings.replicas).flatMap((range) =>
-    range.after.filter((holder) => !range.before.includes(holder)),
+    difference(range.after, range.before),
   )
 }
 

@@ -2,6 +2,7 @@
 // once the reassigned keys have been transferred from `base`, the previous view's members.
 
 import { compareVersions, neverWritten, noAcknowledgedWriteLost } from '../../problems/key-value.ts'
+import { indexById, listIds } from '../../problems/node-lists.ts'
 import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
 import { eventually } from '../../simulator/checkers/eventually.ts'
 import { linearizable } from '../../simulator/checkers/linearizable.ts'
@@ -183,8 +184,7 @@ export function allReachTheLastView(options: DeadlineOptions = {}): Property {
         (store) => store.view?.number !== view.number || !store.view.complete,
       )
       return (
-        behind.length === 0 ||
-        `${behind.map(({ id }) => id).join(', ')} have not reached view ${view.number}`
+        behind.length === 0 || `${listIds(behind).join(', ')} have not reached view ${view.number}`
       )
     },
     options,
@@ -213,7 +213,7 @@ export function everyKeyOnItsReplicas(options: DeadlineOptions = {}): Property {
 }
 
 function findMisplacedKey(stores: readonly StoreNode[], members: readonly Member[]): string | null {
-  const byId = new Map(stores.map((store) => [store.id, store]))
+  const byId = indexById(stores)
   for (const store of stores)
     for (const [key, cell] of Object.entries(store.cells)) {
       const replicas = preferenceList(store.settings, members, key)

@@ -1,3 +1,4 @@
+import { difference } from '../../problems/node-lists.ts'
 import {
   isQuorum,
   listQuorumServers,
@@ -61,6 +62,6 @@ export function hasQuorumWithout(
 ): boolean {
   if (typeof acceptors === 'number') return 2 * (acceptors - excludedIndexes.length) > acceptors
   const excluded = getNodeIds(nodes, excludedIndexes)
-  const remaining = listQuorumServers(acceptors).filter((server) => !excluded.includes(server))
+  const remaining = difference(listQuorumServers(acceptors), excluded)
   return isQuorum(acceptors, 1, remaining)
 }

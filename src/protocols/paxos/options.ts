@@ -1,3 +1,4 @@
+import { listSameKindNodes } from '../../problems/node-lists.ts'
 import {
   isQuorum,
   listQuorumServers,
@@ -49,8 +50,8 @@ export type Handlers<State> = NodeParts<State, PaxosMessage, PaxosOptions, Timeo
 
 /** Returns a node's options with the defaults filled in. */
 export function resolvePaxosOptions(ctx: Ctx) {
-  const { options, nodes, peers, self } = ctx
-  const sameKindNodes = nodes.filter((node) => node === self || peers.includes(node))
+  const { options, self } = ctx
+  const sameKindNodes = listSameKindNodes(ctx)
   return {
     proposers: options.proposers ?? sameKindNodes,
     acceptors:

@@ -26,16 +26,6 @@ export interface ProposalHistory {
 
 export const createProposalHistory = (): ProposalHistory => ({ values: {}, accepted: {} })
 
-/** Returns whether a phase 1 quorum exists without the acceptors at the given node indexes. */
-type QuorumWithoutCheck = (excluded: readonly number[]) => boolean
-
-export function createQuorumWithoutCheck(
-  nodes: WatchedNodes,
-  acceptors: Deciders,
-): QuorumWithoutCheck {
-  return (excluded) => hasQuorumWithout(nodes, acceptors, excluded)
-}
-
 /**
  * Records an accepted proposal and checks P2c (Lamport 2001, §2.2): in some quorum, either no
  * acceptor had accepted a lower ballot, or the value is that of the highest lower ballot that any
@@ -45,7 +35,8 @@ export function checkAcceptedProposal(
   { values, accepted }: ProposalHistory,
   proposal: Accepted,
   acceptorIndex: number,
-  quorumExistsWithout: QuorumWithoutCheck,
+  nodes: WatchedNodes,
+  acceptors: Deciders,
 ): Answer | null {
   const acceptorHistory = (accepted[acceptorIndex] ??= [])
   if (
@@ -68,17 +59,22 @@ export function checkAcceptedProposal(
       .slice(-1)
       .map((last) => ({ ...last, acceptorIndex: Number(index) })),
   )
-  return checkProposedValue(value, earlier, quorumExistsWithout)
+  return checkProposedValue(value, earlier, nodes, acceptors)
 }
 
 /** @param earlier Each acceptor's last accepted proposal below the new ballot, if it has one. */
 function checkProposedValue(
   value: string,
   earlier: readonly LastAccepted[],
-  quorumExistsWithout: QuorumWithoutCheck,
+  nodes: WatchedNodes,
+  acceptors: Deciders,
 ): Answer {
   const canExclude = (excluded: readonly LastAccepted[]) =>
-    quorumExistsWithout(excluded.map(({ acceptorIndex }) => acceptorIndex))
+    hasQuorumWithout(
+      nodes,
+      acceptors,
+      excluded.map(({ acceptorIndex }) => acceptorIndex),
+    )
   if (canExclude(earlier)) return true
   const findHigher = ({ ballot }: LastAccepted) =>
     earlier.filter((other) => compareBallots(other.ballot, ballot) > 0)

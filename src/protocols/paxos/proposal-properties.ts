@@ -1,6 +1,7 @@
 // The steps of the Paxos safety proof (Lamport 2001), as properties. An observer returns `true`, a
 // violation message, or `null` when it has nothing to check.
 
+import { addOnce, listIds } from '../../problems/node-lists.ts'
 import { alwaysStep } from '../../simulator/checkers/always-step.ts'
 import {
   createMemoryProperty,
@@ -20,11 +21,7 @@ import { compareBallots, formatBallot } from './ballot.ts'
 import { type Learner, learner } from './learner.ts'
 import { paxos } from './paxos.ts'
 import { oneValueChosenByPaxos, paxosAgreement, paxosPromisesKept } from './properties.ts'
-import {
-  checkAcceptedProposal,
-  createProposalHistory,
-  createQuorumWithoutCheck,
-} from './proposal-history.ts'
+import { checkAcceptedProposal, createProposalHistory } from './proposal-history.ts'
 import { type Proposer, proposer } from './proposer.ts'
 
 /**
@@ -92,11 +89,7 @@ function majorityPromisesFirst(
           (node) => compareBallots(node.state.promised, attempt.ballot) >= 0,
         )
         return (
-          formsQuorum(
-            acceptorQuorums,
-            1,
-            promised.map((node) => node.id),
-          ) ||
+          formsQuorum(acceptorQuorums, 1, listIds(promised)) ||
           `${id} proposes in ballot ${formatBallot(attempt.ballot)}, which only ${promised.length} have promised`
         )
       }
@@ -109,12 +102,11 @@ function acceptedValuesAreKept(acceptors: NodeKind<Acceptor>, acceptorQuorums: D
   return createMemoryProperty('accepted values are kept', [acceptors.kind], {
     memory: createProposalHistory,
     observer(nodes) {
-      const quorumExistsWithout = createQuorumWithoutCheck(nodes, acceptorQuorums)
       return (proposals, state, { index }) => {
         const { accepted } = state as Acceptor
         return accepted === null
           ? null
-          : checkAcceptedProposal(proposals, accepted, index, quorumExistsWithout)
+          : checkAcceptedProposal(proposals, accepted, index, nodes, acceptorQuorums)
       }
     },
   })
@@ -142,7 +134,7 @@ function onlyChosenIsLearned(
           if (accepted) {
             const value = fingerprint(accepted.value)
             const voters = (memory.voters[`${formatBallot(accepted.ballot)} ${value}`] ??= [])
-            if (!voters.includes(index)) voters.push(index)
+            addOnce(voters, index)
             const isChosen = formsQuorumByIndex(nodes, acceptorQuorums, 2, voters)
             if (isChosen && !memory.chosen.includes(value)) memory.chosen.push(value)
           }

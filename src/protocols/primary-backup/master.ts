@@ -2,6 +2,7 @@
 // their roles. In `Roles`, `reign` is the primary's term, `starts` each member's incarnation
 // number, and `joining` a server that is catching up to become a backup.
 
+import { without } from '../../problems/node-lists.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
@@ -113,7 +114,7 @@ function replacePrimary(state: PrimaryBackupMaster, backups: readonly NodeId[], 
   const primary = backups.reduce((a, b) => (suspended[b]! > suspended[a]! ? b : a))
   ctx.note('a backup takes over')
   state.suspended = null
-  const others = backups.filter((server) => server !== primary)
+  const others = without(backups, primary)
   changeRoles(state, { reign: roles.number + 1, primary, backups: others, joining: null }, ctx)
 }
 

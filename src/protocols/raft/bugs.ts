@@ -1,3 +1,4 @@
+import { difference } from '../../problems/node-lists.ts'
 import type { PlantedBug } from '../../problems/planted-bug.ts'
 import { applyOnce, type Replica } from '../../problems/sessions.ts'
 import { lastIndex, termAt } from './log.ts'
@@ -9,7 +10,7 @@ export interface RaftBug extends PlantedBug {
 }
 
 const persistentFieldsExcept = (...fields: readonly string[]) =>
-  rules.persistent.filter((field) => !fields.includes(field))
+  difference(rules.persistent, fields)
 
 /** Planted Raft bugs, keyed by the `bug` option of `raft`. */
 export const raftBugs = {

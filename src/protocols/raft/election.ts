@@ -2,6 +2,7 @@
 // Ousterhout (2014), and "dissertation" Ongaro (2014). With lease reads, each message from a leader
 // makes its recipient grant it a lease: a period in which it votes for nobody else.
 
+import { without } from '../../problems/node-lists.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { advanceCommitIndex } from './commitment.ts'
@@ -82,15 +83,7 @@ export function handlePreVote(server: Server, message: Messages['preVote'], ctx:
   })
 }
 
-export function handlePreVoteResponse(
-  server: Server,
-  message: Messages['preVoteResponse'],
-  ctx: Ctx,
-): void {
-  if (message.voteGranted) countPreVote(server, ctx.from, ctx)
-}
-
-function countPreVote(server: Server, from: string, ctx: Ctx): void {
+export function countPreVote(server: Server, from: string, ctx: Ctx): void {
   const { rules } = ctx.options
   if (server.role.type !== 'preCandidate') return
   rules.countVote(server.role.votes, from)
@@ -167,15 +160,7 @@ function getConflictingLease(
   return isTransfer || hasWon || votedFor === candidate ? 0 : getRemainingLease(server, ctx)
 }
 
-export function handleRequestVoteResponse(
-  server: Server,
-  message: Messages['requestVoteResponse'],
-  ctx: Ctx,
-): void {
-  if (message.voteGranted) countVote(server, ctx.from, ctx)
-}
-
-function countVote(server: Server, from: string, ctx: Ctx): void {
+export function countVote(server: Server, from: string, ctx: Ctx): void {
   const { rules } = ctx.options
   if (server.role.type !== 'candidate') return
   rules.countVote(server.role.votes, from)
@@ -234,5 +219,5 @@ export function handleTimeoutNow(server: Server, ctx: Ctx): void {
 }
 
 function listOtherServers(server: Server, ctx: Ctx): string[] {
-  return listServers(getCurrentConfiguration(server)).filter((id) => id !== ctx.self)
+  return without(listServers(getCurrentConfiguration(server)), ctx.self)
 }

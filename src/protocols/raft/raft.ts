@@ -1,3 +1,4 @@
+import { listSameKindNodes } from '../../problems/node-lists.ts'
 import { newReplica } from '../../problems/sessions.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
 import type { NodeFactory } from '../../simulator/node/definition.ts'
@@ -71,7 +72,7 @@ function boot(server: Server, ctx: Ctx): void {
   const { snapshot } = server
   // Only on the first start: after a restart, `ctx.nodes` may name other servers.
   if (snapshot.configuration.voters.length === 0)
-    server.snapshot = emptySnapshot(createConfiguration(listRaftServers(ctx)))
+    server.snapshot = emptySnapshot(createConfiguration(listSameKindNodes(ctx)))
   server.replica = restoreReplica(snapshot, ctx)
   server.lastApplied = snapshot.lastIndex
   server.commitIndex = snapshot.lastIndex
@@ -80,10 +81,6 @@ function boot(server: Server, ctx: Ctx): void {
   // the crash.
   if (ctx.options.reads === 'lease') server.heardFromLeaderAt = readClock(ctx)
   resetElectionTimer(ctx)
-}
-
-function listRaftServers({ nodes, peers, self }: Ctx): string[] {
-  return nodes.filter((node) => node === self || peers.includes(node))
 }
 
 export function newServer({ members, quorums, machine }: Settings): Server {

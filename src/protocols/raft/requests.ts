@@ -1,7 +1,7 @@
 // A Raft leader's handling of client and administrator requests. Sections cite Ongaro & Ousterhout
 // (2014), and "dissertation" Ongaro (2014).
 
-import type { LogRequest } from '../../problems/replicated-log.ts'
+import type { WriteRequest } from '../../problems/replicated-log.ts'
 import type { Caller, NodeId } from '../../simulator/node/context.ts'
 import type { SameKindCheck } from '../../simulator/node/parts/part-context.ts'
 import { advanceCommitIndex } from './commitment.ts'
@@ -18,11 +18,7 @@ import type { Leader, Server } from './state.ts'
  * Appends a client's command or session registration. The client gets a response when it is applied
  * (§5.3).
  */
-export function handleCommand(
-  server: Server,
-  message: Extract<LogRequest, { type: 'register' | 'command' }>,
-  ctx: Ctx,
-): void {
+export function handleCommand(server: Server, message: WriteRequest, ctx: Ctx): void {
   const leader = getLeaderOrRedirect(server, ctx)
   if (leader === null) return
   leader.waiting.push({ index: lastIndex(server) + 1, caller: ctx.caller })
@@ -30,10 +26,7 @@ export function handleCommand(
   advanceCommitIndex(server, leader, ctx)
 }
 
-function toEntry(
-  message: Extract<LogRequest, { type: 'register' | 'command' }>,
-  term: number,
-): Entry {
+function toEntry(message: WriteRequest, term: number): Entry {
   if (message.type === 'register') return { term, type: 'register' }
   // Hot path: copying field by field is faster than a spread.
   const { type, session, sequence, command } = message

@@ -12,10 +12,10 @@
 
 import type { Ctx, Handlers } from './context.ts'
 import {
+  countPreVote,
+  countVote,
   handlePreVote,
-  handlePreVoteResponse,
   handleRequestVote,
-  handleRequestVoteResponse,
   handleTimeoutNow,
 } from './election.ts'
 import { handleInstallSnapshot, handleInstallSnapshotResponse } from './install-snapshot.ts'
@@ -37,7 +37,8 @@ export const serverMessageHandlers = {
 
   preVoteResponse(server, message, ctx) {
     observeTerm(server, message.term, ctx)
-    if (message.forTerm === server.currentTerm + 1) handlePreVoteResponse(server, message, ctx)
+    if (message.voteGranted && message.forTerm === server.currentTerm + 1)
+      countPreVote(server, ctx.from, ctx)
   },
 
   requestVote(server, message, ctx) {
@@ -47,8 +48,11 @@ export const serverMessageHandlers = {
 
   requestVoteResponse(server, message, ctx) {
     observeTerm(server, message.term, ctx)
-    if (ctx.options.rules.isForThisElection(message.term, server.currentTerm))
-      handleRequestVoteResponse(server, message, ctx)
+    if (
+      message.voteGranted &&
+      ctx.options.rules.isForThisElection(message.term, server.currentTerm)
+    )
+      countVote(server, ctx.from, ctx)
   },
 
   timeoutNow(server, message, ctx) {

@@ -1,7 +1,7 @@
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../simulator/node/definition.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { checkName } from './options.ts'
 import type { AttemptId, SchedulingMessage } from './state.ts'
@@ -58,22 +58,17 @@ const node = defineNode<TaskRunner, Message, WorkerSettings, 'register'>('node-m
   steady: ['register'],
 })
 
-function createNodeManager(options: NodeManagerOptions = {}) {
+function resolveOptions(options: NodeManagerOptions) {
   is.options({ master: checkName, cpus: is.integer(), memory: is.integer() })(
     options,
     'nodeManager()',
   )
   const { master = 'master', cpus = 2, memory = cpus } = options
-  return node({ master, capacity: { cpus, memory } })
+  return { master, capacity: { cpus, memory } }
 }
 
 /**
  * A worker that runs the tasks of a resource manager.
  * @throws UsageError for invalid options.
  */
-export const nodeManager: NodeFactory<TaskRunner, NodeManagerOptions> = Object.assign(
-  createNodeManager,
-  {
-    kind: node.kind,
-  },
-)
+export const nodeManager = withParsedOptions(node, resolveOptions)

@@ -3,7 +3,7 @@ import { readUptime } from '../../problems/uptime.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Context, Delay, NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../simulator/node/definition.ts'
+import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { type SchedulingBug, schedulingBugs } from './bugs.ts'
 import { createMaster } from './master.ts'
@@ -141,7 +141,7 @@ const checkDuration = is.satisfying(
       : isPositiveTime(value),
 )
 
-function createResourceManager(options: ResourceManagerOptions) {
+function resolveOptions(options: ResourceManagerOptions) {
   is.options(
     {
       ...schedulerOptionChecks,
@@ -162,7 +162,7 @@ function createResourceManager(options: ResourceManagerOptions) {
     is.options(jobOptionChecks, ['name', 'tasks', 'duration'])(job, `jobs[${index}]`)
   const settings = resolveSchedulerSettings(options)
   validateSubmissions(jobs, options)
-  return node({ ...settings, rules: withBug(rules, schedulingBugs, bug), jobs, remoteSlowdown })
+  return { ...settings, rules: withBug(rules, schedulingBugs, bug), jobs, remoteSlowdown }
 }
 
 /**
@@ -170,7 +170,4 @@ function createResourceManager(options: ResourceManagerOptions) {
  * it restarts unfinished jobs.
  * @throws UsageError for invalid options.
  */
-export const resourceManager: NodeFactory<ResourceManager, ResourceManagerOptions> = Object.assign(
-  createResourceManager,
-  { kind: node.kind },
-)
+export const resourceManager = withParsedOptions(node, resolveOptions)

@@ -1,6 +1,7 @@
 // The life cycle of task sets (groups of parallel tasks) and attempts (executions of one task).
 // Each user's `used` and `waiting` track the resources of its running and its idle tasks.
 
+import { without } from '../../problems/node-lists.ts'
 import { partitionPoint } from '../../simulator/data/collections.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { enqueue } from './locality.ts'
@@ -155,7 +156,7 @@ export function releaseAttempt(
   const set = scheduler.sets[attempt.set]!
   const task = set.tasks[attempt.index]!
   delete scheduler.attempts[attempt.id]
-  task.attempts = task.attempts.filter((id) => id !== attempt.id)
+  task.attempts = without(task.attempts, attempt.id)
   chargeResources(scheduler, attempt, -1, ctx)
   if (scheduler.toOffer !== 'all') scheduler.toOffer.push(attempt.worker)
   if (task.status === 'inProgress' && task.attempts.length === 0)
@@ -190,7 +191,7 @@ export function excludeWorker(
   reason: string,
 ): void {
   scheduler.trouble = `${set.name} on ${worker}: ${reason}`
-  set.shunned = [worker, ...set.shunned.filter((other) => other !== worker)]
+  set.shunned = [worker, ...without(set.shunned, worker)]
   limitExcludedWorkers(scheduler, set)
 }
 

@@ -2,6 +2,7 @@
 // `awaits`, and `missing` lists the sites that have not responded.
 
 import type { TransactionId } from '../../problems/atomic-commit.ts'
+import { without } from '../../problems/node-lists.ts'
 import { canPromise } from '../../problems/transactional-resource.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Caller, NodeId } from '../../simulator/node/context.ts'
@@ -56,7 +57,7 @@ export function beginTransaction(
     results[ctx.self] = readWork(site, ownWork, ctx)
     ctx.output({ type: 'prepared', transaction, work: ownWork })
   }
-  const missing = participants.filter((id) => id !== ctx.self)
+  const missing = without(participants, ctx.self)
   const openTransaction = getActiveTransaction(site, transaction)!
   openTransaction.round = { awaits: 'votes', missing, results, client }
   for (const id of missing)
@@ -68,7 +69,7 @@ export function beginTransaction(
 export function countVote(site: Site, transaction: TransactionId, result: unknown, ctx: Ctx): void {
   const round = getActiveTransaction(site, transaction)?.round
   if (round?.awaits !== 'votes') return
-  round.missing = round.missing.filter((id) => id !== ctx.from)
+  round.missing = without(round.missing, ctx.from)
   round.results[ctx.from] = result
   if (round.missing.length === 0) handleAllVotes(site, transaction, ctx)
 }
@@ -77,7 +78,7 @@ function handleAllVotes(site: Site, transaction: TransactionId, ctx: Ctx): void 
   const openTransaction = getActiveTransaction(site, transaction)!
   if (openTransaction.round?.awaits !== 'votes') return
   const { results, client } = openTransaction.round
-  const missing = openTransaction.participants.filter((id) => id !== ctx.self)
+  const missing = without(openTransaction.participants, ctx.self)
   startPreCommit(
     site,
     transaction,
@@ -111,7 +112,7 @@ export function startPreCommit(
 export function countAck(site: Site, transaction: TransactionId, ctx: Ctx): void {
   const round = getActiveTransaction(site, transaction)?.round
   if (round?.awaits !== 'acks') return
-  round.missing = round.missing.filter((id) => id !== ctx.from)
+  round.missing = without(round.missing, ctx.from)
   commitIfAcknowledged(site, transaction, ctx)
 }
 

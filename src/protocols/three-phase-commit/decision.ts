@@ -1,6 +1,7 @@
 // A site's votes, decisions and broadcasts in three-phase commit.
 
 import type { CommitStep, Decision, TransactionId } from '../../problems/atomic-commit.ts'
+import { without } from '../../problems/node-lists.ts'
 import { getResource } from '../../problems/transactional-resource.ts'
 import { setField } from '../../simulator/data/kind.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
@@ -42,7 +43,7 @@ export function decide(site: Site, transaction: TransactionId, decision: Decisio
   if (decision === 'commit' && openTransaction.participants.includes(ctx.self))
     getResource(ctx.options).apply(site.database, openTransaction.work)
   const { round } = openTransaction
-  const others = listSites(openTransaction).filter((id) => id !== ctx.self)
+  const others = without(listSites(openTransaction), ctx.self)
   applyDecision(site, transaction, decision, ctx)
   ctx.output({ type: 'decided', transaction, decision })
   // Only a coordinator has a `round`. An elected one, which awaits states, has no client.

@@ -6,16 +6,12 @@ import {
   votesAreBinding,
   withTransactionChangeTracking,
 } from '../../problems/commit-votes.ts'
-import type { Balances } from '../../problems/machines/bank.ts'
+import { difference } from '../../problems/node-lists.ts'
 import { always } from '../../simulator/checkers/always.ts'
 import { ChangeCursor, createKeyFilter } from '../../simulator/checkers/changes/change-tracking.ts'
-import {
-  createKindProperty,
-  type NodeView,
-  type Property,
-} from '../../simulator/checkers/property.ts'
+import { createKindProperty, type Property } from '../../simulator/checkers/property.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
-import { getActiveTransaction, isOpen, listSites, type Site } from './site.ts'
+import { getActiveTransaction, isOpen, listSites } from './site.ts'
 import { siteProcess, threePhaseCommit } from './three-phase-commit.ts'
 
 /**
@@ -24,7 +20,7 @@ import { siteProcess, threePhaseCommit } from './three-phase-commit.ts'
  */
 export const threePhaseCommitProperties = {
   // Agreement, validity and termination. `siteProcess` reads the votes and decisions from a log.
-  ...atomicCommitProperties([siteProcess], getBalances),
+  ...atomicCommitProperties([siteProcess]),
   onlyUndecidedHoldLocks: onlyUndecidedHoldLocks(threePhaseCommit),
   // A site never changes a no vote or forgets a yes vote, even across crashes.
   votesBind: votesAreBinding(threePhaseCommit),
@@ -121,12 +117,6 @@ function sitesGoForwards(): Property {
   })
 }
 
-/** Returns a site's account balances, for the property that money is conserved. */
-function getBalances({ state }: NodeView): Balances | null {
-  const { database } = state as Partial<Site>
-  return database === undefined ? null : (database as Balances | null)
-}
-
 const listOpenTransactions = createKeyFilter(isOpen)
 
 /**
@@ -142,9 +132,7 @@ export const onlyFailedSitesAreExcluded: Property = withTransactionChangeTrackin
         // `null` unless the transaction is undecided and the site has not crashed since voting.
         const openTransaction = getActiveTransaction(state, transaction)
         if (openTransaction === null) continue
-        const excluded = listSites(openTransaction).filter(
-          (site) => !openTransaction.up.includes(site),
-        )
+        const excluded = difference(listSites(openTransaction), openTransaction.up)
         const running = nodes.find(
           (node) =>
             node.up &&

@@ -2,6 +2,7 @@
 // sites that have restarted.
 
 import type { TransactionId } from '../../problems/atomic-commit.ts'
+import { without } from '../../problems/node-lists.ts'
 import { selectRules } from './bugs.ts'
 import { applyDecision, decide, prepare } from './decision.ts'
 import type { SiteReport } from './messages.ts'
@@ -39,7 +40,7 @@ export function requestDecision(site: Site, transaction: TransactionId, ctx: Ctx
   if (openTransaction === null) return
   ctx.note('a recovered site asks for the decision')
   const { status } = openTransaction
-  const others = listSites(openTransaction).filter((id) => id !== ctx.self)
+  const others = without(listSites(openTransaction), ctx.self)
   ctx.broadcast({ type: 'recovered', transaction, status, up: [...openTransaction.up] }, others)
   // The `others` timer repeats this request.
   ctx.after(getCoordinatorTimeout(ctx.options), 'others', transaction)

@@ -1,4 +1,5 @@
 import type { Decision } from '../../problems/atomic-commit.ts'
+import { equal } from '../../simulator/data/equal.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import type { SiteReport, UndecidedStatus } from './messages.ts'
 
@@ -39,17 +40,13 @@ export const rules: ThreePhaseCommitRules = {
    * heard from different peers and decide differently.
    */
   lastToFail(recovered, processes) {
+    // Every UP set lists its sites in the order in which they would coordinate.
     const isLastGroup = (up: readonly NodeId[]) =>
-      up.every((id) => recovered[id] !== undefined && areSameSites(recovered[id].up, up))
+      up.every((id) => recovered[id] !== undefined && equal(recovered[id].up, up))
     for (const id of processes) {
       const up = recovered[id]?.up
       if (up !== undefined && isLastGroup(up)) return up
     }
     return processes.every((id) => recovered[id] !== undefined) ? processes : null
   },
-}
-
-/** Compares two UP sets. Both list their sites in the order in which they would coordinate. */
-function areSameSites(a: readonly NodeId[], b: readonly NodeId[]): boolean {
-  return a.length === b.length && a.every((id, index) => id === b[index])
 }

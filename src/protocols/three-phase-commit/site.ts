@@ -1,4 +1,5 @@
 import type { CommitStep, Decision, TransactionId } from '../../problems/atomic-commit.ts'
+import { without } from '../../problems/node-lists.ts'
 import type { TransactionalResource } from '../../problems/transactional-resource.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../simulator/node/context.ts'
@@ -120,7 +121,7 @@ export function listSites({
   coordinator,
   participants,
 }: Pick<OpenTransaction, 'coordinator' | 'participants'>): NodeId[] {
-  return [coordinator, ...participants.filter((id) => id !== coordinator)]
+  return [coordinator, ...without(participants, coordinator)]
 }
 
 /** Whether the site has voted yes on some transaction and does not know whether all have. */

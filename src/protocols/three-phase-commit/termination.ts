@@ -5,6 +5,7 @@
 // The `answers` timer limits that wait.
 
 import type { TransactionId } from '../../problems/atomic-commit.ts'
+import { without } from '../../problems/node-lists.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { selectRules } from './bugs.ts'
@@ -72,7 +73,7 @@ function requestStates(
   ctx.note('an elected coordinator asks for states')
   ctx.cancel('coordinator', transaction)
   openTransaction.round = { awaits: 'states', reports: {} }
-  const others = openTransaction.up.filter((id) => id !== ctx.self)
+  const others = without(openTransaction.up, ctx.self)
   sendToSites(site, others, { type: 'stateReq', transaction, up: [...openTransaction.up] }, ctx)
   if (others.length === 0) applyTerminationRule(site, transaction, openTransaction, {}, ctx)
   else ctx.after(getResponseTimeout(ctx.options), 'answers', transaction)

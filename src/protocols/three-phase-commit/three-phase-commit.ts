@@ -132,9 +132,7 @@ const definition = defineNode<
       requestDecision(site, transaction, ctx)
     },
     /** The next message of a paced broadcast is due. */
-    sending(site, ctx) {
-      sendNext(site, ctx)
-    },
+    sending: sendNext,
   },
 })
 

@@ -4,6 +4,7 @@ import {
   type Decision,
   type TransactionId,
 } from '../../problems/atomic-commit.ts'
+import { without } from '../../problems/node-lists.ts'
 import {
   canPromise,
   checkResource,
@@ -214,7 +215,7 @@ function requestDecision(state: Participant, transaction: TransactionId, ctx: Ct
   const entry = state.transactions[transaction]
   if (entry?.status !== 'uncertain') return
   ctx.note('an uncertain participant asks for the decision')
-  const others = entry.participants.filter((id) => id !== ctx.self)
+  const others = without(entry.participants, ctx.self)
   ctx.broadcast({ type: 'decisionReq', transaction }, [entry.coordinator, ...others])
   ctx.after(ctx.options.timeout ?? defaultTimeout, 'decision', transaction)
 }

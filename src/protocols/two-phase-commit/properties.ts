@@ -2,7 +2,6 @@ import type { TransactionId } from '../../problems/atomic-commit.ts'
 import { atomicCommitProperties } from '../../problems/atomic-commit-properties.ts'
 import { requestsBeginOnce } from '../../problems/commit-requests.ts'
 import { onlyUndecidedHoldLocks, votesAreBinding } from '../../problems/commit-votes.ts'
-import type { Balances } from '../../problems/machines/bank.ts'
 import { eventually } from '../../simulator/checkers/eventually.ts'
 import {
   createMemoryProperty,
@@ -21,7 +20,7 @@ import { type Participant, participant, participantProcess } from './participant
 export const twoPhaseCommitProperties = {
   // Agreement, validity and termination. The `…Process` adapters read votes and decisions from
   // logs.
-  ...atomicCommitProperties([coordinatorProcess, participantProcess], getBalances),
+  ...atomicCommitProperties([coordinatorProcess, participantProcess]),
   onlyUndecidedHoldLocks: onlyUndecidedHoldLocks(participant),
   // A participant never changes a no vote or forgets a yes vote, even across crashes.
   votesBind: votesAreBinding(participant),
@@ -77,10 +76,4 @@ function hasLoggedCommit(
   return (
     log.findLastIndex((step) => step.type === 'commit' && step.transaction === transaction) >= 0
   )
-}
-
-/** Returns a participant's account balances, for the property that money is conserved. */
-function getBalances({ state }: NodeView): Balances | null {
-  const { database } = state as Partial<Participant>
-  return database === undefined ? null : (database as Balances)
 }

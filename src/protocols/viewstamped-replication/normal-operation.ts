@@ -1,6 +1,6 @@
 // The normal operation of viewstamped replication. Sections cite Liskov & Cowling (2012).
 
-import { type LogRequest, toLoggedCommand } from '../../problems/replicated-log.ts'
+import { toLoggedCommand, type WriteRequest } from '../../problems/replicated-log.ts'
 import { selectRules } from './bugs.ts'
 import { commitUpTo } from './log.ts'
 import type { Messages } from './messages.ts'
@@ -42,11 +42,7 @@ export function serveAsPrimary(state: ViewstampedReplica, ctx: Ctx): void {
 }
 
 /** Handles a client's command or session registration (§4.1, steps 2 and 3). */
-export function handleRequest(
-  state: ViewstampedReplica,
-  message: Extract<LogRequest, { type: 'register' | 'command' }>,
-  ctx: Ctx,
-): void {
+export function handleRequest(state: ViewstampedReplica, message: WriteRequest, ctx: Ctx): void {
   const { status, viewNumber, commitNumber } = state
   if (status.type !== 'primary') {
     redirectClient(state, ctx)
@@ -74,7 +70,7 @@ export function handleRequest(
 /** The op-number of an uncommitted command that this request retries, if there is one. */
 function findUncommitted(
   { log, checkpoint, commitNumber }: ViewstampedReplica,
-  message: Extract<LogRequest, { type: 'register' | 'command' }>,
+  message: WriteRequest,
   ctx: Ctx,
 ): number | null {
   if (

@@ -10,7 +10,7 @@ import {
   isMajority,
   type ViewstampedReplica,
 } from './state.ts'
-import { changeView, enterView } from './view-change.ts'
+import { changeView, enterView, enterViewAndAcknowledge } from './view-change.ts'
 
 /**
  * State transfer (Liskov & Cowling 2012, §5.2). In the paper, a replica that learns of a later view
@@ -31,14 +31,7 @@ export const stateTransferHandlers = {
     // The entries follow op-number `log.after`. If that leaves a gap, they answer a request from
     // before a restart, which lost the earlier log.
     if (log.checkpoint === null && log.after > commitNumber) return
-    enterView(state, message, ctx)
-    ctx.reply({
-      type: 'prepareOk',
-      viewNumber: message.viewNumber,
-      opNumber: getOpNumber(state),
-      // This response echoes no heartbeat round.
-      round: 0,
-    })
+    enterViewAndAcknowledge(state, message, ctx)
   },
 } satisfies Handlers
 

@@ -1,3 +1,4 @@
+import { listSameKindNodes } from '../../problems/node-lists.ts'
 import type { LoggedCommand, Replica } from '../../problems/sessions.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
@@ -110,7 +111,7 @@ export function getHeartbeatInterval({
 
 /** Returns a view's primary, chosen round-robin (§4). */
 export function getPrimary(viewNumber: number, ctx: Ctx): NodeId {
-  const replicas = ctx.nodes.filter((id) => id === ctx.self || ctx.peers.includes(id))
+  const replicas = listSameKindNodes(ctx)
   return replicas[viewNumber % replicas.length]!
 }
 

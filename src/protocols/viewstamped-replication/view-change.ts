@@ -1,5 +1,6 @@
 // The view change protocol of viewstamped replication. Sections cite Liskov & Cowling (2012).
 
+import { addOnce } from '../../problems/node-lists.ts'
 import { findDueRound } from '../../problems/quorums/quorum-check.ts'
 import { selectRules } from './bugs.ts'
 import { commitUpTo, getLogSuffix, getSuffixEnd, replaceLog } from './log.ts'
@@ -140,7 +141,7 @@ function joinViewChange(
   if (viewNumber > state.viewNumber) changeView(state, viewNumber, ctx)
   const { status } = state
   if (status.type !== 'viewChange') return null
-  if (!status.startedBy.includes(ctx.from)) status.startedBy.push(ctx.from)
+  addOnce(status.startedBy, ctx.from)
   return status
 }
 
@@ -159,13 +160,22 @@ export const viewChangeHandlers = {
   startView(state, message, ctx) {
     const { status, viewNumber } = state
     if (message.viewNumber === viewNumber && status.type !== 'viewChange') return
-    enterView(state, message, ctx)
-    ctx.reply({
-      type: 'prepareOk',
-      viewNumber: message.viewNumber,
-      opNumber: getOpNumber(state),
-      // This response echoes no heartbeat round.
-      round: 0,
-    })
+    enterViewAndAcknowledge(state, message, ctx)
   },
 } satisfies Handlers
+
+/** Enters a view whose log the primary has sent, and acknowledges that log. */
+export function enterViewAndAcknowledge(
+  state: ViewstampedReplica,
+  view: ViewState,
+  ctx: Ctx,
+): void {
+  enterView(state, view, ctx)
+  // This response echoes no heartbeat round.
+  ctx.reply({
+    type: 'prepareOk',
+    viewNumber: view.viewNumber,
+    opNumber: getOpNumber(state),
+    round: 0,
+  })
+}

@@ -1,6 +1,7 @@
 // Invariants that relate the messages of databases, caches and web servers to their states. They
 // fail at the step that breaks a rule, which a reader may notice much later or never.
 
+import { indexById } from '../../problems/node-lists.ts'
 import {
   type ConfiguredNodeView,
   filterByKind,
@@ -14,15 +15,15 @@ import type { CachingMessage } from './messages.ts'
 import type { WebServerSettings } from './web-options.ts'
 import { type WebServer, webServer } from './web-server.ts'
 
-function indexById<State, Options>(nodes: WatchedNodes, kind: NodeKind<State>) {
+function indexByKind<State, Options>(nodes: WatchedNodes, kind: NodeKind<State>) {
   const views = filterByKind(nodes, kind) as ConfiguredNodeView<State, Options>[]
-  return new Map(views.map((view) => [view.id, view]))
+  return indexById(views)
 }
 
 const indexDatabases = (nodes: WatchedNodes) =>
-  indexById<Database, Required<DatabaseOptions>>(nodes, database)
+  indexByKind<Database, Required<DatabaseOptions>>(nodes, database)
 const indexWebServers = (nodes: WatchedNodes) =>
-  indexById<WebServer, WebServerSettings>(nodes, webServer)
+  indexByKind<WebServer, WebServerSettings>(nodes, webServer)
 
 /**
  * Every database's log is a growing prefix of one sequence, and its `versions` agree with the log.

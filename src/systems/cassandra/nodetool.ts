@@ -1,7 +1,8 @@
+import { addOnce } from '../../problems/node-lists.ts'
 import { type Micros, seconds } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
-import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import { withOptionChecks } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { Done, Messages } from './messages.ts'
 
@@ -33,7 +34,7 @@ const definition = defineNode<Nodetool, Command | Done, NodetoolOptions, 'run'>(
   },
   on: {
     done(state, { command }, ctx) {
-      if (!state.done.includes(command)) state.done.push(command)
+      addOnce(state.done, command)
       ctx.cancel('run', String(command))
     },
   },
@@ -48,7 +49,10 @@ const definition = defineNode<Nodetool, Command | Done, NodetoolOptions, 'run'>(
   steady: ['run'],
 })
 
-const checkOptions = is.options<NodetoolOptions>(
+/** An operator that resends each command every second until the node reports it done. */
+export const nodetool = withOptionChecks(
+  definition,
+  'nodetool()',
   {
     commands: is.list(
       is.settings({
@@ -59,9 +63,4 @@ const checkOptions = is.options<NodetoolOptions>(
     ),
   },
   ['commands'],
-)
-
-/** An operator that resends each command every second until the node reports it done. */
-export const nodetool = withParsedOptions(definition, (options: NodetoolOptions) =>
-  checkOptions(options, 'nodetool()'),
 )

@@ -1,3 +1,4 @@
+import { addOnce, difference } from '../../problems/node-lists.ts'
 import { sortBy } from '../../simulator/data/collections.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import {
@@ -176,7 +177,7 @@ function reconcileRows(
   )
   const digest = digestRow(row)
   const upToDate = Object.keys(responses).filter((node) => responses[node]!.digest === digest)
-  const stale = Object.keys(responses).filter((node) => !upToDate.includes(node))
+  const stale = difference(Object.keys(responses), upToDate)
   readRequest.repaired = { row, by: upToDate }
   ctx.note('a read repairs a replica')
   ctx.broadcast(
@@ -215,7 +216,7 @@ export function retrySpeculatively(state: CassandraNode, ctx: Ctx, requestId: st
   const { key, repaired, responses } = readRequest
   const { epoch } = state.ring!
   for (const node of findLiveReplicas(state, readRequest, ctx)) {
-    if (!readRequest.sentTo.includes(node)) readRequest.sentTo.push(node)
+    addOnce(readRequest.sentTo, node)
     if (repaired === null) {
       if ((responses[node]?.row ?? null) === null)
         ctx.send(node, { type: 'read', request: requestId, epoch, key, isDigest: false })

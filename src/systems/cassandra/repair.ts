@@ -1,3 +1,4 @@
+import { without } from '../../problems/node-lists.ts'
 import { fromKeys } from '../../simulator/data/collections.ts'
 import { getField, setField } from '../../simulator/data/kind.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
@@ -26,7 +27,7 @@ function beginRound(
   if (ring === null || ring.moving !== null) return
   const name = `${state.generation}.${++state.requestCount}`
   const digests = digestPrimaryRange(state, ctx.self, ctx)
-  const others = ring.members.filter((member) => member !== ctx.self)
+  const others = without(ring.members, ctx.self)
   state.repair = { ...params, name, hasLearned: false, digests, waitsFor: others, differing: {} }
   ctx.broadcast({ type: 'validation', repair: name, epoch: ring.epoch }, others)
   if (others.length === 0) completePeer(state, state.repair, ctx)
@@ -131,7 +132,7 @@ const findRepair = ({ repair }: CassandraNode, name: string) =>
  * have, so that they can be purged.
  */
 function completePeer(state: CassandraNode, repair: Repair, ctx: Ctx): void {
-  repair.waitsFor = repair.waitsFor.filter((node) => node !== ctx.from)
+  repair.waitsFor = without(repair.waitsFor, ctx.from)
   if (repair.waitsFor.length > 0) return
   // If round 1 brought this node new data (`hasLearned`), round 2 distributes it.
   if (repair.round === 1 && repair.hasLearned) {

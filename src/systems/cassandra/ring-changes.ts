@@ -1,5 +1,6 @@
 // Joins and leaves of nodes; see `advanceRingChange`.
 
+import { difference, without } from '../../problems/node-lists.ts'
 import { compareBallots } from '../../protocols/paxos/ballot.ts'
 import { fromKeys } from '../../simulator/data/collections.ts'
 import { getField, setField } from '../../simulator/data/kind.ts'
@@ -157,15 +158,15 @@ function computeNextRing(ring: Ring): Ring {
  */
 function requestOutstandingAcks(state: CassandraNode, ring: Ring, ctx: Ctx): boolean {
   const { knownTo, streamed } = state.moving
-  const others = ring.members.filter((member) => member !== ctx.self)
-  const unaware = others.filter((member) => !knownTo.includes(member))
+  const others = without(ring.members, ctx.self)
+  const unaware = difference(others, knownTo)
   // The next step must wait until no member is unaware of this ring.
   if (!ctx.options.rules.mayGoOn(unaware.length)) {
     ctx.broadcast({ type: 'ring', ring }, unaware)
     return true
   }
   const { type, reads } = ring.moving!
-  const unstreamed = others.filter((member) => !streamed.includes(member))
+  const unstreamed = difference(others, streamed)
   if (reads === 'new' || unstreamed.length === 0) return false
   if (type === 'join') ctx.broadcast({ type: 'streamWanted', ring }, unstreamed)
   else for (const member of unstreamed) streamKeysTo(state, member, ctx)
@@ -207,7 +208,7 @@ function recordAck(
   if (ring?.moving?.node !== ctx.self || epoch !== ring.epoch || moving[field].includes(ctx.from))
     return
   moving[field].push(ctx.from)
-  const others = ring.members.filter((member) => member !== ctx.self)
+  const others = without(ring.members, ctx.self)
   if (others.every((member) => moving[field].includes(member))) ctx.after(1, 'move')
 }
 
@@ -243,7 +244,7 @@ function keysToStream(state: CassandraNode, to: NodeId, ctx: Ctx): readonly stri
     const before = oldPlacement.replicas(key)
     const after = newPlacement.replicas(key)
     if (!after.includes(to) || before.includes(to)) return false
-    const losing = before.filter((node) => !after.includes(node))
+    const losing = difference(before, after)
     return (losing[0] ?? before[0]) === ctx.self
   })
 }

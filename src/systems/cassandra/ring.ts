@@ -1,3 +1,4 @@
+import { difference, without } from '../../problems/node-lists.ts'
 import { hashRing } from '../../protocols/consistent-hashing/placement/hash-ring.ts'
 import type { RingPlacement } from '../../protocols/consistent-hashing/placement/ring.ts'
 import { getOrCreate, increment } from '../../simulator/data/collections.ts'
@@ -65,7 +66,7 @@ const noNodes: readonly NodeId[] = []
 /** The members once the join or leave in progress has completed. */
 export function membersAfterMove({ members, moving }: Ring): readonly NodeId[] {
   if (moving === null) return members
-  const others = members.filter((member) => member !== moving.node)
+  const others = without(members, moving.node)
   return moving.type === 'join' ? [...others, moving.node].sort() : others
 }
 
@@ -190,7 +191,7 @@ export class ReplicaLayout {
     if (moving === null) return { natural: old, pending: noNodes }
     const next = this.next.replicas(key)
     const [natural, others] = moving.reads === 'old' ? [old, next] : [next, old]
-    return { natural, pending: others.filter((node) => !natural.includes(node)) }
+    return { natural, pending: difference(others, natural) }
   }
 
   /** How many replicas a key has in each site. */

@@ -1,3 +1,4 @@
+import { addOnce, difference } from '../../problems/node-lists.ts'
 import { type Ballot, compareBallots } from '../../protocols/paxos/ballot.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { getField } from '../../simulator/data/kind.ts'
@@ -168,7 +169,7 @@ export const transactionHandlers = {
     if (mayTakeEffect(transaction)) {
       // The proposal can overtake its prepare, whose rejection then says nothing about the write.
       if (message.mayHaveAccepted) return
-      if (!refusedBy.includes(ctx.from)) refusedBy.push(ctx.from)
+      addOnce(refusedBy, ctx.from)
       if (refusedBy.length < sentTo.length) {
         timeOutIfIndeterminate(state, request, transaction, ctx)
         return
@@ -280,7 +281,7 @@ function sendCommit(
   const { statement, sentTo } = transaction
   Object.assign(transaction, { phase: 'commit', proposal, answeredBy: upToDate })
   const epoch = getEpochForKey(state, statement.key)
-  const staleReplicas = sentTo.filter((node) => !upToDate.includes(node))
+  const staleReplicas = difference(sentTo, upToDate)
   ctx.broadcast(
     { type: 'paxosCommit', request: requestId, epoch, key: statement.key, proposal },
     staleReplicas,

@@ -1,6 +1,7 @@
 // How the master keeps clients' caches consistent: it invalidates every cached copy of a file
 // before it changes the file. A change's `f` names its operation.
 
+import { addOnce, without } from '../../problems/node-lists.ts'
 import type { Change } from './database.ts'
 import type { Path, SessionId } from './messages.ts'
 import { notifySession } from './sessions.ts'
@@ -58,7 +59,7 @@ export function invalidateAndPropose(
   requester: SessionId | null,
 ): void {
   const usage = getFileUsage(cell, path)
-  usage.cachedBy = usage.cachedBy.filter((session) => session !== requester)
+  usage.cachedBy = without(usage.cachedBy, requester)
   usage.changes.push([change, purpose])
   for (const session of usage.cachedBy)
     if (!isInvalidationPending(cell, session, path))
@@ -69,7 +70,7 @@ export function invalidateAndPropose(
 /** Records that a session no longer caches a file, which may unblock queued changes. */
 export function removeCacheEntry(cell: MasterContext, path: Path, session: SessionId): void {
   const usage = getFileUsage(cell, path)
-  usage.cachedBy = usage.cachedBy.filter((other) => other !== session)
+  usage.cachedBy = without(usage.cachedBy, session)
   proposeQueuedChanges(cell, path)
 }
 
@@ -93,13 +94,13 @@ export function recordOpen(cell: MasterContext, path: Path, session: SessionId):
   const { openedBy } = getFileUsage(cell, path)
   // The session may have ended while the file was created.
   if (cell.master.sessions[session] === undefined) discardIfUnopened(cell, path)
-  else if (!openedBy.includes(session)) openedBy.push(session)
+  else addOnce(openedBy, session)
 }
 
 /** Closes a session's handle. An ephemeral file is deleted when its last handle closes (§2.3). */
 export function closeFile(cell: MasterContext, path: Path, session: SessionId): void {
   const usage = getFileUsage(cell, path)
-  usage.openedBy = usage.openedBy.filter((other) => other !== session)
+  usage.openedBy = without(usage.openedBy, session)
   discardIfUnopened(cell, path)
 }
 

@@ -1,5 +1,6 @@
 // The replicated database of a Chubby cell. Section numbers (§) refer to the Chubby paper.
 
+import { without } from '../../problems/node-lists.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
@@ -293,7 +294,7 @@ function acquire(
 }
 
 function releaseLock(file: FileNode, session: SessionId): void {
-  file.holders = file.holders.filter((holder) => holder !== session)
+  file.holders = without(file.holders, session)
   if (file.holders.length === 0) file.mode = null
 }
 

@@ -6,8 +6,7 @@ import type { Micros } from '../../simulator/kernel/time.ts'
 import { isTransferring } from '../../simulator/node/connection.ts'
 import type { Connection } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../simulator/node/definition.ts'
-import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import { withOptionChecks } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { enqueue } from './blocks.ts'
 import { handleBlockData, handleLocations, handleReadFailure, read } from './client/reading.ts'
@@ -111,7 +110,13 @@ const definition = defineNode<HdfsClient, Message, HdfsClientOptions, Timeout>('
   steady: ['retry', 'postponed', 'watch'],
 })
 
-const checkOptions = is.options<HdfsClientOptions>(
+/**
+ * The HDFS client library, to be embedded in an application's node with `part(…)`. Each
+ * `HdfsRequest` gets one `HdfsAnswer`. Pass `hdfsCluster(…).client` as its options.
+ */
+export const hdfsClient = withOptionChecks(
+  definition,
+  'hdfsClient()',
   {
     nameNodes: is.satisfying('those of hdfsCluster(…).client', Array.isArray),
     packetSize: is.integer(),
@@ -120,15 +125,6 @@ const checkOptions = is.options<HdfsClientOptions>(
     softLimit: is.time(),
   },
   ['nameNodes', 'packetSize', 'heartbeat', 'timeout', 'softLimit'],
-)
-
-/**
- * The HDFS client library, to be embedded in an application's node with `part(…)`. Each
- * `HdfsRequest` gets one `HdfsAnswer`. Pass `hdfsCluster(…).client` as its options.
- */
-export const hdfsClient: NodeFactory<HdfsClient, HdfsClientOptions> = withParsedOptions(
-  definition,
-  (options) => checkOptions(options, 'hdfsClient()'),
 )
 
 /**

@@ -1,5 +1,6 @@
 // Replica placement. A copyset is a configured group of DataNodes that may hold a block together.
 
+import { difference, without } from '../../problems/node-lists.ts'
 import type { Random } from '../../simulator/kernel/random.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import type { Settings } from './options.ts'
@@ -34,13 +35,13 @@ export function chooseTargets(
   const { count, existing, local } = request
   const matchingCopysets = topology.copysets
     .filter((nodes) => nodes.length === existing.length + count)
-    .map((nodes) => nodes.filter((node) => !existing.includes(node)))
+    .map((nodes) => difference(nodes, existing))
     .filter((added) => added.length === count && added.every(request.isEligible))
   if (matchingCopysets.length === 0) return chooseByDefaultPolicy(request, topology, random)
   const withLocal = matchingCopysets.filter((added) => added.includes(local!))
   return withLocal.length === 0
     ? random.pick(matchingCopysets)
-    : [local!, ...random.pick(withLocal).filter((node) => node !== local)]
+    : [local!, ...without(random.pick(withLocal), local)]
 }
 
 /**

@@ -5,8 +5,7 @@ import type { Random } from '../../simulator/kernel/random.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Context } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../simulator/node/definition.ts'
-import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import { withOptionChecks } from '../../simulator/node/parsed-options.ts'
 import { part } from '../../simulator/node/parts/part.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { hdfsClient } from './client.ts'
@@ -79,7 +78,13 @@ const definition = defineNode<HdfsUser, never, HdfsUserOptions, 'next'>('hdfs-us
   steady: ['next'],
 })
 
-const checkOptions = is.options<HdfsUserOptions>(
+/**
+ * A workload node that runs random operations and a script, and records them in the history. Fault
+ * generators target it too, because leases exist to handle writer crashes.
+ */
+export const hdfsUser = withOptionChecks(
+  definition,
+  'hdfsUser()',
   {
     hdfs: is.satisfying<HdfsClientOptions>(
       'hdfsCluster(…).client',
@@ -89,15 +94,6 @@ const checkOptions = is.options<HdfsUserOptions>(
     script: is.list(is.anything),
   },
   ['hdfs'],
-)
-
-/**
- * A workload node that runs random operations and a script, and records them in the history. Fault
- * generators target it too, because leases exist to handle writer crashes.
- */
-export const hdfsUser: NodeFactory<HdfsUser, HdfsUserOptions> = withParsedOptions(
-  definition,
-  (options) => checkOptions(options, 'hdfsUser()'),
 )
 
 function runNextStep(state: HdfsUser, ctx: Ctx): void {

@@ -1,3 +1,4 @@
+import { difference, numberedIds } from '../../problems/node-lists.ts'
 import { mapValues } from '../../simulator/data/collections.ts'
 import { formatTime, type Micros, minutes, ms, seconds } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
@@ -186,7 +187,7 @@ export function resolveKafkaOptions(options: KafkaOptions): Settings {
         initialRebalanceDelay: is.time({ min: 0 }),
         transactionTimeout: is.time(),
         replication: is.oneOf(Object.keys(replicationVariants)),
-        bug: is.oneOf(Object.keys(kafkaBugs).filter((name) => !assignorBugs.includes(name))),
+        bug: is.oneOf(difference(Object.keys(kafkaBugs), assignorBugs)),
       },
       ['topics'],
     )(options, 'kafka()'),
@@ -218,9 +219,6 @@ export function resolveKafkaOptions(options: KafkaOptions): Settings {
     rules: selectKafkaRules(bug, replication),
   }
 }
-
-const numberedIds = (prefix: string, count: number) =>
-  Array.from({ length: count }, (_, index) => `${prefix}${index + 1}`)
 
 function resolveTopicSettings(
   name: string,

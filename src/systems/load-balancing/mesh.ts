@@ -1,3 +1,4 @@
+import { numberedIds } from '../../problems/node-lists.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import type { NodeSpec } from '../../simulator/node/definition.ts'
@@ -52,14 +53,9 @@ export function mesh(options: MeshOptions): Mesh {
   const serviceNames = is.names()(Object.keys(services), 'the services of a mesh')
   validateCalls(services)
   const listInstances = (service: string) =>
-    Array.from(
-      {
-        length: is.nodeCount({ default: 2 })(
-          services[service]!.instances,
-          `mesh.${service}.instances`,
-        ),
-      },
-      (_, index) => `${service}${index + 1}`,
+    numberedIds(
+      service,
+      is.nodeCount({ default: 2 })(services[service]!.instances, `mesh.${service}.instances`),
     )
   const balancers = new Map(
     serviceNames.map((service) => [

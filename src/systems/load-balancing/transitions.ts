@@ -2,6 +2,7 @@
 // choice per event, so comparing its state before and after an event shows what happened. Each
 // check then derives from the options what a protection must have done. None reads a clock.
 
+import { without } from '../../problems/node-lists.ts'
 import type { ConfiguredNodeView, NodeView, Property } from '../../simulator/checkers/property.ts'
 import { sum, sumBy } from '../../simulator/data/collections.ts'
 import { equal } from '../../simulator/data/equal.ts'
@@ -256,7 +257,7 @@ function checkChoice(
   const { id, server, passed } = lastChoice
   const retried = Object.keys(before.backingOff).find((attempt) => !(attempt in backingOff))
   const failedAt = retried === undefined ? null : before.backingOff[retried]!.server
-  const others = rotation!.servers.filter((other) => other !== failedAt)
+  const others = without(rotation!.servers, failedAt)
   const candidates = others.length > 0 ? others : rotation!.servers
   if (!candidates.includes(server)) return `chose ${server}, which is not one of [${candidates}]`
   if (policy === 'bounded-hash') {

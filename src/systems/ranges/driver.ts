@@ -1,3 +1,4 @@
+import { difference } from '../../problems/node-lists.ts'
 import { getFirstRequestNumber } from '../../problems/request-ids.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../simulator/node/context.ts'
@@ -274,10 +275,7 @@ function* generateLoadOrders(
   if (!balances) return
   // A dead store leads no range, so it would otherwise attract every transfer.
   const silent = available.flatMap(({ id }) => reports[id]!.silent ?? [])
-  const move = findBalancingOrder(
-    available,
-    options.stores.filter((store) => !silent.includes(store)),
-  )
+  const move = findBalancingOrder(available, difference(options.stores, silent))
   if (move !== null) yield move
 }
 

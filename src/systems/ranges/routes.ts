@@ -1,3 +1,4 @@
+import { difference } from '../../problems/node-lists.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 
 /** A range's epoch. Splits and merges raise `version`; membership changes raise `configuration`. */
@@ -44,7 +45,7 @@ export function learnRoute(
     (route) => route.id === reported.id || spansOverlap(route, reported),
   )
   if (replaced.some((route) => rules.isNewer(route, reported))) return false
-  const others = routes.filter((route) => !replaced.includes(route))
+  const others = difference(routes, replaced)
   routes.splice(0, routes.length, ...others, reported)
   routes.sort((a, b) => (a.start < b.start ? -1 : 1))
   return true

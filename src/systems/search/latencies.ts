@@ -1,6 +1,7 @@
 // How the root of a sharded search copes with slow leaves (shard replicas): it estimates when to
 // hedge, and puts slow leaves on probation (Dean and Barroso, "The tail at scale", 2013).
 
+import { difference } from '../../problems/node-lists.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import type { Ctx, Query, SearchRoot } from './state.ts'
@@ -78,7 +79,7 @@ export function chooseLeaf(
   tried: readonly NodeId[],
   ctx: Ctx,
 ): NodeId {
-  const untried = ctx.options.leaves[shard]!.filter((leaf) => !tried.includes(leaf))
+  const untried = difference(ctx.options.leaves[shard]!, tried)
   const healthy = untried.filter((leaf) => !(leaf in probation))
   return ctx.random.pick(healthy.length > 0 ? healthy : untried)
 }

@@ -1,3 +1,4 @@
+import { numberedIds } from '../../problems/node-lists.ts'
 import { withBug } from '../../problems/planted-bug.ts'
 import { formatValue } from '../../simulator/data/format.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -148,7 +149,7 @@ export function resolveSearchOptions(options: SearchOptions) {
   is.nodeCount()(shards * replicas, 'shards × replicas of searchCluster()')
   /** The leaves of each shard. */
   const leaves: readonly (readonly NodeId[])[] = Array.from({ length: shards }, (_, shard) =>
-    Array.from({ length: replicas }, (_, replica) => `s${shard + 1}r${replica + 1}`),
+    numberedIds(`s${shard + 1}r`, replicas),
   )
   return { ...settings, leaves, rules: withBug(rules, searchBugs, bug ?? undefined) }
 }

@@ -1,6 +1,7 @@
 // The DAG scheduler: a job is split into stages at its shuffles, and a stage runs only if its
 // output is needed and missing.
 
+import { addOnce } from '../../problems/node-lists.ts'
 import { closeSet, openSet, setHeld } from '../../protocols/scheduling/task-sets.ts'
 import { ms } from '../../simulator/kernel/time.ts'
 import { endAction, uncache } from './actions.ts'
@@ -60,7 +61,7 @@ export function submitStages(
         queue.push(parent)
       }
       const { children } = stages[parent]!
-      if (!children.includes(name)) children.push(name)
+      addOnce(children, name)
     }
   }
 }

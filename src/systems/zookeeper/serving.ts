@@ -1,5 +1,6 @@
 // How a ZooKeeper server serves its connected clients: reads locally, writes through the leader.
 
+import { without } from '../../problems/node-lists.ts'
 import type { Connection } from '../../simulator/node/context.ts'
 import {
   type Change,
@@ -187,7 +188,7 @@ function fireWatches(connection: Connection, { watches }: Client, change: Change
     watches[kind].includes(change.path),
   )
   if (kinds.length === 0) return
-  for (const kind of kinds) watches[kind] = watches[kind].filter((path) => path !== change.path)
+  for (const kind of kinds) watches[kind] = without(watches[kind], change.path)
   ctx.send(connection, { type: 'event', change })
 }
 

@@ -1,3 +1,4 @@
+import { sumBy } from '../../../simulator/data/collections.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import type { GlobalState, Process } from '../process.ts'
 
@@ -32,9 +33,9 @@ export function payments(
  * be constant.
  */
 export function moneyIn({ states, messages }: GlobalState): number {
-  let sum = 0
-  for (const { balance } of Object.values(states) as { balance: number }[]) sum += balance
-  for (const { message } of messages as readonly { message: { amount: number } }[])
-    sum += message.amount
-  return sum
+  const accounts = Object.values(states) as { balance: number }[]
+  const inFlight = messages as readonly { message: { amount: number } }[]
+  return (
+    sumBy(accounts, ({ balance }) => balance) + sumBy(inFlight, ({ message }) => message.amount)
+  )
 }

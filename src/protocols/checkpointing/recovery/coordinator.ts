@@ -1,3 +1,4 @@
+import { without } from '../../../problems/node-lists.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../../simulator/node/context.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
@@ -120,7 +121,7 @@ const coordinator = defineNode<
     /** A process has rolled back and resumed. */
     goesOn(state, { epoch }, ctx) {
       if (epoch !== state.epoch || state.halted !== null) return
-      state.returning = state.returning.filter((id) => id !== ctx.from)
+      state.returning = without(state.returning, ctx.from)
     },
     checkpointDone(state, { epoch, checkpoint, reaches }, ctx) {
       if (epoch !== state.epoch || state.halted !== null || checkpoint !== state.checkpoint) return

@@ -1,5 +1,6 @@
 // A node that wraps an application process and takes Chandy–Lamport snapshots of the computation.
 
+import { without } from '../../../problems/node-lists.ts'
 import { clone } from '../../../simulator/data/clone.ts'
 import { ms } from '../../../simulator/kernel/time.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
@@ -67,7 +68,7 @@ const definition = defineNode<
     marker(state, { by, number }, ctx) {
       if (state.recordings[by]?.number !== number) startRecording(by, number, state, ctx)
       const recording = state.recordings[by]!
-      recording.open = recording.open.filter((peer) => peer !== ctx.from)
+      recording.open = without(recording.open, ctx.from)
       if (recording.open.length > 0) return
       if (by === ctx.self) collect(ctx.self, recording.record, state, ctx)
       else ctx.send(by, { type: 'recorded', by, number, record: recording.record })

@@ -1,3 +1,4 @@
+import { difference } from '../../../problems/node-lists.ts'
 import { type Micros, ms } from '../../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../../simulator/node/context.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
@@ -98,7 +99,7 @@ function startAttempt(state: StreamManager, ctx: Ctx): void {
 }
 
 function deploy({ attempt, complete, deployed }: StreamManager, ctx: Ctx): void {
-  const missing = ctx.options.tasks.filter((task) => !deployed.includes(task))
+  const missing = difference(ctx.options.tasks, deployed)
   ctx.broadcast({ type: 'deploy', attempt, checkpoint: complete }, missing)
 }
 
@@ -115,6 +116,6 @@ function checkpoint(state: StreamManager, ctx: Ctx): void {
   ctx.after(checkpointEvery, 'checkpoint')
   if (deployed.length < tasks.length) return
   if (state.beganAt === 0) state.beganAt = ctx.steadyNow
-  const missing = tasks.filter((task) => !done.includes(task))
+  const missing = difference(tasks, done)
   ctx.broadcast({ type: 'trigger', attempt, checkpoint: complete + 1 }, missing)
 }

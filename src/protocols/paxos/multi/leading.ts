@@ -1,7 +1,7 @@
 // The proposer's side of Multi-Paxos: winning a ballot (phase 1) and proposing in slots (phase 2).
 
 import { findDueRound } from '../../../problems/quorums/quorum-check.ts'
-import { type LogRequest, toLoggedCommand } from '../../../problems/replicated-log.ts'
+import { toLoggedCommand, type WriteRequest } from '../../../problems/replicated-log.ts'
 import { type Ballot, compareBallots } from '../ballot.ts'
 import { listAccepted } from './accepting.ts'
 import { selectRules } from './bugs.ts'
@@ -207,11 +207,7 @@ export function countAccepted(
 }
 
 /** Proposes a client's command or session registration in the next free slot. */
-export function handleClientRequest(
-  state: MultiPaxosNode,
-  message: Extract<LogRequest, { type: 'register' | 'command' }>,
-  ctx: Ctx,
-): void {
+export function handleClientRequest(state: MultiPaxosNode, message: WriteRequest, ctx: Ctx): void {
   const { role } = state
   if (role.type !== 'leader') {
     ctx.reply({ type: 'notLeader', leader: role.type === 'follower' ? role.leader : null })

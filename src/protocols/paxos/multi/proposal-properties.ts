@@ -1,6 +1,7 @@
 // The steps of the Multi-Paxos safety proof, as properties. An observer returns `true`, a violation
 // message, or `null` when it has nothing to check.
 
+import { addOnce, listIds } from '../../../problems/node-lists.ts'
 import {
   type Answer,
   createKindProperty,
@@ -19,7 +20,6 @@ import { compareBallots, formatBallot } from '../ballot.ts'
 import {
   checkAcceptedProposal,
   createProposalHistory,
-  createQuorumWithoutCheck,
   type ProposalHistory,
 } from '../proposal-history.ts'
 import { multiPaxos } from './multi-paxos.ts'
@@ -53,7 +53,7 @@ function majorityPromisesFirst(replicas: Deciders): Property {
         const promising = replicaNodes.filter(
           (node) => compareBallots(node.state.promised, promised) >= 0,
         )
-        const voters = promising.map((node) => node.id)
+        const voters = listIds(promising)
         return (
           formsQuorum(replicas, 1, voters) ||
           `${id} leads by ballot ${ballot}, which only ${voters.length} have promised`
@@ -71,14 +71,11 @@ function acceptedValuesAreKept(replicas: Deciders): Property {
     /** The proposals accepted so far, by slot. */
     memory: () => ({}) as Record<string, ProposalHistory>,
     observer(nodes) {
-      // Tests whether a phase 1 quorum exists without the given replicas.
-      const quorumExistsWithout = createQuorumWithoutCheck(nodes, replicas)
       return (slots, state, { index }) => {
         let result: Answer | null = null
         for (const [slot, proposal] of Object.entries((state as MultiPaxosNode).accepted)) {
           slots[slot] ??= createProposalHistory()
-          result =
-            checkAcceptedProposal(slots[slot], proposal, index, quorumExistsWithout) ?? result
+          result = checkAcceptedProposal(slots[slot], proposal, index, nodes, replicas) ?? result
           if (typeof result === 'string') return `in slot ${slot} ${result}`
         }
         return result
@@ -112,7 +109,7 @@ function onlyChosenIsApplied(replicas: Deciders): Property {
           if (chosen[Number(slot)] !== undefined) continue
           const valueKey = fingerprint(value)
           const slotVoters = (voters[`${slot} ${formatBallot(ballot)} ${valueKey}`] ??= [])
-          if (!slotVoters.includes(index)) slotVoters.push(index)
+          addOnce(slotVoters, index)
           const isChosen = formsQuorumByIndex(nodes, replicas, 2, slotVoters)
           if (isChosen) chosen[Number(slot)] = valueKey
         }

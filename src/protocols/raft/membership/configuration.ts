@@ -1,6 +1,7 @@
 // Raft cluster configurations: their majorities, and the steps of a membership change. Sections
 // cite Ongaro & Ousterhout (2014), and "dissertation" Ongaro (2014).
 
+import { difference, without } from '../../../problems/node-lists.ts'
 import {
   isQuorum,
   listQuorumServers,
@@ -73,7 +74,7 @@ export function createConfiguration(voters: readonly NodeId[]): Configuration {
 /** Servers with weight 0 become learners: they receive the log but neither vote nor lead. */
 export function createQuorumConfiguration(quorums: Quorums): Configuration {
   const voters = listQuorumVoters(quorums)
-  const learners = listQuorumServers(quorums).filter((server) => !voters.includes(server))
+  const learners = difference(listQuorumServers(quorums), voters)
   return { voters: [...voters], outgoing: null, learners, quorums }
 }
 
@@ -192,7 +193,7 @@ export function nextConfiguration(
   // Any leader completes a joint configuration, even one that it did not begin.
   if (outgoing !== null) return createConfiguration(voters)
   if (members === null) return null
-  const added = members.filter((server) => !voters.includes(server))
+  const added = difference(members, voters)
   if (added.some((server) => !learners.includes(server)))
     return { voters: [...voters], outgoing: null, learners: added }
   if (areSameServers(voters, members))
@@ -206,12 +207,12 @@ export function nextConfiguration(
     return {
       voters: [...voters, next],
       outgoing: null,
-      learners: added.filter((server) => server !== next),
+      learners: without(added, next),
     }
   if (added.length > 0 || !moreThanHalfSatisfy(members, isUp)) return null
-  const leaving = voters.filter((server) => !members.includes(server))
+  const leaving = difference(voters, members)
   const removed = leaving.find((server) => !isUp(server)) ?? leaving[0]
-  const remaining = voters.filter((server) => server !== removed)
+  const remaining = without(voters, removed)
   return moreThanHalfSatisfy(remaining, isUp) ? createConfiguration(remaining) : null
 }
 

@@ -3,6 +3,7 @@
 // `unread: 'nothing at risk'`, a change that triggers no check does not count as exercising the
 // property.
 
+import { indexById } from '../../../problems/node-lists.ts'
 import { createKindProperty, type Property } from '../../../simulator/checkers/property.ts'
 import { findLatestConfigurationIndex, getLogEnd, lastIndex, termAt } from '../log.ts'
 import type { LogEnd } from '../messages.ts'
@@ -20,7 +21,7 @@ export const votesAreForCurrentLogs: Property = {
   unread: 'nothing at risk',
   ...createKindProperty('votes are for current logs', raft, {
     observer(nodes) {
-      const servers = new Map(nodes.map((server) => [server.id, server]))
+      const servers = indexById(nodes)
       return (_memory, { currentTerm, votedFor, log, snapshot }, { id }) => {
         if (votedFor === null || votedFor === id) return null
         const candidate = servers.get(votedFor)!.state

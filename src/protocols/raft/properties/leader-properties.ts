@@ -3,6 +3,7 @@
 // `unread: 'nothing at risk'`, a change that triggers no check does not count as exercising the
 // property.
 
+import { indexById } from '../../../problems/node-lists.ts'
 import { alwaysStep } from '../../../simulator/checkers/always-step.ts'
 import {
   createKindProperty,
@@ -52,7 +53,7 @@ export const matchIndexIsTrue: Property = createKindProperty('matchIndex is true
   /** Each leader's last observed `matchIndex` values, by node index. */
   memory: () => [] as { term: number; known: Record<string, number> }[],
   observer(nodes) {
-    const servers = new Map(nodes.map((server) => [server.id, server]))
+    const servers = indexById(nodes)
     return (memory, leader, { id, index }) => {
       const { currentTerm, role } = leader
       if (role.type !== 'leader') return null

@@ -2,6 +2,7 @@
 // rebuild the pipeline when a node fails. A pipeline's `since` is when the client began to wait for
 // its next acknowledgement.
 
+import { without } from '../../../problems/node-lists.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { type Block, createBacklog, cutPacket, toBlockVersion, withPacket } from '../blocks.ts'
 import type { Call, Messages } from '../messages.ts'
@@ -287,7 +288,7 @@ export function dropNode(state: HdfsClient, output: OutputStream, failed: NodeId
 /** Rebuilds the pipeline without a node that has failed or is being decommissioned. */
 function excludeNode(state: HdfsClient, output: OutputStream, node: NodeId, ctx: Ctx): void {
   closePipeline(state, output, ctx)
-  output.pipeline!.nodes = output.pipeline!.nodes.filter((other) => other !== node)
+  output.pipeline!.nodes = without(output.pipeline!.nodes, node)
   output.excluded = [...output.excluded, node]
   advanceStream(state, output, ctx)
 }

@@ -2,6 +2,7 @@
 // block to one length. A replica is FINALIZED, being written (RBW), or waiting to be recovered
 // after a restart (RWR).
 
+import { without } from '../../../problems/node-lists.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { type Block, type BlockId, packetsUpTo, toBlockVersion } from '../blocks.ts'
 import type { DataNodeCommand, ReplicaReport } from '../messages.ts'
@@ -76,7 +77,7 @@ export const recoveryHandlers = {
     const recovery = state.recoveries[id]
     // Ignore responses to another attempt or phase.
     if (recovery?.recoveryId !== recoveryId || isUpdated !== (recovery.agreed !== null)) return
-    recovery.awaited = recovery.awaited.filter((node) => node !== ctx.from)
+    recovery.awaited = without(recovery.awaited, ctx.from)
     if (replica !== null) recovery.replicas[ctx.from] = replica
     if (recovery.awaited.length === 0) advanceRecovery(state, ctx, id)
   },

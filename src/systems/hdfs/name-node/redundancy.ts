@@ -1,6 +1,7 @@
 // Keeps each block at its replication factor: schedules copies, and deletes excess replicas. A
 // `'doomed'` replica has a pending command to delete it.
 
+import { difference, without } from '../../../problems/node-lists.ts'
 import { increment, sortBy, sum } from '../../../simulator/data/collections.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { type BlockId, toBlockVersion } from '../blocks.ts'
@@ -104,7 +105,7 @@ function deleteExcessReplicas(state: NameNode, block: BlockInfo, ctx: Ctx): void
     return
   }
   const current = findCurrentHolders(state, block)
-  for (const node of holders.filter((holder) => !current.includes(holder))) {
+  for (const node of difference(holders, current)) {
     ctx.note('a stale or corrupt replica is deleted')
     invalidate(state, id, node)
   }
@@ -112,7 +113,7 @@ function deleteExcessReplicas(state: NameNode, block: BlockInfo, ctx: Ctx): void
   const getLastHeartbeatTime = (node: NodeId) => state.dataNodes[node]!.heardAt
   let remaining = filterInService(state, findFinalizedHolders(state, block))
   for (const node of sortBy(remaining, getLastHeartbeatTime)) {
-    const others = remaining.filter((other) => other !== node)
+    const others = without(remaining, node)
     if (!meetsReplication(others, replication, ctx)) continue
     ctx.note('a surplus replica is deleted')
     invalidate(state, id, node)

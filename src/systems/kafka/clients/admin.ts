@@ -2,7 +2,7 @@ import { formatValue } from '../../../simulator/data/format.ts'
 import { type Micros, ms, seconds } from '../../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../../simulator/node/context.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../../simulator/node/definition.ts'
+import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { invalid } from '../../../simulator/options/messages.ts'
 import type { Message, Messages } from '../messages.ts'
@@ -96,27 +96,24 @@ function scheduleNextCommand(
 }
 
 /** An operator that reassigns partitions and changes their leaders. */
-export const kafkaAdmin: NodeFactory<KafkaAdmin, KafkaAdminOptions> = Object.assign(
-  (options: KafkaAdminOptions) => {
-    const where = 'a command of kafkaAdmin(…)'
-    for (const command of is.options<typeof options>({ commands: is.list(is.anything) }, [
-      'commands',
-    ])(options, 'kafkaAdmin()').commands) {
-      const { replicas, leader } = is.options<typeof command>(
-        {
-          at: is.time({ min: 0 }),
-          partition: checkName,
-          replicas: is.list(is.string(), { min: 1, distinct: true }),
-          leader: is.string(),
-        },
-        ['at', 'partition'],
-      )(command, where)
-      if ((replicas === undefined) === (leader === undefined))
-        throw invalid(
-          `Expected ${where} to have either replicas or a leader, got ${formatValue(command)}.`,
-        )
-    }
-    return admin(options)
-  },
-  { kind: admin.kind },
-)
+export const kafkaAdmin = withParsedOptions(admin, (options: KafkaAdminOptions) => {
+  const where = 'a command of kafkaAdmin(…)'
+  for (const command of is.options<typeof options>({ commands: is.list(is.anything) }, [
+    'commands',
+  ])(options, 'kafkaAdmin()').commands) {
+    const { replicas, leader } = is.options<typeof command>(
+      {
+        at: is.time({ min: 0 }),
+        partition: checkName,
+        replicas: is.list(is.string(), { min: 1, distinct: true }),
+        leader: is.string(),
+      },
+      ['at', 'partition'],
+    )(command, where)
+    if ((replicas === undefined) === (leader === undefined))
+      throw invalid(
+        `Expected ${where} to have either replicas or a leader, got ${formatValue(command)}.`,
+      )
+  }
+  return options
+})

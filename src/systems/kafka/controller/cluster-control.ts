@@ -3,6 +3,7 @@
 // (KIP-966). A broker is "displaced" if a new registration removed it from an ELR but no heartbeat
 // has yet confirmed that it really restarted.
 
+import { without } from '../../../problems/node-lists.ts'
 import { equal } from '../../../simulator/data/equal.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
@@ -131,9 +132,7 @@ export function registerBroker(
     { incarnation, brokerEpoch: state.log.endOffset, isFenced: true },
     ctx,
     ({ elr }) =>
-      registered !== undefined && elr.includes(from)
-        ? { elr: elr.filter((broker) => broker !== from) }
-        : null,
+      registered !== undefined && elr.includes(from) ? { elr: without(elr, from) } : null,
   )
 }
 

@@ -1,6 +1,7 @@
 // The transaction coordinator: two-phase commit that logs the outcome, then writes a marker to each
 // partition.
 
+import { without } from '../../../problems/node-lists.ts'
 import { appendBatch, replyWhenCommitted } from '../broker/leader.ts'
 import {
   type Ctx,
@@ -181,7 +182,7 @@ export const markerHandlers = {
     const { status, producerEpoch } = getTransaction(local, producerId)
     if (status !== 'prepared' || producerEpoch !== producer.producerEpoch) return
     const { unmarked } = getCoordinator(local)
-    unmarked[producerId] = unmarked[producerId]!.filter((other) => other !== partition)
+    unmarked[producerId] = without(unmarked[producerId]!, partition)
     if (unmarked[producerId].length === 0)
       updateTransaction(local, producerId, { status: 'complete', partitions: [] }, ctx)
   },

@@ -1,9 +1,10 @@
+import { numberedIds } from '../../../problems/node-lists.ts'
 import { defineStepModel } from '../../../problems/step-model.ts'
 import { always } from '../../../simulator/checkers/always.ts'
 import { each } from '../../../simulator/checkers/each.ts'
 import type { Property } from '../../../simulator/checkers/property.ts'
 import { fromKeys } from '../../../simulator/data/collections.ts'
-import type { NodeFactory } from '../../../simulator/node/definition.ts'
+import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { withoutUndefined } from '../../../simulator/options/defaults.ts'
 import { selectKafkaRules } from '../bugs.ts'
@@ -49,7 +50,7 @@ export interface IsrModelOptions {
 const model = defineStepModel<IsrModel, ModelSettings>(
   'isr-model',
   ({ replicas }) => {
-    const ids = Array.from({ length: replicas }, (_, index) => `b${index + 1}`)
+    const ids = numberedIds('b', replicas)
     return {
       replicas: fromKeys(ids, () => ({
         leader: null,
@@ -73,38 +74,35 @@ const model = defineStepModel<IsrModel, ModelSettings>(
  * for the model checker (`verify`). Its steps follow the TLA+ modules in
  * hachikuji/kafka-specification.
  */
-export const isrModel: NodeFactory<IsrModel, IsrModelOptions> = Object.assign(
-  (options: IsrModelOptions = {}) => {
-    const {
-      replication = 'kip-320',
-      bug,
-      ...overrides
-    } = withoutUndefined(
-      is.options<typeof options>({
-        replicas: is.nodeCount(),
-        records: is.integer(),
-        maxLeaderEpoch: is.integer({ min: 0 }),
-        symmetry: is.boolean(),
-        replication: is.oneOf(['high-watermark', 'kip-101', 'kip-279', 'kip-320']),
-        bug: is.oneOf([
-          'truncates-to-its-watermark',
-          'asks-for-one-epoch',
-          'counts-followers-of-other-epochs',
-          'joins-at-the-watermark',
-        ]),
-      })(options, 'isrModel()'),
-    )
-    return model({
-      replicas: 3,
-      records: 2,
-      maxLeaderEpoch: 2,
-      symmetry: false,
-      ...overrides,
-      rules: selectKafkaRules(bug, replication),
-    })
-  },
-  { kind: model.kind },
-)
+export const isrModel = withParsedOptions(model, (options: IsrModelOptions) => {
+  const {
+    replication = 'kip-320',
+    bug,
+    ...overrides
+  } = withoutUndefined(
+    is.options<typeof options>({
+      replicas: is.nodeCount(),
+      records: is.integer(),
+      maxLeaderEpoch: is.integer({ min: 0 }),
+      symmetry: is.boolean(),
+      replication: is.oneOf(['high-watermark', 'kip-101', 'kip-279', 'kip-320']),
+      bug: is.oneOf([
+        'truncates-to-its-watermark',
+        'asks-for-one-epoch',
+        'counts-followers-of-other-epochs',
+        'joins-at-the-watermark',
+      ]),
+    })(options, 'isrModel()'),
+  )
+  return {
+    replicas: 3,
+    records: 2,
+    maxLeaderEpoch: 2,
+    symmetry: false,
+    ...overrides,
+    rules: selectKafkaRules(bug, replication),
+  }
+})
 
 function createIsrCompletenessProperty(
   name: string,

@@ -2,6 +2,7 @@
 // replicas. `rules` selects the protocol version; its `fences…` flags require matching leader
 // epochs.
 
+import { without } from '../../../problems/node-lists.ts'
 import type { Steps as StepsOf } from '../../../problems/step-model.ts'
 import { equal } from '../../../simulator/data/equal.ts'
 import type { Rules } from '../rules.ts'
@@ -95,7 +96,7 @@ function addControllerSteps({ decisions, isr }: IsrModel, id: string, steps: Ste
   steps.set(`${id} is fenced`, () =>
     createDecision({
       leader: leader === id ? null : leader,
-      isr: leader === id && isr.length === 1 ? isr : isr.filter((other) => other !== id),
+      isr: leader === id && isr.length === 1 ? isr : without(isr, id),
     }),
   )
 }

@@ -1,3 +1,4 @@
+import { partitionPoint } from '../../../simulator/data/collections.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 
 /**
@@ -58,16 +59,10 @@ export const createEmptyLog = (): Log => ({ entries: [], epochs: [], endOffset: 
 
 /** The index in `entries` of the first entry at or after `offset`. */
 export function indexForOffset({ entries, endOffset }: Log, offset: number): number {
-  let low = Math.min(entries.length, Math.max(0, entries.length - (endOffset - offset)))
+  const low = Math.min(entries.length, Math.max(0, entries.length - (endOffset - offset)))
   // Fast path: the guess is exact if there are no gaps after `offset`.
   if (low === entries.length || entries[low]!.offset >= offset) return low
-  let high = entries.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (entries[middle]!.offset < offset) low = middle + 1
-    else high = middle
-  }
-  return low
+  return partitionPoint(entries, (entry) => entry.offset < offset)
 }
 
 /** The entries in the offset range [from, to): at most `countMax`, rounded up to a whole batch. */

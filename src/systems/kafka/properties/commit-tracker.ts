@@ -1,3 +1,4 @@
+import { indexById } from '../../../problems/node-lists.ts'
 import {
   type Answer as CheckResult,
   type ConfiguredNodeView,
@@ -44,7 +45,7 @@ export class CommitTracker {
   private readonly lastObserved: { state: unknown; count: number; partitions: readonly string[] }[]
 
   constructor(nodes: WatchedNodes) {
-    this.brokers = new Map(filterByKind(nodes, kafkaBroker).map((node) => [node.id, node]))
+    this.brokers = indexById(filterByKind(nodes, kafkaBroker))
     this.lastObserved = nodes.map(() => ({ state: null, count: 0, partitions: emptyList }))
   }
 

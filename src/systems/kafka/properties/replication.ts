@@ -111,15 +111,15 @@ export const noLossOfCommittedRecords: Property = createCommitProperty(
  * Returns an incremental check that compares a log's entries below its watermark with the committed
  * ones.
  */
-function createLogMatcher(): (
-  log: Log,
-  highWatermark: number,
-  committed: readonly Entry[],
-  node: string,
-  name: string,
-) => Answer | null {
+function createLogMatcher() {
   const compared = new WeakMap<Log, number>()
-  return (log, highWatermark, committed, node, name) => {
+  return (
+    log: Log,
+    highWatermark: number,
+    committed: readonly Entry[],
+    node: string,
+    name: string,
+  ): Answer | null => {
     const from = compared.get(log) ?? 0
     if (from === highWatermark) return null
     compared.set(log, highWatermark)

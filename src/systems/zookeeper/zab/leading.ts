@@ -2,6 +2,7 @@
 // (connected follower), `sent` is the leader's history length when it sent NEWLEADER, and
 // `acknowledged` the length that the learner has logged.
 
+import { addOnce, without } from '../../../problems/node-lists.ts'
 import type { LogRequest } from '../../../problems/replicated-log.ts'
 import { type Ctx, type Handlers, isQuorum } from './context.ts'
 import { deliver } from './delivery.ts'
@@ -99,11 +100,11 @@ export const leaderHandlers = {
       // Drop a follower with a more recent history: it may have committed transactions that this
       // leader lacks.
       if (ctx.options.rules.isMoreRecent({ currentEpoch, lastZxid }, ownSummary)) {
-        role.learners = role.learners.filter((other) => other !== learner)
+        role.learners = without(role.learners, learner)
         ctx.close(learner.connection)
         return
       }
-      if (!role.promises.includes(learner.node)) role.promises.push(learner.node)
+      addOnce(role.promises, learner.node)
     }
     learner.lastZxid = lastZxid
     if (role.phase === 'discovery') beginEpoch(server, role, ctx)
@@ -244,7 +245,7 @@ export function handleLearnerDisconnect(
   _message: unknown,
   ctx: Ctx,
 ): void {
-  role.learners = role.learners.filter((other) => other !== learner)
+  role.learners = without(role.learners, learner)
   if (role.phase === 'broadcast' && !isQuorum(getSyncedFollowers(role).length + 1, ctx))
     stepDown(server, role, ctx)
 }

@@ -2,6 +2,7 @@
 // KIP-966. ISR is a partition's set of in-sync replicas, and ELR its eligible leader replicas. The
 // checker shares no decision with the controller, so that it does not share its bugs.
 
+import { without } from '../../../../problems/node-lists.ts'
 import type { Answer, NodeView } from '../../../../simulator/checkers/property.ts'
 import { equal } from '../../../../simulator/data/equal.ts'
 import type { KafkaBroker } from '../../broker/state.ts'
@@ -151,11 +152,11 @@ class MetadataChecker {
     let candidates = [...before.isr, ...before.elr]
     let displaced = this.displaced.get(partition) ?? []
     if (cause?.type === 'reregistered' && before.elr.includes(cause.broker)) {
-      candidates = candidates.filter((broker) => broker !== cause.broker)
+      candidates = without(candidates, cause.broker)
       displaced = [...displaced, cause.broker]
     } else if (cause?.type === 'unfenced' && displaced.includes(cause.broker)) {
       const { broker } = cause
-      displaced = displaced.filter((other) => other !== broker)
+      displaced = without(displaced, broker)
       if (this.incarnations.get(broker) === this.image.brokers[broker]!.incarnation)
         candidates.push(broker)
     }
