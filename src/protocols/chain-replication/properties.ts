@@ -72,7 +72,7 @@ function recordStep(
  * Update Propagation Invariant (§3.2): each server's history is a prefix of its predecessor's.
  * Updates that only a failed server had applied may be replaced by others.
  */
-export const updatePropagation: Property = withChangeTracking(
+export const updatePropagation = withChangeTracking(
   createKindProperty('histories agree along the chain', chainServer, {
     memory: () => ({}) as Record<string, ObservedHistory>,
     observer(servers) {
@@ -108,7 +108,7 @@ export const updatePropagation: Property = withChangeTracking(
  * own *Sent* list (updates forwarded but not yet acknowledged), so it never drops an update that
  * its successor lacks.
  */
-export const inprocessRequests: Property = createKindProperty(
+export const inprocessRequests = createKindProperty(
   'what a successor lacks is in Sent',
   chainServer,
   {
@@ -171,7 +171,7 @@ function checkAgainstTails(
 }
 
 /** A server that answers clients has every update that a tail has applied. */
-export const chainCompleteness: Property = checkAgainstTails(
+export const chainCompleteness = checkAgainstTails(
   'chain completeness',
   ({ applied }, committed, id) =>
     applied >= committed || `${id} serves with ${applied} updates, but ${committed} are committed`,
@@ -181,7 +181,7 @@ export const chainCompleteness: Property = checkAgainstTails(
  * An update leaves *Sent*, and so may be read at any server ("clean", in CRAQ), only after a tail
  * has applied it.
  */
-export const cleanUpdatesAreCommitted: Property = checkAgainstTails(
+export const cleanUpdatesAreCommitted = checkAgainstTails(
   'clean updates are committed',
   ({ applied, sent }, committed, id) =>
     applied - sent.length <= committed ||

@@ -2,7 +2,7 @@ import { type Cell, compareVersions, neverWritten, type Version } from '../../pr
 import { getField, setField } from '../../simulator/data/kind.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { getPartitioning } from './partitioning.ts'
-import type { StoreMessage } from './store-messages.ts'
+import type { Messages } from './store-messages.ts'
 import { getCell, mergeCell, type StoreContext, type StoreNode } from './store-state.ts'
 
 /**
@@ -29,10 +29,7 @@ export function startAntiEntropy(state: StoreNode, ctx: StoreContext): void {
 /** Handles `compare`: replies with the cells that are newer here, and requests the others. */
 export function repairDifferences(
   state: StoreNode,
-  {
-    view,
-    versions,
-  }: { readonly view: number; readonly versions: Readonly<Record<string, Version>> },
+  { view, versions }: Messages['compare'],
   ctx: StoreContext,
 ): void {
   const cells: Record<string, Cell> = {}
@@ -54,7 +51,7 @@ export function repairDifferences(
  */
 export function repair(
   state: StoreNode,
-  { view, cells, wanted }: Extract<StoreMessage, { readonly type: 'repair' }>,
+  { view, cells, wanted }: Messages['repair'],
   ctx: StoreContext,
 ): void {
   for (const [key, cell] of Object.entries(cells))

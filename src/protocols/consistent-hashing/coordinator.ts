@@ -1,14 +1,10 @@
 // The coordinator's side of quorum reads and writes. A view is a numbered membership of the store.
 
-import {
-  type Cell,
-  compareVersions,
-  type KeyValueRequest,
-  neverWritten,
-} from '../../problems/key-value.ts'
+import { compareVersions, type KeyValueRequest, neverWritten } from '../../problems/key-value.ts'
 import { difference } from '../../problems/node-lists.ts'
 import { ms } from '../../simulator/kernel/time.ts'
 import { selectRules } from './bugs.ts'
+import type { Messages } from './store-messages.ts'
 import {
   cloneCell,
   getReplicas,
@@ -94,7 +90,7 @@ export function restartPhases(state: StoreNode, ctx: StoreContext): void {
 /** Counts a replica's response in the query phase. A `version` request ends with that phase. */
 export function handleQueried(
   state: StoreNode,
-  { operation: id, cell }: { readonly operation: string; readonly cell: Cell },
+  { operation: id, cell }: Messages['queried'],
   ctx: StoreContext,
 ): void {
   const operation = findOperation(state, id)
@@ -133,7 +129,7 @@ function finishRead(state: StoreNode, operation: Operation, ctx: StoreContext): 
 /** Counts a replica's acknowledgement in the update phase. */
 export function handleStored(
   state: StoreNode,
-  { operation: id }: { readonly operation: string },
+  { operation: id }: Messages['stored'],
   ctx: StoreContext,
 ): void {
   const operation = findOperation(state, id)

@@ -4,6 +4,7 @@ import { ms } from '../../simulator/kernel/time.ts'
 import { restartPhases } from './coordinator.ts'
 import { getPartitioning } from './partitioning.ts'
 import { mayReceiveKeys, receivesKey } from './preference-list.ts'
+import type { Messages } from './store-messages.ts'
 import { mergeCell, type StoreContext, type StoreNode } from './store-state.ts'
 import { isMember, isNewer, type View } from './view.ts'
 
@@ -140,11 +141,7 @@ function mustPull({ id, settings }: StoreNode, view: View): boolean {
  * Replies to a pull with the keys that the sender newly holds. Installing the view fences this
  * node.
  */
-export function handOver(
-  state: StoreNode,
-  { view }: { readonly view: View },
-  ctx: StoreContext,
-): void {
+export function handOver(state: StoreNode, { view }: Messages['pull'], ctx: StoreContext): void {
   install(state, view, ctx)
   const installed = state.view!
   if (installed.number !== view.number || installed.complete) {
@@ -166,7 +163,7 @@ export function handOver(
 /** Merges the keys that a node of the base has handed over. */
 export function takeOver(
   state: StoreNode,
-  { cells }: { readonly cells: Readonly<Record<string, Cell>> },
+  { cells }: Messages['handedOver'],
   ctx: StoreContext,
 ): void {
   const view = state.view!

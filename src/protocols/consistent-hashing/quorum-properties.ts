@@ -4,11 +4,7 @@ import {
   isTracked,
   withChangeTracking,
 } from '../../simulator/checkers/changes/change-tracking.ts'
-import {
-  createKindProperty,
-  type NodeView,
-  type Property,
-} from '../../simulator/checkers/property.ts'
+import { createKindProperty, type NodeView } from '../../simulator/checkers/property.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { fingerprint } from '../../simulator/data/fingerprint.ts'
 import { getField, setField } from '../../simulator/data/kind.ts'
@@ -75,7 +71,7 @@ class AffectedKeys {
  * This detects an under-replicated write or a premature handoff long before a client makes a stale
  * read.
  */
-export const noReadQuorumIsStale: Property = withChangeTracking(
+export const noReadQuorumIsStale = withChangeTracking(
   {
     // The change detector, which skips the check after events that change nothing relevant.
     news: () => new StoreChangeDetector(),

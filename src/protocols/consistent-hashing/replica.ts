@@ -1,10 +1,7 @@
 // The replica's side of quorum reads and writes.
 
-import type { MessagesByType } from '../../simulator/node/context.ts'
-import type { StoreMessage } from './store-messages.ts'
+import type { Messages } from './store-messages.ts'
 import { getCell, mergeCell, type StoreContext, type StoreNode, servesKey } from './store-state.ts'
-
-type Messages = MessagesByType<StoreMessage>
 
 /** Replies with the replica's cell (versioned value), if it serves the key. */
 export function handleQuery(state: StoreNode, message: Messages['query'], ctx: StoreContext): void {

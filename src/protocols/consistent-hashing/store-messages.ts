@@ -1,5 +1,5 @@
 import type { Cell, KeyValueRequest, KeyValueResponse, Version } from '../../problems/key-value.ts'
-import type { NodeId } from '../../simulator/node/context.ts'
+import type { MessagesByType, NodeId } from '../../simulator/node/context.ts'
 import type { Member } from './placement/placement.ts'
 import type { View } from './view.ts'
 
@@ -81,3 +81,5 @@ export type StoreMessage =
   // An administrator and the membership service.
   | { readonly type: 'change'; readonly sequence: number; readonly change: MembershipChange }
   | { readonly type: 'accepted'; readonly sequence: number }
+
+export type Messages = MessagesByType<StoreMessage>

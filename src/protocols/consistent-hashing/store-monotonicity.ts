@@ -85,7 +85,7 @@ function createMonitor(nodes: WatchedNodes): Monitor {
  * A store node's view and the versions of the keys that it replicates never regress, even across
  * crashes, unless it loses its disk.
  */
-export const storesGoForwards: Property = withChangeTracking(
+export const storesGoForwards = withChangeTracking(
   {
     ...alwaysStep('stores go forwards', storeNode, readProgress, checkProgress),
     monitor: createMonitor,
@@ -102,7 +102,7 @@ type Transfers = Record<NodeId, { readonly incarnation: number; readonly view: n
  * their transfers. A violation is reported as soon as a node learns that a view was completed
  * without it, even if no client reads a key that it lacks.
  */
-export const nodesServeOnlyAfterTransfer: Property = alwaysWithMemory(
+export const nodesServeOnlyAfterTransfer = alwaysWithMemory(
   'nodes serve only after their transfer',
   storeNode,
   (): Transfers => ({}),

@@ -83,13 +83,12 @@ const checkReplicationFactor = memoize(({ placement, settings }: Partitioning) =
  * Replication factor: in every view each key has N distinct members as replicas (DeCandia et al.
  * 2007, §4.3).
  */
-export const replicationFactorKept: Property = createViewChangeProperty(
-  'replication factor',
-  ({ after }) => checkReplicationFactor(after),
+export const replicationFactorKept = createViewChangeProperty('replication factor', ({ after }) =>
+  checkReplicationFactor(after),
 )
 
 /** Bounded movement: each view change moves only about K/n of K keys to a new primary. */
-export const movementBounded: Property = createViewChangeProperty(
+export const movementBounded = createViewChangeProperty(
   'bounded movement',
   memoize(({ before, after }: Repartitioning) =>
     before.placement.nodes.length === 0
@@ -104,9 +103,8 @@ const checkLoadSpread = memoize(({ placement }: Partitioning) => loadSpread(plac
  * Load spread: in every view no node is the primary of more keys than its weight and the
  * placement's bound allow.
  */
-export const loadSpreadWithinBound: Property = createViewChangeProperty(
-  'load spread',
-  ({ after }) => checkLoadSpread(after),
+export const loadSpreadWithinBound = createViewChangeProperty('load spread', ({ after }) =>
+  checkLoadSpread(after),
 )
 
 /** Formats the replicas of the sample keys as a string, for comparison. */
@@ -118,7 +116,7 @@ const formatSamplePlacement = memoize(({ placement, settings }: Partitioning) =>
  * Placement depends only on the current members: any two views with the same members place every
  * key identically, regardless of the order of joins and leaves.
  */
-export const sameMembersPlaceAlike: Property = createViewProperty(
+export const sameMembersPlaceAlike = createViewProperty(
   'same members, same placement',
   () => ({
     // The latest view checked at each node.
@@ -229,7 +227,7 @@ function findMisplacedKey(stores: readonly StoreNode[], members: readonly Member
 }
 
 /** Each key behaves as a linearizable register. */
-export const registersLinearizable: Property = linearizable(register())
+export const registersLinearizable = linearizable(register())
 
 /** The store's safety properties. */
 export const storeSafety: readonly Property[] = [

@@ -10,7 +10,7 @@ import { swim } from './swim.ts'
  * restarts, its status for another member moves only to a later incarnation, or to a worse status
  * in the same one.
  */
-const statusesNeverRegress: Property = alwaysWithMemory(
+const statusesNeverRegress = alwaysWithMemory(
   'member statuses never regress',
   swim,
   // Each node's previously observed member statuses (`opinions`).

@@ -51,7 +51,7 @@ export function everybodyIsTrusted(detector: NodeKind<Opinions>): Property {
  * With Lifeguard, repeated confirmations of a suspicion from one member (a witness) count only
  * once.
  */
-export const witnessesDiffer: Property = always(
+export const witnessesDiffer = always(
   'only different witnesses shorten a suspicion',
   swim,
   each(({ suspicions }, { id }) => {

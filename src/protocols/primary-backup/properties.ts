@@ -22,7 +22,7 @@ function isPrimaryOfCurrentTerm(
 }
 
 /** No server has more updates in a term (`reign`) than that term's primary has applied. */
-export const onlyThePrimaryWrites: Property = alwaysWithMemory(
+export const onlyThePrimaryWrites = alwaysWithMemory(
   'only the primary writes',
   primaryBackup,
   () => ({ appliedByReign: {} as Record<number, number> }),
@@ -41,7 +41,7 @@ export const onlyThePrimaryWrites: Property = alwaysWithMemory(
  * The primary and the backups in the master's roles have every acknowledged update, unless they
  * have crashed since.
  */
-export const backupCompleteness: Property = createMemoryProperty(
+export const backupCompleteness = createMemoryProperty(
   'backup completeness',
   [primaryBackup.kind, primaryBackupMaster.kind],
   {

@@ -12,13 +12,7 @@ import { createConfiguration, createQuorumConfiguration } from './membership/con
 import { handleTransferTimeout } from './membership/transfer.ts'
 import type { Message } from './messages.ts'
 import { type RaftOptions, resolveRaftOptions, type Settings } from './options.ts'
-import {
-  handleChangeMembership,
-  handleChangeTimeout,
-  handleCommand,
-  handleQuery,
-  handleTransferLeadership,
-} from './requests.ts'
+import { handleChangeTimeout, handleCommand, requestHandlers } from './requests.ts'
 import { resetElectionTimer } from './roles.ts'
 import { handleHeartbeatTimeout } from './sending.ts'
 import { emptySnapshot, type Server } from './state.ts'
@@ -34,9 +28,7 @@ const definition = defineNode<Server, Message, Settings, TimeoutName>('raft', {
     ...serverMessageHandlers,
     register: handleCommand,
     command: handleCommand,
-    query: handleQuery,
-    changeMembership: handleChangeMembership,
-    transferLeadership: handleTransferLeadership,
+    ...requestHandlers,
   },
   timeout: {
     election: handleElectionTimeout,

@@ -11,7 +11,7 @@ import { addResources } from './resources.ts'
  * stale report or registration releases an attempt twice, or never, a violation is reported even
  * before a worker is overbooked.
  */
-const attemptsAreAccountedFor: Property = always(
+const attemptsAreAccountedFor = always(
   'attempts are accounted for',
   resourceManager,
   each(({ scheduler: { attempts, sets, workers } }) => {

@@ -38,7 +38,7 @@ export function capacityNeverExceeded(workers: NodeKind<TaskRunner> = nodeManage
 }
 
 /** Every job of a resource manager ends. */
-export const noJobStarves: Property = eventually(
+export const noJobStarves = eventually(
   'no job starves',
   resourceManager,
   each(({ jobsLeft }) => jobsLeft === 0 || `${jobsLeft} of the jobs did not end`),

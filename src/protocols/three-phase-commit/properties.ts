@@ -125,7 +125,7 @@ const listOpenTransactions = createKeyFilter(isOpen)
  * (Bernstein, Hadzilacos & Goodman 1987, §7.5). A violation is reported at the first timeout that a
  * slow or lost message causes, before the sites can decide differently.
  */
-export const onlyFailedSitesAreExcluded: Property = withTransactionChangeTracking(
+export const onlyFailedSitesAreExcluded = withTransactionChangeTracking(
   always('only failed sites are excluded', threePhaseCommit, (_sites, nodes) => {
     for (const { id, state } of nodes)
       for (const transaction of listOpenTransactions(state.transactions)) {

@@ -24,7 +24,7 @@ const listUncertain = createKeyFilter<{ readonly status: string }>(
  * A yes vote and a decision to commit are on stable storage by the time they are sent (Bernstein,
  * Hadzilacos & Goodman 1987, §7.4). A violation is reported even if no crash occurs.
  */
-export const promisesAreLogged: Property = withTransactionChangeTracking(
+export const promisesAreLogged = withTransactionChangeTracking(
   always(
     'promises are logged',
     { coordinators: coordinator, participants: participant },
@@ -47,7 +47,7 @@ export const promisesAreLogged: Property = withTransactionChangeTracking(
  * A participant that has voted yes aborts only when the transaction can no longer commit: the
  * coordinator has stopped collecting votes, or another participant has refused.
  */
-export const abortsAreJustified: Property = always(
+export const abortsAreJustified = always(
   'aborts are justified',
   { coordinators: coordinator, participants: participant },
   ({ coordinators, participants }) => {

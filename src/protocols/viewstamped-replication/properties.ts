@@ -67,7 +67,7 @@ export const viewsAreLeftForGood = alwaysStep(
 )
 
 /** A replica enters a view only with every operation committed in earlier views (§4.2). */
-export const viewCompleteness: Property = alwaysWithMemory(
+export const viewCompleteness = alwaysWithMemory(
   'view completeness',
   viewstampedReplication,
   () => ({
@@ -98,7 +98,7 @@ export const viewCompleteness: Property = alwaysWithMemory(
 )
 
 /** Within a view, a replica never takes part with a shorter log than it had before (§4.3). */
-export const preparedOperationsAreKept: Property = alwaysWithMemory(
+export const preparedOperationsAreKept = alwaysWithMemory(
   'prepared operations are kept',
   viewstampedReplication,
   () => ({}) as Record<NodeId, { viewNumber: number; opNumber: number }>,

@@ -42,38 +42,34 @@ function recordNewWrites(writes: WriteOrder, { log }: Database): null {
  * No cache stores or keeps a value after the invalidation of a later write has reached it through
  * the log.
  */
-export const noStaleSet: Property = createMemoryProperty(
-  'no stale set',
-  [database.kind, memcached.kind],
-  {
-    memory: () => ({ writes: createWriteOrder(), checkedPositions: {} as Record<string, number> }),
-    observer:
-      () =>
-      ({ writes, checkedPositions }, rawState, { id }) => {
-        const state = rawState as Database | Memcached
-        if ('log' in state) return recordNewWrites(writes, state)
-        const { lastKey, items, position } = state
-        const invalidatedKeys = writes.keys.slice(checkedPositions[id] ?? 0, position)
-        checkedPositions[id] = position
-        let result: true | null = null
-        for (const key of position === 0 ? [] : [lastKey, ...invalidatedKeys]) {
-          const item = getField(items.byKey, key)
-          if (item === undefined || item.isDeleted) continue
-          const next = writes.next[`${key}@${item.version}`]
-          if (next !== undefined && next <= position)
-            return `${id} has version ${item.version} of ${key}, after the invalidation for version ${next}`
-          result = true
-        }
-        return result
-      },
-  },
-)
+export const noStaleSet = createMemoryProperty('no stale set', [database.kind, memcached.kind], {
+  memory: () => ({ writes: createWriteOrder(), checkedPositions: {} as Record<string, number> }),
+  observer:
+    () =>
+    ({ writes, checkedPositions }, rawState, { id }) => {
+      const state = rawState as Database | Memcached
+      if ('log' in state) return recordNewWrites(writes, state)
+      const { lastKey, items, position } = state
+      const invalidatedKeys = writes.keys.slice(checkedPositions[id] ?? 0, position)
+      checkedPositions[id] = position
+      let result: true | null = null
+      for (const key of position === 0 ? [] : [lastKey, ...invalidatedKeys]) {
+        const item = getField(items.byKey, key)
+        if (item === undefined || item.isDeleted) continue
+        const next = writes.next[`${key}@${item.version}`]
+        if (next !== undefined && next <= position)
+          return `${id} has version ${item.version} of ${key}, after the invalidation for version ${next}`
+        result = true
+      }
+      return result
+    },
+})
 
 /**
  * Until a key is filled or deleted, a cache issues at most one lease token for it per lease
  * duration (`leaseFor`). The property keeps its own record of the tokens and their times.
  */
-export const oneFillAtATime: Property = createKindProperty('one fill at a time', memcached, {
+export const oneFillAtATime = createKindProperty('one fill at a time', memcached, {
   memory: (): Record<NodeId, Record<string, { token: number; at: Micros }>> => ({}),
   observer:
     () =>
@@ -105,22 +101,18 @@ export const oneFillAtATime: Property = createKindProperty('one fill at a time',
  * A web server never reads a version older than its own last write. Guaranteed only while its
  * caches respond.
  */
-export const writersReadTheirWrites: Property = createKindProperty(
-  'writers read their writes',
-  webServer,
-  {
-    observer:
-      () =>
-      (_memory, { lastRead }, { id }) => {
-        if (lastRead === null || lastRead.ownVersion === 0) return null
-        const { key, version, ownVersion } = lastRead
-        return (
-          version >= ownVersion ||
-          `${id} wrote version ${ownVersion} of ${key}, and then read version ${version}`
-        )
-      },
-  },
-)
+export const writersReadTheirWrites = createKindProperty('writers read their writes', webServer, {
+  observer:
+    () =>
+    (_memory, { lastRead }, { id }) => {
+      if (lastRead === null || lastRead.ownVersion === 0) return null
+      const { key, version, ownVersion } = lastRead
+      return (
+        version >= ownVersion ||
+        `${id} wrote version ${ownVersion} of ${key}, and then read version ${version}`
+      )
+    },
+})
 
 /**
  * A read that starts more than `within` µs after both a write and the end of all faults (`healAt`)

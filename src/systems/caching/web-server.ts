@@ -143,7 +143,13 @@ export const webServer: NodeFactory<WebServer, WebServerOptions> = withParsedOpt
       done: (state, { id }, ctx) => finishWriteStep(state, `${id}`, 0, ctx),
     },
     timeout: {
-      arrival: onArrival,
+      arrival(state, ctx) {
+        const { arrivals, drawKey, writes } = ctx.options
+        const key = drawKey(ctx.random)
+        ctx.after(arrivals!, 'arrival')
+        if (ctx.random.chance(writes)) startWrite(state, { key }, ctx)
+        else startRead(state, { key }, ctx)
+      },
       read: onReadTimeout,
       // A timed-out write may have taken effect, so its key is deleted anyway.
       write: (state, ctx, id) => finishWriteStep(state, id, 0, ctx),
@@ -151,14 +157,6 @@ export const webServer: NodeFactory<WebServer, WebServerOptions> = withParsedOpt
   }),
   resolveWebServerOptions,
 )
-
-function onArrival(state: WebServer, ctx: Ctx): void {
-  const { arrivals, drawKey, writes } = ctx.options
-  const key = drawKey(ctx.random)
-  ctx.after(arrivals!, 'arrival')
-  if (ctx.random.chance(writes)) startWrite(state, { key }, ctx)
-  else startRead(state, { key }, ctx)
-}
 
 function startWrite(state: WebServer, request: Request, ctx: Ctx): void {
   const { master, remoteMarkers, rules } = ctx.options

@@ -131,27 +131,24 @@ const toAcknowledgedWrites = (writes: readonly Access[]): readonly VisibleWrite[
   }))
 
 /** With R + W > N, a read reflects every write that was acknowledged before the read began. */
-export const quorumReadsSeeQuorumWrites: Property = createNoStaleReadsProperty(
+export const quorumReadsSeeQuorumWrites = createNoStaleReadsProperty(
   'quorum reads see quorum writes',
   ({ writes }) => toAcknowledgedWrites(writes),
 )
 
 /** A second quorum read returns nothing older than the first, even where the write has failed. */
-export const monotonicQuorumReads: Property = createNoStaleReadsProperty(
-  'monotonic quorum reads',
-  (key) => {
-    const writes = new Map(filterUniqueWrites(key.writes).map((write) => [write.value, write]))
-    return key.reads.flatMap(({ process, value, returned }) => {
-      const write = writes.get(value)
-      return write === undefined
-        ? []
-        : [{ write, since: returned, reason: `${process} had read this before` }]
-    })
-  },
-)
+export const monotonicQuorumReads = createNoStaleReadsProperty('monotonic quorum reads', (key) => {
+  const writes = new Map(filterUniqueWrites(key.writes).map((write) => [write.value, write]))
+  return key.reads.flatMap(({ process, value, returned }) => {
+    const write = writes.get(value)
+    return write === undefined
+      ? []
+      : [{ write, since: returned, reason: `${process} had read this before` }]
+  })
+})
 
 /** A read never returns data that an earlier acknowledged delete removed. */
-export const deletedDataStaysDeleted: Property = createNoStaleReadsProperty(
+export const deletedDataStaysDeleted = createNoStaleReadsProperty(
   'deleted data stays deleted',
   ({ writes }) => toAcknowledgedWrites(writes.filter(({ value }) => value === 'null')),
 )
@@ -237,7 +234,7 @@ interface WriteTimes {
 }
 
 /** No replica overwrites a newer write with an older one, even if that has a new timestamp. */
-export const newerWritesStay: Property = alwaysWithMemory(
+export const newerWritesStay = alwaysWithMemory(
   'a newer write stays',
   cassandra,
   (): WriteTimes => ({ issued: {}, first: {}, held: {}, checked: {} }),

@@ -5,7 +5,6 @@ import { withBug } from '../../problems/planted-bug.ts'
 import { defineStepModel, type Steps } from '../../problems/step-model.ts'
 import { always } from '../../simulator/checkers/always.ts'
 import { each } from '../../simulator/checkers/each.ts'
-import type { Property } from '../../simulator/checkers/property.ts'
 import type { NodeFactory } from '../../simulator/node/definition.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
@@ -204,7 +203,7 @@ export const checkpointModel: NodeFactory<CheckpointModel, CheckpointModelOption
   )
 
 /** In the model, no two replicas believe at the same time that they may take a checkpoint. */
-export const oneTurnAtATime: Property = always(
+export const oneTurnAtATime = always(
   'one turn at a time',
   checkpointModel,
   each(({ replicas }) => {

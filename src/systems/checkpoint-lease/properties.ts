@@ -19,7 +19,7 @@ import {
  * No two replicas take a checkpoint at the same time. `isTaking` marks a checkpoint in progress,
  * and `executed` is the number of its lease.
  */
-export const oneCheckpointAtATime: Property = always(
+export const oneCheckpointAtATime = always(
   'one checkpoint at a time',
   checkpointingReplica,
   (_states, nodes) => {
@@ -34,7 +34,7 @@ export const oneCheckpointAtATime: Property = always(
 const isLeader = (state: CheckpointingReplica) => getRaftServer(state).role.type === 'leader'
 
 /** A replica that becomes the leader abandons its checkpoint, and begins none. */
-export const leaderTakesNoCheckpoint: Property = always(
+export const leaderTakesNoCheckpoint = always(
   'the leader takes no checkpoint',
   checkpointingReplica,
   each((state, { id }) => !state.isTaking || !isLeader(state) || `${id} leads and takes one`),

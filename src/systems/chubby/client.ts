@@ -68,9 +68,37 @@ const client = defineNode<
     getSequencer: handleRequest,
     setSequencer: handleRequest,
     checkSequencer: handleRequest,
-    master: followMaster,
-    sessionOpened: handleSessionOpened,
-    kept: handleKeepAliveReply,
+    master(state, { master, epoch }, ctx) {
+      if (epoch < state.epoch) return
+      state.isAnswered = true
+      const isNew = epoch > state.epoch
+      if (isNew && state.session !== null)
+        for (const pending of Object.values(state.calls))
+          if (pending.request.type === 'open' && pending.caller !== null)
+            pending.earlierMasters = [...(pending.earlierMasters ?? []), state.master!]
+      if (isNew) Object.assign(state, { master, epoch, heard: 0 })
+      if (state.session === null) ctx.send(master, { type: 'openSession', sent: ctx.steadyNow })
+      else if (isNew) sendAll(state, ctx)
+    },
+    sessionOpened(state, { session, epoch, granted }, ctx) {
+      // Ignore a duplicate session; it expires on its own.
+      if (state.session !== null || epoch !== state.epoch) return
+      // An older session may have been used already, with call numbers that would now repeat.
+      if (granted.sent < (state.openingSince ?? 0)) return
+      delete state.openingSince
+      state.session = session
+      extendLease(state, granted, ctx)
+      sendAll(state, ctx)
+    },
+    /** Extends the lease, processes notices and sends the next KeepAlive at once (§2.8). */
+    kept(state, { session, epoch, granted, notices }, ctx) {
+      if (session !== state.session || epoch !== state.epoch) return
+      state.isAnswered = true
+      extendLease(state, granted, ctx)
+      for (const notice of notices)
+        if (notice.number > state.heard) handleNotice(state, notice, ctx)
+      sendKeepAlive(state, ctx)
+    },
     sessionEnded(state, { session }, ctx) {
       if (session === state.session) endSession(state, ctx)
     },
@@ -247,47 +275,6 @@ function sendAll(state: ChubbyClient, ctx: Ctx): void {
 function sendKeepAlive({ session, master, epoch, heard }: ChubbyClient, ctx: Ctx): void {
   if (session !== null && master !== null)
     ctx.send(master, { type: 'keepAlive', session, epoch, sent: ctx.steadyNow, heard })
-}
-
-function followMaster(state: ChubbyClient, { master, epoch }: Messages['master'], ctx: Ctx): void {
-  if (epoch < state.epoch) return
-  state.isAnswered = true
-  const isNew = epoch > state.epoch
-  if (isNew && state.session !== null)
-    for (const pending of Object.values(state.calls))
-      if (pending.request.type === 'open' && pending.caller !== null)
-        pending.earlierMasters = [...(pending.earlierMasters ?? []), state.master!]
-  if (isNew) Object.assign(state, { master, epoch, heard: 0 })
-  if (state.session === null) ctx.send(master, { type: 'openSession', sent: ctx.steadyNow })
-  else if (isNew) sendAll(state, ctx)
-}
-
-function handleSessionOpened(
-  state: ChubbyClient,
-  { session, epoch, granted }: Messages['sessionOpened'],
-  ctx: Ctx,
-): void {
-  // Ignore a duplicate session; it expires on its own.
-  if (state.session !== null || epoch !== state.epoch) return
-  // An older session may have been used already, with call numbers that would now repeat.
-  if (granted.sent < (state.openingSince ?? 0)) return
-  delete state.openingSince
-  state.session = session
-  extendLease(state, granted, ctx)
-  sendAll(state, ctx)
-}
-
-/** Extends the lease, processes notices and sends the next KeepAlive at once (§2.8). */
-function handleKeepAliveReply(
-  state: ChubbyClient,
-  { session, epoch, granted, notices }: Messages['kept'],
-  ctx: Ctx,
-): void {
-  if (session !== state.session || epoch !== state.epoch) return
-  state.isAnswered = true
-  extendLease(state, granted, ctx)
-  for (const notice of notices) if (notice.number > state.heard) handleNotice(state, notice, ctx)
-  sendKeepAlive(state, ctx)
 }
 
 function extendLease(state: ChubbyClient, granted: LeaseGrant, ctx: Ctx): void {

@@ -14,7 +14,7 @@ import type { SessionId } from './messages.ts'
 import type { ChubbyReplica } from './state.ts'
 
 /** Each epoch has one master, which serves no reads once a later master exists (§2.2). */
-export const oneMasterAtATime: Property = alwaysWithMemory(
+export const oneMasterAtATime = alwaysWithMemory(
   'one master at a time',
   chubby,
   () => ({ latest: 0, masters: {} as Record<number, { id: NodeId; reads: number }> }),
@@ -36,7 +36,7 @@ export const oneMasterAtATime: Property = alwaysWithMemory(
  * A master never shortens a lease (§2.8). A new master cannot know how much of a lease remains, so
  * it must allow for the longest one that the session was granted (§2.9).
  */
-export const leasesAreNeverShortened: Property = alwaysWithMemory(
+export const leasesAreNeverShortened = alwaysWithMemory(
   'a lease is never shortened',
   chubby,
   () => ({
@@ -73,7 +73,7 @@ export const leasesAreNeverShortened: Property = alwaysWithMemory(
 )
 
 /** A new master serves no reads until every session has acknowledged it or expired (§2.9). */
-export const failoverIsAcknowledgedFirst: Property = always(
+export const failoverIsAcknowledgedFirst = always(
   'failover is acknowledged first',
   chubby,
   each(
@@ -86,7 +86,7 @@ export const failoverIsAcknowledgedFirst: Property = always(
 )
 
 /** Liveness: after healing, there is a master whose sessions have all acknowledged it. */
-export const masterServes: Property = eventually(
+export const masterServes = eventually(
   'a master serves',
   chubby,
   (replicas) =>

@@ -5,7 +5,6 @@ import {
 } from '../../problems/workloads/pace.ts'
 import type { Workload } from '../../problems/workloads/workload.ts'
 import { eventuallyAlways } from '../../simulator/checkers/eventually-always.ts'
-import type { Property } from '../../simulator/checkers/property.ts'
 import { sumBy } from '../../simulator/data/collections.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
@@ -119,7 +118,7 @@ export const elements: UpdateGenerator<SetUpdate> = (random) => ({
  * After healing, a `pnCounter` includes every acknowledged addition, and each pending one at most
  * once.
  */
-export const everyAdditionCounts: Property = eventuallyAlways(
+export const everyAdditionCounts = eventuallyAlways(
   'every acknowledged addition counts',
   { client: crdtClient, replica: crdtReplica },
   ({ client, replica }) => {

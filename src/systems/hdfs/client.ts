@@ -29,7 +29,7 @@ import {
   handlePipelineAck,
   openOutputStream,
 } from './client/writing.ts'
-import { type Messages, sizes } from './messages.ts'
+import { sizes } from './messages.ts'
 import { ackTimeout, checkPath, recordsShape } from './options.ts'
 import {
   done,
@@ -93,7 +93,14 @@ const definition = defineNode<HdfsClient, Message, HdfsClientOptions, Timeout>('
     write: handleStreamRequest,
     hflush: handleStreamRequest,
     close: handleStreamRequest,
-    nameNodeReply: handleNameNodeReply,
+    nameNodeReply(state, reply, ctx) {
+      const pending = takeCompletedCall(state, reply, ctx)
+      if (!pending?.asker) return
+      const { call, asker } = pending
+      if ('caller' in asker) ctx.replyTo(asker.caller, reply.result as HdfsAnswer)
+      else if ('input' in asker) handleLocations(state, asker.input, reply.result!, ctx)
+      else handleCallResult(state, state.outputs[asker.path]!, call, reply.result!, ctx)
+    },
     pipelineAck: handlePipelineAck,
     blockData: handleBlockData,
     readProgress({ inputs }, _message, ctx) {
@@ -193,15 +200,6 @@ function handleStreamRequest(
     output.flushes.push({ caller: ctx.caller, records: output.written })
   } else output.closer = ctx.caller
   advanceStream(state, output, ctx)
-}
-
-function handleNameNodeReply(state: HdfsClient, reply: Messages['nameNodeReply'], ctx: Ctx): void {
-  const pending = takeCompletedCall(state, reply, ctx)
-  if (!pending?.asker) return
-  const { call, asker } = pending
-  if ('caller' in asker) ctx.replyTo(asker.caller, reply.result as HdfsAnswer)
-  else if ('input' in asker) handleLocations(state, asker.input, reply.result!, ctx)
-  else handleCallResult(state, state.outputs[asker.path]!, call, reply.result!, ctx)
 }
 
 /** Like a socket's timeout, this one limits silence: a long wait starts again while bytes flow. */

@@ -1,5 +1,4 @@
 import { eventually } from '../../simulator/checkers/eventually.ts'
-import type { Property } from '../../simulator/checkers/property.ts'
 import { formatValue } from '../../simulator/data/format.ts'
 import type { Random } from '../../simulator/kernel/random.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
@@ -156,7 +155,7 @@ function generateOperation(
 }
 
 /** Liveness: once the cluster has healed, all running users finish their steps. */
-export const everyRequestIsAnswered: Property = eventually(
+export const everyRequestIsAnswered = eventually(
   'every request is answered',
   hdfsUser,
   (_users, nodes) => {

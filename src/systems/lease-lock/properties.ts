@@ -1,4 +1,4 @@
-import { filterByKind, type Property } from '../../simulator/checkers/property.ts'
+import { filterByKind } from '../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../simulator/checkers/send-property.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
@@ -8,7 +8,7 @@ import { type LeaseMessage, leaseServer } from './server.ts'
  * A server renews a lease only if a majority has contacted it since the client's request. Without
  * that, another leader may already have given the lock away.
  */
-export const renewalsAreConfirmed: Property = createSendProperty<LeaseMessage>(
+export const renewalsAreConfirmed = createSendProperty<LeaseMessage>(
   'renewals are confirmed by a majority',
   [leaseServer],
   (nodes) => {

@@ -7,7 +7,6 @@ import {
   createKindProperty,
   createMemoryProperty,
   filterByKind,
-  type Property,
 } from '../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../simulator/checkers/send-property.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
@@ -55,7 +54,7 @@ function checkQueue({
 }
 
 /** Counters match the requests that they count, and attempts, slots and queues keep their limits. */
-export const requestsAreAccountedFor: Property = createMemoryProperty(
+export const requestsAreAccountedFor = createMemoryProperty(
   'requests are accounted for',
   [balancer.kind, backend.kind],
   {
@@ -71,7 +70,7 @@ export const requestsAreAccountedFor: Property = createMemoryProperty(
  * A backend starts no expired request if it `dropsExpired`, and refuses a request at once only if
  * its queue is full or it has `errors`.
  */
-export const backendsFollowTheirOptions: Property = createKindProperty(
+export const backendsFollowTheirOptions = createKindProperty(
   'backends follow their options',
   backend,
   {

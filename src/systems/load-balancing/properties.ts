@@ -126,7 +126,7 @@ export const errorsDoNotAttract = defineChoiceProperty(
  * For 'weighted' and 'round-robin': in each cycle, a server gets as many first attempts as its
  * weight.
  */
-export const sharesFollowWeights: Property = defineBalancerProperty(
+export const sharesFollowWeights = defineBalancerProperty(
   'shares follow weights',
   () => ({ checked: 0, rotation: 0, turns: 0, shares: {} as Record<NodeId, number> }),
   (state, cycle) => {
@@ -149,7 +149,7 @@ export const sharesFollowWeights: Property = defineBalancerProperty(
 )
 
 /** No more servers are ejected than `outliers.atMost` allows, though one always may be. */
-export const ejectionsAreCapped: Property = defineBalancerProperty(
+export const ejectionsAreCapped = defineBalancerProperty(
   'ejections are capped',
   () => ({ ejected: 0 }),
   ({ ejected, servers, promised }, before) => {
@@ -175,7 +175,7 @@ export const retriesStayWithinBudget = defineChoiceProperty(
 )
 
 /** An open circuit breaker lets no request through, and a half-open one a single request. */
-export const breakerLetsOneTry: Property = defineBalancerProperty(
+export const breakerLetsOneTry = defineBalancerProperty(
   'a breaker lets one request try',
   () => ({ checked: 0, tries: 0 }),
   (state, memory) => {

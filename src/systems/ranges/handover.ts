@@ -3,7 +3,7 @@
 // the first replica to apply an entry is checked; `raftStatesAgree` compares the others with it.
 
 import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
-import type { Answer, Property } from '../../simulator/checkers/property.ts'
+import type { Answer } from '../../simulator/checkers/property.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import type { Range } from './range.ts'
 import { contains, spansOverlap } from './routes.ts'
@@ -72,7 +72,7 @@ function observeRange(memory: Memory, range: Range, applied: number): Answer {
 }
 
 /** Splits and merges pass each key to exactly one range, with its deduplication state. */
-export const rangesHandOverTheirKeys: Property = alwaysWithMemory(
+export const rangesHandOverTheirKeys = alwaysWithMemory(
   'ranges hand over their keys',
   rangeStore,
   (): Memory => ({ newest: {}, states: [], absorbed: [] }),

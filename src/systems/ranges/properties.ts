@@ -23,7 +23,7 @@ const formatRange = ({ id, start, end }: KeySpan & { readonly id: string }) =>
  * Each key belongs to one range per epoch: overlapping ranges have different versions, and a range
  * has the same bounds on every store that has it at the same version.
  */
-export const eachKeyHasOneRange: Property = alwaysWithMemory(
+export const eachKeyHasOneRange = alwaysWithMemory(
   'each key belongs to one range',
   rangeStore,
   () => ({
@@ -54,7 +54,7 @@ export const eachKeyHasOneRange: Property = alwaysWithMemory(
 )
 
 /** All replicas of a range begin with the same members, so that they form one Raft group. */
-export const foundingMembersAgree: Property = alwaysWithMemory(
+export const foundingMembersAgree = alwaysWithMemory(
   'founding members agree',
   rangeStore,
   // By range: its first voters, and the store on which they were observed.
@@ -79,7 +79,7 @@ export const foundingMembersAgree: Property = alwaysWithMemory(
  * A leader appends a joint configuration only when the splits before it are committed. Otherwise
  * the members that it removes might never apply a split, and the new range would lack a majority.
  */
-export const movesWaitForSplits: Property = alwaysWithMemory(
+export const movesWaitForSplits = alwaysWithMemory(
   'moves wait for splits',
   rangeStore,
   () => ({}),
@@ -130,7 +130,7 @@ export function everyKeyIsServed(options: { readonly within?: Micros } = {}): Pr
  * A store never forgets that a range was merged away. It has deleted the group's log and votes, and
  * must not join that group again.
  */
-export const tombstonesAreKept: Property = alwaysWithMemory(
+export const tombstonesAreKept = alwaysWithMemory(
   'tombstones are kept',
   rangeStore,
   // By store and merged range: whether the store has removed its replica.
@@ -149,7 +149,7 @@ export const tombstonesAreKept: Property = alwaysWithMemory(
 )
 
 /** Liveness: stores remove the ranges that they knew to be merged away when faults ended. */
-export const mergedRangesAreRemoved: Property = createRecoveryProperty(
+export const mergedRangesAreRemoved = createRecoveryProperty(
   'merged ranges are removed',
   (nodes) => {
     const stores = filterByKind(nodes, rangeStore)

@@ -327,30 +327,6 @@ function handleMergeRequest(state: RangeStore, message: Messages['takeOver'], ct
 }
 
 /**
- * Ends or rolls back a merge. The result applies to one attempt only: an old refusal must not roll
- * back a later attempt that may still succeed.
- */
-function handleMergeResult(state: RangeStore, message: Messages['merged'], ctx: Ctx): void {
-  const { origin, ...result } = message
-  if (origin !== undefined && origin !== ctx.self) ctx.send(origin, result)
-  const { source, sourceVersion: version, isMerged } = result
-  const group = getLedGroup(state, source)
-  if (group === null || getRange(group).merging === null || getRange(group).version !== version)
-    return
-  ctx.note(isMerged ? 'a range is merged' : 'a merge is given up')
-  propose(state, source, { type: isMerged ? 'end' : 'rollbackMerge', version }, null, ctx)
-}
-
-function handleRangeEnded(
-  state: RangeStore,
-  { range, absorbed }: Messages['rangeIsOver'],
-  ctx: Ctx,
-): void {
-  state.over[range] ??= absorbed
-  groups.remove(state, ctx, range)
-}
-
-/**
  * Handles a driver command. The authoritative version check happens when the log entry is applied.
  */
 function handleDriverOrder(state: RangeStore, message: DriverOrder, ctx: Ctx): void {
@@ -412,8 +388,28 @@ const definition = defineNode<RangeStore, RangesMessage, StoreSettings, 'report'
     on: {
       client: handleClientRequest,
       takeOver: handleMergeRequest,
-      merged: handleMergeResult,
-      rangeIsOver: handleRangeEnded,
+      /**
+       * Ends or rolls back a merge. The result applies to one attempt only: an old refusal must not roll
+       * back a later attempt that may still succeed.
+       */
+      merged(state, message, ctx) {
+        const { origin, ...result } = message
+        if (origin !== undefined && origin !== ctx.self) ctx.send(origin, result)
+        const { source, sourceVersion: version, isMerged } = result
+        const group = getLedGroup(state, source)
+        if (
+          group === null ||
+          getRange(group).merging === null ||
+          getRange(group).version !== version
+        )
+          return
+        ctx.note(isMerged ? 'a range is merged' : 'a merge is given up')
+        propose(state, source, { type: isMerged ? 'end' : 'rollbackMerge', version }, null, ctx)
+      },
+      rangeIsOver(state, { range, absorbed }, ctx) {
+        state.over[range] ??= absorbed
+        groups.remove(state, ctx, range)
+      },
       split: handleDriverOrder,
       merge: handleDriverOrder,
       move: handleDriverOrder,

@@ -5,7 +5,6 @@ import {
   type ConfiguredNodeView,
   createKindProperty,
   filterByKind,
-  type Property,
 } from '../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../simulator/checkers/send-property.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
@@ -114,7 +113,7 @@ export const queriesAreAccountedFor = createSendProperty<SearchMessage>(
 )
 
 /** A leaf is never idle while a query waits, and every waiting query is in its queue. */
-export const leavesKeepWorking: Property = createKindProperty('leaves keep working', searchLeaf, {
+export const leavesKeepWorking = createKindProperty('leaves keep working', searchLeaf, {
   observer:
     () =>
     (_memory, { running, queue, waiting }, { id }) => {

@@ -54,21 +54,17 @@ export const eachDocumentOnce = definePerResultProperty(
 )
 
 /** No click is counted by two leaves. */
-export const eachWriteAppliesOnce: Property = createKindProperty(
-  'each write applies once',
-  searchLeaf,
-  {
-    memory: (): Record<string, string> => ({}),
-    observer:
-      () =>
-      (countedBy, { lastClick }, { id }) => {
-        if (lastClick === null) return null
-        const first = getField(countedBy, lastClick) ?? id
-        setField(countedBy, lastClick, first)
-        return first === id || `${lastClick} is counted by ${first} and by ${id}`
-      },
-  },
-)
+export const eachWriteAppliesOnce = createKindProperty('each write applies once', searchLeaf, {
+  memory: (): Record<string, string> => ({}),
+  observer:
+    () =>
+    (countedBy, { lastClick }, { id }) => {
+      if (lastClick === null) return null
+      const first = getField(countedBy, lastClick) ?? id
+      setField(countedBy, lastClick, first)
+      return first === id || `${lastClick} is counted by ${first} and by ${id}`
+    },
+})
 
 /**
  * Every search that starts after all faults have ended (`healAt`) gets a complete or partial result

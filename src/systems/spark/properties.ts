@@ -189,7 +189,7 @@ export function updatesApplyOnce(cluster: SparkCluster): Property {
 }
 
 /** No output or checkpoint in HDFS has parts of two attempts of one task. */
-export const outputCommitsOnce: Property = definePerItemProperty(
+export const outputCommitsOnce = definePerItemProperty(
   'the output of a task commits once',
   sparkDriver,
   endedActions,
@@ -199,7 +199,7 @@ export const outputCommitsOnce: Property = definePerItemProperty(
 )
 
 /** The driver relies on cached partitions only at executors that it has not lost. */
-export const eachPartitionCanBeComputed: Property = alwaysWithMemory(
+export const eachPartitionCanBeComputed = alwaysWithMemory(
   'each partition can be computed',
   sparkDriver,
   () => ({ lostWorkers: 0 }),

@@ -142,12 +142,28 @@ const client = defineNode<
     getData: enqueueRequest,
     exists: enqueueRequest,
     getChildren: enqueueRequest,
-    connected: handleConnected,
+    connected(state, { session, timeout }, ctx) {
+      if (ctx.connection !== state.connection) return
+      ctx.cancel('connect')
+      state.status = 'connected'
+      state.session = session
+      state.timeout = timeout
+      resetSessionTimers(state, ctx)
+      for (const pending of state.pending) send(state, pending, ctx)
+    },
     expired(state, _message, ctx) {
       if (ctx.connection === state.connection) endSession(state, ctx)
     },
     reply: handleReply,
-    event: handleWatchEvent,
+    event({ watches, connection }, { change }, ctx) {
+      if (ctx.connection !== connection) return
+      for (const kind of triggeredWatchKinds[change.type]) {
+        const watch = watches[kind][change.path]
+        if (watch === undefined) continue
+        delete watches[kind][change.path]
+        for (const caller of listWatchers(watch)) ctx.replyTo(caller, { type: 'changed', change })
+      }
+    },
     pong(state, _message, ctx) {
       if (ctx.connection === state.connection) resetSessionTimers(state, ctx)
     },
@@ -204,20 +220,6 @@ function connect(state: ZookeeperClient, ctx: Ctx): void {
     },
   })
   ctx.after(Math.ceil(state.timeout / servers.length), 'connect')
-}
-
-function handleConnected(
-  state: ZookeeperClient,
-  { session, timeout }: Messages['connected'],
-  ctx: Ctx,
-): void {
-  if (ctx.connection !== state.connection) return
-  ctx.cancel('connect')
-  state.status = 'connected'
-  state.session = session
-  state.timeout = timeout
-  resetSessionTimers(state, ctx)
-  for (const pending of state.pending) send(state, pending, ctx)
 }
 
 /** How long a client waits for a response before it tries another server. */
@@ -291,20 +293,6 @@ function addWatcher(watch: Watch | undefined, caller: Caller, since: Zxid): Watc
   if (watch === undefined) return { caller, since }
   if (listWatchers(watch).some((other) => equal(other, caller))) return watch
   return { ...watch, laterCallers: [...(watch.laterCallers ?? []), caller] }
-}
-
-function handleWatchEvent(
-  { watches, connection }: ZookeeperClient,
-  { change }: Messages['event'],
-  ctx: Ctx,
-): void {
-  if (ctx.connection !== connection) return
-  for (const kind of triggeredWatchKinds[change.type]) {
-    const watch = watches[kind][change.path]
-    if (watch === undefined) continue
-    delete watches[kind][change.path]
-    for (const caller of listWatchers(watch)) ctx.replyTo(caller, { type: 'changed', change })
-  }
 }
 
 /** Fails the in-flight requests and reconnects. The session may continue on another server. */

@@ -4,7 +4,6 @@ import {
   createMemoryProperty,
   filterByKind,
   type NodeView,
-  type Property,
   type WatchedNodes,
 } from '../../simulator/checkers/property.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
@@ -19,7 +18,7 @@ import { zookeeper } from './zookeeper.ts'
  * FIFO client order: a client's writes take effect in the order in which it sent them (Hunt et al.,
  * "ZooKeeper", 2010).
  */
-export const fifoClientOrder: Property = createDeliveryProperty(
+export const fifoClientOrder = createDeliveryProperty(
   'FIFO client order',
   // `checked` counts the log positions already checked; `latest` is each session's last request id.
   () => ({ checked: 0, latest: {} as Record<string, number> }),
@@ -72,7 +71,7 @@ function trackInterruptedWatches(
  * are ordered" in the programmer's guide). The guide makes one exception: an `exists` watch misses
  * a znode that is created and deleted while the client is disconnected.
  */
-export const notificationBeforeChange: Property = createMemoryProperty(
+export const notificationBeforeChange = createMemoryProperty(
   'notification before change',
   [zookeeperClient.kind, zookeeper.kind],
   {
@@ -107,7 +106,7 @@ export const notificationBeforeChange: Property = createMemoryProperty(
 )
 
 /** Servers that have applied the same transactions have the same tree, also after a snapshot. */
-export const treesAgree: Property = sameLogSameState(zookeeper, {
+export const treesAgree = sameLogSameState(zookeeper, {
   lastApplied: ({ applied }) => applied,
   applied: ({ tree }) => tree,
 })
@@ -116,7 +115,7 @@ export const treesAgree: Property = sameLogSameState(zookeeper, {
  * Of the `zookeeperLock` clients that believe they hold a lock, at most one has a live session. The
  * others have yet to learn that their sessions expired, which can take `syncLimit` ticks.
  */
-export const oneLiveSessionPerLock: Property = createMemoryProperty(
+export const oneLiveSessionPerLock = createMemoryProperty(
   'one live session per lock',
   [zookeeperLock.kind, zookeeper.kind],
   {

@@ -24,7 +24,7 @@ const isRunningNormally = ({ id, up, state }: NodeView<Recoverable>) =>
  * No process is an orphan, i.e. has received a message whose send was undone by a crash (Elnozahy
  * et al. 2002).
  */
-export const nobodyIsAnOrphan: Property = createKindProperty('nobody is an orphan', recoverable, {
+export const nobodyIsAnOrphan = createKindProperty('nobody is an orphan', recoverable, {
   observer(processes) {
     return (_, _state, current) => {
       if (!isRunningNormally(current)) return true
@@ -54,7 +54,7 @@ export const nobodyIsAnOrphan: Property = createKindProperty('nobody is an orpha
  * A sender garbage-collects (`forgotten`) only messages that the receiver had already received at
  * its oldest checkpoint.
  */
-export const neededMessagesAreKept: Property = always(
+export const neededMessagesAreKept = always(
   'needed messages are kept',
   recoverable,
   (_states, nodes) => {

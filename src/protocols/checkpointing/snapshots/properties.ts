@@ -11,7 +11,7 @@ import { checkStableProperty, type StableProperty } from './state.ts'
  * in flight. The snapshot is then reachable from the state in which it began, and the state in
  * which it ended is reachable from the snapshot (Chandy & Lamport 1985, Theorem 1).
  */
-export const snapshotsAreConsistent: Property = alwaysWithMemory(
+export const snapshotsAreConsistent = alwaysWithMemory(
   'snapshots are consistent',
   chandyLamport,
   // `checked` holds the number of each initiator's latest checked snapshot.
@@ -38,27 +38,23 @@ export const snapshotsAreConsistent: Property = alwaysWithMemory(
  * The process states in a snapshot actually occurred at the same moment. This property is expected
  * to fail: the algorithm guarantees only a state that could have occurred.
  */
-export const snapshotsHaveBeen: Property = createKindProperty(
-  'snapshots have been',
-  chandyLamport,
-  {
-    // `seen` holds the fingerprints of all global states that have occurred.
-    memory: () => ({ seen: {} as Record<string, true>, checked: {} as Record<string, number> }),
-    observer(processes) {
-      return ({ seen, checked: lastChecked }, changed, { id }) => {
-        seen[fingerprint(processes.map(({ state }) => state.process))] = true
-        const { snapshot } = changed
-        if (snapshot === null || lastChecked[id] === snapshot.number) return true
-        lastChecked[id] = snapshot.number
-        const states = processes.map((node) => snapshot.states[node.id])
-        return (
-          seen[fingerprint(states)] === true ||
-          `the processes have never been in the states ${formatValue(states)}`
-        )
-      }
-    },
+export const snapshotsHaveBeen = createKindProperty('snapshots have been', chandyLamport, {
+  // `seen` holds the fingerprints of all global states that have occurred.
+  memory: () => ({ seen: {} as Record<string, true>, checked: {} as Record<string, number> }),
+  observer(processes) {
+    return ({ seen, checked: lastChecked }, changed, { id }) => {
+      seen[fingerprint(processes.map(({ state }) => state.process))] = true
+      const { snapshot } = changed
+      if (snapshot === null || lastChecked[id] === snapshot.number) return true
+      lastChecked[id] = snapshot.number
+      const states = processes.map((node) => snapshot.states[node.id])
+      return (
+        seen[fingerprint(states)] === true ||
+        `the processes have never been in the states ${formatValue(states)}`
+      )
+    }
   },
-)
+})
 
 /**
  * Once a stable property (one that stays true, such as deadlock) is detected in a snapshot, it

@@ -29,13 +29,13 @@ function exactlyOnce(
 }
 
 /** Each record affects a task's state exactly once, despite replays. */
-export const effectsAreExactlyOnce: Property = exactlyOnce(
+export const effectsAreExactlyOnce = exactlyOnce(
   'effects are exactly once',
   ({ work }) => work.applied,
 )
 
 /** A sink publishes each record exactly once. */
-export const outputIsExactlyOnce: Property = exactlyOnce(
+export const outputIsExactlyOnce = exactlyOnce(
   'output is exactly once',
   ({ published }) => published,
 )
@@ -45,7 +45,7 @@ export const outputIsExactlyOnce: Property = exactlyOnce(
  * and queued records (`waiting`) are exactly those that each input had emitted. This is checked
  * when the checkpoint is saved, whether or not it is ever restored.
  */
-export const checkpointsAreConsistent: Property = createKindProperty(
+export const checkpointsAreConsistent = createKindProperty(
   'checkpoints are consistent',
   streamTask,
   {

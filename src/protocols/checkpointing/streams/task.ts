@@ -51,7 +51,22 @@ const task = defineNode<StreamTask, StreamMessage, StreamTaskOptions, 'next' | '
     },
     persistent: ['attempt', 'checkpoints', 'transactions', 'published'],
     boot: repeat,
-    timeout: { next: processNext, repeat },
+    timeout: {
+      /** Processes the next item from an unblocked input. A source emits a record instead. */
+      next(state, ctx) {
+        state.isRunning = false
+        if (!state.isDeployed) return
+        if (ctx.options.inputs === undefined) emit(state, state.checkpoint, ctx)
+        else {
+          const index = state.waiting.findIndex(({ from }) => !state.blocked.includes(from))
+          if (index < 0) return
+          const [next] = state.waiting.splice(index, 1)
+          processItem(state, next!, ctx)
+        }
+        scheduleProcessing(state, ctx)
+      },
+      repeat,
+    },
     on: {
       deploy(state, { attempt, checkpoint }, ctx) {
         if (attempt > state.attempt) deploy(state, attempt, checkpoint, ctx)
@@ -175,20 +190,6 @@ function scheduleProcessing(state: StreamTask, ctx: Ctx): void {
   state.isRunning = true
   const { cost: processingTime = ms(1) } = ctx.options
   ctx.after(processingTime, 'next')
-}
-
-/** Processes the next item from an unblocked input. A source emits a record instead. */
-function processNext(state: StreamTask, ctx: Ctx): void {
-  state.isRunning = false
-  if (!state.isDeployed) return
-  if (ctx.options.inputs === undefined) emit(state, state.checkpoint, ctx)
-  else {
-    const index = state.waiting.findIndex(({ from }) => !state.blocked.includes(from))
-    if (index < 0) return
-    const [next] = state.waiting.splice(index, 1)
-    processItem(state, next!, ctx)
-  }
-  scheduleProcessing(state, ctx)
 }
 
 function processItem(state: StreamTask, next: QueuedItem, ctx: Ctx): void {

@@ -19,7 +19,7 @@ import { getDriftBound, type Leader, type MultiPaxosNode, type MultiPaxosOptions
  * While it leads, a replica learns only that its own proposals are chosen. Its followers rely on
  * that when they read its commit index, `chosenUpTo`.
  */
-export const leaderLearnsOnlyOwnProposals: Property = alwaysWithMemory(
+export const leaderLearnsOnlyOwnProposals = alwaysWithMemory(
   'a leader learns only its own proposals',
   multiPaxos,
   () => ({}),

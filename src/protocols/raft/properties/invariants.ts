@@ -22,7 +22,7 @@ import { commitIndexGrows, raftSafety, raftStatesAgree, votesAreKept } from './p
  * A leader only counts responses to heartbeats that it has sent in its current term. A higher round
  * would confirm future reads without a majority (dissertation §6.4, step 3).
  */
-export const confirmedRoundsWereSent: Property = alwaysWithMemory(
+export const confirmedRoundsWereSent = alwaysWithMemory(
   'confirmed rounds were sent',
   raft,
   () => ({}),
@@ -39,7 +39,7 @@ export const confirmedRoundsWereSent: Property = alwaysWithMemory(
  * With lease reads, a server votes for no other candidate until its granted lease has expired on
  * its own clock, unless the leader requested a transfer (dissertation §6.4.1).
  */
-export const noVoteDuringLease: Property = alwaysWithMemory(
+export const noVoteDuringLease = alwaysWithMemory(
   'no vote during a lease',
   raft,
   () => ({}),
@@ -49,7 +49,7 @@ export const noVoteDuringLease: Property = alwaysWithMemory(
 )
 
 /** No server would serve a read under its lease once another has led a later term (§6.4.1). */
-export const leaseEndsBeforeElection: Property = createLeaseInvariant<Server, Settings, number>(
+export const leaseEndsBeforeElection = createLeaseInvariant<Server, Settings, number>(
   'no lease outlasts an election',
   raft,
   {

@@ -49,7 +49,7 @@ export const leadersHaveVotes: Property = {
  * A leader's `matchIndex` values increase monotonically and are accurate: the followers really have
  * those entries (Figure 2, §5.3).
  */
-export const matchIndexIsTrue: Property = createKindProperty('matchIndex is true', raft, {
+export const matchIndexIsTrue = createKindProperty('matchIndex is true', raft, {
   /** Each leader's last observed `matchIndex` values, by node index. */
   memory: () => [] as { term: number; known: Record<string, number> }[],
   observer(nodes) {

@@ -51,7 +51,7 @@ function createServerInvariant<Memory extends object>(
 }
 
 /** Election Safety: at most one leader can be elected in a given term (Figure 3, §5.2). */
-export const electionSafety: Property = createElectionSafety(raft)
+export const electionSafety = createElectionSafety(raft)
 
 function createElectionSafety(kind: NodeKind<RaftState>): Property {
   return createServerInvariant(
@@ -72,7 +72,7 @@ function createElectionSafety(kind: NodeKind<RaftState>): Property {
  * Leader Append-Only: a leader never overwrites or deletes entries in its log; it only appends new
  * ones (Figure 3, §5.3). Only the end of the log is checked; log matching covers the rest.
  */
-export const leaderAppendOnly: Property = createLeaderAppendOnly(raft)
+export const leaderAppendOnly = createLeaderAppendOnly(raft)
 
 function createLeaderAppendOnly(kind: NodeKind<RaftState>): Property {
   return createServerInvariant(
@@ -121,7 +121,7 @@ interface ObservedEntry {
  * identical in all entries up through the given index (Figure 3, §5.3). Checked inductively: such
  * entries must be equal, and so must the terms of their predecessors.
  */
-export const logMatching: Property = createLogMatching(raft)
+export const logMatching = createLogMatching(raft)
 
 function createLogMatching(kind: NodeKind<RaftState>): Property {
   return createServerInvariant(
@@ -169,7 +169,7 @@ function hasEntry(server: RaftState, { index, term }: { index: number; term: num
  * in the logs of the leaders for all higher-numbered terms (Figure 3, §5.4). By log matching,
  * checking the last committed entry is enough.
  */
-export const leaderCompleteness: Property = createLeaderCompleteness(raft)
+export const leaderCompleteness = createLeaderCompleteness(raft)
 
 function createLeaderCompleteness(kind: NodeKind<RaftState>): Property {
   return {
@@ -230,7 +230,7 @@ function checkHasCommittedEntry(
 }
 
 /** State Machine Safety (Figure 3, §5.4.3): servers apply the same entries at the same indexes. */
-export const raftStateMachineSafety: Property = createStateMachineSafety(raft)
+export const raftStateMachineSafety = createStateMachineSafety(raft)
 
 function createStateMachineSafety(kind: NodeKind<RaftState>): Property {
   return {
@@ -254,7 +254,7 @@ export const raftStatesAgree: Property = {
  * `currentTerm` increases monotonically, and a cast `votedFor` does not change within a term, even
  * across crashes (Figure 2, §5.2).
  */
-export const votesAreKept: Property = createVotesAreKept(raft)
+export const votesAreKept = createVotesAreKept(raft)
 
 function createVotesAreKept(kind: NodeKind<RaftState>): Property {
   return {
@@ -279,7 +279,7 @@ function createVotesAreKept(kind: NodeKind<RaftState>): Property {
 }
 
 /** While a server is up, `commitIndex` and `lastApplied` increase monotonically (Figure 2). */
-export const commitIndexGrows: Property = createCommitIndexGrows(raft)
+export const commitIndexGrows = createCommitIndexGrows(raft)
 
 function createCommitIndexGrows(kind: NodeKind<RaftState>): Property {
   return {

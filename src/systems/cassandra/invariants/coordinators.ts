@@ -1,7 +1,7 @@
 // Invariants of the coordinator of plain reads and writes. A request's record is changed in place,
 // so a reference to it still shows the replies that were counted after the request has ended.
 
-import type { Answer, Property } from '../../../simulator/checkers/property.ts'
+import type { Answer } from '../../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
 import { equal } from '../../../simulator/data/equal.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
@@ -78,7 +78,7 @@ function checkHints({ id, state, options }: Server, request: WriteRequest): Answ
  * A coordinator reports a write, or returns a row, only if as many replicas have it as the level
  * requires. It reports no write that it has sent as `unavailable`, and stores hints for missed ones.
  */
-export const responsesHaveQuorums: Property = createSendProperty<CassandraMessage>(
+export const responsesHaveQuorums = createSendProperty<CassandraMessage>(
   'responses meet their consistency level',
   [cassandra],
   (nodes) => {

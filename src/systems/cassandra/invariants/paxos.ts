@@ -1,7 +1,7 @@
 // Invariants of the messages of lightweight transactions, checked against a record of each ballot.
 
 import { type Ballot, compareBallots } from '../../../protocols/paxos/ballot.ts'
-import type { Answer, Property } from '../../../simulator/checkers/property.ts'
+import type { Answer } from '../../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
 import { equal } from '../../../simulator/data/equal.ts'
 import { formatValue } from '../../../simulator/data/format.ts'
@@ -109,7 +109,7 @@ function checkPromise(
  * Coordinators propose, commit and respond only with a quorum for the step before, and rerun a
  * statement only if every replica has rejected its write. Acceptors store what they reply.
  */
-export const transactionsFollowPaxos: Property = createSendProperty<CassandraMessage>(
+export const transactionsFollowPaxos = createSendProperty<CassandraMessage>(
   'transactions follow Paxos',
   [cassandra],
   (nodes) => {

@@ -99,7 +99,7 @@ interface SentRequest {
  * has stored it. The ids of requests and hints are never reused, and a hint is stored until it is
  * acknowledged or expires.
  */
-export const replicasStoreWhatTheyAcknowledge: Property = createSendProperty<CassandraMessage>(
+export const replicasStoreWhatTheyAcknowledge = createSendProperty<CassandraMessage>(
   'replicas store what they acknowledge',
   [cassandra],
   (nodes) => {

@@ -2,7 +2,7 @@
 // is its progress.
 
 import { compareBallots } from '../../../protocols/paxos/ballot.ts'
-import type { Answer, Property } from '../../../simulator/checkers/property.ts'
+import type { Answer } from '../../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
 import { appendTo } from '../../../simulator/data/collections.ts'
 import { equal } from '../../../simulator/data/equal.ts'
@@ -56,7 +56,7 @@ const hasApplied = (state: CassandraNode, { rows, paxos }: Stream) =>
  * A join or leave streams, and takes its next step, only when all members know its ring. Reads
  * switch to the new replicas only when those have stored complete streams.
  */
-export const ringChangesAreOrdered: Property = createSendProperty<CassandraMessage>(
+export const ringChangesAreOrdered = createSendProperty<CassandraMessage>(
   'ring changes take their steps in order',
   [cassandra],
   (nodes) => {

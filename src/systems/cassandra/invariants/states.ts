@@ -15,7 +15,7 @@ import type { CassandraNode } from '../state.ts'
 /**
  * All nodes that know an epoch have the same ring for it, and no node returns to an earlier one.
  */
-export const ringsAgree: Property = alwaysWithMemory(
+export const ringsAgree = alwaysWithMemory(
   'rings agree',
   cassandra,
   () => ({ rings: {} as Record<number, Ring>, epochs: {} as Record<string, number> }),
@@ -39,7 +39,7 @@ export const ringsAgree: Property = alwaysWithMemory(
  * Its promise for a key never decreases, even in a crash, and it accepts nothing below
  * it. Ring changes move these registers between nodes, so each epoch is checked separately.
  */
-export const acceptorsKeepPromises: Property = alwaysWithMemory(
+export const acceptorsKeepPromises = alwaysWithMemory(
   'acceptors keep their promises',
   cassandra,
   (): Record<string, { epoch: number; paxos: Record<string, PaxosRegisters> }> => ({}),
@@ -97,7 +97,7 @@ function createMemberProperty(
 }
 
 /** At the end of the run no join or leave is pending, and all nodes have the latest ring. */
-export const ringChangesEnd: Property = createMemberProperty(
+export const ringChangesEnd = createMemberProperty(
   'ring changes end',
   ({ ring, moving: ownProgress }, id, _running, latest) => {
     // `latest.moving` is the join or leave in progress.
@@ -109,7 +109,7 @@ export const ringChangesEnd: Property = createMemberProperty(
 )
 
 /** At the end of the run no running node is considered down, and it has received its hints. */
-export const hintsAreDelivered: Property = createMemberProperty(
+export const hintsAreDelivered = createMemberProperty(
   'nodes are seen up and get their hints',
   ({ gossip, hints }, id, running) => {
     const suspect = Object.keys(gossip.down).find((node) => running.has(node))

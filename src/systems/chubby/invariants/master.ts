@@ -153,7 +153,7 @@ export const masterInvariants: readonly Property[] = [
  * In the latest master's database, a lock has one exclusive holder or only shared ones, its holders
  * are live sessions, and its generation never decreases (§2.4 of the Chubby paper).
  */
-export const locksAreConsistent: Property = alwaysWithMemory(
+export const locksAreConsistent = alwaysWithMemory(
   'locks are consistent',
   chubby,
   () => ({ epoch: 0, generations: {} as Record<Path, number> }),

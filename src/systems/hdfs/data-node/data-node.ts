@@ -72,7 +72,18 @@ export const createDataNode = defineNode<DataNode, HdfsMessage, DataNodeSettings
       ctx.after(scanEvery, 'scan')
     },
     on: {
-      heartbeatReply: handleHeartbeatReply,
+      heartbeatReply(state, { epoch, commands }, ctx) {
+        if (state.nameNodes[ctx.from] !== ctx.connection) return
+        if (epoch > state.epoch) {
+          // The report also assures the new Active that this node will ignore deletions ordered by an
+          // older one.
+          state.epoch = epoch
+          ctx.reply({ type: 'blockReport', ...createFullReport(state) })
+        }
+        for (const command of commands)
+          if (epoch === state.epoch || command.type === 'DNA_REGISTER')
+            executeCommand(state, command, ctx)
+      },
       ...pipelineHandlers,
       packetWritten: handlePacketWritten,
       readBlock,
@@ -88,7 +99,18 @@ export const createDataNode = defineNode<DataNode, HdfsMessage, DataNodeSettings
         state.temporary[block.id] = true
         ctx.work({ disk: block.bytes }, { type: 'copyWritten', block, packets })
       },
-      copyWritten: handleCopyWritten,
+      /**
+       * A copy replaces only a stale or corrupt replica, because the block may have been appended to
+       * since the copy was scheduled.
+       */
+      copyWritten(state, { block, packets }, ctx) {
+        delete state.temporary[block.id]
+        const localReplica = state.replicas[block.id]
+        if (latestStamp(localReplica) > block.generationStamp || isCurrent(localReplica, block))
+          return
+        stopWriter(state, block.id, ctx)
+        storeReplica(state, block.id, createReplica(block, 'FINALIZED', packets), ctx)
+      },
       ...recoveryHandlers,
       disconnected(state, _message, ctx) {
         endRead(state, ctx)
@@ -137,23 +159,6 @@ function register(state: DataNode, nameNode: NodeId, ctx: Ctx): void {
   ctx.send(state.nameNodes[nameNode], { type: 'registerDatanode', ...createFullReport(state) })
 }
 
-function handleHeartbeatReply(
-  state: DataNode,
-  { epoch, commands }: Messages['heartbeatReply'],
-  ctx: Ctx,
-): void {
-  if (state.nameNodes[ctx.from] !== ctx.connection) return
-  if (epoch > state.epoch) {
-    // The report also assures the new Active that this node will ignore deletions ordered by an
-    // older one.
-    state.epoch = epoch
-    ctx.reply({ type: 'blockReport', ...createFullReport(state) })
-  }
-  for (const command of commands)
-    if (epoch === state.epoch || command.type === 'DNA_REGISTER')
-      executeCommand(state, command, ctx)
-}
-
 function executeCommand(state: DataNode, command: DataNodeCommand, ctx: Ctx): void {
   if (command.type === 'DNA_REGISTER') register(state, ctx.from, ctx)
   else if (command.type === 'DNA_RECOVERBLOCK') recoverBlock(state, command, ctx)
@@ -175,22 +180,6 @@ function invalidate(state: DataNode, block: Block, ctx: Ctx): void {
   delete state.replicas[block.id]
   state.audit.push({ type: 'deleted', block })
   sendToNameNodes(state, { type: 'blockReceivedAndDeleted', id: block.id, replica: null }, ctx)
-}
-
-/**
- * A copy replaces only a stale or corrupt replica, because the block may have been appended to
- * since the copy was scheduled.
- */
-function handleCopyWritten(
-  state: DataNode,
-  { block, packets }: Messages['copyWritten'],
-  ctx: Ctx,
-): void {
-  delete state.temporary[block.id]
-  const localReplica = state.replicas[block.id]
-  if (latestStamp(localReplica) > block.generationStamp || isCurrent(localReplica, block)) return
-  stopWriter(state, block.id, ctx)
-  storeReplica(state, block.id, createReplica(block, 'FINALIZED', packets), ctx)
 }
 
 /** Serves a block from disk without verifying it; the reader verifies the checksums. */

@@ -64,7 +64,18 @@ export const createNameNode = defineNode<NameNode, HdfsMessage, NameNodeSettings
       disconnected() {},
     },
     timeout: {
-      monitor: runPeriodicChecks,
+      monitor(state, ctx) {
+        ctx.after(ctx.options.heartbeat, 'monitor')
+        checkDataNodes(state, ctx)
+        checkSafeMode(state, ctx)
+        if (isServingWrites(state)) {
+          checkLeases(state, ctx)
+          scheduleReplication(state, ctx)
+        }
+        if (state.role === 'active') syncEdits(state, ctx, true)
+        else if (state.call === null) tailEdits(state, ctx)
+        checkpoint(state, ctx)
+      },
       // A call to the JournalNodes still lacks a majority; `since` is when it began.
       resend(state, ctx) {
         if (ctx.steadyNow - state.call!.since > ctx.options.timeout) stepDown(state, ctx)
@@ -88,17 +99,4 @@ function registerInitialDataNodes(state: NameNode, ctx: Ctx): void {
     register(state, node, null, { epoch: 0, replicas }, ctx)
   }
   state.safeMode = null
-}
-
-function runPeriodicChecks(state: NameNode, ctx: Ctx): void {
-  ctx.after(ctx.options.heartbeat, 'monitor')
-  checkDataNodes(state, ctx)
-  checkSafeMode(state, ctx)
-  if (isServingWrites(state)) {
-    checkLeases(state, ctx)
-    scheduleReplication(state, ctx)
-  }
-  if (state.role === 'active') syncEdits(state, ctx, true)
-  else if (state.call === null) tailEdits(state, ctx)
-  checkpoint(state, ctx)
 }

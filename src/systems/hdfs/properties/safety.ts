@@ -63,7 +63,7 @@ function createAuditLogProperty<Memory>(
  * After a NameNode has written to a JournalNode, that node accepts no edits from an earlier epoch.
  * For clusters with a Standby.
  */
-export const singleWriter: Property = alwaysStep(
+export const singleWriter = alwaysStep(
   'single writer',
   journalNode,
   ({ writerEpoch }) => writerEpoch,
@@ -72,7 +72,7 @@ export const singleWriter: Property = alwaysStep(
 )
 
 /** An Active that replies has every edit that an earlier Active revealed to a client. */
-export const noNamespaceChangeLost: Property = createAuditLogProperty(
+export const noNamespaceChangeLost = createAuditLogProperty(
   'no acknowledged namespace change lost',
   [nameNode],
   (): Record<number, number> => ({}),
@@ -94,7 +94,7 @@ const joinChecksums = ({ packets }: Replica): string =>
   packets.map(({ checksum }) => checksum).join()
 
 /** When a replica is finalized, all others with its generation stamp have the same records. */
-export const replicasAgree: Property = createAuditLogProperty(
+export const replicasAgree = createAuditLogProperty(
   'replicas of a complete block agree',
   [dataNode],
   () => null,
@@ -121,7 +121,7 @@ const replicaKey = (node: string, { id, generationStamp, length }: Block): strin
  * When a file is closed, the NameNode lists DataNodes for each block, and all of them have finalized
  * that version of it.
  */
-export const closedFileReadsBack: Property = createAuditLogProperty(
+export const closedFileReadsBack = createAuditLogProperty(
   'a closed file reads back',
   [nameNode, dataNode],
   (): Record<string, true> => ({}),
@@ -139,7 +139,7 @@ export const closedFileReadsBack: Property = createAuditLogProperty(
 )
 
 /** A replica of a live block is deleted only while another disk has a good one. */
-export const noBlockLosesItsLastReplica: Property = createAuditLogProperty(
+export const noBlockLosesItsLastReplica = createAuditLogProperty(
   'no block loses its last replica',
   [nameNode, dataNode],
   (): Record<BlockId, true> => ({}),
@@ -162,7 +162,7 @@ export const noBlockLosesItsLastReplica: Property = createAuditLogProperty(
  * After a restart, a NameNode schedules no copies until 99.9 % of the blocks are reported or safe
  * mode is left by command.
  */
-export const noReplicationBeforeTheThreshold: Property = createAuditLogProperty(
+export const noReplicationBeforeTheThreshold = createAuditLogProperty(
   'no replication before the threshold',
   [nameNode],
   (): Record<string, string | null> => ({}),

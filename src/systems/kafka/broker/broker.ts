@@ -3,61 +3,35 @@
 
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import { ignore } from '../../../simulator/node/ignore.ts'
-import {
-  endInitialDelay,
-  handleGroupHeartbeat,
-  joinGroup,
-  syncGroup,
-} from '../coordinators/classic-groups.ts'
+import { classicGroupHandlers, endInitialDelay } from '../coordinators/classic-groups.ts'
 import { consumerGroupHeartbeat } from '../coordinators/consumer-groups.ts'
-import { commitOffsets, expireMember, fetchOffsets, leaveGroup } from '../coordinators/groups.ts'
+import { commitOffsets, expireMember, groupHandlers } from '../coordinators/groups.ts'
 import {
-  addPartitionsToTxn,
-  endTxn,
   handleTransactionTimeout,
-  initTransactions,
   markerHandlers,
+  transactionHandlers,
 } from '../coordinators/transactions.ts'
 import { compact, deleteBefore, flush, recover } from '../log/partition-log.ts'
-import type { Message, Messages } from '../messages.ts'
+import type { Message } from '../messages.ts'
 import { createEmptyImage } from '../metadata.ts'
 import { getTopicSettings, type Settings } from '../options.ts'
 import { isInternal } from '../partitions.ts'
-import type { Header } from '../requests.ts'
 import { completeConsumerFetch, handleConsumerFetch, listOffsets } from './consumer-fetch.ts'
 import { leaderResponseHandlers, sendToLeader } from './follower.ts'
 import { adoptPartitionState, sendAlterPartition, shrinkIsr } from './isr.ts'
 import { completeFollowerFetch, followerRequestHandlers, handleProduce } from './leader.ts'
 import { fetchMetadata, metadataHandlers, sendHeartbeat, tryNextController } from './lifecycle.ts'
 import {
+  asLeader,
   type Ctx,
   getLocalPartition,
   isFollower,
   isLeader,
-  isUnderMinIsr,
   type KafkaBroker,
   type LeaderPartition,
   replyWithError,
   timers,
 } from './state.ts'
-
-/**
- * Wraps a handler of client requests that only the partition's leader may serve. The leader of an
- * internal partition is a coordinator.
- */
-function asLeader<R extends { readonly header: Header }>(
-  handle: (local: LeaderPartition, request: R, ctx: Ctx) => void,
-) {
-  return (state: KafkaBroker, request: R, ctx: Ctx): void => {
-    const { header } = request
-    const local = getLocalPartition(state, header.partition)
-    if (!isLeader(local) || local.replica.metadata.leaderEpoch !== header.leaderEpoch)
-      replyWithError(header, 'notLeader', ctx)
-    else if (local.role.coordinator !== null && isUnderMinIsr(local))
-      replyWithError(header, 'notEnoughReplicas', ctx)
-    else handle(local, request, ctx)
-  }
-}
 
 /**
  * Wraps a leader-only timer handler. The timer key is the partition followed by space-separated
@@ -122,7 +96,13 @@ export const broker = defineNode<KafkaBroker, Message, Settings, (typeof timers)
           header,
         })
       },
-      findLeader,
+      /** The 50 partitions of an internal topic are created lazily, on the first lookup. */
+      findLeader({ image, controller }, { partition }, ctx) {
+        const state = image.partitions[partition]
+        if (state !== undefined) ctx.reply({ type: 'leaderFound', partition, state })
+        else if (isInternal(partition) && Object.keys(image.partitions).length > 0)
+          ctx.send(controller, { type: 'createPartition', partition })
+      },
       initProducerId(state, { header }, ctx) {
         if (state.brokerEpoch === null) replyWithError(header, 'notLeader', ctx)
         else
@@ -136,18 +116,13 @@ export const broker = defineNode<KafkaBroker, Message, Settings, (typeof timers)
       produce: asLeader(handleProduce),
       fetch: handleConsumerFetch,
       listOffsets: asLeader(listOffsets),
-      initTransactions: asLeader(initTransactions),
-      addPartitionsToTxn: asLeader(addPartitionsToTxn),
-      endTxn: asLeader(endTxn),
+      ...transactionHandlers,
       ...markerHandlers,
-      joinGroup: asLeader(joinGroup),
-      syncGroup: asLeader(syncGroup),
-      heartbeat: asLeader(handleGroupHeartbeat),
+      ...classicGroupHandlers,
       consumerGroupHeartbeat: asLeader(consumerGroupHeartbeat),
-      leaveGroup: asLeader(leaveGroup),
+      ...groupHandlers,
       offsetCommit: asLeader(commitOffsets),
       txnOffsetCommit: asLeader(commitOffsets),
-      offsetFetch: asLeader(fetchOffsets),
       disconnected: ignore,
     },
     timeout: {
@@ -170,7 +145,18 @@ export const broker = defineNode<KafkaBroker, Message, Settings, (typeof timers)
         for (const log of Object.values(state.logs)) flush(log)
         ctx.after(ctx.options.flushInterval, 'flush')
       },
-      clean: cleanLogs,
+      /** Each replica cleans its own log. */
+      clean({ logs }, ctx) {
+        const { now, options } = ctx
+        for (const [partition, log] of Object.entries(logs)) {
+          const { cleanupPolicy, retention, deleteRetention } = getTopicSettings(options, partition)
+          if (cleanupPolicy === 'delete') {
+            if (deleteBefore(log, now - retention)) ctx.note('old records are deleted')
+          } else if (compact(log, now, options.rules.deleteHorizon(now, deleteRetention)))
+            ctx.note('a log is compacted')
+        }
+        ctx.after(options.cleanerInterval, 'clean')
+      },
       transaction: whileLeader(handleTransactionTimeout),
       member: whileLeader(expireMember),
       rebalance: whileLeader(endInitialDelay),
@@ -180,35 +166,10 @@ export const broker = defineNode<KafkaBroker, Message, Settings, (typeof timers)
   },
 )
 
-/** The 50 partitions of an internal topic are created lazily, on the first lookup. */
-function findLeader(
-  { image, controller }: KafkaBroker,
-  { partition }: Messages['findLeader'],
-  ctx: Ctx,
-): void {
-  const state = image.partitions[partition]
-  if (state !== undefined) ctx.reply({ type: 'leaderFound', partition, state })
-  else if (isInternal(partition) && Object.keys(image.partitions).length > 0)
-    ctx.send(controller, { type: 'createPartition', partition })
-}
-
 function checkLag(state: KafkaBroker, ctx: Ctx): void {
   for (const partition in state.replicas) {
     const local = getLocalPartition(state, partition)
     if (isLeader(local)) shrinkIsr(local, ctx)
   }
   ctx.after(Math.ceil(ctx.options.replicaLagTime / 2), 'lag')
-}
-
-/** Each replica cleans its own log. */
-function cleanLogs({ logs }: KafkaBroker, ctx: Ctx): void {
-  const { now, options } = ctx
-  for (const [partition, log] of Object.entries(logs)) {
-    const { cleanupPolicy, retention, deleteRetention } = getTopicSettings(options, partition)
-    if (cleanupPolicy === 'delete') {
-      if (deleteBefore(log, now - retention)) ctx.note('old records are deleted')
-    } else if (compact(log, now, options.rules.deleteHorizon(now, deleteRetention)))
-      ctx.note('a log is compacted')
-  }
-  ctx.after(options.cleanerInterval, 'clean')
 }

@@ -144,3 +144,21 @@ export const isUnderMinIsr = ({ replica: { metadata } }: LocalPartition): boolea
 export function replyWithError(header: Header, error: KafkaError, ctx: Ctx): void {
   ctx.reply({ type: 'refused', error, header })
 }
+
+/**
+ * Wraps a handler of client requests that only the partition's leader may serve. The leader of an
+ * internal partition is a coordinator.
+ */
+export function asLeader<R extends { readonly header: Header }>(
+  handle: (local: LeaderPartition, request: R, ctx: Ctx) => void,
+) {
+  return (state: KafkaBroker, request: R, ctx: Ctx): void => {
+    const { header } = request
+    const local = getLocalPartition(state, header.partition)
+    if (!isLeader(local) || local.replica.metadata.leaderEpoch !== header.leaderEpoch)
+      replyWithError(header, 'notLeader', ctx)
+    else if (local.role.coordinator !== null && isUnderMinIsr(local))
+      replyWithError(header, 'notEnoughReplicas', ctx)
+    else handle(local, request, ctx)
+  }
+}

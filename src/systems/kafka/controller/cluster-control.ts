@@ -25,7 +25,13 @@ import {
   startReassignment,
 } from './partition-change.ts'
 import { appendMetadata, replyOnceCommitted } from './replication.ts'
-import type { ActiveController, Ctx, KafkaController } from './state.ts'
+import {
+  type ActiveController,
+  type Ctx,
+  type Handlers,
+  ifActive,
+  type KafkaController,
+} from './state.ts'
 
 function decidePartitionState(
   { log }: KafkaController,
@@ -111,64 +117,99 @@ function changeBroker(
   appendMetadata(state, active, delta, ctx)
 }
 
-/**
- * A restarted broker must wait until its old session is fenced. It may have lost records, so it
- * leaves every ELR. See `displaced.ts` for registrations of dead incarnations.
- */
-export function registerBroker(
-  state: KafkaController,
-  active: ActiveController,
-  { incarnation }: Messages['registerBroker'],
-  ctx: Ctx,
-): void {
-  const { from } = ctx
-  const registered = active.image.brokers[from]
-  if (registered !== undefined && (registered.incarnation === incarnation || !registered.isFenced))
-    return
-  changeBroker(
-    state,
-    active,
-    from,
-    { incarnation, brokerEpoch: state.log.endOffset, isFenced: true },
-    ctx,
-    ({ elr }) =>
-      registered !== undefined && elr.includes(from) ? { elr: without(elr, from) } : null,
-  )
-}
-
-export function handleBrokerHeartbeat(
-  state: KafkaController,
-  active: ActiveController,
-  { brokerEpoch, wantsFence }: Messages['brokerHeartbeat'],
-  ctx: Ctx,
-): void {
-  const { from } = ctx
-  const registered = active.image.brokers[from]
-  if (registered?.brokerEpoch !== brokerEpoch || wantsFence) return
-  ctx.after(ctx.options.sessionTimeout, 'session', from)
-  if (!registered.isFenced) return
-  changeBroker(
-    state,
-    active,
-    from,
-    { ...registered, isFenced: false },
-    ctx,
-    (before, partition) => {
-      if (!before.replicas.includes(from)) return null
-      const mayBeDisplaced = ctx.options.rules.awaitsDisplaced && before.isr.length < before.minIsr
-      if (
-        mayBeDisplaced &&
-        findDisplaced(state.log, partition).get(from) === registered.incarnation
-      ) {
-        ctx.note('a displaced broker returns to the ELR')
-        return { elr: [...before.elr, from] }
+export const controlHandlers = {
+  /**
+   * A restarted broker must wait until its old session is fenced. It may have lost records, so it
+   * leaves every ELR. See `displaced.ts` for registrations of dead incarnations.
+   */
+  registerBroker: ifActive((state, active, { incarnation }, ctx) => {
+    const { from } = ctx
+    const registered = active.image.brokers[from]
+    if (
+      registered !== undefined &&
+      (registered.incarnation === incarnation || !registered.isFenced)
+    )
+      return
+    changeBroker(
+      state,
+      active,
+      from,
+      { incarnation, brokerEpoch: state.log.endOffset, isFenced: true },
+      ctx,
+      ({ elr }) =>
+        registered !== undefined && elr.includes(from) ? { elr: without(elr, from) } : null,
+    )
+  }),
+  brokerHeartbeat: ifActive((state, active, { brokerEpoch, wantsFence }, ctx) => {
+    const { from } = ctx
+    const registered = active.image.brokers[from]
+    if (registered?.brokerEpoch !== brokerEpoch || wantsFence) return
+    ctx.after(ctx.options.sessionTimeout, 'session', from)
+    if (!registered.isFenced) return
+    changeBroker(
+      state,
+      active,
+      from,
+      { ...registered, isFenced: false },
+      ctx,
+      (before, partition) => {
+        if (!before.replicas.includes(from)) return null
+        const mayBeDisplaced =
+          ctx.options.rules.awaitsDisplaced && before.isr.length < before.minIsr
+        if (
+          mayBeDisplaced &&
+          findDisplaced(state.log, partition).get(from) === registered.incarnation
+        ) {
+          ctx.note('a displaced broker returns to the ELR')
+          return { elr: [...before.elr, from] }
+        }
+        return before.leader === null ? {} : null
+      },
+    )
+    if (ctx.options.brokers.every((broker) => isUnfenced(active.image, broker)))
+      createTopics(state, active, ctx)
+  }),
+  alterPartition: ifActive((state, active, { partition, partitionEpoch, isr, joining }, ctx) => {
+    const { image } = active
+    const before = image.partitions[partition]
+    // A deposed controller may not know a partition that its successor has created.
+    if (before === undefined) return
+    if (partitionEpoch === before.partitionEpoch) {
+      // A refusal also bumps the partition epoch, so that a late duplicate cannot be granted after
+      // the leader has dropped the request.
+      const isGranted = joining === null || isEligible(image, joining.broker, joining.brokerEpoch)
+      changePartition(state, active, partition, isGranted ? { isr } : {}, ctx)
+    }
+    replyOnceCommitted(
+      state,
+      active,
+      { type: 'partitionAltered', partition, state: image.partitions[partition]! },
+      ctx,
+    )
+  }),
+  /** Runs an operator's command. If the new leader is not in sync yet, the operator must retry. */
+  administer: ifActive((state, active, message, ctx) => {
+    validateCommand(message, ctx)
+    const { command, partition, replicas, leader } = message
+    const before = active.image.partitions[partition]
+    if (command > (active.commands[ctx.from] ?? -1)) {
+      if (before === undefined || (leader !== null && !before.isr.includes(leader))) return
+      if (message.confirmedIn !== state.epoch && mayBeOutdated(state, active, message)) {
+        ctx.reply({ type: 'confirmCommand', command, epoch: state.epoch })
+        return
       }
-      return before.leader === null ? {} : null
-    },
-  )
-  if (ctx.options.brokers.every((broker) => isUnfenced(active.image, broker)))
-    createTopics(state, active, ctx)
-}
+      active.commands[ctx.from] = command
+      changePartition(
+        state,
+        active,
+        partition,
+        replicas === null ? { leader } : startReassignment(replicas, before),
+        ctx,
+      )
+    }
+    replyOnceCommitted(state, active, { type: 'administered', command }, ctx)
+  }),
+} satisfies Handlers
 
 export function fenceBroker(
   state: KafkaController,
@@ -243,58 +284,6 @@ export function createPartitions(
     })
   if (created.length > 0)
     appendMetadata(state, active, { brokers: {}, partitions: Object.fromEntries(created) }, ctx)
-}
-
-export function alterPartition(
-  state: KafkaController,
-  active: ActiveController,
-  { partition, partitionEpoch, isr, joining }: Messages['alterPartition'],
-  ctx: Ctx,
-): void {
-  const { image } = active
-  const before = image.partitions[partition]
-  // A deposed controller may not know a partition that its successor has created.
-  if (before === undefined) return
-  if (partitionEpoch === before.partitionEpoch) {
-    // A refusal also bumps the partition epoch, so that a late duplicate cannot be granted after
-    // the leader has dropped the request.
-    const isGranted = joining === null || isEligible(image, joining.broker, joining.brokerEpoch)
-    changePartition(state, active, partition, isGranted ? { isr } : {}, ctx)
-  }
-  replyOnceCommitted(
-    state,
-    active,
-    { type: 'partitionAltered', partition, state: image.partitions[partition]! },
-    ctx,
-  )
-}
-
-/** Runs an operator's command. If the new leader is not in sync yet, the operator must retry. */
-export function handleAdminCommand(
-  state: KafkaController,
-  active: ActiveController,
-  message: Messages['administer'],
-  ctx: Ctx,
-): void {
-  validateCommand(message, ctx)
-  const { command, partition, replicas, leader } = message
-  const before = active.image.partitions[partition]
-  if (command > (active.commands[ctx.from] ?? -1)) {
-    if (before === undefined || (leader !== null && !before.isr.includes(leader))) return
-    if (message.confirmedIn !== state.epoch && mayBeOutdated(state, active, message)) {
-      ctx.reply({ type: 'confirmCommand', command, epoch: state.epoch })
-      return
-    }
-    active.commands[ctx.from] = command
-    changePartition(
-      state,
-      active,
-      partition,
-      replicas === null ? { leader } : startReassignment(replicas, before),
-      ctx,
-    )
-  }
-  replyOnceCommitted(state, active, { type: 'administered', command }, ctx)
 }
 
 /**

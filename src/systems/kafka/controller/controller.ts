@@ -7,14 +7,11 @@ import type { Message } from '../messages.ts'
 import { isUnfenced } from '../metadata.ts'
 import type { Settings } from '../options.ts'
 import {
-  alterPartition,
   assignReplicas,
+  controlHandlers,
   createPartitions,
   createTopics,
   fenceBroker,
-  handleAdminCommand,
-  handleBrokerHeartbeat,
-  registerBroker,
 } from './cluster-control.ts'
 import {
   campaign,
@@ -34,19 +31,7 @@ import {
   serveObserver,
   serveVoter,
 } from './replication.ts'
-import type { ActiveController, Ctx, KafkaController, Timer } from './state.ts'
-
-/**
- * Wraps a message or timer handler so that it runs only on the active controller. The two remaining
- * arguments are passed through: the message and context, or the context and timer key.
- */
-function ifActive<Second, Third>(
-  handle: (state: KafkaController, active: ActiveController, second: Second, third: Third) => void,
-) {
-  return (state: KafkaController, second: Second, third: Third): void => {
-    if (state.role.type === 'leader') handle(state, state.role, second, third)
-  }
-}
+import { type Ctx, ifActive, type KafkaController, type Timer } from './state.ts'
 
 function redirect({ epoch, role }: KafkaController, ctx: Ctx): void {
   const leader = role.type === 'follower' ? role.leader : role.type === 'leader' ? ctx.self : null
@@ -89,15 +74,12 @@ export const controller = defineNode<KafkaController, Message, Settings, Timer>(
         if (state.role.type === 'leader') serveObserver(state, state.role, message, ctx)
         else redirect(state, ctx)
       },
-      registerBroker: ifActive(registerBroker),
-      brokerHeartbeat: ifActive(handleBrokerHeartbeat),
+      ...controlHandlers,
       createPartition: ifActive((state, active, { partition }, ctx) => {
         // The next lookup asks again. Without a live replica, dead ones would become eligible.
         if (assignReplicas(partition, ctx).some((broker) => isUnfenced(active.image, broker)))
           createPartitions(state, active, [partition], ctx)
       }),
-      alterPartition: ifActive(alterPartition),
-      administer: ifActive(handleAdminCommand),
     },
     timeout: {
       election: handleElectionTimeout,

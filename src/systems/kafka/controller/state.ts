@@ -1,5 +1,6 @@
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../../simulator/node/context.ts'
+import type { NodeParts } from '../../../simulator/node/definition-fields.ts'
 import type { Log } from '../log/log.ts'
 import type { Message } from '../messages.ts'
 import type { MetadataImage } from '../metadata.ts'
@@ -53,3 +54,18 @@ export interface KafkaController {
 export type Timer = 'election' | 'fetch' | 'fetchWait' | 'checkQuorum' | 'session' | 'createTopics'
 
 export type Ctx = Context<Message, Settings, Timer>
+
+/** The handlers of some message types, to be spread into the node's `on`. */
+export type Handlers = NodeParts<KafkaController, Message, Settings, Timer, never>['on']
+
+/**
+ * Wraps a message or timer handler so that it runs only on the active controller. The two remaining
+ * arguments are passed through: the message and context, or the context and timer key.
+ */
+export function ifActive<Second, Third>(
+  handle: (state: KafkaController, active: ActiveController, second: Second, third: Third) => void,
+) {
+  return (state: KafkaController, second: Second, third: Third): void => {
+    if (state.role.type === 'leader') handle(state, state.role, second, third)
+  }
+}

@@ -3,8 +3,7 @@
 
 import { fromKeys } from '../../../simulator/data/collections.ts'
 import { replyWhenCommitted } from '../broker/leader.ts'
-import type { Ctx, LeaderPartition } from '../broker/state.ts'
-import type { Messages } from '../messages.ts'
+import { asLeader, type Ctx, type Handlers, type LeaderPartition } from '../broker/state.ts'
 import type { Assignment, Subscription } from '../requests.ts'
 import { admitMember, appendAndApply, getCoordinator, refuse } from './coordinator-log.ts'
 import {
@@ -33,18 +32,46 @@ function startRebalance(group: Group, ctx: Ctx): Rebalance {
   return group.rebalance
 }
 
-export function joinGroup(local: LeaderPartition, request: Messages['joinGroup'], ctx: Ctx): void {
-  const { member, protocol, subscription, header } = request
-  const group = admitMember(local, request, ctx, protocol)
-  if (group === null) return
-  const rebalance = startRebalance(group, ctx)
-  if (rebalance.phase === 'delayed' && !(member.memberId in rebalance.subscriptions))
-    ctx.after(ctx.options.initialRebalanceDelay, 'rebalance', `${local.partition} ${member.group}`)
-  rebalance.subscriptions[member.memberId] = subscription
-  // Hold the request until all members have joined.
-  rebalance.parked[member.memberId] = { to: ctx.caller, header }
-  completeJoin(local, member.group, group, ctx)
-}
+export const classicGroupHandlers = {
+  joinGroup: asLeader((local, request, ctx) => {
+    const { member, protocol, subscription, header } = request
+    const group = admitMember(local, request, ctx, protocol)
+    if (group === null) return
+    const rebalance = startRebalance(group, ctx)
+    if (rebalance.phase === 'delayed' && !(member.memberId in rebalance.subscriptions))
+      ctx.after(
+        ctx.options.initialRebalanceDelay,
+        'rebalance',
+        `${local.partition} ${member.group}`,
+      )
+    rebalance.subscriptions[member.memberId] = subscription
+    // Hold the request until all members have joined.
+    rebalance.parked[member.memberId] = { to: ctx.caller, header }
+    completeJoin(local, member.group, group, ctx)
+  }),
+  syncGroup: asLeader((local, request, ctx) => {
+    const { member, assignment, header } = request
+    const group = admitMember(local, request, ctx)
+    if (group === null) return
+    const { rebalance } = group
+    if (member.generation !== group.generation) refuse(local, header, 'illegalGeneration', ctx)
+    else if (rebalance === null)
+      sendAssignment(local, group, member.memberId, { to: ctx.caller, header }, ctx)
+    else if (rebalance.phase !== 'syncing') refuse(local, header, 'rebalanceInProgress', ctx)
+    else {
+      rebalance.parked[member.memberId] = { to: ctx.caller, header }
+      if (assignment !== null) completeRebalance(local, member.group, group, assignment, ctx)
+    }
+  }),
+  heartbeat: asLeader((local, request, ctx) => {
+    const { member, header } = request
+    const group = admitMember(local, request, ctx)
+    if (group === null) return
+    if (group.rebalance !== null) refuse(local, header, 'rebalanceInProgress', ctx)
+    else if (member.generation !== group.generation) refuse(local, header, 'illegalGeneration', ctx)
+    else ctx.reply({ type: 'done', header })
+  }),
+} satisfies Handlers
 
 export function endInitialDelay(local: LeaderPartition, ctx: Ctx, groupId: string): void {
   const group = getOrCreateGroup(getCoordinator(local), groupId)
@@ -75,21 +102,6 @@ function completeJoin(local: LeaderPartition, groupId: string, group: Group, ctx
   if (leader === undefined) completeRebalance(local, groupId, group, {}, ctx)
 }
 
-export function syncGroup(local: LeaderPartition, request: Messages['syncGroup'], ctx: Ctx): void {
-  const { member, assignment, header } = request
-  const group = admitMember(local, request, ctx)
-  if (group === null) return
-  const { rebalance } = group
-  if (member.generation !== group.generation) refuse(local, header, 'illegalGeneration', ctx)
-  else if (rebalance === null)
-    sendAssignment(local, group, member.memberId, { to: ctx.caller, header }, ctx)
-  else if (rebalance.phase !== 'syncing') refuse(local, header, 'rebalanceInProgress', ctx)
-  else {
-    rebalance.parked[member.memberId] = { to: ctx.caller, header }
-    if (assignment !== null) completeRebalance(local, member.group, group, assignment, ctx)
-  }
-}
-
 function completeRebalance(
   local: LeaderPartition,
   groupId: string,
@@ -117,19 +129,6 @@ function sendAssignment(
     ctx,
     to,
   )
-}
-
-export function handleGroupHeartbeat(
-  local: LeaderPartition,
-  request: Messages['heartbeat'],
-  ctx: Ctx,
-): void {
-  const { member, header } = request
-  const group = admitMember(local, request, ctx)
-  if (group === null) return
-  if (group.rebalance !== null) refuse(local, header, 'rebalanceInProgress', ctx)
-  else if (member.generation !== group.generation) refuse(local, header, 'illegalGeneration', ctx)
-  else ctx.reply({ type: 'done', header })
 }
 
 export function removeClassicMember(

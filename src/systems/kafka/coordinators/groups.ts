@@ -2,7 +2,7 @@
 
 import { fromKeys } from '../../../simulator/data/collections.ts'
 import { replyWhenCommitted } from '../broker/leader.ts'
-import type { Ctx, LeaderPartition } from '../broker/state.ts'
+import { asLeader, type Ctx, type Handlers, type LeaderPartition } from '../broker/state.ts'
 import type { Messages } from '../messages.ts'
 import type { Membership, Offsets } from '../requests.ts'
 import { removeClassicMember } from './classic-groups.ts'
@@ -54,16 +54,38 @@ export function expireMember(
   }
 }
 
-export function leaveGroup(
-  local: LeaderPartition,
-  request: Messages['leaveGroup'],
-  ctx: Ctx,
-): void {
-  const group = admitMember(local, request, ctx)
-  if (group === null) return
-  removeMember(local, request.member.group, group, request.member.memberId, ctx)
-  replyWhenCommitted(local, { type: 'done', header: request.header }, ctx)
-}
+export const groupHandlers = {
+  leaveGroup: asLeader((local, request, ctx) => {
+    const group = admitMember(local, request, ctx)
+    if (group === null) return
+    removeMember(local, request.member.group, group, request.member.memberId, ctx)
+    replyWhenCommitted(local, { type: 'done', header: request.header }, ctx)
+  }),
+  /** A new owner must wait while an open transaction holds the previous owner's offsets (KIP-447). */
+  offsetFetch: asLeader((local, { group, partitions, header }, ctx) => {
+    const coordinator = getCoordinator(local)
+    const requested = new Set(partitions)
+    if (
+      Object.values(coordinator.pendingOffsets)
+        .flat()
+        .some((pending) => pending.group === group && requested.has(pending.partition))
+    ) {
+      refuse(local, header, 'unstableOffsetCommit', ctx)
+      return
+    }
+    const { offsets } = getOrCreateGroup(coordinator, group)
+    const partitionsWithOffsets = partitions.filter((partition) => partition in offsets)
+    replyWhenCommitted(
+      local,
+      {
+        type: 'offsets',
+        offsets: fromKeys(partitionsWithOffsets, (partition) => offsets[partition]!),
+        header,
+      },
+      ctx,
+    )
+  }),
+} satisfies Handlers
 
 /**
  * Whether the member's ownership of these partitions is still current, so that no other member can
@@ -106,33 +128,4 @@ export function commitOffsets(
     )
     replyWhenCommitted(local, { type: 'done', header }, ctx)
   }
-}
-
-/** A new owner must wait while an open transaction holds the previous owner's offsets (KIP-447). */
-export function fetchOffsets(
-  local: LeaderPartition,
-  { group, partitions, header }: Messages['offsetFetch'],
-  ctx: Ctx,
-): void {
-  const coordinator = getCoordinator(local)
-  const requested = new Set(partitions)
-  if (
-    Object.values(coordinator.pendingOffsets)
-      .flat()
-      .some((pending) => pending.group === group && requested.has(pending.partition))
-  ) {
-    refuse(local, header, 'unstableOffsetCommit', ctx)
-    return
-  }
-  const { offsets } = getOrCreateGroup(coordinator, group)
-  const partitionsWithOffsets = partitions.filter((partition) => partition in offsets)
-  replyWhenCommitted(
-    local,
-    {
-      type: 'offsets',
-      offsets: fromKeys(partitionsWithOffsets, (partition) => offsets[partition]!),
-      header,
-    },
-    ctx,
-  )
 }

@@ -4,6 +4,7 @@
 import { without } from '../../../problems/node-lists.ts'
 import { appendBatch, replyWhenCommitted } from '../broker/leader.ts'
 import {
+  asLeader,
   type Ctx,
   getLocalPartition,
   type Handlers,
@@ -11,7 +12,6 @@ import {
   isUnderMinIsr,
   type LeaderPartition,
 } from '../broker/state.ts'
-import type { Messages } from '../messages.ts'
 import { getTransactionPartition } from '../partitions.ts'
 import {
   appendAndApply,
@@ -41,74 +41,66 @@ function updateTransaction(
   appendAndApply(local, [[`transaction ${id}`, { ...getTransaction(local, id), ...change }]], ctx)
 }
 
-export function initTransactions(
-  local: LeaderPartition,
-  { producerId, header }: Messages['initTransactions'],
-  ctx: Ctx,
-): void {
-  const current = getTransaction(local, producerId)
-  if (current.status === 'prepared') {
-    refuse(local, header, 'concurrentTransactions', ctx)
-    return
-  }
-  if (current === initialTransaction || ctx.options.rules.fencesProducers)
-    decideOutcome(local, producerId, { commits: false, isSameProducer: false }, ctx)
-  const { producerEpoch } = getTransaction(local, producerId)
-  replyWhenCommitted(
-    local,
-    { type: 'producerId', producer: { producerId, producerEpoch }, header },
-    ctx,
-  )
-}
-
-export function addPartitionsToTxn(
-  local: LeaderPartition,
-  { producer, partitions, header }: Messages['addPartitionsToTxn'],
-  ctx: Ctx,
-): void {
-  const current = getTransaction(local, producer.producerId)
-  if (producer.producerEpoch !== current.producerEpoch)
-    refuse(local, header, 'invalidProducerEpoch', ctx)
-  else if (current.status === 'prepared') refuse(local, header, 'concurrentTransactions', ctx)
-  else {
-    if (current.status === 'complete') startTimeout(local, producer.producerId, ctx)
-    updateTransaction(
-      local,
-      producer.producerId,
-      {
-        status: 'ongoing',
-        partitions: [...new Set([...current.partitions, ...partitions])],
-        isSameProducer: false,
-      },
-      ctx,
-    )
-    replyWhenCommitted(local, { type: 'done', header }, ctx)
-  }
-}
-
-export function endTxn(
-  local: LeaderPartition,
-  { producer, commits, header }: Messages['endTxn'],
-  ctx: Ctx,
-): void {
-  const { producerId } = producer
-  const before = getTransaction(local, producerId)
-  if (producer.producerEpoch === before.producerEpoch) {
-    if (before.status === 'prepared') {
+export const transactionHandlers = {
+  initTransactions: asLeader((local, { producerId, header }, ctx) => {
+    const current = getTransaction(local, producerId)
+    if (current.status === 'prepared') {
       refuse(local, header, 'concurrentTransactions', ctx)
       return
     }
-    decideOutcome(local, producerId, { commits, isSameProducer: true }, ctx)
-  }
-  const { producerEpoch, isSameProducer, commits: isCommitted } = getTransaction(local, producerId)
-  if (isSameProducer && producerEpoch === producer.producerEpoch + 1)
+    if (current === initialTransaction || ctx.options.rules.fencesProducers)
+      decideOutcome(local, producerId, { commits: false, isSameProducer: false }, ctx)
+    const { producerEpoch } = getTransaction(local, producerId)
     replyWhenCommitted(
       local,
-      { type: 'txnEnded', producer: { producerId, producerEpoch }, isCommitted, header },
+      { type: 'producerId', producer: { producerId, producerEpoch }, header },
       ctx,
     )
-  else refuse(local, header, 'producerFenced', ctx)
-}
+  }),
+  addPartitionsToTxn: asLeader((local, { producer, partitions, header }, ctx) => {
+    const current = getTransaction(local, producer.producerId)
+    if (producer.producerEpoch !== current.producerEpoch)
+      refuse(local, header, 'invalidProducerEpoch', ctx)
+    else if (current.status === 'prepared') refuse(local, header, 'concurrentTransactions', ctx)
+    else {
+      if (current.status === 'complete') startTimeout(local, producer.producerId, ctx)
+      updateTransaction(
+        local,
+        producer.producerId,
+        {
+          status: 'ongoing',
+          partitions: [...new Set([...current.partitions, ...partitions])],
+          isSameProducer: false,
+        },
+        ctx,
+      )
+      replyWhenCommitted(local, { type: 'done', header }, ctx)
+    }
+  }),
+  endTxn: asLeader((local, { producer, commits, header }, ctx) => {
+    const { producerId } = producer
+    const before = getTransaction(local, producerId)
+    if (producer.producerEpoch === before.producerEpoch) {
+      if (before.status === 'prepared') {
+        refuse(local, header, 'concurrentTransactions', ctx)
+        return
+      }
+      decideOutcome(local, producerId, { commits, isSameProducer: true }, ctx)
+    }
+    const {
+      producerEpoch,
+      isSameProducer,
+      commits: isCommitted,
+    } = getTransaction(local, producerId)
+    if (isSameProducer && producerEpoch === producer.producerEpoch + 1)
+      replyWhenCommitted(
+        local,
+        { type: 'txnEnded', producer: { producerId, producerEpoch }, isCommitted, header },
+        ctx,
+      )
+    else refuse(local, header, 'producerFenced', ctx)
+  }),
+} satisfies Handlers
 
 /**
  * Every transaction ends with an epoch bump, so that late requests cannot leak into the next one

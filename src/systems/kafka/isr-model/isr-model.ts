@@ -128,10 +128,10 @@ function createIsrCompletenessProperty(
 /**
  * Every replica in a leader's own view of the ISR has all records below that leader's watermark.
  */
-export const weakIsr: Property = createIsrCompletenessProperty(
+export const weakIsr = createIsrCompletenessProperty(
   'WeakIsr',
   ({ replicas }, leader) => replicas[leader]!.isr,
 )
 
 /** Every replica in the controller's ISR has all records below any leader's watermark. */
-export const strongIsr: Property = createIsrCompletenessProperty('StrongIsr', ({ isr }) => isr)
+export const strongIsr = createIsrCompletenessProperty('StrongIsr', ({ isr }) => isr)

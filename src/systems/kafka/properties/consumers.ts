@@ -1,7 +1,6 @@
 import {
   filterByKind,
   type NodeView,
-  type Property,
   type WatchedNodes,
 } from '../../../simulator/checkers/property.ts'
 import { equal } from '../../../simulator/data/equal.ts'
@@ -29,7 +28,7 @@ export function listConsumers(nodes: WatchedNodes): { id: string; state: KafkaCo
 }
 
 /** Consumers read only committed records. */
-export const readConsistency: Property = createCommitProperty(
+export const readConsistency = createCommitProperty(
   'read consistency',
   consumerKinds,
   (tracker) => ({
@@ -50,7 +49,7 @@ export const readConsistency: Property = createCommitProperty(
  * No two members of a group own the same partition. An expelled consumer may not know yet, and does
  * not count as a member.
  */
-export const oneOwnerForEachPartition: Property = createCommitProperty(
+export const oneOwnerForEachPartition = createCommitProperty(
   'one owner for each partition',
   consumerKinds,
   (tracker) => {
@@ -97,7 +96,7 @@ function getLatestValues(
  * A consumer that has read a whole partition has the latest value of each key, regardless of
  * compaction.
  */
-export const readersEndWithLatestValues: Property = createCommitProperty(
+export const readersEndWithLatestValues = createCommitProperty(
   'readers end with the latest values',
   [],
   (tracker, nodes) => ({

@@ -32,7 +32,7 @@ const describeRecord = ({ log, value }: ObservedRecord) => `${value} of ${log}`
 /**
  * A producer's records appear in a partition in send order, even with several batches in flight.
  */
-export const producerOrder: Property = createHistoryProperty('order of a producer', (history) => {
+export const producerOrder = createHistoryProperty('order of a producer', (history) => {
   const latest = new Map<string, ObservedRecord>()
   for (const [index, { sends }] of parseLogOperations(history).entries())
     for (const sent of sends) {
@@ -54,45 +54,41 @@ export const producerOrder: Property = createHistoryProperty('order of a produce
  * so no consumer reads a later record and misses them. Assumes `read_committed` consumers that read
  * uncleaned logs from the start.
  */
-export const atomicTransactions: Property = createHistoryProperty(
-  'atomic transactions',
-  (history) => {
-    const operations = parseLogOperations(history)
-    const firstPollByRecord = new Map<string, number>()
-    for (const [index, { polls }] of operations.entries())
-      for (const received of polls.flat())
-        if (!firstPollByRecord.has(describeRecord(received)))
-          firstPollByRecord.set(describeRecord(received), index)
-    const sendCounts = countBy(
-      operations.flatMap(({ sends }) => sends),
-      describeRecord,
+export const atomicTransactions = createHistoryProperty('atomic transactions', (history) => {
+  const operations = parseLogOperations(history)
+  const firstPollByRecord = new Map<string, number>()
+  for (const [index, { polls }] of operations.entries())
+    for (const received of polls.flat())
+      if (!firstPollByRecord.has(describeRecord(received)))
+        firstPollByRecord.set(describeRecord(received), index)
+  const sendCounts = countBy(
+    operations.flatMap(({ sends }) => sends),
+    describeRecord,
+  )
+  // If a value was resent after an abort, it is unknown which send was read.
+  const isUniquelyRead = (sent: ObservedRecord) =>
+    sendCounts.get(describeRecord(sent)) === 1 && firstPollByRecord.has(describeRecord(sent))
+  const lastReadSendByPartition = new Map<string, number>()
+  for (const [index, { sends }] of operations.entries())
+    for (const sent of sends) if (isUniquelyRead(sent)) lastReadSendByPartition.set(sent.log, index)
+  let hadCasesToCheck = false
+  for (const [index, { sends }] of operations.entries()) {
+    const received = sends.length > 1 ? sends.find(isUniquelyRead) : undefined
+    if (received === undefined) continue
+    hadCasesToCheck = true
+    const missed = sends.find(
+      (sent) =>
+        !firstPollByRecord.has(describeRecord(sent)) &&
+        (lastReadSendByPartition.get(sent.log) ?? -1) >
+          firstPollByRecord.get(describeRecord(received))!,
     )
-    // If a value was resent after an abort, it is unknown which send was read.
-    const isUniquelyRead = (sent: ObservedRecord) =>
-      sendCounts.get(describeRecord(sent)) === 1 && firstPollByRecord.has(describeRecord(sent))
-    const lastReadSendByPartition = new Map<string, number>()
-    for (const [index, { sends }] of operations.entries())
-      for (const sent of sends)
-        if (isUniquelyRead(sent)) lastReadSendByPartition.set(sent.log, index)
-    let hadCasesToCheck = false
-    for (const [index, { sends }] of operations.entries()) {
-      const received = sends.length > 1 ? sends.find(isUniquelyRead) : undefined
-      if (received === undefined) continue
-      hadCasesToCheck = true
-      const missed = sends.find(
-        (sent) =>
-          !firstPollByRecord.has(describeRecord(sent)) &&
-          (lastReadSendByPartition.get(sent.log) ?? -1) >
-            firstPollByRecord.get(describeRecord(received))!,
+    if (missed !== undefined)
+      return createInvalidResult(
+        `Of operation ${index} (process ${history[index]!.process}), ${describeRecord(received)} was read, and ${describeRecord(missed)} was skipped.`,
       )
-      if (missed !== undefined)
-        return createInvalidResult(
-          `Of operation ${index} (process ${history[index]!.process}), ${describeRecord(received)} was read, and ${describeRecord(missed)} was skipped.`,
-        )
-    }
-    return validIf(hadCasesToCheck)
-  },
-)
+  }
+  return validIf(hadCasesToCheck)
+})
 
 const checkPipeline = is.options<KafkaPipeline>(
   { from: is.name(), to: is.name(), transform: is.callback() },

@@ -1,7 +1,7 @@
 import { each } from '../../../simulator/checkers/each.ts'
 import { createEndOfRunProperty } from '../../../simulator/checkers/end-of-run.ts'
 import { eventually } from '../../../simulator/checkers/eventually.ts'
-import { filterByKind, type Property } from '../../../simulator/checkers/property.ts'
+import { filterByKind } from '../../../simulator/checkers/property.ts'
 import { getOrCreate, increment } from '../../../simulator/data/collections.ts'
 import { kafkaProcessor } from '../clients/processor.ts'
 import { kafkaProducer } from '../clients/producer.ts'
@@ -12,7 +12,7 @@ import { listPartitions } from '../partitions.ts'
 import { listConsumers } from './consumers.ts'
 
 /** Every producer has queued all its records, and each is acknowledged or refused. */
-export const everySendReturns: Property = eventually(
+export const everySendReturns = eventually(
   'every send returns',
   kafkaProducer,
   each(
@@ -23,7 +23,7 @@ export const everySendReturns: Property = eventually(
 )
 
 /** Every transactional producer ends all its transactions or learns that it is fenced. */
-export const everyTransactionEnds: Property = eventually(
+export const everyTransactionEnds = eventually(
   'every transaction ends',
   kafkaTransactionalProducer,
   each(
@@ -36,7 +36,7 @@ export const everyTransactionEnds: Property = eventually(
  * At the end of the run each partition has a leader, all replicas in sync, and no open reassignment
  * or transaction.
  */
-export const partitionsRecover: Property = createEndOfRunProperty('partitions recover', (nodes) => {
+export const partitionsRecover = createEndOfRunProperty('partitions recover', (nodes) => {
   const brokers = new Map(filterByKind(nodes, kafkaBroker).map(({ id, state }) => [id, state]))
   const [latest] = [...brokers.values()].sort((a, b) => b.metadataOffset - a.metadataOffset)
   const partitions = Object.entries(latest?.image.partitions ?? {})
@@ -60,7 +60,7 @@ export const partitionsRecover: Property = createEndOfRunProperty('partitions re
  * At the end of the run each group's members share a generation, and each subscribed partition has
  * one owner.
  */
-export const groupsConverge: Property = createEndOfRunProperty('groups converge', (nodes) => {
+export const groupsConverge = createEndOfRunProperty('groups converge', (nodes) => {
   const groups = new Map<string, { generation: number; owners: Map<string, number> }>()
   for (const { id, state } of [...listConsumers(nodes), ...filterByKind(nodes, kafkaProcessor)]) {
     if (state.membership === null) continue

@@ -28,27 +28,23 @@ function findElectedLeader({ image, brokers }: CommitTracker, partition: string)
 }
 
 /** The leader of a partition has every committed record. */
-export const leaderCompleteness: Property = createCommitProperty(
-  'leader completeness',
-  [],
-  (tracker) => ({
-    partition(partition) {
-      const last = tracker.committed(partition).at(-1)
-      const leader = findElectedLeader(tracker, partition)
-      if (last === undefined || leader === null) return null
-      return (
-        containsEntry(leader.log, last) ||
-        `${leader.decided.leader} leads ${partition} in epoch ${leader.decided.leaderEpoch} without the committed ${formatEntry(last)}`
-      )
-    },
-  }),
-)
+export const leaderCompleteness = createCommitProperty('leader completeness', [], (tracker) => ({
+  partition(partition) {
+    const last = tracker.committed(partition).at(-1)
+    const leader = findElectedLeader(tracker, partition)
+    if (last === undefined || leader === null) return null
+    return (
+      containsEntry(leader.log, last) ||
+      `${leader.decided.leader} leads ${partition} in epoch ${leader.decided.leaderEpoch} without the committed ${formatEntry(last)}`
+    )
+  },
+}))
 
 /**
  * Every electable replica (ISR or ELR) has every committed record, unless it has crashed since it
  * registered.
  */
-export const leaderCandidateCompleteness: Property = createCommitProperty(
+export const leaderCandidateCompleteness = createCommitProperty(
   'leader candidate completeness',
   [],
   (tracker) => ({
@@ -70,7 +66,7 @@ export const leaderCandidateCompleteness: Property = createCommitProperty(
 )
 
 /** The leader's watermark waits for every replica in the controller's ISR. */
-export const replicationQuorumSuperset: Property = createCommitProperty(
+export const replicationQuorumSuperset = createCommitProperty(
   'replication quorum superset',
   [],
   (tracker) => ({
@@ -90,7 +86,7 @@ export const replicationQuorumSuperset: Property = createCommitProperty(
 /**
  * Some replica has every committed record. For a broker that is down, only flushed records count.
  */
-export const noLossOfCommittedRecords: Property = createCommitProperty(
+export const noLossOfCommittedRecords = createCommitProperty(
   'no loss of committed records',
   [],
   (tracker) => ({
@@ -133,7 +129,7 @@ function createLogMatcher() {
 }
 
 /** Below their watermarks, all replicas have the same records at all times. */
-export const logMatching: Property = createCommitProperty('log matching', [], (tracker) => {
+export const logMatching = createCommitProperty('log matching', [], (tracker) => {
   const matches = createLogMatcher()
   return {
     partition(partition, { id }) {
@@ -146,7 +142,7 @@ export const logMatching: Property = createCommitProperty('log matching', [], (t
 })
 
 /** Below their watermarks, all controllers have the same metadata at all times. */
-export const metadataLogMatching: Property = createCommitProperty(
+export const metadataLogMatching = createCommitProperty(
   'metadata log matching',
   [kafkaController],
   (tracker) => {
@@ -161,7 +157,7 @@ export const metadataLogMatching: Property = createCommitProperty(
 )
 
 /** No two controllers are active in one epoch. */
-export const oneControllerAnEpoch: Property = alwaysWithMemory(
+export const oneControllerAnEpoch = alwaysWithMemory(
   'one controller an epoch',
   kafkaController,
   (): Record<number, string> => ({}),
@@ -189,7 +185,7 @@ export const kafkaSafety: readonly Property[] = [
  * A follower really has the records that its leader believes it has fetched, unless the follower
  * has restarted or moved on to a later leader epoch since.
  */
-export const fetchOffsetsAreTrue: Property = createCommitProperty(
+export const fetchOffsetsAreTrue = createCommitProperty(
   'fetch offsets are true',
   [],
   ({ brokers }) => ({

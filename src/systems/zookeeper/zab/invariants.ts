@@ -73,7 +73,7 @@ const currentEpochsIncrease = alwaysStep(
 export const quorumInvariants: readonly Property[] = [stepsHaveMajorities, currentEpochsIncrease]
 
 /** A server's promised epoch never decreases, and its current epoch never exceeds it. */
-export const epochPromisesAreKept: Property = alwaysStep(
+export const epochPromisesAreKept = alwaysStep(
   'epoch promises are kept',
   zab,
   ({ acceptedEpoch }) => acceptedEpoch,
@@ -86,23 +86,19 @@ export const epochPromisesAreKept: Property = alwaysStep(
 )
 
 /** A follower has really logged all the transactions that its leader counts as acknowledged. */
-export const acknowledgedIsLogged: Property = always(
-  'acknowledged is logged',
-  zab,
-  (_servers, nodes) => {
-    for (const { id, state: leader } of nodes) {
-      if (leader.role.type !== 'leading') continue
-      for (const { node, acknowledged } of leader.role.learners) {
-        const follower = nodes.find((other) => other.id === node)?.state
-        // The leader of a later epoch may truncate the follower's history.
-        if (acknowledged === null || follower?.acceptedEpoch !== leader.currentEpoch) continue
-        if (logLength(follower) < acknowledged)
-          return `${id} counts ${acknowledged} transactions for ${node}, which has logged ${logLength(follower)}`
-      }
+export const acknowledgedIsLogged = always('acknowledged is logged', zab, (_servers, nodes) => {
+  for (const { id, state: leader } of nodes) {
+    if (leader.role.type !== 'leading') continue
+    for (const { node, acknowledged } of leader.role.learners) {
+      const follower = nodes.find((other) => other.id === node)?.state
+      // The leader of a later epoch may truncate the follower's history.
+      if (acknowledged === null || follower?.acceptedEpoch !== leader.currentEpoch) continue
+      if (logLength(follower) < acknowledged)
+        return `${id} counts ${acknowledged} transactions for ${node}, which has logged ${logLength(follower)}`
     }
-    return true
-  },
-)
+  }
+  return true
+})
 
 /** `zabSafety` plus two invariants that detect a bug before it causes an incorrect delivery. */
 export const zabInvariants: readonly Property[] = [

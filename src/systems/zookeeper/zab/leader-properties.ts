@@ -116,7 +116,7 @@ export const leaderLogCompleteness = createLeaderCompletenessProperty(
  * Process consistency: the history of a follower that has received NEWLEADER is a prefix of its
  * leader's.
  */
-export const processConsistency: Property = alwaysWithMemory(
+export const processConsistency = alwaysWithMemory(
   'process consistency',
   zab,
   // `compared` is the history length already checked, by node index.
@@ -148,7 +148,7 @@ export const processConsistency: Property = alwaysWithMemory(
  * Monotonic read: the latest leader's committed history only grows, including across leader
  * changes.
  */
-export const monotonicRead: Property = alwaysWithMemory(
+export const monotonicRead = alwaysWithMemory(
   'monotonic read',
   zab,
   // `shown` is the committed history of the latest leader.

@@ -18,7 +18,7 @@ import {
 import { zab } from './zab.ts'
 
 /** Leadership: each epoch has at most one established leader. */
-export const leadership: Property = alwaysWithMemory(
+export const leadership = alwaysWithMemory(
   'leadership',
   zab,
   () => ({ leaders: {} as Record<number, NodeId> }),
@@ -30,7 +30,7 @@ export const leadership: Property = alwaysWithMemory(
 )
 
 /** Prefix consistency: of any two servers' delivered sequences, one is a prefix of the other. */
-export const prefixConsistency: Property = createDeliveryProperty(
+export const prefixConsistency = createDeliveryProperty(
   'prefix consistency',
   () => ({ first: [] as { transaction: Transaction; by: NodeId }[] }),
   ({ first }, { transaction, place: position }, _server, { id }) => {
@@ -54,7 +54,7 @@ export const prefixConsistency: Property = createDeliveryProperty(
 const broadcastsWithReusedZxids = new WeakSet<object>()
 
 /** Integrity: every delivered transaction was broadcast by some primary. */
-export const integrity: Property = createDeliveryProperty(
+export const integrity = createDeliveryProperty(
   'integrity',
   () => ({
     broadcast: {} as Record<string, Transaction>,
@@ -94,7 +94,7 @@ export const integrity: Property = createDeliveryProperty(
 )
 
 /** Agreement: of any two servers, one delivers every transaction that the other delivers. */
-export const agreement: Property = createDeliveryProperty(
+export const agreement = createDeliveryProperty(
   'agreement',
   () => ({
     /**
@@ -131,7 +131,7 @@ export const agreement: Property = createDeliveryProperty(
  * Total order: if any server delivers a before b, every server that delivers b delivers a first. By
  * induction, it suffices that b has the same predecessor everywhere.
  */
-export const totalOrder: Property = createDeliveryProperty(
+export const totalOrder = createDeliveryProperty(
   'total order',
   () => ({ before: {} as Record<string, { name: string; by: NodeId }> }),
   ({ before }, { transaction, previous }, _server, { id }) => {
@@ -147,7 +147,7 @@ export const totalOrder: Property = createDeliveryProperty(
 /**
  * Local primary order: one primary's transactions are delivered in broadcast order, without gaps.
  */
-export const localPrimaryOrder: Property = createDeliveryProperty(
+export const localPrimaryOrder = createDeliveryProperty(
   'local primary order',
   () => ({}),
   (_memory, { transaction: { zxid }, previous }, _server, { id }) => {
@@ -163,7 +163,7 @@ export const localPrimaryOrder: Property = createDeliveryProperty(
 /**
  * Global primary order: transactions of an earlier epoch are delivered before those of a later one.
  */
-export const globalPrimaryOrder: Property = createDeliveryProperty(
+export const globalPrimaryOrder = createDeliveryProperty(
   'global primary order',
   () => ({}),
   (_memory, { transaction, previous }, _server, { id }) =>
@@ -176,7 +176,7 @@ export const globalPrimaryOrder: Property = createDeliveryProperty(
  * Committed log durability: no server drops a transaction from its history once any server has
  * delivered it.
  */
-export const committedLogDurability: Property = createDeliveryProperty(
+export const committedLogDurability = createDeliveryProperty(
   'committed log durability',
   // `kept` is, by node index, the length of the committed prefix that its history has contained.
   () => ({ committed: [] as Zxid[], kept: {} as Record<number, number> }),

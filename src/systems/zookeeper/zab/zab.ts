@@ -4,7 +4,7 @@ import { newReplica } from '../../../problems/sessions.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import type { NodeFactory } from '../../../simulator/node/definition.ts'
 import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'
-import type { Ctx, Timeout } from './context.ts'
+import type { Timeout } from './context.ts'
 import { finalizeElection, handleNotification } from './election.ts'
 import {
   asFollower,
@@ -23,7 +23,7 @@ import {
   stepDown,
 } from './leading.ts'
 import { resendVote, startElection } from './looking.ts'
-import type { Messages, ZabMessage } from './messages.ts'
+import type { ZabMessage } from './messages.ts'
 import { resolveZabSettings, type ZabOptions, type ZabSettings } from './options.ts'
 import { loadSnapshot, takeSnapshot } from './snapshots.ts'
 import type { ZabServer } from './state.ts'
@@ -69,7 +69,13 @@ const server = defineNode<ZabServer, ZabMessage, ZabSettings, Timeout>('zab', {
     ...leaderHandlers,
     ...followerHandlers,
     ping: asFollower((_server, _role, _message, ctx) => resetSyncTimeout(ctx)),
-    disconnected: handleDisconnected,
+    disconnected(state, message, ctx) {
+      const { role } = state
+      if (role.type === 'looking')
+        role.early = role.early.filter(({ connection }) => connection !== ctx.connection)
+      else if (role.type === 'leading') asLeader(handleLearnerDisconnect)(state, message, ctx)
+      else if (role.connection === ctx.connection) startElection(state, ctx)
+    },
     register: handleRequest,
     command: handleRequest,
     query: handleRequest,
@@ -80,7 +86,15 @@ const server = defineNode<ZabServer, ZabMessage, ZabSettings, Timeout>('zab', {
     tellAgain: resendVote,
     decide: finalizeElection,
     ping: sendPings,
-    limit: handleLimitTimeout,
+    /**
+     * `initLimit` or `syncLimit` has expired: the leader was not established in time, or has stopped
+     * sending pings.
+     */
+    limit(state, ctx) {
+      const { role } = state
+      if (role.type === 'following') leaveLeader(state, role, ctx)
+      else if (role.type === 'leading') stepDown(state, role, ctx)
+    },
     write: flushUnwritten,
     snapshot: (state) => takeSnapshot(state, null),
   },
@@ -95,21 +109,3 @@ const server = defineNode<ZabServer, ZabMessage, ZabSettings, Timeout>('zab', {
  * @throws UsageError if an option is invalid.
  */
 export const zab: NodeFactory<ZabServer, ZabOptions> = withParsedOptions(server, resolveZabSettings)
-
-function handleDisconnected(state: ZabServer, message: Messages['disconnected'], ctx: Ctx): void {
-  const { role } = state
-  if (role.type === 'looking')
-    role.early = role.early.filter(({ connection }) => connection !== ctx.connection)
-  else if (role.type === 'leading') asLeader(handleLearnerDisconnect)(state, message, ctx)
-  else if (role.connection === ctx.connection) startElection(state, ctx)
-}
-
-/**
- * `initLimit` or `syncLimit` has expired: the leader was not established in time, or has stopped
- * sending pings.
- */
-function handleLimitTimeout(state: ZabServer, ctx: Ctx): void {
-  const { role } = state
-  if (role.type === 'following') leaveLeader(state, role, ctx)
-  else if (role.type === 'leading') stepDown(state, role, ctx)
-}
