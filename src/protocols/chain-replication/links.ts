@@ -123,8 +123,7 @@ export const linkHandlers = {
     configure(state, configuration, ctx)
     delete state.needsConfirmation
   },
-  succeed(state, message, ctx) {
-    const { configuration, acknowledged } = message
+  succeed(state, { configuration, acknowledged }, ctx) {
     configure(state, configuration, ctx)
     // The message is for an earlier incarnation of this server.
     if (configuration.starts[ctx.self] !== state.starts) return

@@ -1,9 +1,10 @@
+import { fromKeys } from '../../simulator/data/collections.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
-import type { ChainMessage, Configuration, Messages } from './messages.ts'
+import type { ChainMessage, Configuration } from './messages.ts'
 import { getHeartbeatInterval } from './state.ts'
 
 /** The options of a chain's master. */
@@ -69,7 +70,7 @@ const master = defineNode<ChainMaster, ChainMessage, ChainMasterOptions, 'look'>
         number: 1,
         chain: [...servers],
         joining: null,
-        starts: Object.fromEntries(servers.map((server) => [server, 1])),
+        starts: fromKeys(servers, () => 1),
       },
       heard: {},
     }
@@ -80,7 +81,7 @@ const master = defineNode<ChainMaster, ChainMessage, ChainMasterOptions, 'look'>
   },
   on: {
     // A heartbeat, with the `number` of the server's configuration.
-    alive(state, { starts, number, needsConfirmation }: Messages['alive'], ctx) {
+    alive(state, { starts, number, needsConfirmation }, ctx) {
       // `heard` is lost in a restart, so the configuration also identifies dead incarnations.
       if (starts < (state.heard[ctx.from]?.starts ?? state.configuration.starts[ctx.from] ?? 0))
         return
@@ -89,7 +90,7 @@ const master = defineNode<ChainMaster, ChainMessage, ChainMasterOptions, 'look'>
       if (needsConfirmation) ctx.reply({ type: 'confirm', configuration })
       else if (number < configuration.number) ctx.reply({ type: 'configure', configuration })
     },
-    ready(state, { starts }: Messages['ready'], ctx) {
+    ready(state, { starts }, ctx) {
       const { joining, chain, starts: memberStarts } = state.configuration
       if (joining !== ctx.from || memberStarts[joining] !== starts) return
       ctx.note('the chain has a new tail')

@@ -16,10 +16,10 @@ import { transfers } from './placement/transfers.ts'
 /** The placement algorithms that the store supports. */
 export const placements = {
   ring: (members, virtualNodes) => hashRing(members, { virtualNodes }),
-  rendezvous: (members) => rendezvous(members),
-  jump: (members) => jump(members),
+  rendezvous,
+  jump,
   maglev: (members) => maglev(members),
-  modulo: (members) => modulo(members),
+  modulo,
 } as const satisfies Readonly<
   Record<string, (members: readonly Member[], virtualNodes: number) => Placement>
 >

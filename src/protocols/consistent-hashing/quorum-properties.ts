@@ -94,8 +94,7 @@ export const noReadQuorumIsStale = withChangeTracking(
           }
           return null
         }
-        return ({ latest, seen }, state, { id }) => {
-          const { acknowledged, incarnation, view } = state
+        return ({ latest, seen }, { acknowledged, incarnation, view }, { id }) => {
           const signature = `${incarnation} ${view?.number} ${view?.complete} ${acknowledged?.key} ${acknowledged?.counter} ${acknowledged?.writer}`
           if (seen[id] === signature) return null
           seen[id] = signature

@@ -1,25 +1,20 @@
 /** The store rules that planted (deliberate) bugs override. A view is a numbered membership. */
-export interface StoreRules {
+export const storeRules = {
   /**
    * Whether a replica in view `installed` accepts a write that its coordinator sent in view
    * `requested`.
    */
-  readonly takesWrites: (installed: number, requested: number) => boolean
+  takesWrites: (installed: number, requested: number): boolean => requested === installed,
   /**
    * Whether a read must write its value back before returning it, given that `holders` replicas are
    * known to have it.
    */
-  readonly writesBack: (holders: number, writeQuorum: number) => boolean
+  writesBack: (holders: number, writeQuorum: number): boolean => holders < writeQuorum,
   /**
    * Whether a view completes without waiting for the key transfer of a member that seems to have
    * lost its disk.
    */
-  readonly skipsMember: (isLossConfirmed: boolean) => boolean
+  skipsMember: (isLossConfirmed: boolean): boolean => isLossConfirmed,
 }
 
-/** The correct rules. */
-export const storeRules: StoreRules = {
-  takesWrites: (installed, requested) => requested === installed,
-  writesBack: (holders, writeQuorum) => holders < writeQuorum,
-  skipsMember: (isLossConfirmed) => isLossConfirmed,
-}
+export type StoreRules = typeof storeRules

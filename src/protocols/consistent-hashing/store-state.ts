@@ -92,8 +92,7 @@ export function cloneCell({ counter, writer, value }: Cell): Cell {
 }
 
 /** Sends a heartbeat to the membership service, which replies if it has a newer view. */
-export function sendHello(state: StoreNode, ctx: StoreContext): void {
-  const { incarnation, admitted, view } = state
+export function sendHello({ incarnation, admitted, view }: StoreNode, ctx: StoreContext): void {
   ctx.send(ctx.options.membership, {
     type: 'hello',
     incarnation,

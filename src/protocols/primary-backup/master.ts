@@ -3,6 +3,7 @@
 // number, and `joining` a server that is catching up to become a backup.
 
 import { without } from '../../problems/node-lists.ts'
+import { fromKeys } from '../../simulator/data/collections.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
@@ -132,7 +133,7 @@ const master = defineNode<
         primary: servers[0] ?? '',
         backups: servers.slice(1),
         joining: null,
-        starts: Object.fromEntries(servers.map((server) => [server, 1])),
+        starts: fromKeys(servers, () => 1),
       },
       heard: {},
       suspended: null,

@@ -1,7 +1,6 @@
 import { listSameKindNodes } from '../../problems/node-lists.ts'
 import { newReplica } from '../../problems/sessions.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../simulator/node/definition.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import { handleCatchUpTimeout } from './catch-up.ts'
 import { restoreReplica } from './commitment.ts'
@@ -11,7 +10,7 @@ import { findLatestConfigurationIndex, lastIndex } from './log.ts'
 import { createConfiguration, createQuorumConfiguration } from './membership/configuration.ts'
 import { handleTransferTimeout } from './membership/transfer.ts'
 import type { Message } from './messages.ts'
-import { type RaftOptions, resolveRaftOptions, type Settings } from './options.ts'
+import { resolveRaftOptions, type Settings } from './options.ts'
 import { handleChangeTimeout, handleCommand, requestHandlers } from './requests.ts'
 import { resetElectionTimer } from './roles.ts'
 import { handleHeartbeatTimeout } from './sending.ts'
@@ -54,10 +53,7 @@ const definition = defineNode<Server, Message, Settings, TimeoutName>('raft', {
  *   holds: [...raftInvariants, linearizable(keyValueModel())],
  * })
  */
-export const raft: NodeFactory<Server, RaftOptions> = withParsedOptions(
-  definition,
-  resolveRaftOptions,
-)
+export const raft = withParsedOptions(definition, resolveRaftOptions)
 
 /** Starts as a follower, from what is on stable storage (§5.2). */
 function boot(server: Server, ctx: Ctx): void {

@@ -112,9 +112,7 @@ export const rules = {
    * minimum election timeout, reduced for a slow leader clock and a fast follower clock
    * (dissertation §6.4.1).
    */
-  leaseTime(electionTimeoutMin: Micros, driftBound: number): Micros {
-    return computeSafeLeaseDuration(electionTimeoutMin, driftBound)
-  },
+  leaseTime: computeSafeLeaseDuration,
 
   /** Applies a command once, however often it is in the log (dissertation §6.3). */
   apply: applyOnce,

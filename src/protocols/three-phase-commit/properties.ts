@@ -47,8 +47,7 @@ function nobodyCommitsBeforeOthersCan(): Property {
         sites.find(
           ({ up, state }) => up && getActiveTransaction(state, transaction)?.status === 'uncertain',
         )
-      return (committed, state, node) => {
-        const { transactions } = state
+      return (committed, { transactions }, node) => {
         const isNewCommit = (transaction: TransactionId) =>
           transactions[transaction]?.status === 'commit' && committed[transaction] === undefined
         // Check only the changed transactions; scan all if those are unknown or show a violation.

@@ -2,6 +2,7 @@
 
 import { commitProcess, type TransactionId } from '../../problems/atomic-commit.ts'
 import { canPromise, checkResource, getResource } from '../../problems/transactional-resource.ts'
+import { fromKeys } from '../../simulator/data/collections.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../simulator/node/parsed-options.ts'
@@ -55,7 +56,12 @@ const definition = defineNode<
     recover(site, ctx)
     const { participants } = ctx.options
     if (site.lives > 1 || participants === undefined) return
-    beginTransaction(site, Object.fromEntries(participants.map((id) => [id, null])), null, ctx)
+    beginTransaction(
+      site,
+      fromKeys(participants, () => null),
+      null,
+      ctx,
+    )
   },
   on: {
     begin(site, { request, work }, ctx) {

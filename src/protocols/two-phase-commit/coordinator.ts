@@ -1,4 +1,5 @@
 import { commitProcess, type TransactionId } from '../../problems/atomic-commit.ts'
+import { fromKeys } from '../../simulator/data/collections.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
@@ -75,7 +76,12 @@ const definition = defineNode<
     recover(state, ctx)
     const { participants } = ctx.options
     if (state.lives > 1 || participants === undefined) return
-    beginTransaction(state, Object.fromEntries(participants.map((id) => [id, null])), null, ctx)
+    beginTransaction(
+      state,
+      fromKeys(participants, () => null),
+      null,
+      ctx,
+    )
   },
   on: {
     begin(state, { request, work }, ctx) {

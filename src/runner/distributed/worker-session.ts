@@ -176,10 +176,9 @@ export class WorkerSession {
 
 async function shrinkFailure(
   file: ScenarioFile,
-  request: ShrinkRequest,
+  { failure, budget, stall, nodes }: ShrinkRequest,
   kill: AbortSignal,
 ): Promise<ShrinkResult> {
-  const { failure, budget, stall, nodes } = request
   const { engine, scenario, property } = failure
   const task = {
     file,

@@ -2,7 +2,6 @@ import { withBug } from '../../problems/planted-bug.ts'
 import { type Arrivals, checkArrivals, evenly } from '../../simulator/node/arrivals.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../simulator/node/definition.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { type AuthenticationBug, authenticationBugs } from './bugs.ts'
@@ -109,7 +108,4 @@ const node = defineNode<
 })
 
 /** A node that sends authenticated messages to its peers and verifies those it receives. */
-export const correspondent: NodeFactory<Correspondent, CorrespondentOptions> = withParsedOptions(
-  node,
-  resolveCorrespondentOptions,
-)
+export const correspondent = withParsedOptions(node, resolveCorrespondentOptions)

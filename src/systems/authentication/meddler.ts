@@ -1,7 +1,6 @@
 import type { Random } from '../../simulator/kernel/random.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../simulator/node/definition.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { Sealed } from './endpoint.ts'
@@ -87,6 +86,6 @@ const node = defineNode<Meddler, Sealed, ReturnType<typeof parseOptions>>('meddl
  * A man in the middle that relays sealed (MAC-authenticated) messages and adds forgeries. Unlike
  * the generic `intrusions` faults, it knows the message format; like them, it has no key.
  */
-export const meddler: NodeFactory<Meddler, MeddlerOptions> = withParsedOptions(node, (options) =>
+export const meddler = withParsedOptions(node, (options: MeddlerOptions) =>
   parseOptions(options, 'meddler'),
 )

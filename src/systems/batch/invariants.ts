@@ -12,7 +12,7 @@ import {
   type WatchedNodes,
 } from '../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../simulator/checkers/send-property.ts'
-import { sumBy } from '../../simulator/data/collections.ts'
+import { sortBy, sumBy } from '../../simulator/data/collections.ts'
 import type { NodeId, NodeKind } from '../../simulator/node/context.ts'
 import type { HdfsMessage } from '../hdfs/messages.ts'
 import { nameNode } from '../hdfs/name-node/name-node.ts'
@@ -24,7 +24,7 @@ import type { BatchWorker } from './worker-state.ts'
 
 /** The NameNode of the highest epoch, if it is the Active: it has every acknowledged edit. */
 function findNewestActive(nodes: WatchedNodes): NameNode | undefined {
-  const [newest] = filterByKind(nodes, nameNode).sort((a, b) => b.state.epoch - a.state.epoch)
+  const [newest] = sortBy(filterByKind(nodes, nameNode), ({ state }) => -state.epoch)
   return newest?.state.role === 'active' ? newest.state : undefined
 }
 

@@ -150,7 +150,21 @@ export const webServer: NodeFactory<WebServer, WebServerOptions> = withParsedOpt
         if (ctx.random.chance(writes)) startWrite(state, { key }, ctx)
         else startRead(state, { key }, ctx)
       },
-      read: onReadTimeout,
+      read(state, ctx, id) {
+        const read = state.reads[id]!
+        delete state.reads[id]
+        const gutterServer = ctx.options.gutter?.(read.key) ?? read.cache
+        if (read.step === 'wait') sendGet(state, read, ctx)
+        else if (read.step === 'database') {
+          ctx.note('a read fails')
+          endRead(read, { type: 'timedOut', key: read.key }, ctx)
+        } else if (read.step === 'get' && gutterServer !== read.cache) {
+          // The Gutter pool holds fallback cache servers.
+          ctx.note('Gutter stands in')
+          read.cache = gutterServer
+          sendGet(state, read, ctx)
+        } else readDatabase(state, read, false, ctx)
+      },
       // A timed-out write may have taken effect, so its key is deleted anyway.
       write: (state, ctx, id) => finishWriteStep(state, id, 0, ctx),
     },
@@ -229,22 +243,6 @@ function readDatabase(state: WebServer, read: CachedRead, isMarked: boolean, ctx
     id: beginReadStep(state, read, 'database', ctx),
     key: read.key,
   })
-}
-
-function onReadTimeout(state: WebServer, ctx: Ctx, id: string): void {
-  const read = state.reads[id]!
-  delete state.reads[id]
-  const gutterServer = ctx.options.gutter?.(read.key) ?? read.cache
-  if (read.step === 'wait') sendGet(state, read, ctx)
-  else if (read.step === 'database') {
-    ctx.note('a read fails')
-    endRead(read, { type: 'timedOut', key: read.key }, ctx)
-  } else if (read.step === 'get' && gutterServer !== read.cache) {
-    // The Gutter pool holds fallback cache servers.
-    ctx.note('Gutter stands in')
-    read.cache = gutterServer
-    sendGet(state, read, ctx)
-  } else readDatabase(state, read, false, ctx)
 }
 
 function finishRead(state: WebServer, read: CachedRead, version: number, ctx: Ctx): void {

@@ -3,7 +3,6 @@
 
 import type { NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../simulator/node/definition.ts'
 import { ignore } from '../../simulator/node/ignore.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
@@ -16,11 +15,7 @@ import {
   trackRingMembers,
 } from './gossip.ts'
 import type { CassandraMessage, Messages, Statement, StatementResponse } from './messages.ts'
-import {
-  type CassandraOptions,
-  type CassandraSettings,
-  resolveCassandraOptions,
-} from './options.ts'
+import { type CassandraSettings, resolveCassandraOptions } from './options.ts'
 import { acceptorHandlers } from './paxos-acceptor.ts'
 import {
   coordinateRead,
@@ -29,7 +24,7 @@ import {
   retrySpeculatively,
   sendRead,
 } from './reads.ts'
-import { repair, repairHandlers } from './repair.ts'
+import { repairHandlers } from './repair.ts'
 import { handleMutation, purgeTombstones, replicaHandlers, scheduleAllPurges } from './replica.ts'
 import { isSystemKey, type Ring, ringKey } from './ring.ts'
 import {
@@ -144,7 +139,6 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
     hinted: handleHintAck,
     ...acceptorHandlers,
     ...transactionHandlers,
-    repair,
     ...repairHandlers,
     ...gossipHandlers,
     echo: (_state, _message, ctx) => ctx.reply({ type: 'echoed' }),
@@ -187,10 +181,7 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
  * A Cassandra node (Lakshman & Malik, "Cassandra: a decentralized structured storage system",
  * 2010). All such nodes in a scenario form one cluster.
  */
-export const cassandra: NodeFactory<CassandraNode, CassandraOptions> = withParsedOptions(
-  node,
-  resolveCassandraOptions,
-)
+export const cassandra = withParsedOptions(node, resolveCassandraOptions)
 
 /**
  * Wraps a statement handler so that it validates the statement, drops duplicates, and replies

@@ -1,6 +1,5 @@
 import { type Micros, minutes, ms, seconds } from '../../simulator/kernel/time.ts'
 import * as is from '../../simulator/options/checks.ts'
-import { withoutUndefined } from '../../simulator/options/defaults.ts'
 import { type CassandraBug, selectRules } from './bugs.ts'
 import type { Replication } from './ring.ts'
 import type { Rules } from './rules.ts'
@@ -108,20 +107,19 @@ const checkOptions = is.options(cassandraShape)
  * @throws UsageError if an option is invalid.
  */
 export function resolveCassandraOptions(options: CassandraOptions): CassandraSettings {
-  const { bug, ...given } = withoutUndefined(checkOptions(options, 'cassandra()'))
+  checkOptions(options, 'cassandra()')
   return {
-    replication: 3,
-    virtualNodes: 16,
-    timeout: seconds(2),
-    speculativeRetry: ms(50),
-    gossipEvery: seconds(1),
-    phiThreshold: 8,
-    hintedHandoff: true,
-    hintWindow: hours(3),
-    gcGrace: hours(240),
-    onlyPurgeRepairedTombstones: false,
-    bootstrap: false,
-    ...given,
-    rules: selectRules(bug),
+    replication: options.replication ?? 3,
+    virtualNodes: options.virtualNodes ?? 16,
+    timeout: options.timeout ?? seconds(2),
+    speculativeRetry: options.speculativeRetry ?? ms(50),
+    gossipEvery: options.gossipEvery ?? seconds(1),
+    phiThreshold: options.phiThreshold ?? 8,
+    hintedHandoff: options.hintedHandoff ?? true,
+    hintWindow: options.hintWindow ?? hours(3),
+    gcGrace: options.gcGrace ?? hours(240),
+    onlyPurgeRepairedTombstones: options.onlyPurgeRepairedTombstones ?? false,
+    bootstrap: options.bootstrap ?? false,
+    rules: selectRules(options.bug),
   }
 }

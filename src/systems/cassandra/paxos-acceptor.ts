@@ -38,8 +38,7 @@ const mayBeForgotten = (recent: readonly Ballot[], ballot: Ballot) =>
 
 export const acceptorHandlers = {
   /** Promises to accept no lower ballot, and replies with the key's Paxos state and row. */
-  paxosPrepare(state, message, ctx) {
-    const { request, epoch, key, ballot } = message
+  paxosPrepare(state, { request, epoch, key, ballot }, ctx) {
     if (!checkRingEpoch(state, epoch, ctx)) return
     const registers = getField(state.paxos, key) ?? emptyRegisters
     if (!mayPromise(registers, ballot)) {
@@ -71,8 +70,7 @@ export const acceptorHandlers = {
    * write. A duplicate of an accepted proposal is therefore acknowledged again, and a proposal that
    * is too old to tell gets no reply.
    */
-  paxosPropose(state, message, ctx) {
-    const { request, epoch, key, proposal } = message
+  paxosPropose(state, { request, epoch, key, proposal }, ctx) {
     if (!checkRingEpoch(state, epoch, ctx)) return
     const { ballot } = proposal
     const registers = getField(state.paxos, key) ?? emptyRegisters
@@ -95,8 +93,7 @@ export const acceptorHandlers = {
     ctx.reply({ type: 'paxosAccepted', request, ballot })
   },
   /** Applies a chosen proposal and clears it from the accepted register. */
-  paxosCommit(state, message, ctx) {
-    const { request, epoch, key, proposal } = message
+  paxosCommit(state, { request, epoch, key, proposal }, ctx) {
     if (!checkRingEpoch(state, epoch, ctx)) return
     const { ballot, row } = proposal
     const { promised, accepted, committed } = getField(state.paxos, key) ?? emptyRegisters

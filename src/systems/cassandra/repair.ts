@@ -3,19 +3,10 @@ import { fromKeys } from '../../simulator/data/collections.ts'
 import { getField, setField } from '../../simulator/data/kind.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { buildMerkleTree, findDifferingLeaves, leafForKey } from './merkle-tree.ts'
-import type { Messages } from './messages.ts'
 import { applyWrite, checkRingEpoch, isReplica, purgeTombstones } from './replica.ts'
 import { isSystemKey } from './ring.ts'
 import { digestRow, latestDeletionTime, type Row } from './rows.ts'
 import { type CassandraNode, type Ctx, getLayout, type Handlers, type Repair } from './state.ts'
-
-/**
- * Starts an anti-entropy repair of this node's primary range. The node compares Merkle trees with
- * the other replicas and exchanges the rows of the leaves that differ.
- */
-export function repair(state: CassandraNode, { command }: Messages['repair'], ctx: Ctx): void {
-  beginRound(state, { command, caller: ctx.caller, round: 1 }, ctx)
-}
 
 function beginRound(
   state: CassandraNode,
@@ -47,6 +38,13 @@ function digestPrimaryRange(
 }
 
 export const repairHandlers = {
+  /**
+   * Starts an anti-entropy repair of this node's primary range. The node compares Merkle trees with
+   * the other replicas and exchanges the rows of the leaves that differ.
+   */
+  repair(state, { command }, ctx) {
+    beginRound(state, { command, caller: ctx.caller, round: 1 }, ctx)
+  },
   validation(state, { repair, epoch }, ctx) {
     if (checkRingEpoch(state, epoch, ctx))
       ctx.reply({
@@ -73,8 +71,7 @@ export const repairHandlers = {
         rows: collectRowsInLeaves(state, leaves, ctx.self, ctx.from, ctx),
       })
   },
-  sync(state, message, ctx) {
-    const { repair, leaves, rows } = message
+  sync(state, { repair, leaves, rows }, ctx) {
     const localRows = collectRowsInLeaves(state, leaves, ctx.from, ctx.from, ctx)
     // The message may be older than the ring.
     for (const [key, row] of Object.entries(rows))

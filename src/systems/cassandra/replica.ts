@@ -87,8 +87,7 @@ export function handleMutation(
 }
 
 export const replicaHandlers = {
-  read(state, message, ctx) {
-    const { request, epoch, key, isDigest } = message
+  read(state, { request, epoch, key, isDigest }, ctx) {
     if (!checkRingEpoch(state, epoch, ctx)) return
     const row = getField(state.rows, key) ?? emptyRow
     ctx.reply({ type: 'readResponse', request, digest: digestRow(row), row: isDigest ? null : row })

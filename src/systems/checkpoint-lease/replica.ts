@@ -7,7 +7,6 @@ import type { Server } from '../../protocols/raft/state.ts'
 import { type Micros, ms, seconds } from '../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../simulator/node/definition.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import { part } from '../../simulator/node/parts/part.ts'
 import * as is from '../../simulator/options/checks.ts'
@@ -183,8 +182,9 @@ const checkOptions = is.options(replicaShape)
  * leases in the log (after the CheckpointCoordination specification in tlaplus/Examples).
  * @throws UsageError if an option is invalid.
  */
-export const checkpointingReplica: NodeFactory<CheckpointingReplica, CheckpointingReplicaOptions> =
-  withParsedOptions(definition, (userOptions: CheckpointingReplicaOptions) => {
+export const checkpointingReplica = withParsedOptions(
+  definition,
+  (userOptions: CheckpointingReplicaOptions) => {
     const {
       takes = ms(500),
       lease = seconds(1),
@@ -203,4 +203,5 @@ export const checkpointingReplica: NodeFactory<CheckpointingReplica, Checkpointi
       raft: { ...options, machine: leaseStateMachine },
       rules: withBug(rules, checkpointLeaseBugs, bug),
     }
-  })
+  },
+)

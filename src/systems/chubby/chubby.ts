@@ -7,7 +7,6 @@ import { multiPaxos } from '../../protocols/paxos/multi/multi-paxos.ts'
 import type { MultiPaxosNode } from '../../protocols/paxos/multi/state.ts'
 import { ms, seconds } from '../../simulator/kernel/time.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../simulator/node/definition.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import { part } from '../../simulator/node/parts/part.ts'
 import { type Change, chubbyDatabase, type Database } from './database.ts'
@@ -22,7 +21,7 @@ import {
   takeOver,
 } from './mastership.ts'
 import type { ChubbyMessage, Outcome } from './messages.ts'
-import { type CellSettings, type ChubbyOptions, resolveCellSettings } from './options.ts'
+import { type CellSettings, resolveCellSettings } from './options.ts'
 import { replyToKeepAliveWhenDue } from './sessions.ts'
 import type { ChubbyReplica, Ctx, Master, MasterContext, Purpose, Timeout } from './state.ts'
 
@@ -181,10 +180,7 @@ const replica = defineNode<ChubbyReplica, ChubbyMessage, CellSettings, Timeout>(
 })
 
 /** A Chubby replica. All such nodes in a scenario form one cell. */
-export const chubby: NodeFactory<ChubbyReplica, ChubbyOptions> = withParsedOptions(
-  replica,
-  resolveCellSettings,
-)
+export const chubby = withParsedOptions(replica, resolveCellSettings)
 
 function replyWithMaster({ master }: ChubbyReplica, ctx: Ctx): void {
   ctx.reply({ type: 'master', master: ctx.self, epoch: master!.epoch })

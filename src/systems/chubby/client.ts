@@ -3,7 +3,6 @@
 
 import type { Context } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../simulator/node/definition.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import type { ChubbyAnswer, ChubbyClient, PendingCall } from './client-state.ts'
 import type {
@@ -16,7 +15,7 @@ import type {
   Path,
   RequestOf,
 } from './messages.ts'
-import { type ChubbyClientOptions, type ClientSettings, resolveClientSettings } from './options.ts'
+import { type ClientSettings, resolveClientSettings } from './options.ts'
 import { invalidatesCache, isLockRequest, validateRequest } from './requests.ts'
 
 type Timeout = 'retry' | 'lease' | 'grace'
@@ -110,10 +109,7 @@ const client = defineNode<
 })
 
 /** The Chubby client library, to be embedded in an application's node with `part(…)`. */
-export const chubbyClient: NodeFactory<ChubbyClient, ChubbyClientOptions> = withParsedOptions(
-  client,
-  resolveClientSettings,
-)
+export const chubbyClient = withParsedOptions(client, resolveClientSettings)
 
 /** Serves an application request from the cache if possible, and otherwise calls the master. */
 function handleRequest(state: ChubbyClient, request: FileRequest, ctx: Ctx): void {

@@ -87,13 +87,16 @@ export type Outcome = { readonly value: unknown } | { readonly refused: string }
  * A notification carried by a KeepAlive reply. It is resent until the session acknowledges its
  * number.
  */
-export type Notice =
+export type Notice = NoticeBody & { readonly number: number }
+
+/** A notice before it is numbered. */
+export type NoticeBody =
   /** The master has changed, so caches may have missed invalidations (§2.9). */
-  | { readonly number: number; readonly type: 'failOver' }
+  | { readonly type: 'failOver' }
   /** The client must drop the file from its cache (§2.7). */
-  | { readonly number: number; readonly type: 'invalidate'; readonly path: Path }
+  | { readonly type: 'invalidate'; readonly path: Path }
   /** A file that is open has new contents (§2.5). */
-  | { readonly number: number; readonly type: 'modified'; readonly path: Path }
+  | { readonly type: 'modified'; readonly path: Path }
 
 /**
  * A session lease in relative times (µs), because client and master clocks are not synchronized.

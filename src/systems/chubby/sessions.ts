@@ -2,15 +2,8 @@
 // invalidation or event that is delivered with a KeepAlive reply.
 
 import type { Micros } from '../../simulator/kernel/time.ts'
-import type { Messages, Notice, SessionId } from './messages.ts'
+import type { Messages, Notice, NoticeBody, SessionId } from './messages.ts'
 import type { Master, MasterContext, SessionLease } from './state.ts'
-
-/** A notice before it is numbered. */
-type NoticeBody = Notice extends infer Each
-  ? Each extends Notice
-    ? Omit<Each, 'number'>
-    : never
-  : never
 
 /** Starts tracking a session that is new or inherited from the previous master. */
 export function registerSession(

@@ -10,7 +10,6 @@ import { getField, setField } from '../../simulator/data/kind.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../simulator/node/definition.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { type CrdtBug, selectRules } from './bugs.ts'
@@ -183,10 +182,7 @@ const checkOptions = is.options<CrdtOptions>(replicaShape, ['data'])
  * A replica of a conflict-free replicated data type. All such nodes in a scenario replicate the
  * same object.
  */
-export const crdtReplica: NodeFactory<CrdtReplica, CrdtOptions> = withParsedOptions(
-  replica,
-  resolveCrdtOptions,
-)
+export const crdtReplica = withParsedOptions(replica, resolveCrdtOptions)
 
 function resolveCrdtOptions(options: CrdtOptions): Settings {
   const { data, gossipEvery = ms(50), deltas = true, bug } = checkOptions(options, 'crdtReplica()')

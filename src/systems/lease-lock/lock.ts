@@ -10,7 +10,6 @@ import { getField, setField } from '../../simulator/data/kind.ts'
 import { type Micros, ms, seconds } from '../../simulator/kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../simulator/node/definition.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { type LeaseLockBug, selectRules } from './bugs.ts'
@@ -160,23 +159,20 @@ const checkOptions = is.options<LeaseLockOptions>(
  * A client for the distributed lock problem, backed by lease servers. Its fencing tokens increase
  * with each grant.
  */
-export const leaseLock: NodeFactory<LeaseLock, LeaseLockOptions> = withParsedOptions(
-  client,
-  (options: LeaseLockOptions) => {
-    const {
-      servers,
-      ttl = seconds(10),
-      driftBound = 10_000,
-      bug,
-    } = checkOptions(options, 'leaseLock()')
-    const lease = computeSafeLeaseDuration(ttl, driftBound)
-    const renewEvery = is.time()(
-      options.renewEvery ?? Math.ceil(lease / 10),
-      'leaseLock({ renewEvery })',
-    )
-    return { servers, lease, renewEvery, rules: selectRules(bug) }
-  },
-)
+export const leaseLock = withParsedOptions(client, (options: LeaseLockOptions) => {
+  const {
+    servers,
+    ttl = seconds(10),
+    driftBound = 10_000,
+    bug,
+  } = checkOptions(options, 'leaseLock()')
+  const lease = computeSafeLeaseDuration(ttl, driftBound)
+  const renewEvery = is.time()(
+    options.renewEvery ?? Math.ceil(lease / 10),
+    'leaseLock({ renewEvery })',
+  )
+  return { servers, lease, renewEvery, rules: selectRules(bug) }
+})
 
 /**
  * Periodically requests or renews the lock, switching servers if the last request got no response.

@@ -6,7 +6,6 @@ import { getField } from '../../simulator/data/kind.ts'
 import { type Micros, seconds } from '../../simulator/kernel/time.ts'
 import type { Caller, Context, MessagesByType, NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../simulator/node/definition.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import { part } from '../../simulator/node/parts/part.ts'
 import * as is from '../../simulator/options/checks.ts'
@@ -128,7 +127,27 @@ const server = defineNode<LeaseServer, LeaseMessage, Settings, 'look'>('lease-se
     },
   },
   // `look` is the periodic check for expired leases. It runs on the monotonic (`steady`) clock.
-  timeout: { look: expireLeases },
+  timeout: {
+    /**
+     * Removes owners whose lease has expired. A new leader gives every owner a full lease, because the
+     * old leader may have renewed it.
+     */
+    look(state, ctx) {
+      ctx.after(ctx.options.lookEvery, 'look')
+      const { reign: leaderState } = state
+      if (leaderState === null) return
+      const { leases } = leaderState
+      leaderState.ending = []
+      for (const [name, { owners }] of Object.entries(getAppliedQueues(state)))
+        for (const owner of owners) {
+          const until = (leases[owner] ??= ctx.steadyNow + ctx.options.ttl)
+          if (until > ctx.steadyNow) continue
+          ctx.note('a lease ends')
+          leaderState.ending.push(owner)
+          propose(state, leaderState, { f: 'leave', name, owner }, ctx)
+        }
+    },
+  },
   steady: ['look'],
 })
 
@@ -143,18 +162,15 @@ export const serverShape: is.Shape<LeaseServerOptions> = {
 const checkOptions = is.options(serverShape)
 
 /** A lease lock server. Raft replicates the lock queues, and the leader tracks lease expiry. */
-export const leaseServer: NodeFactory<LeaseServer, LeaseServerOptions> = withParsedOptions(
-  server,
-  (userOptions: LeaseServerOptions) => {
-    const {
-      ttl = seconds(10),
-      lookEvery = Math.ceil(ttl / 8),
-      bug,
-      ...options
-    } = checkOptions(userOptions, 'leaseServer()')
-    return { ttl, lookEvery, raft: { ...options, machine: lockQueues }, rules: selectRules(bug) }
-  },
-)
+export const leaseServer = withParsedOptions(server, (userOptions: LeaseServerOptions) => {
+  const {
+    ttl = seconds(10),
+    lookEvery = Math.ceil(ttl / 8),
+    bug,
+    ...options
+  } = checkOptions(userOptions, 'leaseServer()')
+  return { ttl, lookEvery, raft: { ...options, machine: lockQueues }, rules: selectRules(bug) }
+})
 
 /** The queues as applied on this server, which may lag behind the log. */
 function getAppliedQueues(state: LeaseServer): Queues {
@@ -203,24 +219,4 @@ function propose(
     { type: 'command', session, sequence: ++leaderState.sequence, command },
     context,
   )
-}
-
-/**
- * Removes owners whose lease has expired. A new leader gives every owner a full lease, because the
- * old leader may have renewed it.
- */
-function expireLeases(state: LeaseServer, ctx: Ctx): void {
-  ctx.after(ctx.options.lookEvery, 'look')
-  const { reign: leaderState } = state
-  if (leaderState === null) return
-  const { leases } = leaderState
-  leaderState.ending = []
-  for (const [name, { owners }] of Object.entries(getAppliedQueues(state)))
-    for (const owner of owners) {
-      const until = (leases[owner] ??= ctx.steadyNow + ctx.options.ttl)
-      if (until > ctx.steadyNow) continue
-      ctx.note('a lease ends')
-      leaderState.ending.push(owner)
-      propose(state, leaderState, { f: 'leave', name, owner }, ctx)
-    }
 }

@@ -13,7 +13,6 @@ import {
   type Ctx,
   createInitialState,
   type Forwarded,
-  type Messages,
   type Refusal,
   type ServingMessage,
   type Timeout,
@@ -66,7 +65,19 @@ export const balancer: NodeFactory<Balancer, BalancerOptions> = withParsedOption
           ctx.reply({ type: 'healthy', round, load: state.inFlight })
       },
       healthy: onHealthy,
-      scaleTo,
+      scaleTo(state, { version, servers }, ctx) {
+        if (version > state.version) {
+          state.version = version
+          state.servers = [...servers]
+          addNewUpstreams(state, ctx)
+        }
+        const current = new Set(state.servers)
+        // Removed servers that still have requests in flight.
+        const awaited = Object.keys(state.upstreams).filter(
+          (server) => !current.has(server) && state.upstreams[server]!.inFlight > 0,
+        )
+        ctx.reply({ type: 'scaled', version: state.version, awaited })
+      },
     },
     timeout: {
       attempt: (state, ctx, id) => failAttempt(state, Number(id), 'timed out', false, ctx),
@@ -159,18 +170,4 @@ function failAttempt(
 
 function refuse({ caller, id }: Forwarded, reason: Refusal, isFinal: boolean, ctx: Ctx): void {
   ctx.replyTo(caller, { type: 'reject', id, reason, isFinal })
-}
-
-function scaleTo(state: Balancer, { version, servers }: Messages['scaleTo'], ctx: Ctx): void {
-  if (version > state.version) {
-    state.version = version
-    state.servers = [...servers]
-    addNewUpstreams(state, ctx)
-  }
-  const current = new Set(state.servers)
-  // Removed servers that still have requests in flight.
-  const awaited = Object.keys(state.upstreams).filter(
-    (server) => !current.has(server) && state.upstreams[server]!.inFlight > 0,
-  )
-  ctx.reply({ type: 'scaled', version: state.version, awaited })
 }

@@ -9,14 +9,13 @@ import type { Leader, Server } from '../../protocols/raft/state.ts'
 import { clone } from '../../simulator/data/clone.ts'
 import type { Caller, Context, MessagesByType, NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../simulator/node/definition.ts'
 import { ignore } from '../../simulator/node/ignore.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import { parts } from '../../simulator/node/parts/part.ts'
 import type { SameKindCheck } from '../../simulator/node/parts/part-context.ts'
 import { rangeGroup } from './group.ts'
-import type { DriverOrder, RangeRequest, RangeResponse, RangesMessage } from './messages.ts'
-import { type RangeStoreOptions, resolveRangeStoreOptions, type StoreSettings } from './options.ts'
+import type { DriverOrder, RangeResponse, RangesMessage } from './messages.ts'
+import { resolveRangeStoreOptions, type StoreSettings } from './options.ts'
 import {
   createRange,
   createRangeMachine,
@@ -229,41 +228,11 @@ function propose(
   groups.ask(state, ctx, id, { type: 'command', session: '', sequence: 0, command }, replyTarget)
 }
 
-function handleClientRequest(state: RangeStore, message: RangeRequest, ctx: Ctx): void {
-  const { range: id, echo, ...request } = message
-  const replyTarget = { caller: ctx.caller, ...(echo !== undefined && { echo }) }
-  if (groups.at(state, id) === undefined) {
-    respond(replyTarget, { type: 'unknownRange' }, ctx)
-    return
-  }
-  state.requests[id] = (state.requests[id] ?? 0) + 1
-  const command = { ...request, client: ctx.from }
-  if (request.input.f === 'read')
-    groups.ask(state, ctx, id, { type: 'query', command }, replyTarget)
-  else propose(state, id, command, replyTarget, ctx)
-}
-
 /** Returns the group if this store leads it and has committed its no-op entry, otherwise `null`. */
 function getLedGroup(state: RangeStore, id: string): Server | null {
   const group = groups.at(state, id)
   if (group?.role.type !== 'leader' || group.commitIndex < group.role.noOpIndex) return null
   return group
-}
-
-function handleReportTimeout(state: RangeStore, ctx: Ctx): void {
-  seedEmptyGroups(state, ctx)
-  const counts: Record<string, number> = {}
-  for (const id of groups.ids(state)) {
-    report(state, id, ctx)
-    const group = getLedGroup(state, id)
-    if (group === null || getRange(group).merging === null) continue
-    const count = (state.mergeRequests?.[id] ?? 0) + 1
-    counts[id] = count
-    requestMerge(getRange(group), count > 2 * ctx.options.reportsPerElection, ctx)
-  }
-  if (Object.keys(counts).length > 0) state.mergeRequests = counts
-  else delete state.mergeRequests
-  ctx.after(ctx.options.reportEvery, 'report')
 }
 
 function report(state: RangeStore, id: string, ctx: Ctx): void {
@@ -386,14 +355,24 @@ const definition = defineNode<RangeStore, RangesMessage, StoreSettings, 'report'
       ctx.after([0, reportEvery], 'report')
     },
     on: {
-      client: handleClientRequest,
+      client(state, { range: id, echo, ...request }, ctx) {
+        const replyTarget = { caller: ctx.caller, ...(echo !== undefined && { echo }) }
+        if (groups.at(state, id) === undefined) {
+          respond(replyTarget, { type: 'unknownRange' }, ctx)
+          return
+        }
+        state.requests[id] = (state.requests[id] ?? 0) + 1
+        const command = { ...request, client: ctx.from }
+        if (request.input.f === 'read')
+          groups.ask(state, ctx, id, { type: 'query', command }, replyTarget)
+        else propose(state, id, command, replyTarget, ctx)
+      },
       takeOver: handleMergeRequest,
       /**
        * Ends or rolls back a merge. The result applies to one attempt only: an old refusal must not roll
        * back a later attempt that may still succeed.
        */
-      merged(state, message, ctx) {
-        const { origin, ...result } = message
+      merged(state, { origin, ...result }, ctx) {
         if (origin !== undefined && origin !== ctx.self) ctx.send(origin, result)
         const { source, sourceVersion: version, isMerged } = result
         const group = getLedGroup(state, source)
@@ -418,7 +397,21 @@ const definition = defineNode<RangeStore, RangesMessage, StoreSettings, 'report'
       notLeader: ignore,
     },
     timeout: {
-      report: handleReportTimeout,
+      report(state, ctx) {
+        seedEmptyGroups(state, ctx)
+        const counts: Record<string, number> = {}
+        for (const id of groups.ids(state)) {
+          report(state, id, ctx)
+          const group = getLedGroup(state, id)
+          if (group === null || getRange(group).merging === null) continue
+          const count = (state.mergeRequests?.[id] ?? 0) + 1
+          counts[id] = count
+          requestMerge(getRange(group), count > 2 * ctx.options.reportsPerElection, ctx)
+        }
+        if (Object.keys(counts).length > 0) state.mergeRequests = counts
+        else delete state.mergeRequests
+        ctx.after(ctx.options.reportEvery, 'report')
+      },
       bury: (state, ctx, id) => groups.remove(state, ctx, id),
     },
     // A merge's source serves nothing until the `report` timer asks its neighbour to commit.
@@ -431,7 +424,4 @@ const definition = defineNode<RangeStore, RangesMessage, StoreSettings, 'report'
  * move while clients use them.
  * @throws UsageError if an option is invalid.
  */
-export const rangeStore: NodeFactory<RangeStore, RangeStoreOptions> = withParsedOptions(
-  definition,
-  resolveRangeStoreOptions,
-)
+export const rangeStore = withParsedOptions(definition, resolveRangeStoreOptions)

@@ -89,8 +89,7 @@ const definition = defineNode<
       }
       ctx.reply({ type: 'unlocked', name })
     },
-    set(state, { value, token, ttl: granted }, ctx) {
-      const { current } = state
+    set({ current }, { value, token, ttl: granted }, ctx) {
       const { instances, ttl = seconds(10), driftBound = 10_000 } = ctx.options
       if (current?.value !== value || current.isHeld || current.by.includes(ctx.from)) return
       current.by.push(ctx.from)

@@ -4,7 +4,6 @@ import { Random } from '../../simulator/kernel/random.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { type Arrivals, checkArrivals, poisson } from '../../simulator/node/arrivals.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../simulator/node/definition.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { SearchDocument } from './inverted-index.ts'
@@ -123,7 +122,6 @@ const users = defineNode<SearchUsers, SearchMessage, ReturnType<typeof parseOpti
 )
 
 /** An open-loop search workload. It records the metric `latency` and an operation history. */
-export const searchUsers: NodeFactory<SearchUsers, SearchUsersOptions> = withParsedOptions(
-  users,
-  (options) => parseOptions(options, 'searchUsers'),
+export const searchUsers = withParsedOptions(users, (options: SearchUsersOptions) =>
+  parseOptions(options, 'searchUsers'),
 )

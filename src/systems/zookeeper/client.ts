@@ -3,7 +3,6 @@ import { isInheritedName } from '../../simulator/data/kind.ts'
 import { type Micros, ms, seconds } from '../../simulator/kernel/time.ts'
 import type { Caller, Connection, Context, NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../simulator/node/definition.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { resolveServerList } from '../../simulator/options/server-list.ts'
@@ -185,14 +184,13 @@ const client = defineNode<
 })
 
 /** The ZooKeeper client library. It keeps a session alive, failing over between servers. */
-export const zookeeperClient: NodeFactory<ZookeeperClient, ZookeeperClientOptions> =
-  withParsedOptions(client, (options) => {
-    const { sessionTimeout = seconds(10) } = is.options<ZookeeperClientOptions>(sessionShape)(
-      options,
-      'zookeeperClient()',
-    )
-    return { servers: resolveServerList(options, 'ensemble', 'zookeeperClient'), sessionTimeout }
-  })
+export const zookeeperClient = withParsedOptions(client, (options: ZookeeperClientOptions) => {
+  const { sessionTimeout = seconds(10) } = is.options<ZookeeperClientOptions>(sessionShape)(
+    options,
+    'zookeeperClient()',
+  )
+  return { servers: resolveServerList(options, 'ensemble', 'zookeeperClient'), sessionTimeout }
+})
 
 export const sessionShape = {
   servers: is.nameList(),

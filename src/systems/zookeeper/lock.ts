@@ -6,11 +6,11 @@ import {
   type LockRequest,
   toLockPath,
 } from '../../problems/locks.ts'
+import { sortBy } from '../../simulator/data/collections.ts'
 import { getField, setField } from '../../simulator/data/kind.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Caller, Context } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../simulator/node/definition.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import { part } from '../../simulator/node/parts/part.ts'
 import * as is from '../../simulator/options/checks.ts'
@@ -156,14 +156,11 @@ const client = defineNode<ZookeeperLocks, LockRequest | LockAnswer, LockSettings
 const checkOptions = is.options<ZookeeperLockOptions>({ ...sessionShape, bug: is.anything })
 
 /** A client for the distributed lock problem that uses ZooKeeper's lock recipe. */
-export const zookeeperLock: NodeFactory<ZookeeperLocks, ZookeeperLockOptions> = withParsedOptions(
-  client,
-  (options) => {
-    const { bug, ...session } = checkOptions(options, 'zookeeperLock()')
-    resolveServerList(session, 'ensemble', 'zookeeperLock')
-    return { session, rules: selectRules(bug) }
-  },
-)
+export const zookeeperLock = withParsedOptions(client, (options: ZookeeperLockOptions) => {
+  const { bug, ...session } = checkOptions(options, 'zookeeperLock()')
+  resolveServerList(session, 'ensemble', 'zookeeperLock')
+  return { session, rules: selectRules(bug) }
+})
 
 /** The lock client's current session; `null` while it has none. */
 export function getSessionId(state: ZookeeperLocks): SessionId | null {
@@ -231,9 +228,7 @@ function handleQueue(
   ctx: Ctx,
 ): void {
   const { name, guid } = context
-  const queue = children
-    .filter(isQueueEntry)
-    .sort((a, b) => parseSequenceNumber(a) - parseSequenceNumber(b))
+  const queue = sortBy(children.filter(isQueueEntry), parseSequenceNumber)
   // `isOwn` recognizes the znode by its `guid` prefix, unless a deliberate bug overrides it.
   const ownIndex = queue.findIndex((child) => ctx.options.rules.isOwn(child, guid, entry.created))
   if (ownIndex < 0) {

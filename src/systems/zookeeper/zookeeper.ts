@@ -3,15 +3,10 @@
 import { clone } from '../../simulator/data/clone.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../simulator/node/definition.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import { part } from '../../simulator/node/parts/part.ts'
 import type { Messages, Submission, ZookeeperMessage } from './messages.ts'
-import {
-  resolveZookeeperSettings,
-  type ZookeeperOptions,
-  type ZookeeperSettings,
-} from './options.ts'
+import { resolveZookeeperSettings, type ZookeeperSettings } from './options.ts'
 import {
   admitClient,
   completeWrite,
@@ -153,10 +148,7 @@ const server = defineNode<ZookeeperServer, ZookeeperMessage, ZookeeperSettings, 
 )
 
 /** A server of a ZooKeeper ensemble. */
-export const zookeeper: NodeFactory<ZookeeperServer, ZookeeperOptions> = withParsedOptions(
-  server,
-  resolveZookeeperSettings,
-)
+export const zookeeper = withParsedOptions(server, resolveZookeeperSettings)
 
 function isLeader({ reign: leadership, leader: leaderConnection }: ZookeeperServer): boolean {
   return leadership !== null && leaderConnection === null

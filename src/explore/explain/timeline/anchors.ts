@@ -2,7 +2,7 @@
 // of the values that the failure names, and the faults with what they hit.
 
 import type { History } from '../../../simulator/checkers/history.ts'
-import { appendTo, groupBy } from '../../../simulator/data/collections.ts'
+import { appendTo, groupBy, sortBy } from '../../../simulator/data/collections.ts'
 import type { Fault } from '../../../simulator/faults/fault.ts'
 import { getEndTime, isRecovery } from '../../../simulator/faults/recovery.ts'
 import { getChangePath } from '../../../simulator/trace/state-changes.ts'
@@ -186,9 +186,7 @@ function findRequiredSteps(
   const isInSlice = ({ event }: Step) =>
     findings.slice?.has(event.index) !== false || event.kind === 'crash'
   const checked = propertyReads.events.flatMap((index) => byEvent.get(index) ?? [])
-  const latestFirst = [...new Set([...readWriters, ...checked])].sort(
-    (a, b) => b.event.index - a.event.index,
-  )
+  const latestFirst = sortBy(new Set([...readWriters, ...checked]), ({ event }) => -event.index)
   for (const step of latestFirst.filter(isInSlice).slice(0, propertyWritersMax))
     add(step, 'property')
 
@@ -297,9 +295,12 @@ export function findOutliers(reads: PropertyReads): FieldRead[] {
   )
   const groups = groupBy(fields, ({ path }) => generalizePath(path))
   const outliers = [...groups.values()].flatMap((siblings) => {
-    const rare = [...groupBy(siblings, ({ value }) => value).values()]
-      .filter(({ length }) => length <= siblings.length * outlierShareMax)
-      .sort((a, b) => a.length - b.length)
+    const rare = sortBy(
+      [...groupBy(siblings, ({ value }) => value).values()].filter(
+        ({ length }) => length <= siblings.length * outlierShareMax,
+      ),
+      ({ length }) => length,
+    )
     // Where most values are rare, as with ids, none stands out.
     return rare.flat().length <= siblings.length / 3 ? (rare[0] ?? []) : []
   })

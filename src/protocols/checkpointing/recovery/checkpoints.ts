@@ -1,6 +1,7 @@
 // Taking, discarding and restoring the checkpoints of one process. A *point* is a position in its
 // execution, with the state there; `events` counts the events up to it.
 
+import { fromKeys } from '../../../simulator/data/collections.ts'
 import { selectRules } from './bugs.ts'
 import { dropDeterminantsBefore } from './determinants.ts'
 import { applyEvent, clonePoint, countSent, type ProcessPoint } from './process-point.ts'
@@ -91,7 +92,7 @@ export function listRollbackPoints(
   const { checkpoints, log, now } = state
   const toRollbackPoint = (point: ProcessPoint): Reach => ({
     events: point.events,
-    sent: Object.fromEntries(ctx.peers.map((peer) => [peer, countSent(point, peer)])),
+    sent: fromKeys(ctx.peers, (peer) => countSent(point, peer)),
     received: { ...point.received },
   })
   if (logging === undefined) {

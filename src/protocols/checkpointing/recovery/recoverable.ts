@@ -104,7 +104,7 @@ const definition = defineNode<Recoverable, RecoveryMessage, RecoverableOptions, 
     },
     on: {
       message: whileRunning(receive),
-      ack: whileRunning<Messages['ack']>((state, { received, kept }, ctx) => {
+      ack: whileRunning((state, { received, kept }, ctx) => {
         const { from } = ctx
         state.acknowledged[from] = Math.max(state.acknowledged[from] ?? 0, received)
         const { forgotten, messages } = getSentLog(state.now, from)
@@ -143,17 +143,15 @@ const definition = defineNode<Recoverable, RecoveryMessage, RecoverableOptions, 
         }
         if (state.status === 'running') ctx.reply({ type: 'goesOn', epoch })
       },
-      checkpointRequest: whileRunning<Messages['checkpointRequest']>(
-        (state, { epoch, checkpoint }, ctx) => {
-          if (ctx.options.checkpoints === 'coordinated') checkpointIfBehind(state, checkpoint, ctx)
-          ctx.reply({
-            type: 'checkpointDone',
-            epoch,
-            checkpoint,
-            reaches: listRollbackPoints(state, ctx, false),
-          })
-        },
-      ),
+      checkpointRequest: whileRunning((state, { epoch, checkpoint }, ctx) => {
+        if (ctx.options.checkpoints === 'coordinated') checkpointIfBehind(state, checkpoint, ctx)
+        ctx.reply({
+          type: 'checkpointDone',
+          epoch,
+          checkpoint,
+          reaches: listRollbackPoints(state, ctx, false),
+        })
+      }),
       // Garbage collection: no rollback will go past these event counts.
       forget(state, { epoch, events }, ctx) {
         const ownEvents = events[ctx.self]

@@ -2,6 +2,7 @@
 
 import { without } from '../../../problems/node-lists.ts'
 import { clone } from '../../../simulator/data/clone.ts'
+import { fromKeys } from '../../../simulator/data/collections.ts'
 import { ms } from '../../../simulator/kernel/time.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
@@ -147,7 +148,7 @@ function collect(from: NodeId, localRecord: LocalRecord, state: SnapshotProcess,
   const snapshot = {
     number: state.recordings[ctx.self]!.number,
     records,
-    states: Object.fromEntries(reporters.map((id) => [id, records[id]!.state])),
+    states: fromKeys(reporters, (id) => records[id]!.state),
     messages: reporters.flatMap((to) =>
       Object.entries(records[to]!.channels).flatMap(([sender, messages]) =>
         messages.map((message) => ({ from: sender, to, message })),

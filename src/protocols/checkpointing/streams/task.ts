@@ -2,6 +2,7 @@
 // state, `waiting` the input queue, and `open` a sink's records since the latest checkpoint.
 
 import { clone } from '../../../simulator/data/clone.ts'
+import { fromKeys } from '../../../simulator/data/collections.ts'
 import { ms } from '../../../simulator/kernel/time.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'
@@ -17,7 +18,6 @@ import { selectRules, streamBugs } from './bugs.ts'
 import {
   type Ctx,
   countRecord,
-  type Messages,
   type QueuedItem,
   type StreamMessage,
   type StreamTask,
@@ -72,7 +72,7 @@ const task = defineNode<StreamTask, StreamMessage, StreamTaskOptions, 'next' | '
         if (attempt > state.attempt) deploy(state, attempt, checkpoint, ctx)
         if (attempt === state.attempt && state.isDeployed) ctx.reply({ type: 'deployed', attempt })
       },
-      trigger: whileDeployed<Messages['trigger']>((state, { attempt, checkpoint }, ctx) => {
+      trigger: whileDeployed((state, { attempt, checkpoint }, ctx) => {
         if (state.checkpoints.some((saved) => saved.checkpoint === checkpoint))
           ctx.reply({ type: 'checkpointDone', attempt, checkpoint })
         else if (ctx.options.inputs === undefined && checkpoint > state.checkpoint) {
@@ -81,13 +81,13 @@ const task = defineNode<StreamTask, StreamMessage, StreamTaskOptions, 'next' | '
           scheduleProcessing(state, ctx)
         }
       }),
-      record: whileDeployed<Messages['record']>((state, { place, checkpoint }, ctx) => {
+      record: whileDeployed((state, { place, checkpoint }, ctx) => {
         const item = { type: 'record', place, checkpoint, from: ctx.from } as const
         state.waiting.push(item)
         recordInFlight(state, item)
         scheduleProcessing(state, ctx)
       }),
-      barrier: whileDeployed<Messages['barrier']>((state, { checkpoint }, ctx) => {
+      barrier: whileDeployed((state, { checkpoint }, ctx) => {
         if (ctx.options.barriers === 'unaligned') {
           handleUnalignedBarrier(state, ctx.from, checkpoint, ctx)
           return
@@ -166,9 +166,7 @@ function deploy(state: StreamTask, attempt: number, checkpoint: number, ctx: Ctx
   state.blocked = []
   state.recording = null
   state.open = []
-  state.connections = Object.fromEntries(
-    (ctx.options.outputs ?? []).map((to) => [to, ctx.connect(to)]),
-  )
+  state.connections = fromKeys(ctx.options.outputs ?? [], (to) => ctx.connect(to))
   state.isDeployed = true
   state.isRunning = false
   ctx.cancel('next')

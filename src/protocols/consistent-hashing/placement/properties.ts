@@ -1,10 +1,10 @@
 // Checks of a placement (a mapping from keys to nodes) on a sample of keys.
 
 import { increment } from '../../../simulator/data/collections.ts'
+import { equal } from '../../../simulator/data/equal.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import type { BoundedLoads } from './bounded-loads.ts'
 import type { Member, Placement, PlacementFactory } from './placement.ts'
-import { areSameNodes } from './ring.ts'
 
 /** A violation message, or `null` if the property holds. */
 export type PlacementViolation = string | null
@@ -56,7 +56,7 @@ export function sameMembersSamePlacement(
     for (const key of keys) {
       const expected = reference.place(key, replicas)
       const found = placement.place(key, replicas)
-      if (!areSameNodes(expected, found)) {
+      if (!equal(expected, found)) {
         return `Key '${key}' is on ${formatNodes(expected)}, but with the same members ${description} on ${formatNodes(found)}.`
       }
     }

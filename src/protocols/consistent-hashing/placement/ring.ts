@@ -1,3 +1,4 @@
+import { equal } from '../../../simulator/data/equal.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import {
   addMember,
@@ -95,7 +96,7 @@ export class RingPlacement implements Placement {
       const last = ranges.at(-1)
       const from = last?.to ?? 0
       if (from === to) return
-      if (last !== undefined && areSameNodes(last.nodes, nodes))
+      if (last !== undefined && equal(last.nodes, nodes))
         ranges[ranges.length - 1] = { ...last, to }
       else ranges.push({ from, to, nodes })
     }
@@ -162,9 +163,4 @@ export class RingPlacement implements Placement {
     }
     return replicas
   }
-}
-
-/** Whether two lists have the same nodes in the same order. */
-export function areSameNodes(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((node, index) => node === b[index])
 }

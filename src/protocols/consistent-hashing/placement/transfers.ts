@@ -1,7 +1,8 @@
 // Which ranges of a hash ring each node holds, and which must move when the membership changes.
 
+import { equal } from '../../../simulator/data/equal.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
-import { areSameNodes, type OwnedRange, type Range, type RingPlacement } from './ring.ts'
+import type { OwnedRange, Range, RingPlacement } from './ring.ts'
 
 /** A range whose nodes differ between two placements. */
 export interface Transfer extends Range {
@@ -51,7 +52,7 @@ export function transfers(
       while (old[index]!.to <= start) index++
       const end = Math.min(old[index]!.to, to)
       const previous = old[index]!.nodes
-      if (!areSameNodes(previous, nodes))
+      if (!equal(previous, nodes))
         result.push({ from: start, to: end, before: previous, after: nodes })
       start = end
     }

@@ -64,11 +64,10 @@ function discardUpTo(state: MultiPaxosNode, slot: number): void {
 
 /** Returns up to `limit` chosen slots starting at `from`, plus the snapshot if it covers `from`. */
 export function collectChosenFrom(
-  state: MultiPaxosNode,
+  { snapshot, chosen }: MultiPaxosNode,
   from: number,
   limit = Infinity,
 ): ChosenSlots {
-  const { snapshot, chosen } = state
   const slots = Object.keys(chosen)
     .map(Number)
     .filter((slot) => slot >= from)
@@ -98,10 +97,9 @@ export function learnAll(state: MultiPaxosNode, { snapshot, chosen }: ChosenSlot
  */
 export function learnFromLeader(
   state: MultiPaxosNode,
-  message: Messages['heartbeat' | 'acceptSlot'],
+  { ballot, chosenUpTo }: Messages['heartbeat' | 'acceptSlot'],
   ctx: Ctx,
 ): void {
-  const { ballot, chosenUpTo } = message
   for (const key of Object.keys(state.accepted)) {
     const slot = Number(key)
     const proposal = state.accepted[slot]!

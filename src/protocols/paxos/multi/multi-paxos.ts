@@ -5,7 +5,6 @@ import { newReplica } from '../../../problems/sessions.ts'
 import { checkStateMachine } from '../../../problems/state-machine.ts'
 import { clone } from '../../../simulator/data/clone.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../../simulator/node/definition.ts'
 import { withOptionChecks } from '../../../simulator/node/parsed-options.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { replicaMessageHandlers } from './ballots.ts'
@@ -71,18 +70,14 @@ const definition = defineNode<MultiPaxosNode, MultiPaxosMessage, MultiPaxosOptio
  * master leases follow Chandra, Griesemer & Redstone, "Paxos Made Live" (2007, §4–5).
  * @throws UsageError for unknown or invalid options.
  */
-export const multiPaxos: NodeFactory<MultiPaxosNode, MultiPaxosOptions> = withOptionChecks(
-  definition,
-  'multiPaxos()',
-  {
-    quorums: (value, option) => validateQuorums(value as Quorums, { option }),
-    machine: checkStateMachine,
-    leaderTimeout: is.range({ example: '[ms(150), ms(300)]' }),
-    heartbeat: is.time(),
-    snapshotThreshold: is.integer(),
-    snapshotGrowth: is.number(),
-    masterLease: is.time(),
-    driftBound: validateDriftBound,
-    bug: (value) => selectRules(value as string),
-  },
-)
+export const multiPaxos = withOptionChecks(definition, 'multiPaxos()', {
+  quorums: (value, option) => validateQuorums(value as Quorums, { option }),
+  machine: checkStateMachine,
+  leaderTimeout: is.range({ example: '[ms(150), ms(300)]' }),
+  heartbeat: is.time(),
+  snapshotThreshold: is.integer(),
+  snapshotGrowth: is.number(),
+  masterLease: is.time(),
+  driftBound: validateDriftBound,
+  bug: (value) => selectRules(value as string),
+})

@@ -7,7 +7,6 @@ import type { Property } from '../../../simulator/checkers/property.ts'
 import { type Micros, ms, seconds } from '../../../simulator/kernel/time.ts'
 import type { NodeId, ProgramContext } from '../../../simulator/node/context.ts'
 import { defineProgram } from '../../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../../simulator/node/definition.ts'
 import { withOptionChecks } from '../../../simulator/node/parsed-options.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import type { AdministratorRequest, Message } from '../messages.ts'
@@ -115,25 +114,24 @@ const checkRequest = is.either(
  * done or refused.
  * @throws UsageError for unknown or invalid options.
  */
-export const raftAdministrator: NodeFactory<RaftAdministrator, RaftAdministratorOptions> =
-  withOptionChecks(
-    definition,
-    'raftAdministrator()',
-    {
-      servers: is.list(is.name(), { min: 1 }),
-      steps: is.list(
-        is.options<RaftAdministratorStep>({ at: is.time({ min: 0 }), request: checkRequest }, [
-          'at',
-          'request',
-        ]),
-      ),
-      draws: is.size({ min: 0 }),
-      membersMin: is.integer(),
-      timeout: is.time(),
-      numbered: is.boolean(),
-    },
-    ['servers'],
-  )
+export const raftAdministrator = withOptionChecks(
+  definition,
+  'raftAdministrator()',
+  {
+    servers: is.list(is.name(), { min: 1 }),
+    steps: is.list(
+      is.options<RaftAdministratorStep>({ at: is.time({ min: 0 }), request: checkRequest }, [
+        'at',
+        'request',
+      ]),
+    ),
+    draws: is.size({ min: 0 }),
+    membersMin: is.integer(),
+    timeout: is.time(),
+    numbered: is.boolean(),
+  },
+  ['servers'],
+)
 
 function* callUntilDone(state: RaftAdministrator, ctx: Ctx, request: AdministratorRequest) {
   const { servers, timeout = seconds(1) } = ctx.options

@@ -33,11 +33,10 @@ function checkWrite(server: Server, request: WriteRequest, { replies }: OpenRequ
 
 function checkRead(
   server: Server,
-  request: ReadRequest,
+  { key, consistency, responses, repaired }: ReadRequest,
   { replies }: OpenRequest,
   columns: Columns,
 ): Answer {
-  const { key, consistency, responses, repaired } = request
   const result = repaired?.row ?? Object.values(responses).find(({ row }) => row !== null)?.row
   if (!result || !equal(liveColumns(result), columns))
     return `${server.id} returns columns of ${key} that are not those of its replicas`

@@ -1,5 +1,6 @@
 // The client's read path: get the block locations, then fetch each block from its nearest replica.
 
+import { sortBy } from '../../../simulator/data/collections.ts'
 import { getPeer } from '../../../simulator/node/connection.ts'
 import type { Connection, NodeId } from '../../../simulator/node/context.ts'
 import { areIntact, toBlockVersion, totalBytes } from '../blocks.ts'
@@ -84,7 +85,7 @@ function readNextBlock(state: HdfsClient, input: InputStream, ctx: Ctx): void {
       ? 3
       : Number(machine !== ownLocation.machine) + Number(rack !== ownLocation.rack)
   }
-  input.untried = ctx.random.shuffle(block.locations).sort((a, b) => distance(a) - distance(b))
+  input.untried = sortBy(ctx.random.shuffle(block.locations), distance)
   tryNextReplica(state, input, ctx)
 }
 

@@ -4,7 +4,7 @@
 import type { NodeId, NodeKind } from '../../../simulator/node/context.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import { type Block, packetsUpTo, totalBytes } from '../blocks.ts'
-import { type DataNodeCommand, type HdfsMessage, type Messages, sizes } from '../messages.ts'
+import { type DataNodeCommand, type HdfsMessage, sizes } from '../messages.ts'
 import { advanceRecovery, recoverBlock, recoveryHandlers } from './block-recovery.ts'
 import {
   checkPipelines,
@@ -86,7 +86,24 @@ export const createDataNode = defineNode<DataNode, HdfsMessage, DataNodeSettings
       },
       ...pipelineHandlers,
       packetWritten: handlePacketWritten,
-      readBlock,
+      /** Serves a block from disk without verifying it; the reader verifies the checksums. */
+      readBlock(state, { block, isUnderConstruction }, ctx) {
+        const replica = state.replicas[block.id]
+        if (
+          !isCurrent(replica, block) ||
+          (isUnderConstruction && !knowsVisibleLength(replica, block))
+        ) {
+          ctx.reply({ type: 'blockData', packets: null })
+          return
+        }
+        const packets = packetsUpTo(
+          readFromDisk(state, block.id, ctx),
+          isUnderConstruction ? replica.visible : block.length,
+        )
+        state.reads ??= {}
+        state.reads[ctx.connection] = ctx.steadyNow
+        ctx.work({ disk: totalBytes(packets) }, { type: 'blockData', packets })
+      },
       blockData(state, read, ctx) {
         endRead(state, ctx)
         ctx.reply(read)
@@ -180,26 +197,6 @@ function invalidate(state: DataNode, block: Block, ctx: Ctx): void {
   delete state.replicas[block.id]
   state.audit.push({ type: 'deleted', block })
   sendToNameNodes(state, { type: 'blockReceivedAndDeleted', id: block.id, replica: null }, ctx)
-}
-
-/** Serves a block from disk without verifying it; the reader verifies the checksums. */
-function readBlock(
-  state: DataNode,
-  { block, isUnderConstruction }: Messages['readBlock'],
-  ctx: Ctx,
-): void {
-  const replica = state.replicas[block.id]
-  if (!isCurrent(replica, block) || (isUnderConstruction && !knowsVisibleLength(replica, block))) {
-    ctx.reply({ type: 'blockData', packets: null })
-    return
-  }
-  const packets = packetsUpTo(
-    readFromDisk(state, block.id, ctx),
-    isUnderConstruction ? replica.visible : block.length,
-  )
-  state.reads ??= {}
-  state.reads[ctx.connection] = ctx.steadyNow
-  ctx.work({ disk: totalBytes(packets) }, { type: 'blockData', packets })
 }
 
 function endRead(state: DataNode, ctx: Ctx): void {

@@ -7,12 +7,13 @@ import {
   setHighWatermark,
   truncateTo,
 } from '../log/partition-log.ts'
-import type { FetchId, Messages } from '../messages.ts'
+import type { FetchId } from '../messages.ts'
 import { wakeReaders } from './consumer-fetch.ts'
 import {
   type Ctx,
   type Follower,
   getLocalPartition,
+  type Handlers,
   isFollower,
   type KafkaBroker,
   type LocalPartition,
@@ -88,19 +89,15 @@ function onLeaderResponse<R extends { readonly id: FetchId }>(
 }
 
 export const leaderResponseHandlers = {
-  replicaFetched: onLeaderResponse<Messages['replicaFetched']>(
-    (local, { entries, highWatermark }, ctx) => {
-      appendAll(local.log, entries, ctx.options.flushInterval === 0)
-      adoptHighWatermark(local, highWatermark, ctx)
-    },
-  ),
-  divergingEpoch: onLeaderResponse<Messages['divergingEpoch']>(
-    (local, { end, highWatermark }, ctx) => {
-      if (!ctx.options.rules.truncatesBeforeWatermark) adoptHighWatermark(local, highWatermark, ctx)
-      truncateFrom(local, findCommonPrefixEnd(local.log, end), ctx)
-    },
-  ),
-  epochEnd: onLeaderResponse<Messages['epochEnd']>((local, { end }, ctx) => {
+  replicaFetched: onLeaderResponse((local, { entries, highWatermark }, ctx) => {
+    appendAll(local.log, entries, ctx.options.flushInterval === 0)
+    adoptHighWatermark(local, highWatermark, ctx)
+  }),
+  divergingEpoch: onLeaderResponse((local, { end, highWatermark }, ctx) => {
+    if (!ctx.options.rules.truncatesBeforeWatermark) adoptHighWatermark(local, highWatermark, ctx)
+    truncateFrom(local, findCommonPrefixEnd(local.log, end), ctx)
+  }),
+  epochEnd: onLeaderResponse((local, { end }, ctx) => {
     const { log, role } = local
     // `askUntilCommon` repeats the query until both logs end in the same epoch (KIP-279).
     const seeksCommonEpoch = end !== null && ctx.options.rules.truncation === 'askUntilCommon'
@@ -111,12 +108,12 @@ export const leaderResponseHandlers = {
     )
     role.isTruncating = seeksCommonEpoch && log.endOffset > 0 && getLastEpoch(log) !== end.epoch
   }),
-  logStart: onLeaderResponse<Messages['logStart']>(({ log }, { start, epochs }, ctx) => {
+  logStart: onLeaderResponse(({ log }, { start, epochs }, ctx) => {
     ctx.note('a follower is behind all that is retained')
     Object.assign(log, createPartitionLog(start, epochs))
   }),
-  fetchRefused(broker: KafkaBroker, { id }: Messages['fetchRefused'], ctx: Ctx): void {
+  fetchRefused(broker, { id }, ctx) {
     if (matchPendingFetch(broker, id) !== null)
       ctx.after(ctx.options.backoff, 'fetch', id.partition)
   },
-}
+} satisfies Handlers

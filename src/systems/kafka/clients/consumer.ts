@@ -1,7 +1,6 @@
 import { setField } from '../../../simulator/data/kind.ts'
 import { type Micros, seconds } from '../../../simulator/kernel/time.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
-import type { NodeFactory } from '../../../simulator/node/definition.ts'
 import { getParentAddress } from '../../../simulator/node/parts/part-context.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { withoutUndefined } from '../../../simulator/options/defaults.ts'
@@ -132,64 +131,65 @@ const resendInterval = seconds(1)
  * `records` to the parent's `answered` handler before it commits their offset, so each record is
  * delivered at least once.
  */
-export const kafkaConsumer: NodeFactory<KafkaConsumer, KafkaConsumerOptions> = defineClient<
-  KafkaConsumer,
-  KafkaConsumerOptions,
-  Settings
->('kafka-consumer', {
-  settings: resolveConsumerOptions,
-  initial: ({ topics, group, offsetReset, isolation }) => ({
-    ...createMemberState(),
-    topics,
-    readsCommitted: isolation === 'read_committed',
-    consumed: 0,
-    table: group === undefined && offsetReset !== 'latest' ? {} : null,
-  }),
-  ready(state, ctx) {
-    const { topics, group, stopAt, fetchFrom, forwardTo, manualAck } = ctx.options
-    // `clientId` distinguishes consumers that are embedded in the same node.
-    if (getParentAddress(ctx) !== null) state.clientId = state.correlation
-    else if (manualAck && forwardTo === undefined)
-      throw invalid(
-        `Expected ${ctx.self}, a kafkaConsumer({ manualAck }), to be a part or to have deliverTo, so that someone can acknowledge its records.`,
+export const kafkaConsumer = defineClient<KafkaConsumer, KafkaConsumerOptions, Settings>(
+  'kafka-consumer',
+  {
+    settings: resolveConsumerOptions,
+    initial: ({ topics, group, offsetReset, isolation }) => ({
+      ...createMemberState(),
+      topics,
+      readsCommitted: isolation === 'read_committed',
+      consumed: 0,
+      table: group === undefined && offsetReset !== 'latest' ? {} : null,
+    }),
+    ready(state, ctx) {
+      const { topics, group, stopAt, fetchFrom, forwardTo, manualAck } = ctx.options
+      // `clientId` distinguishes consumers that are embedded in the same node.
+      if (getParentAddress(ctx) !== null) state.clientId = state.correlation
+      else if (manualAck && forwardTo === undefined)
+        throw invalid(
+          `Expected ${ctx.self}, a kafkaConsumer({ manualAck }), to be a part or to have deliverTo, so that someone can acknowledge its records.`,
+        )
+      if (fetchFrom !== undefined) is.oneOf(state.brokers)(fetchFrom, `fetchFrom of ${ctx.self}`)
+      const partitions = listTopicPartitions(state, topics, ctx)
+      // Reset the assignment in the operation history (Jepsen's format; `f` is the operation), so
+      // that rereading after a crash is not reported as going backwards.
+      ctx.complete(ctx.invoke({ f: 'assign', value: [] }))
+      ctx.complete(
+        ctx.invoke({ f: group === undefined ? 'assign' : 'subscribe', value: partitions }),
       )
-    if (fetchFrom !== undefined) is.oneOf(state.brokers)(fetchFrom, `fetchFrom of ${ctx.self}`)
-    const partitions = listTopicPartitions(state, topics, ctx)
-    // Reset the assignment in the operation history (Jepsen's format; `f` is the operation), so
-    // that rereading after a crash is not reported as going backwards.
-    ctx.complete(ctx.invoke({ f: 'assign', value: [] }))
-    ctx.complete(ctx.invoke({ f: group === undefined ? 'assign' : 'subscribe', value: partitions }))
-    if (group === undefined) assignPartitions(state, partitions, ctx)
-    else joinAsNewMember(state, ctx)
-    if (stopAt !== undefined) ctx.after(Math.max(0, stopAt - ctx.now), 'stop')
-  },
-  /** Handles the response to a request. Its `slot` names the request's purpose. */
-  answered(state, pending, response, ctx) {
-    if (pending.slot === 'read')
-      consume(state, pending.partition, handleReadResponse(state, pending, response, ctx), ctx)
-    else handleGroupResponse(state, pending, response, ctx)
-  },
-  on: {
-    recordsProcessed(state, { partition, offset }, ctx) {
-      const pending = state.unacknowledged?.[partition]
-      // A duplicate, or the partition has been revoked and its next owner reads the records again.
-      if (pending === undefined || pending.records.at(-1)!.offset !== offset) return
-      delete state.unacknowledged![partition]
-      ctx.cancel('resend', partition)
-      if (state.membership !== null) state.uncommitted[partition] = pending.reached
-      pollAfterProcessing(state, partition, ctx)
+      if (group === undefined) assignPartitions(state, partitions, ctx)
+      else joinAsNewMember(state, ctx)
+      if (stopAt !== undefined) ctx.after(Math.max(0, stopAt - ctx.now), 'stop')
+    },
+    /** Handles the response to a request. Its `slot` names the request's purpose. */
+    answered(state, pending, response, ctx) {
+      if (pending.slot === 'read')
+        consume(state, pending.partition, handleReadResponse(state, pending, response, ctx), ctx)
+      else handleGroupResponse(state, pending, response, ctx)
+    },
+    on: {
+      recordsProcessed(state, { partition, offset }, ctx) {
+        const pending = state.unacknowledged?.[partition]
+        // A duplicate, or the partition has been revoked and its next owner reads the records again.
+        if (pending === undefined || pending.records.at(-1)!.offset !== offset) return
+        delete state.unacknowledged![partition]
+        ctx.cancel('resend', partition)
+        if (state.membership !== null) state.uncommitted[partition] = pending.reached
+        pollAfterProcessing(state, partition, ctx)
+      },
+    },
+    timeout: {
+      resend({ unacknowledged }, ctx, partition) {
+        const pending = unacknowledged?.[partition]
+        if (pending !== undefined) deliver(partition, pending.records, ctx)
+      },
+      heartbeat: sendHeartbeat,
+      poll: (state, ctx, partition) => poll(state, partition, ctx),
+      stop: leaveGroup,
     },
   },
-  timeout: {
-    resend({ unacknowledged }, ctx, partition) {
-      const pending = unacknowledged?.[partition]
-      if (pending !== undefined) deliver(partition, pending.records, ctx)
-    },
-    heartbeat: sendHeartbeat,
-    poll: (state, ctx, partition) => poll(state, partition, ctx),
-    stop: leaveGroup,
-  },
-})
+)
 
 function consume(
   state: KafkaConsumer,

@@ -1,5 +1,4 @@
 import type { Micros } from '../../../simulator/kernel/time.ts'
-import type { NodeFactory } from '../../../simulator/node/definition.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { withoutUndefined } from '../../../simulator/options/defaults.ts'
 import { checkName } from '../partitions.ts'
@@ -84,71 +83,70 @@ type Settings = KafkaProcessorOptions & MemberSettings & TransactionSettings
  * A consume-transform-produce node that commits its output and its input offsets in one
  * transaction.
  */
-export const kafkaProcessor: NodeFactory<KafkaProcessor, KafkaProcessorOptions> = defineClient<
-  KafkaProcessor,
-  KafkaProcessorOptions,
-  Settings
->('kafka-processor', {
-  // Fault generators target processors too, because transactions exist to handle their crashes and
-  // pauses.
-  client: false,
-  settings(options) {
-    const parsed = withoutUndefined(
-      is.options<typeof options>(
-        {
-          from: checkName,
-          to: checkName,
-          transform: is.callback(),
-          group: checkName,
-          transactionalId: checkName,
-          protocol: checkGroupProtocol,
-          openFor: is.time({ min: 0 }),
-          ...commonClientShape,
-        },
-        ['from', 'to', 'group', 'transactionalId'],
-      )(options, 'kafkaProcessor()'),
-    )
-    return {
-      ...defaultSenderSettings,
-      protocol: 'cooperative',
-      ...parsed,
-      topics: [parsed.from],
-      isolation: 'read_committed',
-      // The correct protocol decisions, since a processor has no `bug` option.
-      rules,
-    }
+export const kafkaProcessor = defineClient<KafkaProcessor, KafkaProcessorOptions, Settings>(
+  'kafka-processor',
+  {
+    // Fault generators target processors too, because transactions exist to handle their crashes and
+    // pauses.
+    client: false,
+    settings(options) {
+      const parsed = withoutUndefined(
+        is.options<typeof options>(
+          {
+            from: checkName,
+            to: checkName,
+            transform: is.callback(),
+            group: checkName,
+            transactionalId: checkName,
+            protocol: checkGroupProtocol,
+            openFor: is.time({ min: 0 }),
+            ...commonClientShape,
+          },
+          ['from', 'to', 'group', 'transactionalId'],
+        )(options, 'kafkaProcessor()'),
+      )
+      return {
+        ...defaultSenderSettings,
+        protocol: 'cooperative',
+        ...parsed,
+        topics: [parsed.from],
+        isolation: 'read_committed',
+        // The correct protocol decisions, since a processor has no `bug` option.
+        rules,
+      }
+    },
+    initial: ({ topics }) => ({
+      ...createMemberState(),
+      ...createTransactionalState(),
+      topics,
+      polled: [],
+    }),
+    ready(state, ctx) {
+      // Record the subscription in the operation history, for the log checkers.
+      ctx.complete(
+        ctx.invoke({ f: 'subscribe', value: listTopicPartitions(state, state.topics, ctx) }),
+      )
+      initTransactions(state, ctx)
+    },
+    /** Handles the response to a request. Its `slot` names the request's purpose. */
+    answered(state, pending, response, ctx) {
+      if (isTransactionCall(pending))
+        handleTransactionEvent(state, handleTransactionResponse(state, pending, response, ctx), ctx)
+      else if (pending.slot === 'read') {
+        const records = handleReadResponse(state, pending, response, ctx)
+        if (records.length > 0)
+          state.polled.push({
+            partition: pending.partition,
+            records,
+            reached: getOffsetToCommit(state, pending.partition),
+            member: state.membership!,
+          })
+      } else handleGroupResponse(state, pending, response, ctx)
+      if (state.transaction === null && state.polled.length > 0) processPolledRecords(state, ctx)
+    },
+    timeout: { heartbeat: sendHeartbeat, endTransaction },
   },
-  initial: ({ topics }) => ({
-    ...createMemberState(),
-    ...createTransactionalState(),
-    topics,
-    polled: [],
-  }),
-  ready(state, ctx) {
-    // Record the subscription in the operation history, for the log checkers.
-    ctx.complete(
-      ctx.invoke({ f: 'subscribe', value: listTopicPartitions(state, state.topics, ctx) }),
-    )
-    initTransactions(state, ctx)
-  },
-  /** Handles the response to a request. Its `slot` names the request's purpose. */
-  answered(state, pending, response, ctx) {
-    if (isTransactionCall(pending))
-      handleTransactionEvent(state, handleTransactionResponse(state, pending, response, ctx), ctx)
-    else if (pending.slot === 'read') {
-      const records = handleReadResponse(state, pending, response, ctx)
-      if (records.length > 0)
-        state.polled.push({
-          partition: pending.partition,
-          records,
-          reached: getOffsetToCommit(state, pending.partition),
-          member: state.membership!,
-        })
-    } else handleGroupResponse(state, pending, response, ctx)
-    if (state.transaction === null && state.polled.length > 0) processPolledRecords(state, ctx)
-  },
-  timeout: { heartbeat: sendHeartbeat, endTransaction },
-})
+)
 
 function handleTransactionEvent(
   state: KafkaProcessor,

@@ -4,7 +4,6 @@ import {
   paceShape,
 } from '../../../problems/workloads/pace.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
-import type { NodeFactory } from '../../../simulator/node/definition.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { withoutUndefined } from '../../../simulator/options/defaults.ts'
 import { checkName } from '../partitions.ts'
@@ -62,10 +61,7 @@ interface PlannedTransaction {
 }
 
 /** A producer that writes to several partitions atomically. */
-export const kafkaTransactionalProducer: NodeFactory<
-  KafkaTransactionalProducer,
-  KafkaTransactionalProducerOptions
-> = defineClient<
+export const kafkaTransactionalProducer = defineClient<
   KafkaTransactionalProducer,
   KafkaTransactionalProducerOptions,
   KafkaTransactionalProducerOptions & TransactionSettings

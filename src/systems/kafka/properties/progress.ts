@@ -2,7 +2,7 @@ import { each } from '../../../simulator/checkers/each.ts'
 import { createEndOfRunProperty } from '../../../simulator/checkers/end-of-run.ts'
 import { eventually } from '../../../simulator/checkers/eventually.ts'
 import { filterByKind } from '../../../simulator/checkers/property.ts'
-import { getOrCreate, increment } from '../../../simulator/data/collections.ts'
+import { getOrCreate, increment, sortBy } from '../../../simulator/data/collections.ts'
 import { kafkaProcessor } from '../clients/processor.ts'
 import { kafkaProducer } from '../clients/producer.ts'
 import { kafkaTransactionalProducer } from '../clients/transactional-producer.ts'
@@ -38,7 +38,7 @@ export const everyTransactionEnds = eventually(
  */
 export const partitionsRecover = createEndOfRunProperty('partitions recover', (nodes) => {
   const brokers = new Map(filterByKind(nodes, kafkaBroker).map(({ id, state }) => [id, state]))
-  const [latest] = [...brokers.values()].sort((a, b) => b.metadataOffset - a.metadataOffset)
+  const [latest] = sortBy(brokers.values(), ({ metadataOffset }) => -metadataOffset)
   const partitions = Object.entries(latest?.image.partitions ?? {})
   for (const [partition, { leader, isr, replicas, reassignment }] of partitions) {
     if (leader === null) return `${partition} has no leader`

@@ -2,7 +2,6 @@ import { keyValueStore } from '../../../problems/machines/key-value-store.ts'
 import { checkStateMachine, type StateMachine } from '../../../problems/state-machine.ts'
 import { type Micros, ms, seconds } from '../../../simulator/kernel/time.ts'
 import * as is from '../../../simulator/options/checks.ts'
-import { withoutUndefined } from '../../../simulator/options/defaults.ts'
 import { selectRules, type ZabBug } from './bugs.ts'
 import type { Rules } from './rules.ts'
 
@@ -62,15 +61,14 @@ const checkOptions = is.options<ZabOptions>({ ...zabShape, machine: checkStateMa
  * @throws UsageError if an option is invalid.
  */
 export function resolveZabSettings(options: ZabOptions): ZabSettings {
-  const { bug, ...given } = withoutUndefined(checkOptions(options, 'zab()'))
+  checkOptions(options, 'zab()')
   return {
-    machine: keyValueStore,
-    tick: seconds(2),
-    initLimit: 10,
-    syncLimit: 5,
-    finalizeWait: ms(200),
-    snapCount: 100_000,
-    ...given,
-    rules: selectRules(bug),
+    machine: options.machine ?? keyValueStore,
+    tick: options.tick ?? seconds(2),
+    initLimit: options.initLimit ?? 10,
+    syncLimit: options.syncLimit ?? 5,
+    finalizeWait: options.finalizeWait ?? ms(200),
+    snapCount: options.snapCount ?? 100_000,
+    rules: selectRules(options.bug),
   }
 }

@@ -2,7 +2,6 @@
 
 import { newReplica } from '../../../problems/sessions.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../../simulator/node/definition.ts'
 import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'
 import type { Timeout } from './context.ts'
 import { finalizeElection, handleNotification } from './election.ts'
@@ -24,7 +23,7 @@ import {
 } from './leading.ts'
 import { resendVote, startElection } from './looking.ts'
 import type { ZabMessage } from './messages.ts'
-import { resolveZabSettings, type ZabOptions, type ZabSettings } from './options.ts'
+import { resolveZabSettings, type ZabSettings } from './options.ts'
 import { loadSnapshot, takeSnapshot } from './snapshots.ts'
 import type { ZabServer } from './state.ts'
 
@@ -108,4 +107,4 @@ const server = defineNode<ZabServer, ZabMessage, ZabSettings, Timeout>('zab', {
  * with ZooKeeper's election and synchronization.
  * @throws UsageError if an option is invalid.
  */
-export const zab: NodeFactory<ZabServer, ZabOptions> = withParsedOptions(server, resolveZabSettings)
+export const zab = withParsedOptions(server, resolveZabSettings)

@@ -1,10 +1,7 @@
 import { expect, test } from 'vitest'
 import { createMembership } from '../../../../src/protocols/consistent-hashing/placement/membership.ts'
 import type { Member } from '../../../../src/protocols/consistent-hashing/placement/placement.ts'
-import {
-  areSameNodes,
-  RingPlacement,
-} from '../../../../src/protocols/consistent-hashing/placement/ring.ts'
+import { RingPlacement } from '../../../../src/protocols/consistent-hashing/placement/ring.ts'
 
 /** Creates a ring of positions 0 to 99, on which a key's position is its numeric value. */
 function ring(virtualNodes: Record<string, number[]>): RingPlacement {
@@ -67,11 +64,4 @@ test('a node that joins takes its arcs and leaves the others alone', () => {
     { from: 71, to: 100, nodes: ['alice'] },
   ])
   expect(three.leave('bob').join({ id: 'bob' }).ranges(2)).toEqual(three.ranges(2))
-})
-
-test('lists of nodes are the same if they have the same nodes in the same order', () => {
-  expect(areSameNodes(['a', 'b'], ['a', 'b'])).toBe(true)
-  expect(areSameNodes(['a', 'b'], ['b', 'a'])).toBe(false)
-  expect(areSameNodes(['a'], ['a', 'b'])).toBe(false)
-  expect(areSameNodes([], [])).toBe(true)
 })
