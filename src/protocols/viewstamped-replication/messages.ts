@@ -19,7 +19,7 @@ export interface LogSuffix {
   readonly entries: readonly LoggedCommand[]
 }
 
-interface WithViewNumber {
+export interface WithViewNumber {
   readonly viewNumber: number
 }
 
