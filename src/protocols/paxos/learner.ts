@@ -52,12 +52,6 @@ const inquiriesMax = 50
  */
 const polledReportsMax = 50
 
-/**
- * A learner that reaches no quorum retains this many reports for each acceptor: the oldest, which
- * a slow acceptor may still confirm, and the newest.
- */
-const reportsPerAcceptorMax = 200
-
 export const learnerHandlers = {
   /** A value is chosen once a majority of acceptors has accepted it in one ballot. */
   accepted(state, { ballot, value }, ctx) {
@@ -69,8 +63,6 @@ export const learnerHandlers = {
     if (previous && compareBallots(ballot, previous.proposal.ballot) <= 0) return
     state.heard = state.heard.filter((report) => !isReplaced(report))
     state.heard.push({ acceptor: ctx.from, proposal: { ballot, value } })
-    if (state.heard.length > reportsPerAcceptorMax * settings.acceptors.length)
-      state.heard.splice(state.heard.length >> 1, 1)
     const inThisBallot = state.heard.flatMap(({ acceptor, proposal }) =>
       compareBallots(proposal.ballot, ballot) === 0 ? [acceptor] : [],
     )

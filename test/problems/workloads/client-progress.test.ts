@@ -128,18 +128,15 @@ test('a learner that is not notified decides although its polls never see the sa
   expect(findViolations(nodes, ms(1), decides, { faults, until: seconds(10) })).toEqual([])
 })
 
-test('a learner bounds its reports while it waits for a quorum', { tags: 'slow' }, () => {
+test('a learner decides although two acceptors report hundreds of ballots late', {
+  tags: 'slow',
+}, () => {
   const roles = { proposers: ['n1'], acceptors: ['n1', 'n2', 'n3'], learners: ['n4'] }
   const nodes = cluster(4, paxos({ ...roles, backOff: [ms(5), ms(10)], inquireEvery: ms(20) }))
   const late = { from: ['n2', 'n3'], to: ['n4'], by: seconds(18), count: 100_000 }
   const faults = [at(0, delayMessages(late))]
-  let reportsMax = 0
-  const decides = eventually('n4 decides', paxos, (states) => {
-    reportsMax = Math.max(reportsMax, states.at(-1).heard.length)
-    return states.at(-1).decided === 'n1'
-  })
+  const decides = eventually('n4 decides', paxos, (states) => states.at(-1).decided === 'n1')
   expect(findViolations(nodes, ms(1), decides, { faults, until: seconds(20) })).toEqual([])
-  expect(reportsMax).toBe(600)
 })
 
 test('a store client gets past a dead server that it lists more than once', () => {
