@@ -133,7 +133,10 @@ export function createSimNode(node: Incarnation, isConnected = true): SimNode {
 
   return {
     name,
-    send: restrictToOwner('send', (to, value) => send(to, value, 0)),
+    send: restrictToOwner(
+      'send',
+      reportMisuse(node, (to, value) => send(to, value, 0), 'send'),
+    ),
     call: restrictToOwner('call', call) as SimNode['call'],
     onMessage: restrictToOwner('onMessage', (handler) => {
       is.callback()(handler, 'the handler of node.onMessage')

@@ -19,7 +19,7 @@ import { UsageError } from '../simulator/kernel/errors.ts'
 import { identifyFailure } from '../simulator/simulation/properties/failure-identity.ts'
 import type { Plan } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
-import { checkScenarioCopy } from '../simulator/simulation/scenario/validate-scenario.ts'
+import { listCopyWarnings } from '../simulator/simulation/scenario/validate-scenario.ts'
 import { explainFailure } from './explained-failure.ts'
 import type { ReportOptions } from './failure-options.ts'
 import type { Palette } from './palette.ts'
@@ -78,7 +78,7 @@ export function testScenario(test: ScenarioTest, policy: TestPolicy): TestOutcom
     for (const name of listIdleCallbacks(result.batch)) warn(`not exercised: ${name}`)
     if (scenario.faults.length > 0 && !hasInjectedFault(result.batch))
       warn('no seed injected any of its faults')
-    checkScenarioCopy(scenario).forEach(warn)
+    listCopyWarnings(scenario).forEach(warn)
     describeIgnoredMessages(scenario, result.batch.ignored).forEach(warn)
   }
   return {

@@ -1,5 +1,6 @@
 import { EventEmitter } from 'node:events'
 import {
+  addNode,
   agreement,
   allEqual,
   always,
@@ -8,6 +9,7 @@ import {
   at,
   chaos,
   cluster,
+  convergent,
   crash,
   defineNode,
   delayMessages,
@@ -16,6 +18,9 @@ import {
   eventuallyAlways,
   faultTrigger,
   heal,
+  part,
+  restart,
+  resume,
   scenario,
   scriptedScenario,
   simulate,
@@ -27,9 +32,12 @@ import {
 import { simulated } from 'lightcone/inline'
 import 'lightcone/vitest'
 import { describe, expect, it } from 'vitest'
-import { evaluateBatch } from '../../src/explore/batch.ts'
+import { evaluateBatch, listIdleCallbacks } from '../../src/explore/batch.ts'
 import { listUnmetExpectations, runCampaign } from '../../src/explore/campaign.ts'
-import { checkScenarioCopy } from '../../src/simulator/simulation/scenario/validate-scenario.ts'
+import {
+  checkScenarioCopy,
+  listCopyWarnings,
+} from '../../src/simulator/simulation/scenario/validate-scenario.ts'
 
 const kind = defineNode('node', {
   initial: () => ({ log: [], leader: null }),
@@ -58,10 +66,9 @@ const create = (overrides = {}) => scenario({ ...parts, ...overrides })
 const run = (model) => simulate(model, { seed: 1 })
 const options = { seeds: 2, corpus: false }
 
-function listNotExercised(model) {
-  const { batch } = runCampaign(model, { seeds: [1, 2, 3, 4, 5, 6], firstGuidedRun: null })
-  return evaluateBatch(model, batch).notExercised
-}
+const runSeeds = (model) =>
+  runCampaign(model, { seeds: [1, 2, 3, 4, 5, 6], firstGuidedRun: null }).batch
+const listNotExercised = (model) => evaluateBatch(model, runSeeds(model)).notExercised
 
 describe('an extra argument', () => {
   it.for([
@@ -74,6 +81,12 @@ describe('an extra argument', () => {
     () => alwaysStep('p', kind, yes, yes, no),
     () => alwaysWithMemory('p', kind, Object, yes, no),
     () => sometimes('p', kind, yes, no),
+    () => eventually('p', kind, yes, {}, no),
+    () => eventuallyAlways('p', kind, yes, {}, no),
+    () => crash('n1', {}, crash('n2')),
+    () => restart('n1', 'n2'),
+    () => resume('n1', 'n2'),
+    () => addNode('n1', 'n2'),
     () => each(yes, no),
     () => allEqual(yes, no),
     () => summed(Object, yes, no),
@@ -89,6 +102,7 @@ describe('an extra argument', () => {
     (sim) => sim.always(yes, no),
     (sim) => sim.until(yes, no),
     (sim) => sim.sleep(1, no),
+    (sim) => sim.send('test', 1, no),
     (sim) => sim.inject(heal(), heal()),
     (sim) => sim.node('a', yes, no),
     (sim) => sim.node('a', yes).run(yes, no),
@@ -101,6 +115,7 @@ describe('an extra argument', () => {
     expect([...checks.map(each), ...Array.from(checks, allEqual)]).toHaveLength(4)
     expect([heal(), heal()].map(at.bind(null, 1))).toEqual([at(1, heal()), at(1, heal())])
     expect(always('p', kind, yes, { description: 'text' }).name).toBe('p')
+    expect(['n1', 'n2'].map(restart)).toEqual([restart('n1'), restart('n2')])
     expect(always('p', kind, yes, null).name).toBe('p')
   })
 
@@ -137,6 +152,11 @@ describe('an unknown key in a copy of a scenario', () => {
     },
   )
 
+  it('is not refused if it resembles no list, or repeats one', () => {
+    const faults = [at(1, crash('n1'))]
+    expect(run({ ...create(), checks: [failing], faults, fault: faults }).verdict).toBe('passed')
+  })
+
   it('is refused like a fault without a time', () => {
     expect(() => run({ ...create(), faults: [crash('n1')] })).toThrow('at(time, fault)')
   })
@@ -144,6 +164,52 @@ describe('an unknown key in a copy of a scenario', () => {
   it('is otherwise accepted', () => {
     const copy = { ...create(), name: 'a', expected: [1], setUp: yes, owner: null, seeds: 2 }
     expect(checkScenarioCopy(copy)).toEqual([])
+  })
+})
+
+describe('a copy of a scenario', () => {
+  const inner = defineNode('inner', {
+    initial: () => ({ count: 0 }),
+    boot: (_state, ctx) => ctx.after(5, 'tick'),
+    on: {},
+    timeout: { tick: (state) => state.count++ },
+  })
+  const host = defineNode('host', { initial: () => ({}), parts: [part('inner', inner)], on: {} })
+  const base = create({ nodes: { a: host(), b: kind() } })
+  const below = (limit) =>
+    always(
+      'below',
+      inner,
+      each(({ count }) => count < limit),
+    )
+
+  it.for([
+    [1, 'violated', 'violated'],
+    [2, 'passed', 'verified'],
+  ])('checks an added property on parts (limit %i)', ([limit, sampled, verified]) => {
+    const copy = { ...base, nodes: { a: host() }, holds: [below(limit)] }
+    expect(run(copy).verdict).toBe(sampled)
+    expect(verify(copy).verdict).toBe(verified)
+  })
+
+  it('checks the argument of toUphold on parts', () => expect(base).toUphold(below(2), options))
+
+  it('checks an added goal on parts', () => {
+    const copy = { ...base, reaches: [sometimes('ticks', inner, ([{ count }]) => count > 0)] }
+    const { batch } = runCampaign(copy, { seeds: [1], firstGuidedRun: null })
+    expect(evaluateBatch(copy, batch).notReached).toEqual([])
+  })
+
+  it.for([
+    [{ holds: [sometimes('p')] }, 'under reaches'],
+    [{ holds: [below(1)] }, "nodes of the kind 'inner'"],
+    [{ network: { dropRate: 5 } }, 'dropRate'],
+  ])('gets a warning for what scenario() refuses (%#)', ([keys, text]) => {
+    expect(listCopyWarnings({ ...create(), ...keys })).toEqual([expect.stringContaining(text)])
+  })
+
+  it('gets no warning if it is valid', () => {
+    expect(listCopyWarnings({ ...base, until: 5, holds: [below(1)], name: 'row' })).toEqual([])
   })
 })
 
@@ -164,9 +230,10 @@ describe('a callback that selects nothing in a campaign', () => {
     (view) => eventually('p', kind, allEqual(view)),
     (view) => eventuallyAlways('p', kind, allEqual(view)),
     (view) => alwaysStep('p', kind, view, yes),
+    (view) => convergent('p', kind, { updates: ({ log }) => log, state: view }),
     (view) => ({ ...agreement(kind, view), name: 'p' }),
   ])('is reported if it is a view (%#)', (createProperty) => {
-    const list = (view) => listNotExercised(create({ holds: [createProperty(view)] }))
+    const list = (view) => listIdleCallbacks(runSeeds(create({ holds: [createProperty(view)] })))
     const name = "the view of 'p' (always undefined)"
     expect(list(({ typo }) => typo)).toContain(name)
     expect(list(() => null)).not.toContain(name)
@@ -182,11 +249,12 @@ describe('a callback that selects nothing in a campaign', () => {
     const model = create({ holds: [property] })
     const { batch } = runCampaign(model, { seeds: [1], firstGuidedRun: null })
     expect(listUnmetExpectations(model, batch, 'each')).toEqual([])
+    expect(listNotExercised(model)).toEqual([])
   })
 
   it('is not a view that a replaced monitor never evaluates', () => {
     const property = { ...alwaysStep('p', kind, yes, yes), monitor: holds[0].monitor }
-    expect(listNotExercised(create({ holds: [property] }))).toEqual([])
+    expect(listIdleCallbacks(runSeeds(create({ holds: [property] })))).toEqual([])
   })
 
   it('is not one that only some runs use, or that properties share', () => {
@@ -203,7 +271,7 @@ describe('a callback that selects nothing in a campaign', () => {
         alwaysStep('c', kind, ({ rare }) => rare, yes),
       ],
     })
-    expect(listNotExercised(model)).toEqual([])
+    expect(listIdleCallbacks(runSeeds(model))).toEqual([])
   })
 })
 

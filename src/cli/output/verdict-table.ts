@@ -3,7 +3,13 @@
 
 import { hasExpectedOutcome, isInconclusive, type SavedOutcome } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
-import { type Batch, evaluateBatch, type Failure, firstFailures } from '../../explore/batch.ts'
+import {
+  type Batch,
+  evaluateBatch,
+  type Failure,
+  firstFailures,
+  listIdleCallbacks,
+} from '../../explore/batch.ts'
 import { formatRunName } from '../../explore/guided/run-name.ts'
 import { describeIgnoredMessages } from '../../explore/ignored-messages.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/parallel-campaign.ts'
@@ -11,7 +17,7 @@ import { appendTo, sumBy } from '../../simulator/data/collections.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import { hasProperties } from '../../simulator/simulation/scenario/scenario.ts'
-import { checkScenarioCopy } from '../../simulator/simulation/scenario/validate-scenario.ts'
+import { listCopyWarnings } from '../../simulator/simulation/scenario/validate-scenario.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { getSeedArgs } from '../options/parameters.ts'
 import { colorize, formatMark, STATUS_COLORS, type Status } from './colors.ts'
@@ -169,7 +175,8 @@ function formatPassed(holdingCount: number, expectedViolations: readonly string[
 /** Lists the properties that were never evaluated and the faults that were never injected. */
 export function formatVacuityReport(outcomes: readonly ScenarioOutcome[]): string[] {
   return outcomes.flatMap(({ scenario, batch, file }) => {
-    const names = evaluateBatch(scenario, batch).notExercised.map((name) =>
+    const { notExercised } = evaluateBatch(scenario, batch)
+    const names = [...new Set([...notExercised, ...listIdleCallbacks(batch)])].map((name) =>
       Object.hasOwn(batch.properties, name) ? `'${name}'` : name,
     )
     return names.length === 0 ? [] : [`${file.name}: not exercised: ${names.join(', ')}`]
@@ -186,10 +193,10 @@ export function formatCoverageGaps(outcomes: readonly ScenarioOutcome[]): string
   )
 }
 
-/** Lists the keys of a scenario that are ignored, and the message types that have no handler. */
+/** Lists the mistakes in a copy of a scenario, and the message types that have no handler. */
 export function formatIgnoredReport(outcomes: readonly ScenarioOutcome[]): string[] {
   return outcomes.flatMap(({ scenario, batch, file }) =>
-    [...checkScenarioCopy(scenario), ...describeIgnoredMessages(scenario, batch.ignored)].map(
+    [...listCopyWarnings(scenario), ...describeIgnoredMessages(scenario, batch.ignored)].map(
       (message) => `${file.name}: ${message}`,
     ),
   )

@@ -1,5 +1,6 @@
 import { formatTime, type Micros } from '../kernel/time.ts'
 import type { NodeKind } from '../node/context.ts'
+import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import { validateProperty } from './arguments.ts'
 import { checkEventuallyOptions, type EventuallyOptions } from './eventually.ts'
 import {
@@ -45,6 +46,7 @@ export function eventuallyAlways(
   predicate: (states: never, nodes: never) => Answer,
   options: EventuallyOptions = {},
 ): Property {
+  refuseExtraArgument('eventuallyAlways', 4, arguments)
   const fields = validateProperty('eventuallyAlways', name, kinds, { predicate })
   const { within } = checkEventuallyOptions(options, `eventuallyAlways('${name}')`)
   return {

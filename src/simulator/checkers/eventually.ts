@@ -1,6 +1,7 @@
 import { formatTime, type Micros } from '../kernel/time.ts'
 import type { NodeKind } from '../node/context.ts'
 import * as is from '../options/checks.ts'
+import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import { validateProperty } from './arguments.ts'
 import {
   createEvaluator,
@@ -65,6 +66,7 @@ export function eventually(
   predicate: (states: never, nodes: never) => Answer,
   options: EventuallyOptions = {},
 ): Property {
+  refuseExtraArgument('eventually', 4, arguments)
   const fields = validateProperty('eventually', name, kinds, { predicate })
   const { within } = checkEventuallyOptions(options, `eventually('${name}')`)
   return {

@@ -158,7 +158,8 @@ export interface NodeFaultFactory {
 }
 
 const createFaultFactory = (type: Outage['fault']): NodeFaultFactory =>
-  ((target: string | Place, options: DurationOptions = {}): Fault => {
+  ((target: string | Place, options: DurationOptions = {}, ...extra: unknown[]): Fault => {
+    refuseExtraArgument(type, 0, extra)
     checkDurationOptions(options, `${type}()`)
     return typeof target === 'object'
       ? { type: 'outage', fault: type, place: target, ...options }
@@ -174,13 +175,27 @@ const createFaultFactory = (type: Outage['fault']): NodeFaultFactory =>
  * faults: [at(ms(120), crash('n1', { lasts: ms(300) }))]
  */
 export const crash: NodeFaultFactory = createFaultFactory('crash')
+
+function createNodeFault<Id extends string>(
+  type: 'restart' | 'resume' | 'add',
+  node: Id,
+  args: ArrayLike<unknown>,
+): Fault<Id> {
+  refuseExtraArgument(type === 'add' ? 'addNode' : type, 1, args, (id) => typeof id === 'string')
+  return { type, node }
+}
+
 /** Restarts a crashed node with the contents of its disk. */
-export const restart = <Id extends string>(node: Id): Fault<Id> => ({ type: 'restart', node })
+export function restart<Id extends string>(node: Id): Fault<Id> {
+  return createNodeFault('restart', node, arguments)
+}
 /**
  * Starts a node that was declared with `later()` (absent at the start), or that was removed
  * earlier.
  */
-export const addNode = <Id extends string>(node: Id): Fault<Id> => ({ type: 'add', node })
+export function addNode<Id extends string>(node: Id): Fault<Id> {
+  return createNodeFault('add', node, arguments)
+}
 /**
  * Removes a node, and erases its disk unless `keepsDisk` is set. Neither `restart` nor healing
  * brings it back.
@@ -199,7 +214,9 @@ export const removeNode = <Id extends string>(
  */
 export const pause: NodeFaultFactory = createFaultFactory('pause')
 /** Ends a pause. */
-export const resume = <Id extends string>(node: Id): Fault<Id> => ({ type: 'resume', node })
+export function resume<Id extends string>(node: Id): Fault<Id> {
+  return createNodeFault('resume', node, arguments)
+}
 /**
  * Multiplies a node's work time and event processing time (the scenario's option `handling`, or
  * else 100 µs per event) by `factor`.

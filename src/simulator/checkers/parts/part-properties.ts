@@ -20,11 +20,12 @@ import { GroupsMonitor } from './groups-monitor.ts'
  * Combines properties of one name and type into one that fails if any of them does. The model
  * checker does not support it.
  */
-function createConjunction(properties: readonly Property[]): Property {
+function createConjunction(properties: readonly Property[]): RestrictedProperty {
   const { name, type } = properties[0]!
   return {
     name,
     type,
+    isLifted: true,
     kinds: [...new Set(properties.flatMap(({ kinds }) => kinds))],
     optionalKinds: properties.flatMap(({ optionalKinds = [] }) => optionalKinds),
     ...(properties.some(({ readsTrace }) => readsTrace) && { readsTrace: true }),
@@ -68,6 +69,8 @@ const reads = ({ property }: InnerMonitor, node: NodeView): boolean =>
 interface RestrictedProperty extends Property {
   /** If set, the property reads only the parts directly inside this kind of node. */
   readonly hostKind?: string
+  /** Set once it is extended to parts. Unlike an entry in `originals`, it survives a spread. */
+  readonly isLifted?: true
 }
 
 /**
@@ -105,6 +108,20 @@ export function bindProperties(
   })
 }
 
+/**
+ * Extends to nested protocols the properties that a copy of a scenario has added, as in
+ * `{ ...scenario, holds }`. Returns the same list if that changes none.
+ */
+export function bindAddedProperties(
+  properties: readonly RestrictedProperty[],
+  specs: PropertyScope['specs'],
+): readonly Property[] {
+  const bound = properties.flatMap((property) =>
+    property.isLifted ? property : bindProperties([property], specs),
+  )
+  return bound.every((property, index) => property === properties[index]) ? properties : bound
+}
+
 /** Whether `bindProperties` has made this property from several of one name. */
 export function isCombined(property: Property): boolean {
   return (originals.get(property)?.length ?? 1) > 1
@@ -114,7 +131,10 @@ export function isCombined(property: Property): boolean {
  * Extends a property to nested protocols (parts) at any depth; `groups.ts` describes which are
  * checked together. Returns the property unchanged if it reads no part.
  */
-function liftToParts(property: RestrictedProperty, specs: PropertyScope['specs']): Property {
+function liftToParts(
+  property: RestrictedProperty,
+  specs: PropertyScope['specs'],
+): RestrictedProperty {
   // Drop the node-level change detection (`news`, `reads`, `unread`); `GroupsMonitor` applies it
   // per part.
   const { news: _news, reads: _reads, unread: _unread, rule, hostKind, ...otherFields } = property
@@ -129,6 +149,7 @@ function liftToParts(property: RestrictedProperty, specs: PropertyScope['specs']
   }
   return {
     ...otherFields,
+    isLifted: true,
     kinds: [...new Set([...kinds, ...enclosingNodes.map((id) => specs[id]!.kind)])],
     monitor: (nodes) => new GroupsMonitor(property, scope, nodes),
     ...(rule && { rule: liftRule(rule, property.type, scope) }),

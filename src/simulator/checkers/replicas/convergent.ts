@@ -1,7 +1,7 @@
 import { UsageError } from '../../kernel/errors.ts'
 import type { NodeKind } from '../../node/context.ts'
 import * as is from '../../options/checks.ts'
-import { validateProperty } from '../arguments.ts'
+import { validateProperty, watchView } from '../arguments.ts'
 import { createMemoryProperty, type Property } from '../property.ts'
 import { fingerprintState, fingerprintUpdates, isNewArrayVector } from './replica-fingerprints.ts'
 
@@ -32,9 +32,10 @@ export function convergent<State>(
     { updates: is.callback(), state: is.callback() },
     ['updates', 'state'],
   )(replicated, 'convergent()')
+  const watchedView = watchView(state)
   // The memory (a history variable) maps each set of updates to its first observation. `null` marks
   // a check that compared nothing.
-  return createMemoryProperty<Record<string, FirstObservation>>(name, [kind.kind], {
+  const property = createMemoryProperty<Record<string, FirstObservation>>(name, [kind.kind], {
     memory: () => ({}),
     observer:
       () =>
@@ -46,7 +47,7 @@ export function convergent<State>(
           isArrayVector(memory, applied, describeSource),
           describeSource,
         )
-        const text = fingerprintState(state(replica as State), describeSource)
+        const text = fingerprintState(watchedView(replica as State), describeSource)
         const first = memory[updateSet]
         if (first === undefined) {
           memory[updateSet] = { by: id, state: text }
@@ -56,6 +57,7 @@ export function convergent<State>(
         return `after the same updates, ${updateSet || 'none'}, ${first.by} had ${first.state}, and ${id} has ${text}`
       },
   })
+  return { ...property, watchedView }
 }
 
 /** The memory's key for the length of an array that is a version vector. No fingerprint equals it. */

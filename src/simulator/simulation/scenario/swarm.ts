@@ -6,6 +6,7 @@
  * scenario that a plan runs in.
  */
 
+import { bindAddedProperties } from '../../checkers/parts/part-properties.ts'
 import { fromKeys, getOrCreate } from '../../data/collections.ts'
 import { Random } from '../../kernel/random.ts'
 import * as is from '../../options/checks.ts'
@@ -63,7 +64,13 @@ export function selectVariant(
   scenario: Scenario,
   plan: { parameters?: Parameters; until?: number; interactive?: boolean },
 ): Scenario {
-  const variant = applyParameters(scenario, plan.parameters)
+  let variant = applyParameters(scenario, plan.parameters)
+  // `scenario()` has bound the properties of its result, which is frozen.
+  if (!Object.isFrozen(variant))
+    for (const list of ['holds', 'violates', 'reaches'] as const) {
+      const bound = bindAddedProperties(variant[list], variant.nodes)
+      if (bound !== variant[list]) variant = { ...variant, [list]: bound }
+    }
   if (!plan.interactive || plan.until === undefined) return variant
   // The scenario ends after the plan, so that the run counts as cut short.
   const until = Math.max(variant.until, plan.until + 1)

@@ -2,7 +2,7 @@ import { listPartPaths } from '../../checkers/parts/part-path.ts'
 import type { Property } from '../../checkers/property.ts'
 import { isInheritedName } from '../../data/kind.ts'
 import { validateFault } from '../../faults/validate.ts'
-import { didYouMean } from '../../kernel/nearest.ts'
+import { didYouMean, findNearest } from '../../kernel/nearest.ts'
 import { formatTime } from '../../kernel/time.ts'
 import { validateNetwork } from '../../network/network.ts'
 import type { NodeSpec } from '../../node/definition.ts'
@@ -125,7 +125,8 @@ const checkFields = is.options<Definition>(
  * Checks a copy, `{ ...scenario, hold: […] }`, which may carry data of the user's own, as a row in
  * a table of tests does. Returns a warning for each unknown key that resembles a known one, or has
  * properties or faults.
- * @throws UsageError for a key that does both, or a fault without a time, which would be ignored.
+ * @throws UsageError for a misspelt list of properties or faults that the scenario lacks, or a fault
+ *   without a time, which would be ignored.
  */
 export function checkScenarioCopy(scenario: Scenario): string[] {
   for (const source of scenario.faults)
@@ -136,10 +137,28 @@ export function checkScenarioCopy(scenario: Scenario): string[] {
     const hasChecks = Array.isArray(value)
       ? value.some((it) => it?.monitor ?? it?.generate ?? it?.trigger ?? it?.fault)
       : value?.monitor
+    const intended = scenario[findNearest(key, Object.keys(fields)) as keyof Scenario]
     const message = `A copy of a scenario has the unknown key '${key}', which is ignored.${hint}`
-    if (hint && hasChecks) throw invalid(message)
+    if (
+      hasChecks &&
+      Array.isArray(intended) &&
+      ![value].flat().every((it) => intended.includes(it))
+    )
+      throw invalid(message)
     return hint || hasChecks ? message : []
   })
+}
+
+/** Adds to the warnings of `checkScenarioCopy` the first mistake that `scenario()` would refuse. */
+export function listCopyWarnings(scenario: Scenario): string[] {
+  const warnings = checkScenarioCopy(scenario)
+  const given = Object.entries(scenario).filter(([key, value]) => key in fields && value !== null)
+  try {
+    validateParts(Object.fromEntries(given))
+  } catch (error) {
+    warnings.push((error as Error).message)
+  }
+  return warnings
 }
 
 function checkFaultSource(value: unknown, where: string): unknown {
