@@ -112,7 +112,7 @@ export class Layouts<Value extends Sharing> {
     this.sealedCount = this.entries.length
   }
 
-  /** Records a value's layout. Returns true if it is new and kept. */
+  /** Records a value's layout. Returns true if it is new, even if it is then left out. */
   add(id: number, value: Value): boolean {
     const entry = this.entries[id]
     if (entry === undefined) {
@@ -121,7 +121,7 @@ export class Layouts<Value extends Sharing> {
     } else if (this.isNew(id, value)) {
       entry.values.push(value)
       entry.distinct = undefined
-    } else return false
+    } else return this.byValue.get(value)!.value === value
     this.all.push(value)
     return true
   }

@@ -24,6 +24,9 @@ export function isSameOutcome(
       local.envelopes.sortForDelivery(envelopes),
       local.envelopes.sortForDelivery(expected.sent),
     ) &&
+    !local.rules.targets?.some(
+      ({ name }) => effects.notes.includes(name) !== expected.notes.includes(name),
+    ) &&
     equal(listPropertyNames(violations), listPropertyNames(expected.violations))
   )
 }

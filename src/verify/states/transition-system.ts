@@ -137,6 +137,7 @@ export class TransitionSystem {
       isOrdered,
       mayDuplicate: isSet || (bounds.duplicates ?? 0) > 0,
       keepsLayouts: reductions.layout === false,
+      targets: scenario.reaches,
       receives,
       clock,
       hasConnections,

@@ -1,4 +1,4 @@
-import { always, cluster, defineNode, scenario, seconds, sometimes } from 'lightcone'
+import { always, cluster, defineNode, scenario, seconds, sometimes, verify } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { linkSearches } from '../../../src/verify/audit/reachable-layouts.ts'
 import { Shards } from '../shards/in-process.ts'
@@ -7,7 +7,7 @@ import { Shards } from '../shards/in-process.ts'
  * A node counts to 10 after two offers. Its states then have two orders of keys, which it lists in
  * every step.
  */
-function createCounter(finish = (_state) => {}, isFine = (_state) => true, bystanders = 0) {
+function createCounter(finish = (_state, _ctx) => {}, isFine = (_state) => true, bystanders = 0) {
   const sender = defineNode('sender', {
     initial: () => ({}),
     boot: (_state, ctx) => ctx.send(ctx.options.to, { type: 'offer' }),
@@ -24,7 +24,7 @@ function createCounter(finish = (_state) => {}, isFine = (_state) => true, bysta
       count(state, ctx) {
         state.count += Object.keys(state.seen).length / 2
         if (state.count < 10) ctx.after(1, 'count')
-        else finish(state)
+        else finish(state, ctx)
       },
     },
   })
@@ -86,6 +86,20 @@ describe('a search without merging, in place of the audit', () => {
 
   it('names a handler that depends on the order', () => {
     expect(search(createCounter(recordFirst)).result.repeated).toMatch(/what counter does on/)
+  })
+})
+
+describe('a label that is noted in one order of keys only', () => {
+  const noteFirst = ({ seen }, ctx) => ctx.note(Object.keys(seen)[0])
+
+  it.each(['n1', 'n2'])('is reached if %s has to come first', (label) => {
+    const model = { ...createCounter(noteFirst), reaches: [sometimes(label)] }
+    expect(verify(model)).toMatchObject({ verdict: 'verified', reached: { [label]: 12 } })
+    expect(search(model).result.verdict).toBe('verified')
+  })
+
+  it('does not repeat the search if it is no target', () => {
+    expect(verify(createCounter(noteFirst)).repeated).toBeUndefined()
   })
 })
 
@@ -154,6 +168,39 @@ describe('a search without merging that builds on the one with merging', () => {
       expect(haveSameTransitions()).toBe(!options.readsOrder)
     },
   )
+
+  it('refuses to mutate a constant that occurs only in layouts that were left out', () => {
+    const sender = defineNode('sender', {
+      initial: () => ({}),
+      boot: (_state, ctx) => ctx.send('hub', { type: 'offer' }),
+    })
+    const constant = { count: 0 }
+    const hub = defineNode('hub', {
+      initial: () => ({ seen: {}, tally: null }),
+      on: {
+        offer(state, _message, ctx) {
+          state.seen[ctx.from] = true
+          const order = Object.keys(state.seen)
+          if (order.length < 5) return
+          state.tally = /^n2,n1,n.,n.,n5$/.test(order.join()) ? constant : { count: 0 }
+          ctx.after(1, 'count')
+        },
+      },
+      timeout: { count: ({ tally }) => tally.count++ },
+    })
+    const nodes = { hub: hub(), ...cluster(5, sender()) }
+    const model = scenario({ title: 'A constant', nodes, until: seconds(1), verify: {} })
+    expect(() => explore(model, { layout: false })).toThrow(/hub mutated state.tally/)
+    const first = explore(model, {})
+    expect(() => explore(model, { layout: false }, first)).toThrow(/hub mutated state.tally/)
+  })
+
+  it('counts the retained outcomes as memory', () => {
+    const { local } = explore(createGossip({}), {})
+    const { bytes } = local
+    const { length } = local.outcomes.splice(0)
+    expect(bytes - local.bytes).toBeGreaterThan(200 * length)
+  })
 
   it('runs no handler again on the layouts that the first search used', () => {
     const model = createGossip({})

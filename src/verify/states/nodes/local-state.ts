@@ -1,5 +1,6 @@
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { Location } from '../../../simulator/network/topology.ts'
+import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
 import type { VerifyBounds } from '../../../simulator/simulation/scenario/verify-bounds.ts'
 import type { InputLog } from '../generators/input-log.ts'
 import type { Files } from './files.ts'
@@ -87,6 +88,8 @@ export interface LocalRules {
    * `layouts.ts`).
    */
   readonly keepsLayouts?: boolean
+  /** The targets in `reaches`. Of the labels that handlers note, only these affect a verdict. */
+  readonly targets?: Scenario['reaches']
   /** By node name, the guard that decides whether the node is ready for a message. */
   readonly receives?: VerifyBounds['receives']
   /** How time passes. */

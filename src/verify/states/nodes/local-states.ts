@@ -33,6 +33,8 @@ interface TransitionEffects {
   readonly sent: readonly number[]
   /** The timers that were set, in order. */
   readonly settings: readonly string[]
+  /** The labels that were passed to `ctx.note`. */
+  readonly notes: readonly string[]
   readonly violations: readonly StepViolation[]
   /** No node code ran, so properties do not observe the step. */
   readonly isUnobserved: boolean
@@ -43,12 +45,14 @@ interface TransitionEffects {
  */
 const bytesPerEffects = 200
 
-/** The most outcomes that are retained for the audit, at about 300 bytes each. */
+/** The most outcomes that are retained for the audit, and the estimated size of one. */
 const outcomesMax = 100_000
+const bytesPerOutcome = 300
 
 const emptyEffects: TransitionEffects = {
   sent: [],
   settings: [],
+  notes: [],
   violations: [],
   isUnobserved: false,
 }
@@ -116,7 +120,8 @@ export class LocalStates {
     return (
       sumBytes(parts) +
       transitions.sends.length * 8 +
-      this.transitionEffects.length * bytesPerEffects
+      this.transitionEffects.length * bytesPerEffects +
+      this.outcomes.length * bytesPerOutcome
     )
   }
 
@@ -230,9 +235,10 @@ export class LocalStates {
         isUnobserved,
       }
     for (const label of notes) this.notedLabels.add(label)
-    const hasNoEffects = violations.length + sent.length + settings.length === 0 && !isUnobserved
+    const hasNoEffects =
+      violations.length + sent.length + settings.length + notes.length === 0 && !isUnobserved
     this.transitionEffects.push(
-      hasNoEffects ? emptyEffects : { sent, settings, violations, isUnobserved },
+      hasNoEffects ? emptyEffects : { sent, settings, notes, violations, isUnobserved },
     )
     this.onTransition?.(id, local, input)
     return id
