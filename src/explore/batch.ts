@@ -280,7 +280,7 @@ interface BatchVerdict {
   readonly notShown: readonly string[]
   /** Properties that some run must satisfy (`scenario.reaches`), but none did. */
   readonly notReached: readonly string[]
-  /** Properties that were never evaluated, fault kinds never injected, and idle conditions. */
+  /** Properties that were never evaluated, fault kinds never injected, and, if none was, idle conditions. */
   readonly notExercised: readonly string[]
   /** Warnings about gaps in fault coverage. Empty unless the scenario passed. */
   readonly neverMet: readonly string[]
@@ -331,8 +331,11 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
     notExercised: [
       ...notEvaluated,
       ...notInjected.map((kind) => `fault ${kind}`),
-      // A view only gets a warning, since a property may require it to stay undefined.
-      ...listIdleCallbacks(batch).filter((name) => !name.startsWith('the view')),
+      // Only warnings: a view may have to stay undefined, and a condition may be idle beside other
+      // faults because the protocol is correct.
+      ...listIdleCallbacks(batch).filter(
+        (name) => !name.startsWith('the view') && !hasInjectedFault(batch),
+      ),
     ],
     neverMet: asDeclared ? describeCoverageGaps(scenario, batch.perils) : [],
     judgements,

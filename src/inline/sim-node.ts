@@ -133,10 +133,12 @@ export function createSimNode(node: Incarnation, isConnected = true): SimNode {
 
   return {
     name,
-    send: restrictToOwner(
-      'send',
-      reportMisuse(node, (to, value) => send(to, value, 0), 'send'),
-    ),
+    send: restrictToOwner('send', (to, value, callback?: unknown) => {
+      // Not refused: a library may pass its transport a callback for errors alone.
+      if (typeof callback === 'function')
+        console.warn('Warning: node.send never calls a callback. For a reply, use node.call.')
+      send(to, value, 0)
+    }),
     call: restrictToOwner('call', call) as SimNode['call'],
     onMessage: restrictToOwner('onMessage', (handler) => {
       is.callback()(handler, 'the handler of node.onMessage')

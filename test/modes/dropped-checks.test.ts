@@ -19,6 +19,7 @@ import {
   faultTrigger,
   heal,
   part,
+  planOf,
   restart,
   resume,
   scenario,
@@ -84,9 +85,9 @@ describe('an extra argument', () => {
     () => eventually('p', kind, yes, {}, no),
     () => eventuallyAlways('p', kind, yes, {}, no),
     () => crash('n1', {}, crash('n2')),
-    () => restart('n1', 'n2'),
-    () => resume('n1', 'n2'),
-    () => addNode('n1', 'n2'),
+    ...[restart, resume, addNode].map(
+      (fault) => () => create({ faults: [at(1, fault('n1', 'n2'))] }),
+    ),
     () => each(yes, no),
     () => allEqual(yes, no),
     () => summed(Object, yes, no),
@@ -102,7 +103,7 @@ describe('an extra argument', () => {
     (sim) => sim.always(yes, no),
     (sim) => sim.until(yes, no),
     (sim) => sim.sleep(1, no),
-    (sim) => sim.send('test', 1, no),
+    (sim) => sim.inject(restart('test', sim.node('a', yes).name)),
     (sim) => sim.inject(heal(), heal()),
     (sim) => sim.node('a', yes, no),
     (sim) => sim.node('a', yes).run(yes, no),
@@ -117,6 +118,8 @@ describe('an extra argument', () => {
     expect(always('p', kind, yes, { description: 'text' }).name).toBe('p')
     expect(['n1', 'n2'].map(restart)).toEqual([restart('n1'), restart('n2')])
     expect(always('p', kind, yes, null).name).toBe('p')
+    expect(eventually('p', kind, yes, {}, { type: 'liveness' }).name).toBe('p')
+    expect(run(create({ faults: [at(1, restart('n1', 'returns'))] })).verdict).toBe('passed')
   })
 
   it('may come from a collection, an emitter or a promise in an inline test', () =>
@@ -190,6 +193,32 @@ describe('a copy of a scenario', () => {
     const copy = { ...base, nodes: { a: host() }, holds: [below(limit)] }
     expect(run(copy).verdict).toBe(sampled)
     expect(verify(copy).verdict).toBe(verified)
+    expect(run(Object.freeze(copy)).verdict).toBe(sampled)
+  })
+
+  it.for([
+    [1, 'violated', 'violated'],
+    [2, 'passed', 'verified'],
+  ])(
+    'checks its properties on the parts of other nodes (limit %i)',
+    ([limit, sampled, verified]) => {
+      const other = defineNode('other', { initial: () => ({}), parts: [part('p', inner)], on: {} })
+      const original = create({ nodes: { a: host() }, holds: [below(limit)] })
+      for (const nodes of [{ a: other() }, { b: host(), c: host() }]) {
+        expect(run({ ...original, nodes }).verdict).toBe(sampled)
+        expect(verify({ ...original, nodes }).verdict).toBe(verified)
+      }
+    },
+  )
+
+  it.for([
+    { faults: [[at(1, heal())]] },
+    { faults: [false] },
+    { holds: [holds] },
+    { reaches: [null] },
+  ])('is refused for an item that is no fault or property (%#)', (keys) => {
+    for (const use of [run, verify, (copy) => planOf(copy, 1)])
+      expect(() => use({ ...create(), ...keys })).toThrow(/^Expected .*a scenario's/)
   })
 
   it('checks the argument of toUphold on parts', () => expect(base).toUphold(below(2), options))
@@ -220,9 +249,11 @@ describe('a callback that selects nothing in a campaign', () => {
     [faultTrigger('t', { onSend() {} }), "fault trigger 't'"],
     [{ when: ({ n1 }) => n1.typo, fault: crash('n1') }, 'the condition of faults[0]'],
     [at(0, delayMessages({ by: 1, where() {} })), 'the condition of faults[0]'],
-  ])('is reported beside other faults (%#)', ([source, name]) => {
+  ])('only warns beside other faults (%#)', ([source, name]) => {
     const model = create({ faults: [source, ...others] })
-    expect(listNotExercised(model)).toEqual([name])
+    expect(listIdleCallbacks(runSeeds(model))).toEqual([name])
+    expect(listNotExercised(model)).toEqual([])
+    expect(listNotExercised(create({ faults: [source] }))).toContain(name)
   })
 
   it.for([

@@ -81,7 +81,7 @@ const table = [
 ]
 
 const testFile = `
-import { crashes, ms, noCrash, planOf, faultTrigger } from 'lightcone'
+import { crashes, ms, noCrash, planOf, faultTrigger, registerModel, simulate } from 'lightcone'
 import { check } from 'lightcone/fast-check'
 import { lab } from 'lightcone/course'
 import { simulated } from 'lightcone/inline'
@@ -121,6 +121,8 @@ it('an inline trigger', () =>
   simulated({ seeds: 2, faults: [faultTrigger('inline', { onSend() {} })] }, (sim) => sim.sleep(1)))
 it('work that ends', () => simulated({ seed: 1 }, (sim) => [sim.sleep(ms(5)).then(() => {})]))
 it('a late check', () => simulated({ seed: 1 }, () => [setTimeout(() => expect(1).toBe(2), 100)]))
+it('a short history', () => expect(simulate(second, { seed: 1 })).toBeLinearizable(registerModel()))
+it('a callback of send', () => simulated({ seed: 1 }, (sim) => sim.send('test', 1, () => {})))
 it('full', () => expect(second).toUphold({ seeds: 1, full: true }))
 it('inline (a+b)', () =>
   simulated({ seeds: 5, faults: [crashes({ every: ms(50), downFor: [ms(5), ms(10)] })] }, async (sim) => {
@@ -170,7 +172,12 @@ describe('the front ends', { tags: 'slow' }, () => {
 
   function runInProject(program: string, args: string[]): string {
     const env = { ...process.env, NO_COLOR: '1' }
-    return spawnSync(program, args, { cwd: command.folder, encoding: 'utf8', env }).stderr
+    const { stdout, stderr } = spawnSync(program, args, {
+      cwd: command.folder,
+      encoding: 'utf8',
+      env,
+    })
+    return stdout + stderr
   }
 
   it.each(table)(
@@ -216,6 +223,16 @@ describe('the front ends', { tags: 'slow' }, () => {
     expect(failures[0]).toContain("not exercised: fault trigger 'inline'")
     expect(failures[0]).not.toContain('Active: no')
     expect(findPrinted('Active')).toBeUndefined()
+  })
+
+  it('warn of a history that a violation has cut short', () => {
+    expect(failures[0]).toContain("violates 'kept', which may have cut its history short")
+    expect(findPrinted('a short history')).toBeUndefined()
+  })
+
+  it('warn of a callback that send ignores', () => {
+    expect(failures[0]).toContain('node.send never calls a callback')
+    expect(findPrinted('a callback of send')).toBeUndefined()
   })
 
   it('warn of a misspelt key in a copy of a scenario', () => {

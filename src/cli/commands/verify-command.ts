@@ -14,6 +14,7 @@ import type { VerifyResult } from '../../runner/workers/verify-worker.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { parseTime } from '../../simulator/kernel/time.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { listCopyWarnings } from '../../simulator/simulation/scenario/validate-scenario.ts'
 import { type OrderName, parseOrder } from '../../verify/order/order-names.ts'
 import { selectCheckedVariant } from '../../verify/requirements.ts'
 import type { Reductions } from '../../verify/states/transition-system.ts'
@@ -82,6 +83,7 @@ export async function verifyCommand(
   const verifications: Verification[] = []
   for (const { file, scenario: loaded } of scenarios) {
     if (interrupted.aborted) break
+    for (const warning of listCopyWarnings(loaded)) console.error(`${file.name}: ${warning}`)
     // The checked variant is the scenario rebuilt with its `verify.parameters`, if any.
     const scenario = selectCheckedVariant(loaded)
     const seed = options.seed ?? checkpointHeader?.seed ?? '1'
@@ -174,6 +176,10 @@ async function loadBoundedScenarios(args: readonly string[]) {
   if (bounded.length === 0)
     throw new UsageError(
       `Expected scenarios with bounds, such as verify: { crashes: 1, timeouts: 2 }, got ${all.length} without.`,
+    )
+  if (bounded.length < all.length)
+    console.error(
+      `Warning: ${all.length - bounded.length} of ${all.length} scenarios are skipped for lack of verify bounds.`,
     )
   return bounded
 }

@@ -3,7 +3,7 @@ import type { LinkOptions } from '../network/link-behaviour.ts'
 import type { PartitionShape } from '../network/partition.ts'
 import type { RuntimeFaultKind } from '../node/runtime-fault-kinds.ts'
 import * as is from '../options/checks.ts'
-import { refuseExtraArgument } from '../options/extra-arguments.ts'
+import { hasCallbackOrFault, refuseExtraArgument } from '../options/extra-arguments.ts'
 import type { DiskFaultKind } from '../storage/disk.ts'
 import type { Delay } from './delay.ts'
 
@@ -159,7 +159,7 @@ export interface NodeFaultFactory {
 
 const createFaultFactory = (type: Outage['fault']): NodeFaultFactory =>
   ((target: string | Place, options: DurationOptions = {}, ...extra: unknown[]): Fault => {
-    refuseExtraArgument(type, 0, extra)
+    refuseExtraArgument(type, 0, extra, hasCallbackOrFault)
     checkDurationOptions(options, `${type}()`)
     return typeof target === 'object'
       ? { type: 'outage', fault: type, place: target, ...options }
@@ -176,13 +176,18 @@ const createFaultFactory = (type: Outage['fault']): NodeFaultFactory =>
  */
 export const crash: NodeFaultFactory = createFaultFactory('crash')
 
+/** The second argument of `restart`, `resume` or `addNode`: a harmless label, unless it is a node. */
+export const extraArguments: WeakMap<Fault, unknown> = new WeakMap()
+
 function createNodeFault<Id extends string>(
   type: 'restart' | 'resume' | 'add',
   node: Id,
   args: ArrayLike<unknown>,
 ): Fault<Id> {
-  refuseExtraArgument(type === 'add' ? 'addNode' : type, 1, args, (id) => typeof id === 'string')
-  return { type, node }
+  const fault = { type, node }
+  // `forEach` of a set passes the node twice.
+  if (args[1] !== node) extraArguments.set(fault, args[1])
+  return fault
 }
 
 /** Restarts a crashed node with the contents of its disk. */
@@ -411,7 +416,7 @@ export interface TimedFault<Id extends string = string> {
  * faults: [at(ms(120), crash('n1')), at(ms(500), restart('n1'))]
  */
 export function at<Id extends string>(time: Micros, fault: Fault<Id>): TimedFault<Id> {
-  refuseExtraArgument('at', 2, arguments)
+  refuseExtraArgument('at', 2, arguments, hasCallbackOrFault)
   return { at: time, fault }
 }
 

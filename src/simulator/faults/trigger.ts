@@ -3,7 +3,7 @@ import type { Micros } from '../kernel/time.ts'
 import type { AnyMessage, NodeId } from '../node/context.ts'
 import type { AnyRecord, Output, Send } from '../node/effects.ts'
 import * as is from '../options/checks.ts'
-import { refuseExtraArgument } from '../options/extra-arguments.ts'
+import { hasCallbackOrFault, refuseExtraArgument } from '../options/extra-arguments.ts'
 import type { Fault, States } from './fault.ts'
 
 /** What a fault trigger may read of the run in order to choose its target. */
@@ -99,7 +99,7 @@ export function faultTrigger<
   Value extends AnyMessage = AnyRecord,
   Message extends AnyMessage = AnyRecord,
 >(name: string, options: FaultTriggerOptions<Value, Message>): FaultTrigger {
-  refuseExtraArgument('faultTrigger', 2, arguments)
+  refuseExtraArgument('faultTrigger', 2, arguments, hasCallbackOrFault)
   is.name()(name, 'the first argument of faultTrigger(name, …)')
   const trigger = checkOptions(options, 'faultTrigger()')
   const { onOutput, onSend, onTimer, start, every } = trigger

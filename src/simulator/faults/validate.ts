@@ -7,7 +7,7 @@ import { runtimeFaultKinds } from '../node/runtime-fault-kinds.ts'
 import * as is from '../options/checks.ts'
 import { formatValue, invalid, locate } from '../options/messages.ts'
 import { diskFaultKinds } from '../storage/disk.ts'
-import { type Fault, isPermanent, type Place } from './fault.ts'
+import { extraArguments, type Fault, isPermanent, type Place } from './fault.ts'
 import { defaultLocation, getKindAndName } from './outage.ts'
 
 /** Accepts any tag (`type` or `shape`), because the tag has already selected the validator. */
@@ -108,6 +108,10 @@ export function validateFault(
     checkType(fault?.type, 'the type of a fault')
     faultChecks[fault.type](fault, fault.type)
     checkNodeNames(fault, nodes)
+    is.ensure(
+      !nodes.includes(extraArguments.get(fault) as string),
+      'A second node would be ignored. Write one fault for each.',
+    )
     is.ensure(
       !(isPermanent(fault) && 'lasts' in fault),
       'A permanent fault cannot have a duration.',

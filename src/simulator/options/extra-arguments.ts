@@ -3,9 +3,13 @@
 
 import { ensure } from './checks.ts'
 
-/** Whether a value is a callback or a fault, or holds one, as a property or a list does. */
-const hasCallbackOrFault = (value: unknown) =>
-  [value, ...Object.values(Object(value))].some((it) => typeof it === 'function' || Object(it).type)
+const listItems = (value: unknown) => [value, ...Object.values(Object(value))]
+
+/** Whether a value is a callback, or holds one, as a property or a list does. */
+const hasCallback = (value: unknown) => listItems(value).some((it) => typeof it === 'function')
+
+export const hasCallbackOrFault = (value: unknown): boolean =>
+  hasCallback(value) || listItems(value).some((it) => Object(it).type)
 
 /**
  * @param arity How many arguments the function reads.
@@ -15,7 +19,7 @@ export function refuseExtraArgument(
   name: string,
   arity: number,
   args: ArrayLike<unknown>,
-  isNeeded = hasCallbackOrFault,
+  isNeeded = hasCallback,
 ): void {
   ensure(
     // `forEach` of a set or a map passes a key, which may be anything, and then the collection.

@@ -8,8 +8,13 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
+import { findScenario } from '../../simulator/simulation/simulation.ts'
 import { explanationChecks } from '../failure-options.ts'
-import { declaresProperty, withOnlyProperty } from '../property-under-test.ts'
+import {
+  declaresProperty,
+  findUnexpectedViolation,
+  withOnlyProperty,
+} from '../property-under-test.ts'
 import { type MatcherResult, toMatcherResult } from './expectation.ts'
 import { getReplayableScenario, isRun } from './received.ts'
 import { type ExplainedOptions, explainInTest, toUphold } from './uphold.ts'
@@ -31,6 +36,10 @@ export function toBeLinearizable<State, Input, Output>(
     isRun(received) && received.violations.some(({ property }) => property === noCrash.name)
   if (hasThrown && verdict === 'linearizable' && !this.isNot)
     return toUphold.call(this, received, options)
+  const source = isRun(received) && findScenario(received)
+  const other = source && findUnexpectedViolation(source, received)
+  if (other && verdict === 'linearizable')
+    console.warn(`Warning: the run violates '${other}', which may have cut its history short.`)
   const isMet = verdict === (this.isNot ? 'not-linearizable' : 'linearizable')
   const text = (): string => {
     if (verdict === 'unknown')

@@ -42,6 +42,8 @@ beforeAll(() => {
     'scenarios/counters/stay-low.ts': counting('holds: [below(3)], verify: { timeouts: 2 }'),
     'scenarios/counters/get-high.ts': counting('violates: [below(2)], verify: { timeouts: 2 }'),
     'scenarios/counters/without-bounds.ts': counting('holds: [below(1000)]'),
+    'odd/copy.ts': `import base from '../scenarios/counters/stay-low.ts'
+export default { ...base, verfy: {} }`,
     'odd/broken.ts': counting('holds: [below(2)], verify: { timeouts: 2 }'),
     'odd/endless.ts': counting('holds: [below(100000)], verify: {}'),
     'odd/telling.ts': announcingScenario(100000),
@@ -355,6 +357,13 @@ describe('lightcone verify', () => {
     expect(out).toMatch(/ 1 {2}deliver n1 → n2 \{type: "tell"\}/)
     expect(out).toMatch(/ n1 \{value: 0\}\n +n2 \{value: 0\}\nafter 2 steps >/)
     expect(out).toMatch(/There is no '9' to choose here; a number: take that step; b: back/)
+    expect(code).toBe(0)
+  })
+
+  it('warns of a mistake in a copy, and of skipped scenarios', async () => {
+    const { err, code } = await command.run(['verify', 'odd/copy.ts', 'counters/without-bounds'])
+    expect(err).toContain("unknown key 'verfy'")
+    expect(err).toContain('1 of 2 scenarios are skipped')
     expect(code).toBe(0)
   })
 

@@ -87,6 +87,9 @@ export function restrictToHost(
 /** Maps each property that `bindProperties` has created to those that it was given. */
 const originals = new WeakMap<Property, readonly Property[]>()
 
+/** The nodes for which `bindProperties` has created a property or a list. */
+const boundSpecs = new WeakMap<object, PropertyScope['specs']>()
+
 /**
  * Prepares properties for a scenario's nodes: extends each to the nested protocols, and combines
  * those of one name, since results and saved failures identify a property by its name. It also
@@ -100,25 +103,35 @@ export function bindProperties(
   const byName = new Map<string, Set<Property>>()
   for (const property of properties.flatMap((given) => originals.get(given) ?? given))
     byName.set(property.name, (byName.get(property.name) ?? new Set()).add(property))
-  return [...byName.values()].map((namesakes) => {
+  const list = [...byName.values()].map((namesakes) => {
     const lifted = [...namesakes].map((property) => liftToParts(property, specs))
     const bound = lifted.length === 1 ? lifted[0]! : createConjunction(lifted)
-    if (!namesakes.has(bound)) originals.set(bound, [...namesakes])
+    if (!namesakes.has(bound)) {
+      originals.set(bound, [...namesakes])
+      boundSpecs.set(bound, specs)
+    }
     return bound
   })
+  boundSpecs.set(list, specs)
+  return list
 }
 
 /**
- * Extends to nested protocols the properties that a copy of a scenario has added, as in
- * `{ ...scenario, holds }`. Returns the same list if that changes none.
+ * Binds the properties of a copy of a scenario that adds some, as `{ ...scenario, holds }` does, or
+ * that has other nodes. Returns the same list if that changes none.
  */
 export function bindAddedProperties(
   properties: readonly RestrictedProperty[],
   specs: PropertyScope['specs'],
 ): readonly Property[] {
-  const bound = properties.flatMap((property) =>
-    property.isLifted ? property : bindProperties([property], specs),
-  )
+  if (boundSpecs.get(properties) === specs) return properties
+  const bound = properties.flatMap((property) => {
+    const known = boundSpecs.get(property) ?? specs
+    const isCurrent =
+      known === specs ||
+      Object.keys(specs).every((id) => known[id]?.definition === specs[id]!.definition)
+    return property.isLifted && isCurrent ? property : bindProperties([property], specs)
+  })
   return bound.every((property, index) => property === properties[index]) ? properties : bound
 }
 

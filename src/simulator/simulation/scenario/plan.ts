@@ -17,6 +17,7 @@ import type { Pin, PinnedNetwork } from '../transport/pinned-network.ts'
 import type { FaultSource, Parameters, Scenario } from './scenario.ts'
 import { drawParameters, selectVariant } from './swarm.ts'
 import { PinnedTimers, type TimerPin } from './timer-pins.ts'
+import { checkScenarioCopy } from './validate-scenario.ts'
 
 /** A seed: an integer or a non-empty string. */
 export type Seed = number | string
@@ -97,6 +98,7 @@ export function createPlanWithout(
   declared: Scenario,
   seed: Seed,
 ): Plan {
+  checkScenarioCopy(declared)
   const label = toSeedLabel(seed)
   const parameters = drawParameters(declared, label)
   const drawn = parameters && { parameters }

@@ -65,12 +65,10 @@ export function selectVariant(
   plan: { parameters?: Parameters; until?: number; interactive?: boolean },
 ): Scenario {
   let variant = applyParameters(scenario, plan.parameters)
-  // `scenario()` has bound the properties of its result, which is frozen.
-  if (!Object.isFrozen(variant))
-    for (const list of ['holds', 'violates', 'reaches'] as const) {
-      const bound = bindAddedProperties(variant[list], variant.nodes)
-      if (bound !== variant[list]) variant = { ...variant, [list]: bound }
-    }
+  for (const list of ['holds', 'violates', 'reaches'] as const) {
+    const bound = bindAddedProperties(variant[list], variant.nodes)
+    if (bound !== variant[list]) variant = { ...variant, [list]: bound }
+  }
   if (!plan.interactive || plan.until === undefined) return variant
   // The scenario ends after the plan, so that the run counts as cut short.
   const until = Math.max(variant.until, plan.until + 1)
