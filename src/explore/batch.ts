@@ -16,6 +16,7 @@ import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import type { IgnoredMessages } from '../simulator/simulation/recording/statistics.ts'
 import { getFaultContext, type Plan } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { checkScenarioCopy } from '../simulator/simulation/scenario/validate-scenario.ts'
 import type { Run } from '../simulator/simulation/simulation.ts'
 import { describeCoverageGaps, mergeFaultCoverage } from './coverage-gaps.ts'
 import type { GuidedRunResult } from './guided/guided-search.ts'
@@ -256,6 +257,7 @@ export function mergeBatches(...batches: readonly Batch[]): Batch {
  * produce.
  */
 export function allowedFaults(scenario: Scenario): string[] {
+  checkScenarioCopy(scenario)
   const { faults, network } = scenario
   const context = getFaultContext(scenario)
   const links: Partial<LinkOptions>[] = [network, ...Object.values(network.links ?? {})]

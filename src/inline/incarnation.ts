@@ -60,6 +60,8 @@ export class Incarnation implements Owner {
   intervalCount = 0
   /** Its pending timeouts and immediates whose callback appears to contain an assertion. */
   assertingTimerCount = 0
+  /** Its uses of `send` that no message to its handler has followed yet, one for each. */
+  unansweredCount = 0
   eventCount = 0
   /** Clock reads during the current event, to detect busy-waiting. */
   clockReads = 0

@@ -4,7 +4,7 @@
 // failing run before it is reported. A plan is all inputs of a run: seed, faults and workload.
 
 import type { SavedFailure } from '../corpus/corpus.ts'
-import { type Batch, listIdleCallbacks } from '../explore/batch.ts'
+import { type Batch, evaluateBatch, listIdleCallbacks } from '../explore/batch.ts'
 import { Campaign, formatSeedCount, listSeeds, listUnmetExpectations } from '../explore/campaign.ts'
 import { hasAimableFaults } from '../explore/guided/allowed-faults.ts'
 import { findGuidedFailure } from '../explore/guided/guided-search.ts'
@@ -16,6 +16,7 @@ import { UsageError } from '../simulator/kernel/errors.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import { type Plan, planOf, validatePlan } from '../simulator/simulation/scenario/plan.ts'
 import { selectVariant } from '../simulator/simulation/scenario/swarm.ts'
+import { listCopyWarnings } from '../simulator/simulation/scenario/validate-scenario.ts'
 import { type Run, Simulation, type SimulationOptions } from '../simulator/simulation/simulation.ts'
 import { requireSameRun } from './determinism-check.ts'
 import type { FailureFiles } from './failure-files.ts'
@@ -58,15 +59,20 @@ export class InlineCampaign {
 
     const runs: Run[] = []
     let first: Run | undefined
-    let hasDroppedWork = false
+    const warnings = new Set(listCopyWarnings(scenario))
     let output: OutputLine[] | null = null
     const campaign = new Campaign(scenario, (runOptions) => {
       const isFirst = first === undefined
       inline.keepsOutput = isFirst
       const run = this.execute({ ...runOptions, record: isFirst })
       inline.keepsOutput = false
-      hasDroppedWork ||= inline.latestRun.state.hasDroppedWork
-      if (isFirst) output = inline.latestRun.state.output
+      const { state } = inline.latestRun
+      for (const warning of state.warnings) warnings.add(warning)
+      if (state.hasDroppedWork)
+        warnings.add(
+          'work that the test body did not await was dropped before it had finished, with any checks in it. Await it, or run a background loop on a node.',
+        )
+      if (isFirst) output = state.output
       // State that an earlier run left in a module can make every later run fail alike.
       if (first !== undefined && run.verdict === 'violated' && !this.isKnownFailure(run))
         requireSameRun(first, this.execute({ plan: first.plan, record: true }))
@@ -91,12 +97,13 @@ export class InlineCampaign {
     }
     printOutput(output)
     for (const warning of takeAssumptionWarnings(scenario.holds)) console.warn(warning)
-    if (hasDroppedWork)
-      console.warn(
-        'Warning: work that the test body did not await was dropped before it had finished, with any checks in it. Await it, or run a background loop on a node.',
-      )
     const { batch } = campaign
     const { fails } = this.options
+    const { notExercised } = evaluateBatch(scenario, batch)
+    for (const { name } of scenario.holds)
+      if (batch.failed === 0 && notExercised.includes(name))
+        warnings.add(`not exercised: '${name}'`)
+    for (const warning of warnings) console.warn(`Warning: ${warning}`)
     if (fails !== undefined && !this.hasFailedAsExpected)
       throw new Error(
         `Expected a run to fail with ${fails}, but ${formatSeedCount(batch.seeds)} and ${batch.games} guided runs passed. If the bug is fixed, remove the option fails.`,

@@ -136,7 +136,8 @@ export function createSimNode(node: Incarnation, isConnected = true): SimNode {
     send: restrictToOwner('send', (to, value, callback?: unknown) => {
       // Not refused: a library may pass its transport a callback for errors alone.
       if (typeof callback === 'function')
-        console.warn('Warning: node.send never calls a callback. For a reply, use node.call.')
+        run.warnings.add('node.send never calls a callback. For a reply, use node.call.')
+      node.unansweredCount++
       send(to, value, 0)
     }),
     call: restrictToOwner('call', call) as SimNode['call'],
@@ -181,6 +182,7 @@ export function receiveMessage(node: Incarnation, message: AnyMessage): void {
     node.calls.delete(-caller.call)
   } else if (handler === null) node.describer?.addEffect('drops it: no onMessage handler is set')
   else {
+    if (node.unansweredCount > 0) node.unansweredCount--
     const result = handler(value, from)
     if (caller.call === 0) return
     if (isThenable(result))

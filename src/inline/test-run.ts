@@ -5,7 +5,7 @@
 
 import { describeFault } from '../simulator/faults/describe.ts'
 import type { Fault } from '../simulator/faults/fault.ts'
-import { validateFault } from '../simulator/faults/validate.ts'
+import { listFaultWarnings, validateFault } from '../simulator/faults/validate.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { formatTime, type Micros } from '../simulator/kernel/time.ts'
 import type { NodeSpec } from '../simulator/node/definition.ts'
@@ -100,6 +100,8 @@ export class TestRun {
         this.declarations.size === 0 &&
         test.eventCount === eventCount &&
         countAssertions() === assertionCount
+      if (result === false)
+        this.state.warnings.add('the test body returned false, which is ignored. Use expect.')
       if (isIdle && typeof result === 'function')
         this.state.refuse(new UsageError('The test body only returned a function. Call it.'))
       test.wake(() => this.waitForAssertions(test, onSettled))
@@ -150,7 +152,8 @@ export class TestRun {
           return false
         }
         const isCutShort = isWaiting(test.refCount + test.calls.size)
-        this.state.hasDroppedWork = isCutShort || test.assertingTimerCount > 0
+        const awaitsMessage = test.messageHandler !== null && isWaiting(test.unansweredCount)
+        this.state.hasDroppedWork = isCutShort || awaitsMessage || test.assertingTimerCount > 0
         if (!isCutShort && this.rejectPendingWaits()) test.wake(onFinished)
         else onFinished()
         return true
@@ -405,6 +408,7 @@ export class TestRun {
         throw new UsageError(
           `sim.inject was called after healAt (${formatTime(healAt)}), when faults have ended. Remove healAt or make it later.`,
         )
+      for (const warning of listFaultWarnings(fault, nodes)) this.state.warnings.add(warning)
       control.inject(fault)
       this.injectedFaults.push(fault)
       caller.describer?.addEffect(`injects ${describeFault(fault)}`)

@@ -33,7 +33,7 @@ import {
 import { simulated } from 'lightcone/inline'
 import 'lightcone/vitest'
 import { describe, expect, it } from 'vitest'
-import { evaluateBatch, listIdleCallbacks } from '../../src/explore/batch.ts'
+import { emptyBatch, evaluateBatch, listIdleCallbacks } from '../../src/explore/batch.ts'
 import { listUnmetExpectations, runCampaign } from '../../src/explore/campaign.ts'
 import {
   checkScenarioCopy,
@@ -85,9 +85,6 @@ describe('an extra argument', () => {
     () => eventually('p', kind, yes, {}, no),
     () => eventuallyAlways('p', kind, yes, {}, no),
     () => crash('n1', {}, crash('n2')),
-    ...[restart, resume, addNode].map(
-      (fault) => () => create({ faults: [at(1, fault('n1', 'n2'))] }),
-    ),
     () => each(yes, no),
     () => allEqual(yes, no),
     () => summed(Object, yes, no),
@@ -103,13 +100,17 @@ describe('an extra argument', () => {
     (sim) => sim.always(yes, no),
     (sim) => sim.until(yes, no),
     (sim) => sim.sleep(1, no),
-    (sim) => sim.inject(restart('test', sim.node('a', yes).name)),
     (sim) => sim.inject(heal(), heal()),
     (sim) => sim.node('a', yes, no),
     (sim) => sim.node('a', yes).run(yes, no),
   ])('is refused in an inline test (%#)', (body) =>
     expect(simulated(options, body)).rejects.toThrow('would be ignored'),
   )
+
+  it.for([restart, resume, addNode])('causes one warning if it is a second node (%#)', (fault) => {
+    const model = create({ faults: [at(1, fault('n1', 'n2'))] })
+    expect(listCopyWarnings(model)).toEqual([expect.stringContaining('its second node, n2')])
+  })
 
   it('may be a label, or come from a collection', () => {
     const checks = [yes, no]
@@ -216,9 +217,27 @@ describe('a copy of a scenario', () => {
     { faults: [false] },
     { holds: [holds] },
     { reaches: [null] },
+    { reaches: undefined },
   ])('is refused for an item that is no fault or property (%#)', (keys) => {
-    for (const use of [run, verify, (copy) => planOf(copy, 1)])
+    for (const use of [run, verify, emptyBatch, (copy) => planOf(copy, 1)])
       expect(() => use({ ...create(), ...keys })).toThrow(/^Expected .*a scenario's/)
+  })
+
+  it('checks on parts a property that was pushed to the list', () => {
+    const model = create({ nodes: { a: host() }, holds: [below(2)] })
+    model.holds.push({ ...below(1), name: 'pushed' })
+    expect(run(model).violations).toMatchObject([{ property: 'pushed' }])
+  })
+
+  it.for([
+    [0, 'violated'],
+    [1, 'passed'],
+  ])('shows its properties the options of its own parts (limit %i)', ([limit, verdict]) => {
+    const parts = [part('inner', inner, { options: (given) => given })]
+    const limited = defineNode('limited', { initial: () => ({}), parts, on: {} })
+    const fits = always('fits', inner, ([{ count }], [{ options }]) => count <= options.limit)
+    const original = create({ nodes: { a: limited({ limit: 1 - limit }) }, holds: [fits] })
+    expect(run({ ...original, nodes: { a: limited({ limit }) } }).verdict).toBe(verdict)
   })
 
   it('checks the argument of toUphold on parts', () => expect(base).toUphold(below(2), options))

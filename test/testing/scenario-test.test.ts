@@ -81,7 +81,7 @@ const table = [
 ]
 
 const testFile = `
-import { crashes, ms, noCrash, planOf, faultTrigger, registerModel, simulate } from 'lightcone'
+import { crashes, ms, noCrash, planOf, faultTrigger, linearizable, registerModel, restart, simulate } from 'lightcone'
 import { check } from 'lightcone/fast-check'
 import { lab } from 'lightcone/course'
 import { simulated } from 'lightcone/inline'
@@ -122,7 +122,22 @@ it('an inline trigger', () =>
 it('work that ends', () => simulated({ seed: 1 }, (sim) => [sim.sleep(ms(5)).then(() => {})]))
 it('a late check', () => simulated({ seed: 1 }, () => [setTimeout(() => expect(1).toBe(2), 100)]))
 it('a short history', () => expect(simulate(second, { seed: 1 })).toBeLinearizable(registerModel()))
-it('a callback of send', () => simulated({ seed: 1 }, (sim) => sim.send('test', 1, () => {})))
+let firstDraw
+it('a callback of send', () => simulated({ seeds: 2 }, async (sim) => {
+  await sim.sleep(1)
+  const draw = Math.random()
+  sim.send('test', 1, draw !== (firstDraw ??= draw) && (() => {}))
+}))
+it('a false result', () => simulated({ seed: 1 }, async () => false))
+it('one idle seed', () => simulated({ seed: 1, holds: [linearizable(registerModel())] }, () => {}))
+it('a second node', () => simulated({ seed: 1 }, (sim) => sim.inject(restart(sim.node('a', () => {}).name, 'test'))))
+for (const [title, delay] of [['an unanswered send', 0], ['an answered send', ms(500)]])
+  it(title, () => simulated({ seed: 1 }, async (sim) => {
+    sim.node('echo', (node) => node.onMessage((value, from) => node.send(from, value)))
+    void (async () => { for (;;) await new Promise(sim.onMessage) })()
+    sim.send('echo', 1)
+    await sim.sleep(delay)
+  }))
 it('full', () => expect(second).toUphold({ seeds: 1, full: true }))
 it('inline (a+b)', () =>
   simulated({ seeds: 5, faults: [crashes({ every: ms(50), downFor: [ms(5), ms(10)] })] }, async (sim) => {
@@ -235,6 +250,16 @@ describe('the front ends', { tags: 'slow' }, () => {
     expect(findPrinted('a callback of send')).toBeUndefined()
   })
 
+  it.for([
+    ['a false result', 'returned false'],
+    ['one idle seed', "not exercised: 'linearizability'"],
+    ['a second node', 'ignores its second node'],
+    ['an unanswered send', 'was dropped'],
+  ])('warn of %s in an inline test', ([test, text]) => {
+    expect(failures[0]).toMatch(new RegExp(`> ${test}\\n.*${text}`))
+    expect(findPrinted(test)).toBeUndefined()
+  })
+
   it('warn of a misspelt key in a copy of a scenario', () => {
     expect(failures[0]).toContain("unknown key 'untill', which is ignored. Did you mean 'until'?")
   })
@@ -242,6 +267,7 @@ describe('the front ends', { tags: 'slow' }, () => {
   it('warn of unawaited work only if it was dropped', () => {
     expect(failures[0]).toMatch(/> a late check\n.* was dropped/)
     expect(failures[0]).not.toContain('> work that ends')
+    expect(failures[0]).not.toContain('> an answered send')
   })
 
   it('do not pass a scenario without properties silently', () => {

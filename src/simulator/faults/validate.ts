@@ -109,10 +109,6 @@ export function validateFault(
     faultChecks[fault.type](fault, fault.type)
     checkNodeNames(fault, nodes)
     is.ensure(
-      !nodes.includes(extraArguments.get(fault) as string),
-      'A second node would be ignored. Write one fault for each.',
-    )
-    is.ensure(
       !(isPermanent(fault) && 'lasts' in fault),
       'A permanent fault cannot have a duration.',
     )
@@ -162,4 +158,12 @@ function checkFailureDomain(place: Place, locations: readonly Location[]): void 
       `Expected a machine of the scenario to have a ${field}, such as machines: { m1: { nodes: ['n1'], ${field}: ${formatValue(name)} } }, got none that does.`,
     )
   is.oneOf(names)(name, `the ${field} of an outage`)
+}
+
+/** A second node, as in `restart('n1', 'n2')`, is not refused: a spread row may supply it. */
+export function listFaultWarnings(fault: Fault, nodes: object): string[] {
+  const extra = extraArguments.get(fault) as string
+  return Object.keys(nodes).includes(extra)
+    ? [`'${fault.type}' ignores its second node, ${extra}. Write one fault for each.`]
+    : []
 }

@@ -87,8 +87,8 @@ export function restrictToHost(
 /** Maps each property that `bindProperties` has created to those that it was given. */
 const originals = new WeakMap<Property, readonly Property[]>()
 
-/** The nodes for which `bindProperties` has created a property or a list. */
-const boundSpecs = new WeakMap<object, PropertyScope['specs']>()
+/** The nodes for which `bindProperties` has last returned a property. */
+const boundSpecs = new WeakMap<Property, PropertyScope['specs']>()
 
 /**
  * Prepares properties for a scenario's nodes: extends each to the nested protocols, and combines
@@ -103,17 +103,13 @@ export function bindProperties(
   const byName = new Map<string, Set<Property>>()
   for (const property of properties.flatMap((given) => originals.get(given) ?? given))
     byName.set(property.name, (byName.get(property.name) ?? new Set()).add(property))
-  const list = [...byName.values()].map((namesakes) => {
+  return [...byName.values()].map((namesakes) => {
     const lifted = [...namesakes].map((property) => liftToParts(property, specs))
     const bound = lifted.length === 1 ? lifted[0]! : createConjunction(lifted)
-    if (!namesakes.has(bound)) {
-      originals.set(bound, [...namesakes])
-      boundSpecs.set(bound, specs)
-    }
+    if (!namesakes.has(bound)) originals.set(bound, [...namesakes])
+    boundSpecs.set(bound, specs)
     return bound
   })
-  boundSpecs.set(list, specs)
-  return list
 }
 
 /**
@@ -124,13 +120,12 @@ export function bindAddedProperties(
   properties: readonly RestrictedProperty[],
   specs: PropertyScope['specs'],
 ): readonly Property[] {
-  if (boundSpecs.get(properties) === specs) return properties
   const bound = properties.flatMap((property) => {
-    const known = boundSpecs.get(property) ?? specs
+    const known = boundSpecs.get(property)
     const isCurrent =
       known === specs ||
-      Object.keys(specs).every((id) => known[id]?.definition === specs[id]!.definition)
-    return property.isLifted && isCurrent ? property : bindProperties([property], specs)
+      (property.isLifted && (!known || Object.keys(specs).every((id) => known[id] === specs[id])))
+    return isCurrent ? property : bindProperties([property], specs)
   })
   return bound.every((property, index) => property === properties[index]) ? properties : bound
 }

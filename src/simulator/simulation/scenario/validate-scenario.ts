@@ -1,7 +1,7 @@
 import { listPartPaths } from '../../checkers/parts/part-path.ts'
 import type { Property } from '../../checkers/property.ts'
 import { isInheritedName } from '../../data/kind.ts'
-import { validateFault } from '../../faults/validate.ts'
+import { listFaultWarnings, validateFault } from '../../faults/validate.ts'
 import { didYouMean, findNearest } from '../../kernel/nearest.ts'
 import { formatTime } from '../../kernel/time.ts'
 import { validateNetwork } from '../../network/network.ts'
@@ -133,7 +133,7 @@ export function checkScenarioCopy(scenario: Scenario): string[] {
     if (Object(source) !== source || Array.isArray(source) || 'type' in source)
       checkFaultSource(source, "each item of a scenario's faults")
   for (const list of ['holds', 'violates', 'reaches'] as const)
-    if (!scenario[list].every((property) => property?.monitor))
+    if (!scenario[list]?.every((property) => property?.monitor))
       properties(scenario[list], `a scenario's ${list}`)
   return Object.entries(scenario).flatMap(([key, value]) => {
     if (key in fields || key === 'variable') return []
@@ -153,9 +153,11 @@ export function checkScenarioCopy(scenario: Scenario): string[] {
   })
 }
 
-/** Adds to the warnings of `checkScenarioCopy` the first mistake that `scenario()` would refuse. */
+/** Adds to `checkScenarioCopy` the warnings of faults, and what `scenario()` would refuse first. */
 export function listCopyWarnings(scenario: Scenario): string[] {
   const warnings = checkScenarioCopy(scenario)
+  for (const source of scenario.faults)
+    if ('fault' in source) warnings.push(...listFaultWarnings(source.fault, scenario.nodes))
   const given = Object.entries(scenario).filter(([key, value]) => key in fields && value !== null)
   try {
     validateParts(Object.fromEntries(given))
