@@ -23,8 +23,8 @@ export class PairCache {
   /** Returns the offset of a key's entry, or -1. */
   find(a: number, b: number, hash: number): number {
     const { entries } = this
-    const entry = entryLength * (hash & this.mask)
-    return entries[entry] === a && entries[entry + 1] === b ? entry : -1
+    const entry = Math.imul(entryLength, hash & this.mask)
+    return entries[entry] === a && entries[(entry + 1) | 0] === b ? entry : -1
   }
 
   /** Stores an entry in place of any other with that hash, and returns its offset. */

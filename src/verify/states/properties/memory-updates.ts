@@ -57,22 +57,25 @@ export class MemoryUpdates {
 
   /** Returns the tuple after a node's step: `none` if no memory changes, or `violated`. */
   predict(node: number, step: number): number {
-    const { memoriesHash, localsHash } = this
-    const { configurations, steps, local } = this.system
+    const { high, low } = this.memoriesHash
+    const { steps, local } = this.system
     const next = local.transitions.next(steps.getTransition(step))
-    const high = (memoriesHash.high + local.locals.high.items[next]!) | 0
-    const low = (memoriesHash.low + local.locals.low.items[next]!) | 0
     // Local states with nearby ids occur together, so let them share processor cache lines.
-    let tuple = this.lookUp(high, low, memoriesHash.low ^ next, step, false)
+    const tuple = this.lookUp((high + next + 1) | 0, low, low ^ next, step, false)
     this.isLocal = tuple !== dependsOnOthers
-    if (tuple === dependsOnOthers) {
-      const before = this.chunk[this.start + node]!
-      configurations.sumLocalHashes(this.chunk, this.start, this.allNodes, localsHash)
-      const allHigh = (high + localsHash.high - configurations.localHigh(before) + node + 1) | 0
-      const allLow = (low + localsHash.low - configurations.localLow(before)) | 0
-      tuple = this.lookUp(allHigh, allLow, allLow, step, true)
-    }
-    return tuple
+    return tuple === dependsOnOthers ? this.predictFromAllNodes(node, step, next) : tuple
+  }
+
+  private predictFromAllNodes(node: number, step: number, next: number): number {
+    const { memoriesHash, localsHash: sum } = this
+    const { configurations, local } = this.system
+    const before = this.chunk[this.start + node]!
+    configurations.sumLocalHashes(this.chunk, this.start, this.allNodes, sum)
+    const changeHigh = local.locals.high.items[next]! - configurations.localHigh(before)
+    const changeLow = local.locals.low.items[next]! - configurations.localLow(before)
+    const high = (memoriesHash.high + sum.high + changeHigh + node + 1) | 0
+    const low = (memoriesHash.low + sum.low + changeLow) | 0
+    return this.lookUp(high, low, low, step, true)
   }
 
   /** Writes a tuple into the vector in `vectors` at `start`. */
