@@ -1,0 +1,126 @@
+import type { Micros } from '../kernel/time.ts'
+import type { LinkOptions } from '../network/link-behaviour.ts'
+import type { PartitionShape } from '../network/partition.ts'
+import type { RuntimeFaultKind } from '../node/runtime-fault-kinds.ts'
+import type { DiskFaultKind } from '../storage/disk.ts'
+import type { Delay } from './delay.ts'
+
+/**
+ * A fault, as plain data; the constructor functions document each type. With `lasts` (µs) it
+ * ends automatically. Otherwise it lasts until a recovery action (`restart`, `resume`, `heal`) or
+ * the scenario's `healAt`, the time at which all faults end.
+ */
+export type Fault<Id extends string = string> =
+  | ({ readonly type: 'crash'; readonly node: Id; readonly lasts?: Micros } & Permanence)
+  | { readonly type: 'restart'; readonly node: Id }
+  | { readonly type: 'add'; readonly node: Id }
+  | { readonly type: 'remove'; readonly node: Id; readonly keepsDisk?: boolean }
+  | { readonly type: 'pause'; readonly node: Id; readonly lasts?: Micros }
+  | { readonly type: 'resume'; readonly node: Id }
+  | { readonly type: 'slow'; readonly node: Id; readonly factor: number; readonly lasts?: Micros }
+  | { readonly type: 'wipe'; readonly node: Id; readonly lasts?: Micros }
+  | { readonly type: 'upgrade'; readonly node: Id; readonly to: string; readonly lasts?: Micros }
+  | ({
+      readonly type: 'partition'
+      readonly cut: PartitionShape
+      readonly lasts?: Micros
+    } & Permanence)
+  | {
+      readonly type: 'clog'
+      readonly from: readonly Id[]
+      readonly to: readonly Id[]
+      readonly lasts?: Micros
+    }
+  | {
+      readonly type: 'degrade'
+      /** @defaultValue every node */
+      readonly from?: readonly Id[]
+      readonly to?: readonly Id[]
+      readonly change: Partial<LinkOptions>
+      readonly lasts?: Micros
+    }
+  | { readonly type: 'heal' }
+  | { readonly type: 'clockJump'; readonly node: Id; readonly by: Micros }
+  | {
+      readonly type: 'clockDrift'
+      readonly node: Id
+      readonly drift: number
+      readonly lasts?: Micros
+    }
+  /** The operating system flushes one file to disk, without an fsync. */
+  | { readonly type: 'writeBack'; readonly node: Id; readonly file: string }
+  | {
+      readonly type: 'disk'
+      readonly node: Id
+      readonly fault: DiskFaultKind
+      readonly lasts?: Micros
+    }
+  /** A quirk of the Node.js runtime, such as timers that fire early. */
+  | {
+      readonly type: 'runtime'
+      readonly node: Id
+      readonly fault: RuntimeFaultKind
+      readonly lasts?: Micros
+    }
+  | Delay<Id>
+  | Outage
+  | Intrusion<Id>
+
+interface Permanence {
+  /** Neither `healAt` nor a recovery action ends the fault. Set by `permanentFaults`. */
+  readonly permanent?: boolean
+}
+
+/**
+ * An action of a man-in-the-middle attacker who sees every message between machines but knows no
+ * keys (Dolev & Yao, "On the security of public key protocols", 1983). Without `from` and `to`, it
+ * applies to any link. A number in `change` or `message` is a seed from which the content is
+ * generated out of observed messages.
+ */
+export type Intrusion<Id extends string = string> =
+  | {
+      readonly type: 'replay'
+      readonly from?: Id
+      readonly to?: Id
+      /**
+       * How many messages before the most recent one.
+       * @defaultValue 0
+       */
+      readonly back?: number
+    }
+  /** Overwrites fields of the next message sent. */
+  | {
+      readonly type: 'alter'
+      readonly from?: Id
+      readonly to?: Id
+      readonly change: Readonly<Record<string, unknown>> | number
+    }
+  | {
+      readonly type: 'forge'
+      readonly from?: Id
+      readonly to?: Id
+      readonly message: { readonly type: string } | number
+    }
+
+/** The sender and receiver whose messages an attacker targets. */
+export interface Endpoints<Id extends string> {
+  readonly from?: Id
+  readonly to?: Id
+}
+
+/** A failure domain: a named machine, rack or site. */
+export type Place =
+  | { readonly machine: string }
+  | { readonly rack: string }
+  | { readonly site: string }
+
+/** A fault that affects all nodes of a machine, rack or site at once. */
+export interface Outage {
+  readonly type: 'outage'
+  readonly fault: 'crash' | 'wipe' | 'pause' | 'isolate'
+  readonly place: Place
+  readonly lasts?: Micros
+}
+
+/** The `type` tag of a fault. */
+export type FaultType = Fault['type']
