@@ -62,6 +62,8 @@ export class Incarnation implements Owner {
   assertingTimerCount = 0
   /** Its uses of `send` that no message to its handler has followed yet, one for each. */
   unansweredCount = 0
+  /** The `eventCount` at which it first set a message handler. */
+  firstHandlerEvent: number | undefined
   eventCount = 0
   /** Clock reads during the current event, to detect busy-waiting. */
   clockReads = 0

@@ -215,10 +215,14 @@ export class InlineScenario {
       state.cleanups.push(trackAsyncSources())
     run.startTest(
       instance,
-      (sim, test) =>
-        body(
+      (sim, test) => {
+        const result = body(
           addOperations({ ...sim, parameters: { ...parameters } }, test, operations !== undefined),
-        ),
+        )
+        if (result === undefined && body.length > 1)
+          state.warnings.add('the test body gets no done callback. Return a promise.')
+        return result
+      },
       runsToEndTime,
     )
     if (discovered !== null && state.failure === null)

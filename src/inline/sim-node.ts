@@ -143,6 +143,7 @@ export function createSimNode(node: Incarnation, isConnected = true): SimNode {
     call: restrictToOwner('call', call) as SimNode['call'],
     onMessage: restrictToOwner('onMessage', (handler) => {
       is.callback()(handler, 'the handler of node.onMessage')
+      node.firstHandlerEvent ??= node.eventCount
       node.messageHandler = handler as Incarnation['messageHandler']
       node.describer?.variables.watch('handler', handler)
       if (node.describer !== undefined) handlerOrigins.set(node, captureStack())

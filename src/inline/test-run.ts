@@ -100,6 +100,8 @@ export class TestRun {
         this.declarations.size === 0 &&
         test.eventCount === eventCount &&
         countAssertions() === assertionCount
+      // The body gave its handler no time, so unawaited work may be waiting for a message.
+      if (test.firstHandlerEvent === test.eventCount) test.unansweredCount++
       if (result === false)
         this.state.warnings.add('the test body returned false, which is ignored. Use expect.')
       if (isIdle && typeof result === 'function')

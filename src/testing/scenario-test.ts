@@ -76,7 +76,7 @@ export function testScenario(test: ScenarioTest, policy: TestPolicy): TestOutcom
     for (const { name } of scenario.holds)
       if (notExercised.includes(name)) warn(`not exercised: '${name}'`)
     for (const name of listIdleCallbacks(result.batch)) warn(`not exercised: ${name}`)
-    if (scenario.faults.length > 0 && !hasInjectedFault(result.batch))
+    if (scenario.faults.some((source) => !('script' in source)) && !hasInjectedFault(result.batch))
       warn('no seed injected any of its faults')
     listCopyWarnings(scenario).forEach(warn)
     describeIgnoredMessages(scenario, result.batch.ignored).forEach(warn)

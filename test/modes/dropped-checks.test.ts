@@ -118,6 +118,7 @@ describe('an extra argument', () => {
     expect([heal(), heal()].map(at.bind(null, 1))).toEqual([at(1, heal()), at(1, heal())])
     expect(always('p', kind, yes, { description: 'text' }).name).toBe('p')
     expect(['n1', 'n2'].map(restart)).toEqual([restart('n1'), restart('n2')])
+    expect(at(1, heal(), { type: 'smoke' })).toEqual(at(1, heal()))
     expect(always('p', kind, yes, null).name).toBe('p')
     expect(eventually('p', kind, yes, {}, { type: 'liveness' }).name).toBe('p')
     expect(run(create({ faults: [at(1, restart('n1', 'returns'))] })).verdict).toBe('passed')
@@ -219,8 +220,11 @@ describe('a copy of a scenario', () => {
     { reaches: [null] },
     { reaches: undefined },
   ])('is refused for an item that is no fault or property (%#)', (keys) => {
-    for (const use of [run, verify, emptyBatch, (copy) => planOf(copy, 1)])
+    for (const use of [run, verify, emptyBatch])
       expect(() => use({ ...create(), ...keys })).toThrow(/^Expected .*a scenario's/)
+    const plan = () => planOf({ ...create(), ...keys }, 1)
+    if (keys.faults) expect(plan).toThrow("a scenario's faults")
+    else expect(plan()).toEqual(planOf(create(), 1))
   })
 
   it('checks on parts a property that was pushed to the list', () => {

@@ -81,7 +81,7 @@ const table = [
 ]
 
 const testFile = `
-import { crashes, ms, noCrash, planOf, faultTrigger, linearizable, registerModel, restart, simulate } from 'lightcone'
+import { crashes, defineNode, scriptedScenario, ms, noCrash, planOf, faultTrigger, linearizable, registerModel, restart, simulate } from 'lightcone'
 import { check } from 'lightcone/fast-check'
 import { lab } from 'lightcone/course'
 import { simulated } from 'lightcone/inline'
@@ -138,6 +138,25 @@ for (const [title, delay] of [['an unanswered send', 0], ['an answered send', ms
     sim.send('echo', 1)
     await sim.sleep(delay)
   }))
+it('a late console.assert', () => simulated({ seeds: 2 }, async (sim) => {
+  await sim.sleep(1)
+  console.assert(Math.random() === firstDraw)
+}))
+it('a done callback', () => simulated({ seed: 1 }, (sim, done) => void setTimeout(() => done(), 1)))
+it('an unawaited receive', () => simulated({ seed: 1 }, async (sim) => {
+  void (async () => expect(await new Promise(sim.onMessage)).toBe(1))()
+}))
+it('a correct receive loop', () => simulated({ seed: 1 }, async (sim, _optional) => {
+  sim.node('a', (node) => void setTimeout(() => node.send('test', 1), 5))
+  console.assert(true)
+  await new Promise(async (resolve) => { for (;;) resolve(await new Promise(sim.onMessage)) })
+}))
+const withBoot = (boot) => defineNode('booting', { initial: () => ({}), boot, on: {} })()
+it('a correct script', () =>
+  expect(scriptedScenario({ title: 'Script', node: withBoot(() => {}), *script() {} })).toUphold({ seeds: 1 }))
+for (const [title, text] of [['a cut run', '{'], ['a correct run', '{}']])
+  it(title, () =>
+    check({ ...passes, holds: [], nodes: { a: withBoot(() => void JSON.parse(text)) }, faults: [] }, { runs: 1, assert: () => true }))
 it('full', () => expect(second).toUphold({ seeds: 1, full: true }))
 it('inline (a+b)', () =>
   simulated({ seeds: 5, faults: [crashes({ every: ms(50), downFor: [ms(5), ms(10)] })] }, async (sim) => {
@@ -255,10 +274,21 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['one idle seed', "not exercised: 'linearizability'"],
     ['a second node', 'ignores its second node'],
     ['an unanswered send', 'was dropped'],
-  ])('warn of %s in an inline test', ([test, text]) => {
+    ['an unawaited receive', 'was dropped'],
+    ['a late console.assert', 'console.assert failed'],
+    ['a done callback', 'no done callback'],
+    ['a cut run', 'a handler threw'],
+  ])('warn of %s', ([test, text]) => {
     expect(failures[0]).toMatch(new RegExp(`> ${test}\\n.*${text}`))
     expect(findPrinted(test)).toBeUndefined()
   })
+
+  it.for(['a correct receive loop', 'a correct script', 'a correct run'])(
+    'are silent on %s',
+    (test) => {
+      expect(failures.join()).not.toContain(`> ${test}`)
+    },
+  )
 
   it('warn of a misspelt key in a copy of a scenario', () => {
     expect(failures[0]).toContain("unknown key 'untill', which is ignored. Did you mean 'until'?")

@@ -14,6 +14,13 @@ function capture({ run, instance, name }: Incarnation, formatText: () => string)
 
 const log: VirtualFunction = (node, args: unknown[]) => capture(node, () => format(...args))
 
+/** A failure warns, because the output of its run is probably discarded. */
+const assert: VirtualFunction = (node, [isTrue, ...args]: unknown[]) => {
+  if (isTrue) return
+  capture(node, () => `Assertion failed: ${format(...args)}`)
+  node.run.warnings.add('a console.assert failed, which fails no test. Use expect.')
+}
+
 const write: VirtualFunction = (node, [chunk, ...rest]: [string | Uint8Array, ...unknown[]]) => {
   capture(node, () => Buffer.from(chunk).toString().replace(/\n$/, ''))
   const callback = rest.at(-1)
@@ -23,11 +30,7 @@ const write: VirtualFunction = (node, [chunk, ...rest]: [string | Uint8Array, ..
 
 export function wrapOutput(): void {
   const methods = ['log', 'info', 'debug', 'warn', 'error', 'trace', 'dir', 'table', 'group']
-  wrapFunctions(
-    console,
-    'console.',
-    fromKeys(methods, () => log),
-  )
+  wrapFunctions(console, 'console.', { ...fromKeys(methods, () => log), assert })
   wrapFunctions(process.stdout, 'process.stdout.', { write })
   wrapFunctions(process.stderr, 'process.stderr.', { write })
 }

@@ -2,9 +2,10 @@ import type { Micros } from '../kernel/time.ts'
 import type { LinkOptions } from '../network/link-behaviour.ts'
 import type { RuntimeFaultKind } from '../node/runtime-fault-kinds.ts'
 import * as is from '../options/checks.ts'
-import { hasCallbackOrFault, refuseExtraArgument } from '../options/extra-arguments.ts'
+import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import type { DiskFaultKind } from '../storage/disk.ts'
 import type { Endpoints, Fault, Outage, Place } from './fault-types.ts'
+import { hasCallbackOrFault } from './traits.ts'
 
 export type * from './fault-types.ts'
 

@@ -1,5 +1,6 @@
 import type { Micros } from '../kernel/time.ts'
-import type { Fault, FaultType, Intrusion } from './fault.ts'
+import { hasCallback, listItems } from '../options/extra-arguments.ts'
+import type { Fault, FaultType, Intrusion } from './fault-types.ts'
 
 /** What generators, the guided search and the shrinker need to know about a type of fault. */
 interface FaultTraits {
@@ -64,4 +65,9 @@ export function isStandaloneKind(label: string): boolean {
 /** The duration of a fault in µs; `undefined` if it does not end by itself. */
 export function getDuration(fault: Fault): Micros | undefined {
   return 'lasts' in fault ? fault.lasts : undefined
+}
+
+/** Whether a value is or holds a callback or a fault, and so is more than a label. */
+export function hasCallbackOrFault(value: unknown): boolean {
+  return hasCallback(value) || listItems(value).some((it) => Object(it).type in faultTraits)
 }

@@ -3,8 +3,9 @@ import type { Micros } from '../kernel/time.ts'
 import type { AnyMessage, NodeId } from '../node/context.ts'
 import type { AnyRecord, Output, Send } from '../node/effects.ts'
 import * as is from '../options/checks.ts'
-import { hasCallbackOrFault, refuseExtraArgument } from '../options/extra-arguments.ts'
+import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import type { Fault, States } from './fault.ts'
+import { hasCallbackOrFault } from './traits.ts'
 
 /** What a fault trigger may read of the run in order to choose its target. */
 export interface TriggerContext {

@@ -3,13 +3,11 @@
 
 import { ensure } from './checks.ts'
 
-const listItems = (value: unknown) => [value, ...Object.values(Object(value))]
+export const listItems = (value: unknown): unknown[] => [value, ...Object.values(Object(value))]
 
 /** Whether a value is a callback, or holds one, as a property or a list does. */
-const hasCallback = (value: unknown) => listItems(value).some((it) => typeof it === 'function')
-
-export const hasCallbackOrFault = (value: unknown): boolean =>
-  hasCallback(value) || listItems(value).some((it) => Object(it).type)
+export const hasCallback = (value: unknown): boolean =>
+  listItems(value).some((it) => typeof it === 'function')
 
 /**
  * @param arity How many arguments the function reads.

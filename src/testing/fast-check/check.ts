@@ -139,6 +139,9 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
   const results = runPlans(context, { ...(path !== undefined && { path }), endOnFailure: true })
   if (!results.failed) {
     if (typeof assert !== 'function' && !results.interrupted) concludePassing(context, results)
+    // Only a function lets such a run pass.
+    if (context.campaign.batch.failures.some((failure) => failure.property === noCrash.name))
+      console.warn('Warning: a handler threw, which cut a run short, but assert accepted the run.')
     return
   }
   if (results.counterexample === null) throw new Error(fc.defaultReportMessage(results))

@@ -98,7 +98,7 @@ export function createPlanWithout(
   declared: Scenario,
   seed: Seed,
 ): Plan {
-  checkScenarioCopy(declared)
+  checkScenarioCopy(declared, [])
   const label = toSeedLabel(seed)
   const parameters = drawParameters(declared, label)
   const drawn = parameters && { parameters }

@@ -125,14 +125,18 @@ const checkFields = is.options<Definition>(
  * Checks a copy, `{ ...scenario, hold: […] }`, which may carry data of the user's own, as a row in
  * a table of tests does. Returns a warning for each unknown key that resembles a known one, or has
  * properties or faults.
+ * @param lists The lists of properties that the caller reads.
  * @throws UsageError for a misspelt list of properties or faults that the scenario lacks, a fault
  *   without a time, or an item that is no fault or property, such as a nested list.
  */
-export function checkScenarioCopy(scenario: Scenario): string[] {
+export function checkScenarioCopy(
+  scenario: Scenario,
+  lists: readonly ('holds' | 'violates' | 'reaches')[] = ['holds', 'violates', 'reaches'],
+): string[] {
   for (const source of scenario.faults)
     if (Object(source) !== source || Array.isArray(source) || 'type' in source)
       checkFaultSource(source, "each item of a scenario's faults")
-  for (const list of ['holds', 'violates', 'reaches'] as const)
+  for (const list of lists)
     if (!scenario[list]?.every((property) => property?.monitor))
       properties(scenario[list], `a scenario's ${list}`)
   return Object.entries(scenario).flatMap(([key, value]) => {
