@@ -58,12 +58,8 @@ export class Incarnation implements Owner {
   refCount = 0
   /** Its running intervals. */
   intervalCount = 0
-  /** Its pending timeouts and immediates whose callback appears to contain an assertion. */
-  assertingTimerCount = 0
-  /** Its uses of `send` that no message to its handler has followed yet, one for each. */
-  unansweredCount = 0
-  /** The `eventCount` at which it first set a message handler. */
-  firstHandlerEvent: number | undefined
+  /** The `currentWork` of each of its unfinished promise chains and referenced timers. */
+  readonly pendingWork = new Map<object, object>()
   eventCount = 0
   /** Clock reads during the current event, to detect busy-waiting. */
   clockReads = 0

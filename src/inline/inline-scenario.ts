@@ -24,7 +24,7 @@ import type {
 import { Simulation } from '../simulator/simulation/simulation.ts'
 import { trackAsyncSources } from './async-sources.ts'
 import { shareProgramsBetweenRuns } from './body-programs.ts'
-import { trackContinuations } from './continuations.ts'
+import { currentWork, trackContinuations } from './continuations.ts'
 import { refuseSharedQueue, releaseRun } from './dropped-timers.ts'
 import { IdleFaults } from './idle-faults.ts'
 import { type Incarnation, thenableAdvice, wakeUpTimer } from './incarnation.ts'
@@ -75,6 +75,8 @@ export class InlineScenario {
   keepsOutput = false
   /** Whether new runs capture stack traces for the errors that the API rejects with. */
   isDiagnostic = false
+  /** Whether new runs go on past their end (see `InlineCampaign.findLateCheck`). */
+  extendsRuns = false
   /** Whether each node's state includes a summary of its value (see `summarizeValue`). */
   exposesValues = false
   /** While a hang is shrunk, only a run in which these awaits are pending counts as one. */
@@ -91,7 +93,11 @@ export class InlineScenario {
   constructor(test: InlineTest) {
     const { swarm = {} } = test
     this.test = test
-    cleanups.push(trackContinuations(), () => this.releaseLatestRun())
+    cleanups.push(
+      trackContinuations(),
+      () => this.releaseLatestRun(),
+      () => currentWork.disable(),
+    )
     const defaults = Object.entries(swarm).map(([name, values]) => [name, values[0]!])
     this.scenario =
       defaults.length === 0
@@ -200,6 +206,7 @@ export class InlineScenario {
     const control = (environment as SimulatedEnvironment).control!
     const state = new RunState(environment, this.isDiagnostic, this.keepsOutput)
     const run = new TestRun(state, control, variant.scenario)
+    run.isExtended = this.extendsRuns
     const { body, messageType, operations } = this.test
     const { parameters, discovered } = variant
     // A handler node understands only its own types.

@@ -4,6 +4,7 @@ import type { Random } from '../simulator/kernel/random.ts'
 import type { Micros } from '../simulator/kernel/time.ts'
 import type { NodeEnvironment } from '../simulator/node/node-environment.ts'
 import type { MessageNamer } from './messages.ts'
+import type { CapturedStack } from './stack-frames.ts'
 
 /** A line that a node printed. */
 export interface OutputLine {
@@ -32,8 +33,14 @@ export class RunState {
   getMessageNamer: (recipient: string) => MessageNamer | undefined = () => undefined
   /** Whether the run has ended. Code that still runs then has no effect on it. */
   isOver = false
-  /** Whether it ended while work that the body did not await was still running. */
+  /** Whether it ended with unfinished work of the body or of a task. */
   hasDroppedWork = false
+  /** Whether an extended run is between the end of the real run and its finish hooks. */
+  isPastEnd = false
+  /** The first assertion that failed past the end. */
+  lateFailure: Error | undefined
+  /** For each `currentWork`, the latest `expect` that it ran past the end. */
+  readonly lateChecks = new Map<unknown, CapturedStack>()
   /** Printed once per test, since the output of most runs is discarded. */
   readonly warnings = new Set<string>()
   /** How often code of a run that is over has woken living code of this one. */
@@ -59,7 +66,9 @@ export class RunState {
   }
 
   fail(error: unknown): void {
-    if (!this.isOver) this.failure ??= { error }
+    if (this.isOver) return
+    if (!this.isPastEnd) this.failure ??= { error }
+    else if (Object(error).name === 'AssertionError') this.lateFailure ??= error as Error
   }
 
   refuse(error: UsageError): UsageError {

@@ -137,13 +137,11 @@ export function createSimNode(node: Incarnation, isConnected = true): SimNode {
       // Not refused: a library may pass its transport a callback for errors alone.
       if (typeof callback === 'function')
         run.warnings.add('node.send never calls a callback. For a reply, use node.call.')
-      node.unansweredCount++
       send(to, value, 0)
     }),
     call: restrictToOwner('call', call) as SimNode['call'],
     onMessage: restrictToOwner('onMessage', (handler) => {
       is.callback()(handler, 'the handler of node.onMessage')
-      node.firstHandlerEvent ??= node.eventCount
       node.messageHandler = handler as Incarnation['messageHandler']
       node.describer?.variables.watch('handler', handler)
       if (node.describer !== undefined) handlerOrigins.set(node, captureStack())
@@ -183,7 +181,6 @@ export function receiveMessage(node: Incarnation, message: AnyMessage): void {
     node.calls.delete(-caller.call)
   } else if (handler === null) node.describer?.addEffect('drops it: no onMessage handler is set')
   else {
-    if (node.unansweredCount > 0) node.unansweredCount--
     const result = handler(value, from)
     if (caller.call === 0) return
     if (isThenable(result))

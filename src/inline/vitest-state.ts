@@ -131,14 +131,18 @@ export function countAssertions(): number {
   return getExpect()?.getState().assertionCalls ?? 0
 }
 
-/** Returns the object that has vitest's matchers. */
-export function findAssertionPrototype(): object | undefined {
+/** Runs `work`, and hides its calls of `expect` from `expect.assertions`. */
+export function withoutCountingAssertions<Result>(work: () => Result): Result {
+  const assertionCalls = countAssertions()
+  const result = work()
+  getExpect()?.setState({ assertionCalls })
+  return result
+}
+
+/** Returns the object that has vitest's matchers, or a substitute outside vitest. */
+export function findAssertionPrototype(): object {
   const expect = getExpect()
-  if (expect === undefined) return undefined
-  const { assertionCalls } = expect.getState()
-  const prototype = Object.getPrototypeOf(expect(0))
-  expect.setState({ assertionCalls })
-  return prototype
+  return expect ? Object.getPrototypeOf(withoutCountingAssertions(() => expect(0))) : {}
 }
 
 function listCurrentTests(): Task[] {

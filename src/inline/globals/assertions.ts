@@ -1,7 +1,9 @@
 // Keeps assertions inside `simulated()` from passing without having checked their run.
 
 import assert from 'node:assert'
+import { currentWork } from '../continuations.ts'
 import type { RunState } from '../run-state.ts'
+import { captureStack } from '../stack-frames.ts'
 import { findAssertionPrototype } from '../vitest-state.ts'
 import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
 
@@ -30,10 +32,17 @@ const checkSpy: VirtualFunction = (node, _args, callOriginal, assertion) => {
   return callOriginal()
 }
 
+const noteLateCheck: VirtualFunction = ({ run }, _args, callOriginal) => {
+  if (run.isPastEnd) run.lateChecks.set(currentWork.getStore(), captureStack())
+  return callOriginal()
+}
+
 export function wrapAssertions(): void {
   for (const owner of [assert, assert.strict])
     wrapFunctions(owner, 'assert.', { rejects: trackAssertion, doesNotReject: trackAssertion })
-  const matchers = findAssertionPrototype() ?? {}
+  const matchers = findAssertionPrototype()
+  // Every call of `expect` calls `withTest`.
+  wrapFunctions(matchers, 'expect.', { withTest: noteLateCheck })
   for (const name of Object.getOwnPropertyNames(matchers))
     if (/^to.*(Called|Return|Resolved)/.test(name))
       wrapFunctions(matchers, 'expect.', { [name]: checkSpy })

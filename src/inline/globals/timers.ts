@@ -12,6 +12,7 @@ import {
 } from '../../runtime/timer-rules.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
+import { currentWork } from '../continuations.ts'
 import type { Incarnation } from '../incarnation.ts'
 import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
 
@@ -24,12 +25,6 @@ const firstTimerId = 2 ** 40
 const numberedTimers = new WeakMap<Incarnation, VirtualTimer[]>()
 
 /**
- * Finds a likely call of `expect` or `assert` in source code, also after vitest has renamed imports.
- * It only selects a warning: such a timer may be a deadline that was not cleared, and must not fire.
- */
-const assertionCall = /\b(expect|assert)\)?\(|\.(ok|match|(not|deep|strict)\w*Equal|equal)\(/
-
-/**
  * A `Timeout` or `Immediate` on a node's virtual clock. Its fields are `#private`, so that logging
  * a timer does not print them.
  */
@@ -38,7 +33,7 @@ class VirtualTimer {
   readonly #kind: TimerKind
   readonly #delay: Micros
   readonly #callback: () => void
-  readonly #hasAssertion: boolean
+  readonly #work = currentWork.getStore()
   #cancel: (() => void) | null = null
   #isClosed = false
   #hasRef = true
@@ -58,9 +53,6 @@ class VirtualTimer {
     this.#node = node
     this.#kind = kind
     this.#delay = kind === 'setImmediate' ? loopIterationTime : toTimerDelay(delay)
-    // Only the test body has `continuations`.
-    this.#hasAssertion =
-      node.continuations !== null && kind !== 'setInterval' && assertionCall.test(String(callback))
     this.#callback = () => Reflect.apply(callback, this, args)
     this.refresh()
   }
@@ -106,7 +98,8 @@ class VirtualTimer {
     const isCounted = this.#hasRef && this.#cancel !== null
     const change = Number(isCounted) - Number(this.#isCounted)
     this.#node[this.#kind === 'setInterval' ? 'intervalCount' : 'refCount'] += change
-    if (this.#hasAssertion) this.#node.assertingTimerCount += change
+    if (isCounted && this.#work) this.#node.pendingWork.set(this, this.#work)
+    else this.#node.pendingWork.delete(this)
     this.#isCounted = isCounted
     return this
   }
