@@ -7,27 +7,37 @@ import { promiseHooks } from 'node:v8'
 import { wrapFunctions } from './globals/wrappers.ts'
 import type { Incarnation } from './incarnation.ts'
 import { getCurrentOwner, getOwner } from './ownership.ts'
+import { captureStack } from './stack-frames.ts'
 
 /** Identifies the body or the `handle.run` task that the running code descends from. */
 export const currentWork = new AsyncLocalStorage<object>()
 
 let isInRace = false
 
-/** Maintains `continuations` and `pendingWork`, until the returned function is called. */
-export function trackContinuations(): () => void {
-  const forget = (promise: object) => {
+/** Maintains `continuations`, `pendingWork` and `awaits`, until the returned function is called. */
+export function trackContinuations(settings: { tracksAwaits: boolean }): () => void {
+  const forget = (promise: object, isResumed = true) => {
     const owner = getOwner(promise) as Incarnation | undefined
     owner?.continuations?.delete(promise)
     owner?.pendingWork.delete(promise)
+    if (isResumed) owner?.run.awaits.delete(promise)
   }
   return promiseHooks.createHook({
     init(promise, parent: object | undefined) {
       if (parent === undefined) return
-      forget(parent)
+      forget(parent, false)
       const owner = getCurrentOwner() as Incarnation | null
-      if (!isInRace) owner?.continuations?.add(promise)
+      if (owner === null) return
+      if (!isInRace) owner.continuations?.add(promise)
       const work = currentWork.getStore()
-      if (work) owner?.pendingWork.set(promise, work)
+      if (work) owner.pendingWork.set(promise, work)
+      if (settings.tracksAwaits)
+        owner.run.awaits.set(promise, {
+          owner,
+          origin: captureStack(),
+          since: owner.instance.environment.now,
+          isExternal: (getOwner(parent) as Incarnation | undefined)?.run !== owner.run,
+        })
     },
     before: forget,
     settled: forget,

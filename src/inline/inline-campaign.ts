@@ -26,7 +26,7 @@ import { detectSavedReferences } from './globals/saved-references.ts'
 import { type InlineScenario, terminationName } from './inline-scenario.ts'
 import type { OutputLine } from './run-state.ts'
 import type { SimulatedOptions } from './simulated-options.ts'
-import { findUserFrame, formatFrame } from './stack-frames.ts'
+import { findUserLine } from './stack-frames.ts'
 import { withoutCountingAssertions } from './vitest-state.ts'
 
 /** How many of the seeds that leave unfinished work are searched for late checks. */
@@ -127,7 +127,7 @@ export class InlineCampaign {
    * decide no verdict. Any assertion that fails there counts. A passing `expect` counts only in work
    * of the body or a task that then finishes: handlers and endless loops always have checks ahead.
    */
-  private findLateCheck(plans: Plan[], warnings: Set<string>): unknown {
+  private findLateCheck(plans: Plan[], warnings: Set<string>): void {
     const { inline } = this
     inline.extendsRuns = true
     for (const plan of plans.slice(0, extendedRunsMax)) {
@@ -138,10 +138,11 @@ export class InlineCampaign {
       }
       const { lateFailure, lateChecks } = inline.latestRun.state
       const check = lateFailure ?? [...lateChecks.values()][0]
-      if (check)
-        return warnings.add(
-          `the check at ${formatFrame(findUserFrame(check))} runs only after the test has ended, so it was dropped. Await the work that leads to it.${lateFailure ? ` With seed ${plan.seed} it would fail: ${lateFailure.message}` : ''}`,
-        )
+      if (!check) continue
+      warnings.add(
+        `the check at ${findUserLine(check)} runs only after the test has ended, so it was dropped. Await the work that leads to it.${lateFailure ? ` With seed ${plan.seed} it would fail: ${lateFailure.message}` : ''}`,
+      )
+      return
     }
   }
 

@@ -75,6 +75,8 @@ export class InlineScenario {
   keepsOutput = false
   /** Whether new runs capture stack traces for the errors that the API rejects with. */
   isDiagnostic = false
+  /** Whether runs record their pending awaits. */
+  tracksAwaits = false
   /** Whether new runs go on past their end (see `InlineCampaign.findLateCheck`). */
   extendsRuns = false
   /** Whether each node's state includes a summary of its value (see `summarizeValue`). */
@@ -94,7 +96,7 @@ export class InlineScenario {
     const { swarm = {} } = test
     this.test = test
     cleanups.push(
-      trackContinuations(),
+      trackContinuations(this),
       () => this.releaseLatestRun(),
       () => currentWork.disable(),
     )
@@ -161,7 +163,7 @@ export class InlineScenario {
       ...base.definition,
       ...(isTest && { isDriver: true }),
       isReal: true,
-      unheard: <Result>(handle: () => Result) => this.runSuppressed(handle),
+      unheard: this.runSuppressed.bind(this),
       steady: () => true,
       createDescriber: (instance: object) => new NodeDescriber(instance),
       boot: (_: unknown, { instance }: InstanceHolder) => this.boot(instance, variant),

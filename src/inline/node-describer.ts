@@ -11,6 +11,7 @@ import {
   type CapturedStack,
   captureStack,
   findUserFrame,
+  findUserLine,
   formatFrame,
   listUserAndPackageFrames,
 } from './stack-frames.ts'
@@ -72,7 +73,7 @@ export class NodeDescriber implements EventDescriber {
   setEventCause(text: string | null, origin: CapturedStack | null): void {
     const draft = this.drafts.at(-1)
     if (draft === undefined) return
-    const source = origin && formatFrame(findUserFrame(origin))
+    const source = origin && findUserLine(origin)
     if (text !== null) draft.text = text
     if (source !== null) draft.source = source
   }
@@ -173,7 +174,7 @@ export function formatContents(message: AnyMessage): string {
 }
 
 function withSource(text: string): string {
-  const source = formatFrame(findUserFrame(captureStack()))
+  const source = findUserLine(captureStack())
   return source === null ? text : `${text} (${source})`
 }
 

@@ -13,6 +13,15 @@ export interface OutputLine {
   readonly text: string
 }
 
+interface TrackedAwait {
+  /** The incarnation of the node that awaits. */
+  readonly owner: { readonly name: string; readonly isAlive: boolean }
+  readonly origin: CapturedStack
+  readonly since: Micros
+  /** Whether the awaited promise was created outside this run. */
+  readonly isExternal: boolean
+}
+
 /**
  * The state that all nodes in one run of a `simulated()` test share, and that survives their
  * crashes.
@@ -47,6 +56,8 @@ export class RunState {
   foreignResumeCount = 0
   /** The unsettled results of `assert.rejects` and `assert.doesNotReject`. */
   readonly assertions = new Set<object>()
+  /** The awaits that have not resumed, by their promise. Filled only to diagnose a hang. */
+  readonly awaits = new Map<object, TrackedAwait>()
   /** When each async node last received a message or a packet. */
   readonly receivedAt = new Map<string, Micros>()
   /** Undo the run's changes to the process, such as listeners. */

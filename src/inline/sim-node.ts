@@ -69,8 +69,7 @@ export function createRejection(name: string, text: string, origin: CapturedStac
   })
 }
 
-/** @param isConnected False while the test's nodes are being discovered; messages are dropped. */
-export function createSimNode(node: Incarnation, isConnected = true): SimNode {
+export function createSimNode(node: Incarnation): SimNode {
   const { instance, name, run } = node
   const { environment, ctx } = instance
 
@@ -98,7 +97,7 @@ export function createSimNode(node: Incarnation, isConnected = true): SimNode {
 
   function send(to: string, value: unknown, callId: number): void {
     const message = toMessage(value, 'message', run.getMessageNamer(to))
-    if (!isConnected) return
+    if (run.isDiscovery) return
     const address = environment.resolveAddress(instance, to)
     environment.send(instance, address, message.type, message, callId)
     node.describer?.addSend(callId > 0 ? 'calls' : 'sends to', to, message)

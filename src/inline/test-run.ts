@@ -254,7 +254,7 @@ export class TestRun {
 
   private createSim(test: Incarnation): BasicSim {
     return {
-      ...createSimNode(test, this.scenario !== null),
+      ...createSimNode(test),
       // `reportMisuse` makes a usage error fail the test, even if the calling code catches it.
       node: reportMisuse(
         test,

@@ -29,10 +29,6 @@ function getWorker(): Worker | undefined {
   return (globalThis as { __vitest_worker__?: Worker }).__vitest_worker__
 }
 
-function getCurrentTask(): Task | undefined {
-  return getWorker()?.current
-}
-
 /**
  * Whether any module may have been loaded so far, apart from the test file, vitest, lightcone and
  * the built-in modules. True outside vitest, where that is unknown.
@@ -66,7 +62,7 @@ export function nameCurrentCall(): {
   readonly name: string
   readonly title: string
 } | null {
-  const test = getCurrentTask()
+  const test = getWorker()?.current
   if (test?.type !== 'test' || test.concurrent || test.file === undefined) return null
   const names: string[] = []
   for (let task: Task | undefined = test; task !== undefined; task = task.suite)
@@ -146,7 +142,7 @@ export function findAssertionPrototype(): object {
 }
 
 function listCurrentTests(): Task[] {
-  const current = getCurrentTask()
+  const current = getWorker()?.current
   return current === undefined ? [] : listRunningTests(current.file ?? current)
 }
 
