@@ -31,6 +31,7 @@ it('only timers for a time of day follow the wall clock', { tags: 'slow' }, asyn
   expect([...found].sort()).toEqual([
     'cassandra purge',
     'checkpoint-model step',
+    'isr-model step',
     'placement-driver step',
   ])
 })
