@@ -11,7 +11,6 @@ import { findGuidedFailure } from '../explore/guided/guided-search.ts'
 import { formatRunName } from '../explore/guided/run-name.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import { replayWithOriginal } from '../explore/replay/original-plan.ts'
-import { restrictToProperty } from '../explore/shrink/trial-runner.ts'
 import { takeAssumptionWarnings } from '../simulator/checkers/assumption-warnings.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
@@ -26,11 +25,6 @@ import { detectSavedReferences } from './globals/saved-references.ts'
 import { type InlineScenario, terminationName } from './inline-scenario.ts'
 import type { OutputLine } from './run-state.ts'
 import type { SimulatedOptions } from './simulated-options.ts'
-import { findUserLine } from './stack-frames.ts'
-import { withoutCountingAssertions } from './vitest-state.ts'
-
-/** How many of the seeds that leave unfinished work are searched for late checks. */
-const extendedRunsMax = 3
 
 /** An array with the `Run` of each seed, as in `result[0].hash`, and the counts of the whole test. */
 export interface SimulatedResult extends ReadonlyArray<Run> {
@@ -41,6 +35,8 @@ export interface SimulatedResult extends ReadonlyArray<Run> {
 }
 
 export class InlineCampaign {
+  /** The passing runs whose end may have dropped a check. */
+  readonly unfinished: Plan[] = []
   private readonly inline: InlineScenario
   private readonly files: FailureFiles
   private readonly options: SimulatedOptions
@@ -64,7 +60,6 @@ export class InlineCampaign {
     this.replaySavedFailures(selected ? [selected] : isSingleRun ? [] : this.files.readSaved())
 
     const runs: Run[] = []
-    const unfinished: Plan[] = []
     let first: Run | undefined
     const warnings = new Set(listCopyWarnings(scenario))
     let output: OutputLine[] | null = null
@@ -75,7 +70,7 @@ export class InlineCampaign {
       inline.keepsOutput = false
       const { state } = inline.latestRun
       for (const warning of state.warnings) warnings.add(warning)
-      if (state.hasDroppedWork && run.verdict === 'passed') unfinished.push(run.plan)
+      if (state.hasDroppedWork && run.verdict === 'passed') this.unfinished.push(run.plan)
       if (isFirst) output = state.output
       // State that an earlier run left in a module can make every later run fail alike.
       if (first !== undefined && run.verdict === 'violated' && !this.isKnownFailure(run))
@@ -99,8 +94,6 @@ export class InlineCampaign {
       }
       if (campaign.batch.failed === 0) this.requireMeaningfulPass(campaign.batch, runs)
     }
-    // Last, so that what these runs leave in modules cannot affect the others.
-    withoutCountingAssertions(() => this.findLateCheck(unfinished, warnings))
     printOutput(output)
     for (const warning of takeAssumptionWarnings(scenario.holds)) console.warn(warning)
     const { batch } = campaign
@@ -120,30 +113,6 @@ export class InlineCampaign {
       guidedRuns: { value: batch.games },
       failed: { value: batch.failed },
     })
-  }
-
-  /**
-   * Looks for a check that the end of a run drops, in extended runs, which go on past the end and
-   * decide no verdict. Any assertion that fails there counts. A passing `expect` counts only in work
-   * of the body or a task that then finishes: handlers and endless loops always have checks ahead.
-   */
-  private findLateCheck(plans: Plan[], warnings: Set<string>): void {
-    const { inline } = this
-    inline.extendsRuns = true
-    for (const plan of plans.slice(0, extendedRunsMax)) {
-      try {
-        new Simulation(restrictToProperty(inline.scenario, terminationName), { plan }).run()
-      } catch {
-        // The real run had no error, and one past its end is not the test's.
-      }
-      const { lateFailure, lateChecks } = inline.latestRun.state
-      const check = lateFailure ?? [...lateChecks.values()][0]
-      if (!check) continue
-      warnings.add(
-        `the check at ${findUserLine(check)} runs only after the test has ended, so it was dropped. Await the work that leads to it.${lateFailure ? ` With seed ${plan.seed} it would fail: ${lateFailure.message}` : ''}`,
-      )
-      return
-    }
   }
 
   private isExpected({ violations }: Run): boolean {

@@ -77,8 +77,8 @@ export class InlineScenario {
   isDiagnostic = false
   /** Whether runs record their pending awaits. */
   tracksAwaits = false
-  /** Whether new runs go on past their end (see `InlineCampaign.findLateCheck`). */
-  extendsRuns = false
+  /** Whether new runs go on past their end (see `late-checks.ts`). */
+  private readonly extendsRuns: boolean
   /** Whether each node's state includes a summary of its value (see `summarizeValue`). */
   exposesValues = false
   /** While a hang is shrunk, only a run in which these awaits are pending counts as one. */
@@ -92,9 +92,10 @@ export class InlineScenario {
   private isSuppressed = false
 
   /** @throws UsageError if the body's declarations or the scenario's parts are invalid. */
-  constructor(test: InlineTest) {
+  constructor(test: InlineTest, extendsRuns = false) {
     const { swarm = {} } = test
     this.test = test
+    this.extendsRuns = extendsRuns
     cleanups.push(
       trackContinuations(this),
       () => this.releaseLatestRun(),
@@ -208,7 +209,7 @@ export class InlineScenario {
     const control = (environment as SimulatedEnvironment).control!
     const state = new RunState(environment, this.isDiagnostic, this.keepsOutput)
     const run = new TestRun(state, control, variant.scenario)
-    run.isExtended = this.extendsRuns
+    state.isExtended = this.extendsRuns
     const { body, messageType, operations } = this.test
     const { parameters, discovered } = variant
     // A handler node understands only its own types.

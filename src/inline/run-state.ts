@@ -42,8 +42,12 @@ export class RunState {
   getMessageNamer: (recipient: string) => MessageNamer | undefined = () => undefined
   /** Whether the run has ended. Code that still runs then has no effect on it. */
   isOver = false
-  /** Whether it ended with unfinished work of the body or of a task. */
+  /** Whether it ended with unfinished work of the body or of a task, or before any check. */
   hasDroppedWork = false
+  /** Whether it has called `expect`. */
+  hasExpected = false
+  /** Whether the run goes on past its end, to find the checks that were dropped there. */
+  isExtended = false
   /** Whether an extended run is between the end of the real run and its finish hooks. */
   isPastEnd = false
   /** The first assertion that failed past the end. */

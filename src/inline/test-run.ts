@@ -67,8 +67,6 @@ export class TestRun {
   readonly control: DriverControl
   /** `null` in the run that only discovers which nodes the body declares. */
   readonly scenario: Scenario | null
-  /** Whether the run goes on past its end, to find the checks that were dropped there. */
-  isExtended = false
   private readonly watchers = new Set<Watcher>()
   private acceptsDeclarations = true
   private hasBodyReturned = false
@@ -167,7 +165,9 @@ export class TestRun {
     const { state } = this
     const listWork = () =>
       this.allIncarnations.flatMap((node) => (node.isAlive ? [...node.pendingWork.values()] : []))
-    const hasWork = () => test.messageHandler !== null || listWork().length > 0
+    // If nothing but termination was checked, the checks may be on nodes that got too little time.
+    const isUnchecked = !state.hasExpected && this.scenario!.holds.length === 1
+    const hasWork = () => isUnchecked || test.messageHandler !== null || listWork().length > 0
     const finish = () => {
       state.isPastEnd = false
       // `undefined` stands for the nodes' own code.
@@ -177,9 +177,9 @@ export class TestRun {
     if (listWork().includes(unawaitedSleep))
       state.warnings.add('a sim.sleep was not awaited, so it delayed nothing.')
     state.hasDroppedWork = hasWork()
-    state.isPastEnd = this.isExtended
+    state.isPastEnd = state.isExtended
     let eventsLeft = extensionEventsMax
-    if (this.isExtended) this.continueWhile(test, () => hasWork() && eventsLeft-- > 0, finish)
+    if (state.isExtended) this.continueWhile(test, () => hasWork() && eventsLeft-- > 0, finish)
     else finish()
   }
 

@@ -127,18 +127,32 @@ export function countAssertions(): number {
   return getExpect()?.getState().assertionCalls ?? 0
 }
 
-/** Runs `work`, and hides its calls of `expect` from `expect.assertions`. */
-export function withoutCountingAssertions<Result>(work: () => Result): Result {
-  const assertionCalls = countAssertions()
-  const result = work()
-  getExpect()?.setState({ assertionCalls })
-  return result
-}
-
 /** Returns the object that has vitest's matchers, or a substitute outside vitest. */
 export function findAssertionPrototype(): object {
   const expect = getExpect()
-  return expect ? Object.getPrototypeOf(withoutCountingAssertions(() => expect(0))) : {}
+  const assertionCalls = countAssertions()
+  const assertion = expect?.(0)
+  expect?.setState({ assertionCalls })
+  return assertion ? Object.getPrototypeOf(assertion) : {}
+}
+
+let idleProcess: Promise<unknown> | undefined
+
+/**
+ * Runs `work` after the current file's tests and hooks. Outside vitest, that is when the process
+ * has nothing left to do. Vitest before 4.1 does not expose its hooks, so `work` never runs there.
+ */
+export function runAfterTests(work: () => Promise<void>): void {
+  const current = getWorker()?.current
+  // The first `afterAll` hook runs last.
+  if (current)
+    Reflect.get(globalThis, '__vitest_index__')
+      ?.TestRunner?.getSuiteHooks(current.file)
+      .afterAll.unshift(work)
+  else {
+    idleProcess ??= new Promise((resolve) => process.once('beforeExit', resolve))
+    idleProcess.then(work)
+  }
 }
 
 function listCurrentTests(): Task[] {

@@ -21,19 +21,21 @@ describe('work that is unfinished at the end of a run', { tags: 'slow' }, () => 
       { cwd: command.folder, encoding: 'utf8', env: { ...process.env, NO_COLOR: '1' } },
     )
     expect(status, stderr).toBe(0)
-    const blocks = stderr.split('stderr | work.test.mjs > ')
+    const blocks = stderr.split(/stderr \| work.test.mjs(?: > )?/)
     results = [...stdout.matchAll(/✓ work.test.mjs > (.+?)(?: \d+ms)?$/gm)].map(([, title]) => ({
       title: title!,
-      warnings: blocks
-        .filter((block) => block.startsWith(`${title}\n`))
-        .map((block) => block.slice(title!.length).trim())
-        .join('\n'),
+      warnings: [
+        ...blocks
+          .filter((block) => block.startsWith(`${title}\n`))
+          .map((block) => block.slice(title!.length).trim()),
+        ...stderr.split('\n').filter((line) => line.startsWith(`Warning: in '${title}'`)),
+      ].join('\n'),
     }))
   })
 
   afterAll(() => command.remove())
 
-  const late = String.raw`^Warning: the check at work.test.mjs:\d+ runs only after the test has ended`
+  const late = String.raw`^Warning: in '.*', the check at work.test.mjs:\d+ runs only after the test has ended`
 
   it.for<[string, string, string]>([
     ['is reported if its check passes', 'late', `${late}.* leads to it.$`],

@@ -7,7 +7,7 @@ import { pipeline, Readable, Writable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import { crash, linearizable, ms, registerModel } from 'lightcone'
 import { simulated } from 'lightcone/inline'
-import { expect, it, onTestFinished } from 'vitest'
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest'
 
 const run = (body, options) => simulated({ seeds: 1, corpus: false, ...options }, body)
 
@@ -146,34 +146,65 @@ for (const [name, body] of [
 ])
   it(`silent: ${name}`, () => run(body))
 
-it('silent: at most three extended runs, and none without unfinished work', async () => {
-  const countRuns = async (body) => {
-    let count = 0
-    await run((sim) => body(sim, count++), { seeds: 5 })
-    return count
-  }
-  const plain = await countRuns((sim) => declareClient(sim).run(() => delay(1)))
+for (const [name, body] of [
+  [
+    'the handler of a node, after a send',
+    async (sim) => {
+      sim.node('a', (node) => node.onMessage((value) => assert.equal(value, 2)))
+      await sim.sleep(5)
+      sim.send('a', 1)
+    },
+  ],
+  ['the start of a node', (sim) => sim.node('a', () => delay(5).then(() => expect(1).toBe(2)))],
+  ['a soft assertion', () => void setTimeout(() => expect.soft(1).toBe(2), 5)],
+  [
+    'an interval that stops itself',
+    () => {
+      const interval = setInterval(() => [clearInterval(interval), expect(1).toBe(2)], 5)
+    },
+  ],
+])
+  it(`failing: ${name}`, () => run(body))
+
+it('failing: a soft assertion of the context', ({ expect }) =>
+  run(() => void setTimeout(() => expect.soft(1).toBe(2), 5)))
+
+it('silent: an interval whose check holds only during the test', () =>
+  run(async () => {
+    const start = Date.now()
+    setInterval(() => expect(Date.now() - start).toBeLessThan(100), 10)
+    await delay(50)
+  }))
+
+it('silent: a deadline that a finish hook clears', () =>
+  run(() => {
+    const deadline = setTimeout(() => assert.fail(), 5)
+    onTestFinished(() => clearTimeout(deadline))
+  }))
+
+const onDeadline = vi.fn()
+afterAll(() => expect(onDeadline).not.toHaveBeenCalled())
+
+it('silent: neither the test nor its hooks see what runs past the end', async () => {
+  let count = 0
+  await run(() => void setTimeout(onDeadline, 5, count++), { seeds: 5 })
   // Discovery, the seeds and two determinism checks.
-  expect(plain).toBe(1 + 5 + 2)
-  expect(await countRuns(() => void setTimeout(() => {}, 5))).toBe(plain + 3)
+  expect(count).toBe(1 + 5 + 2)
+  expect(onDeadline).not.toHaveBeenCalled()
 })
 
-it('late: after another error and a violation, and before the finish hooks', async () => {
-  let steps = []
+it('late: after another error and a violation', () => {
   const body = async (sim) => {
-    steps = []
-    onTestFinished(() => void steps.push('hook'))
     await sim.record({ f: 'write', value: 1 }, async () => {})
     await sim.record({ f: 'read' }, async () => 1)
     setTimeout(() => JSON.parse('{'), 1)
     setTimeout(() => sim.record({ f: 'read' }, async () => 2), 2)
-    setTimeout(() => expect(steps.push('check')).toBe(1), 3)
+    setTimeout(pass, 3)
   }
-  await run(body, { holds: [linearizable(registerModel())] })
-  expect(steps).toEqual(['check', 'hook'])
+  return run(body, { holds: [linearizable(registerModel())] })
 })
 
-it('late: not counted by expect.assertions', async () => {
+it('late: not counted by expect.assertions', async ({ expect }) => {
   expect.assertions(0)
-  await run(() => void setTimeout(pass, 5))
+  await run(() => void setTimeout(() => expect(1).toBe(1), 5))
 })

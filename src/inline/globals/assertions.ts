@@ -32,17 +32,26 @@ const checkSpy: VirtualFunction = (node, _args, callOriginal, assertion) => {
   return callOriginal()
 }
 
-const noteLateCheck: VirtualFunction = ({ run }, _args, callOriginal) => {
+const noteCheck: VirtualFunction = ({ run }, _args, callOriginal) => {
+  run.hasExpected = true
   if (run.isPastEnd) run.lateChecks.set(currentWork.getStore(), captureStack())
   return callOriginal()
 }
+
+/** `expect.soft` would fail a test that has finished, so in an extended run it throws. */
+const ignoreSoft: VirtualFunction = ({ run }, _args, callOriginal, assertion) =>
+  run.isExtended ? assertion : callOriginal()
 
 export function wrapAssertions(): void {
   for (const owner of [assert, assert.strict])
     wrapFunctions(owner, 'assert.', { rejects: trackAssertion, doesNotReject: trackAssertion })
   const matchers = findAssertionPrototype()
-  // Every call of `expect` calls `withTest`.
-  wrapFunctions(matchers, 'expect.', { withTest: noteLateCheck })
+  // In a test, `expect` calls `withTest`. Extended runs are outside one, but most matchers `assert`.
+  wrapFunctions(matchers, 'expect.', {
+    withTest: noteCheck,
+    assert: noteCheck,
+    withContext: ignoreSoft,
+  })
   for (const name of Object.getOwnPropertyNames(matchers))
     if (/^to.*(Called|Return|Resolved)/.test(name))
       wrapFunctions(matchers, 'expect.', { [name]: checkSpy })

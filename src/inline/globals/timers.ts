@@ -53,7 +53,14 @@ class VirtualTimer {
     this.#node = node
     this.#kind = kind
     this.#delay = kind === 'setImmediate' ? loopIterationTime : toTimerDelay(delay)
-    this.#callback = () => Reflect.apply(callback, this, args)
+    this.#callback = () => {
+      try {
+        Reflect.apply(callback, this, args)
+      } catch (error) {
+        // An interval that is still running monitors the test, and need not hold after its end.
+        if (!node.run.isPastEnd || kind !== 'setInterval' || this.#isClosed) throw error
+      }
+    }
     this.refresh()
   }
 
