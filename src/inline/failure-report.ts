@@ -23,7 +23,12 @@ import { createProgressPrinter } from '../testing/shrinking-progress.ts'
 import { linkToViewer } from '../testing/viewer-link.ts'
 import type { FailureFiles } from './failure-files.ts'
 import { type InlineScenario, terminationName } from './inline-scenario.ts'
-import { identifyAwait, isWaitingForImport, listPendingAwaits } from './pending-awaits.ts'
+import {
+  identifyAwait,
+  isWaitingForImport,
+  listPendingAwaits,
+  trackAwaits,
+} from './pending-awaits.ts'
 import type { OutputLine } from './run-state.ts'
 import { deepStackLimit, listUserAndPackageFrames } from './stack-frames.ts'
 import { testNodeName } from './test-run.ts'
@@ -53,8 +58,9 @@ export function reportFailure(
   // From now on, runs capture stack traces and summarize each node's value in its state.
   inline.isDiagnostic = true
   inline.exposesValues = true
+  const report = () => createError(inline, files, found)
   try {
-    return createError(inline, files, found)
+    return found.run.violations[0]!.property === terminationName ? trackAwaits(report) : report()
   } finally {
     Error.stackTraceLimit = stackTraceLimit
   }
@@ -66,7 +72,6 @@ function createError(inline: InlineScenario, files: FailureFiles, found: FoundFa
   const { property } = run.violations[0]!
   const scenario = restrictToProperty(inline.scenario, property)
   if (property === terminationName) {
-    inline.tracksAwaits = true
     // The test hangs. Repeat the run from its inputs (`plan`) to see where it waits.
     simulate(scenario, { plan: run.plan })
     if (isWaitingForImport(inline.latestRun.state))

@@ -2,10 +2,9 @@
 // function has captured. V8's inspector supplies both synchronously. Nothing here runs the user's
 // code, so getters and proxies are skipped.
 
-import type { Runtime } from 'node:inspector'
+import type { Runtime, Session } from 'node:inspector'
 import { Stream } from 'node:stream'
 import { types } from 'node:util'
-import { post } from './inspector.ts'
 import { ignoreLeaks } from './ownership.ts'
 
 type Entry = readonly [name: string, value: unknown]
@@ -102,6 +101,7 @@ function mayHavePrivateFields(object: object): boolean {
   return privateFieldUsers.get(prototype)!
 }
 
+let session: Session | undefined
 /** The inspector refers to objects by id. Values pass to and from it through this global. */
 const slotName = 'lightcone.inspected'
 const slot = `globalThis[Symbol.for('${slotName}')]`
@@ -112,11 +112,13 @@ function inspect(value: object, read: (objectId: string) => Entry[]): Entry[] {
   globals[Symbol.for(slotName)] = value
   try {
     return ignoreLeaks(() => {
+      if (session === undefined) {
+        session = new (process.getBuiltinModule('node:inspector').Session)()
+        session.connect()
+      }
       const options = { expression: slot, objectGroup: slotName }
-      const entries = read(
-        post<Runtime.EvaluateReturnType>('Runtime.evaluate', options).result.objectId!,
-      )
-      post('Runtime.releaseObjectGroup', { objectGroup: slotName })
+      const entries = read(post<Runtime.EvaluateReturnType>('evaluate', options).result.objectId!)
+      post('releaseObjectGroup', { objectGroup: slotName })
       return entries
     })
   } catch {
@@ -130,14 +132,22 @@ function getProperties(objectId: string) {
   type Result = Runtime.GetPropertiesReturnType & {
     readonly privateProperties?: Runtime.PropertyDescriptor[]
   }
-  return post<Result>('Runtime.getProperties', { objectId, ownProperties: true })
+  return post<Result>('getProperties', { objectId, ownProperties: true })
 }
 
 function listEntries(properties: readonly Runtime.PropertyDescriptor[] = []): Entry[] {
   return properties.map(({ name, value }) => {
     if (value?.objectId === undefined) return [name, value?.unserializableValue ?? value?.value]
     const functionDeclaration = `function () { ${slot} = this }`
-    post('Runtime.callFunctionOn', { objectId: value.objectId, functionDeclaration })
+    post('callFunctionOn', { objectId: value.objectId, functionDeclaration })
     return [name, globals[Symbol.for(slotName)]]
   })
+}
+
+function post<Result>(method: string, parameters: object): Result {
+  let response: unknown
+  session!.post(`Runtime.${method}`, parameters, (_error, result) => {
+    response = result
+  })
+  return response as Result
 }

@@ -58,8 +58,12 @@ export class Incarnation implements Owner {
   refCount = 0
   /** Its running intervals. */
   intervalCount = 0
-  /** The `currentWork` of each of its unfinished promise chains and referenced timers. */
-  readonly pendingWork = new Map<object, object>()
+  /** Its pending timeouts and immediates whose callback appears to contain an assertion. */
+  assertingTimerCount = 0
+  /** Its uses of `send` that no message to its handler has followed yet, one for each. */
+  unansweredCount = 0
+  /** The `eventCount` at which it first set a message handler. */
+  firstHandlerEvent: number | undefined
   eventCount = 0
   /** Clock reads during the current event, to detect busy-waiting. */
   clockReads = 0

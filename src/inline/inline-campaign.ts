@@ -35,8 +35,6 @@ export interface SimulatedResult extends ReadonlyArray<Run> {
 }
 
 export class InlineCampaign {
-  /** The passing runs whose end may have dropped a check. */
-  readonly unfinished: Plan[] = []
   private readonly inline: InlineScenario
   private readonly files: FailureFiles
   private readonly options: SimulatedOptions
@@ -70,7 +68,10 @@ export class InlineCampaign {
       inline.keepsOutput = false
       const { state } = inline.latestRun
       for (const warning of state.warnings) warnings.add(warning)
-      if (state.hasDroppedWork && run.verdict === 'passed') this.unfinished.push(run.plan)
+      if (state.hasDroppedWork)
+        warnings.add(
+          'work that the test body did not await was dropped before it had finished, with any checks in it. Await it, or run a background loop on a node.',
+        )
       if (isFirst) output = state.output
       // State that an earlier run left in a module can make every later run fail alike.
       if (first !== undefined && run.verdict === 'violated' && !this.isKnownFailure(run))

@@ -24,7 +24,7 @@ import type {
 import { Simulation } from '../simulator/simulation/simulation.ts'
 import { trackAsyncSources } from './async-sources.ts'
 import { shareProgramsBetweenRuns } from './body-programs.ts'
-import { currentWork, trackContinuations } from './continuations.ts'
+import { trackContinuations } from './continuations.ts'
 import { refuseSharedQueue, releaseRun } from './dropped-timers.ts'
 import { IdleFaults } from './idle-faults.ts'
 import { type Incarnation, thenableAdvice, wakeUpTimer } from './incarnation.ts'
@@ -75,10 +75,6 @@ export class InlineScenario {
   keepsOutput = false
   /** Whether new runs capture stack traces for the errors that the API rejects with. */
   isDiagnostic = false
-  /** Whether runs record their pending awaits. */
-  tracksAwaits = false
-  /** Whether new runs go on past their end (see `late-checks.ts`). */
-  private readonly extendsRuns: boolean
   /** Whether each node's state includes a summary of its value (see `summarizeValue`). */
   exposesValues = false
   /** While a hang is shrunk, only a run in which these awaits are pending counts as one. */
@@ -92,15 +88,10 @@ export class InlineScenario {
   private isSuppressed = false
 
   /** @throws UsageError if the body's declarations or the scenario's parts are invalid. */
-  constructor(test: InlineTest, extendsRuns = false) {
+  constructor(test: InlineTest) {
     const { swarm = {} } = test
     this.test = test
-    this.extendsRuns = extendsRuns
-    cleanups.push(
-      trackContinuations(this),
-      () => this.releaseLatestRun(),
-      () => currentWork.disable(),
-    )
+    cleanups.push(trackContinuations(), () => this.releaseLatestRun())
     const defaults = Object.entries(swarm).map(([name, values]) => [name, values[0]!])
     this.scenario =
       defaults.length === 0
@@ -164,7 +155,7 @@ export class InlineScenario {
       ...base.definition,
       ...(isTest && { isDriver: true }),
       isReal: true,
-      unheard: this.runSuppressed.bind(this),
+      unheard: <Result>(handle: () => Result) => this.runSuppressed(handle),
       steady: () => true,
       createDescriber: (instance: object) => new NodeDescriber(instance),
       boot: (_: unknown, { instance }: InstanceHolder) => this.boot(instance, variant),
@@ -209,7 +200,6 @@ export class InlineScenario {
     const control = (environment as SimulatedEnvironment).control!
     const state = new RunState(environment, this.isDiagnostic, this.keepsOutput)
     const run = new TestRun(state, control, variant.scenario)
-    state.isExtended = this.extendsRuns
     const { body, messageType, operations } = this.test
     const { parameters, discovered } = variant
     // A handler node understands only its own types.

@@ -11,7 +11,6 @@ import {
   type CapturedStack,
   captureStack,
   findUserFrame,
-  findUserLine,
   formatFrame,
   listUserAndPackageFrames,
 } from './stack-frames.ts'
@@ -73,7 +72,7 @@ export class NodeDescriber implements EventDescriber {
   setEventCause(text: string | null, origin: CapturedStack | null): void {
     const draft = this.drafts.at(-1)
     if (draft === undefined) return
-    const source = origin && findUserLine(origin)
+    const source = origin && formatFrame(findUserFrame(origin))
     if (text !== null) draft.text = text
     if (source !== null) draft.source = source
   }
@@ -174,7 +173,7 @@ export function formatContents(message: AnyMessage): string {
 }
 
 function withSource(text: string): string {
-  const source = findUserLine(captureStack())
+  const source = formatFrame(findUserFrame(captureStack()))
   return source === null ? text : `${text} (${source})`
 }
 

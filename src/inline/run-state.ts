@@ -4,22 +4,12 @@ import type { Random } from '../simulator/kernel/random.ts'
 import type { Micros } from '../simulator/kernel/time.ts'
 import type { NodeEnvironment } from '../simulator/node/node-environment.ts'
 import type { MessageNamer } from './messages.ts'
-import type { CapturedStack } from './stack-frames.ts'
 
 /** A line that a node printed. */
 export interface OutputLine {
   readonly at: Micros
   readonly node: string
   readonly text: string
-}
-
-interface TrackedAwait {
-  /** The incarnation of the node that awaits. */
-  readonly owner: { readonly name: string; readonly isAlive: boolean }
-  readonly origin: CapturedStack
-  readonly since: Micros
-  /** Whether the awaited promise was created outside this run. */
-  readonly isExternal: boolean
 }
 
 /**
@@ -42,26 +32,14 @@ export class RunState {
   getMessageNamer: (recipient: string) => MessageNamer | undefined = () => undefined
   /** Whether the run has ended. Code that still runs then has no effect on it. */
   isOver = false
-  /** Whether it ended with unfinished work of the body or of a task, or before any check. */
+  /** Whether it ended while work that the body did not await was still running. */
   hasDroppedWork = false
-  /** Whether it has called `expect`. */
-  hasExpected = false
-  /** Whether the run goes on past its end, to find the checks that were dropped there. */
-  isExtended = false
-  /** Whether an extended run is between the end of the real run and its finish hooks. */
-  isPastEnd = false
-  /** The first assertion that failed past the end. */
-  lateFailure: Error | undefined
-  /** For each `currentWork`, the latest `expect` that it ran past the end. */
-  readonly lateChecks = new Map<unknown, CapturedStack>()
   /** Printed once per test, since the output of most runs is discarded. */
   readonly warnings = new Set<string>()
   /** How often code of a run that is over has woken living code of this one. */
   foreignResumeCount = 0
   /** The unsettled results of `assert.rejects` and `assert.doesNotReject`. */
   readonly assertions = new Set<object>()
-  /** The awaits that have not resumed, by their promise. Filled only to diagnose a hang. */
-  readonly awaits = new Map<object, TrackedAwait>()
   /** When each async node last received a message or a packet. */
   readonly receivedAt = new Map<string, Micros>()
   /** Undo the run's changes to the process, such as listeners. */
@@ -81,9 +59,7 @@ export class RunState {
   }
 
   fail(error: unknown): void {
-    if (this.isOver) return
-    if (!this.isPastEnd) this.failure ??= { error }
-    else if (Object(error).name === 'AssertionError') this.lateFailure ??= error as Error
+    if (!this.isOver) this.failure ??= { error }
   }
 
   refuse(error: UsageError): UsageError {

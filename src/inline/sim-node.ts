@@ -69,7 +69,8 @@ export function createRejection(name: string, text: string, origin: CapturedStac
   })
 }
 
-export function createSimNode(node: Incarnation): SimNode {
+/** @param isConnected False while the test's nodes are being discovered; messages are dropped. */
+export function createSimNode(node: Incarnation, isConnected = true): SimNode {
   const { instance, name, run } = node
   const { environment, ctx } = instance
 
@@ -97,7 +98,7 @@ export function createSimNode(node: Incarnation): SimNode {
 
   function send(to: string, value: unknown, callId: number): void {
     const message = toMessage(value, 'message', run.getMessageNamer(to))
-    if (run.isDiscovery) return
+    if (!isConnected) return
     const address = environment.resolveAddress(instance, to)
     environment.send(instance, address, message.type, message, callId)
     node.describer?.addSend(callId > 0 ? 'calls' : 'sends to', to, message)
@@ -136,11 +137,13 @@ export function createSimNode(node: Incarnation): SimNode {
       // Not refused: a library may pass its transport a callback for errors alone.
       if (typeof callback === 'function')
         run.warnings.add('node.send never calls a callback. For a reply, use node.call.')
+      node.unansweredCount++
       send(to, value, 0)
     }),
     call: restrictToOwner('call', call) as SimNode['call'],
     onMessage: restrictToOwner('onMessage', (handler) => {
       is.callback()(handler, 'the handler of node.onMessage')
+      node.firstHandlerEvent ??= node.eventCount
       node.messageHandler = handler as Incarnation['messageHandler']
       node.describer?.variables.watch('handler', handler)
       if (node.describer !== undefined) handlerOrigins.set(node, captureStack())
@@ -180,6 +183,7 @@ export function receiveMessage(node: Incarnation, message: AnyMessage): void {
     node.calls.delete(-caller.call)
   } else if (handler === null) node.describer?.addEffect('drops it: no onMessage handler is set')
   else {
+    if (node.unansweredCount > 0) node.unansweredCount--
     const result = handler(value, from)
     if (caller.call === 0) return
     if (isThenable(result))

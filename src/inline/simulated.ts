@@ -12,13 +12,12 @@ import { keepWrappers } from './globals/wrappers.ts'
 import { findCurrentNode } from './incarnation.ts'
 import { InlineCampaign, type SimulatedResult } from './inline-campaign.ts'
 import { type InlineParts, InlineScenario } from './inline-scenario.ts'
-import { warnOfLateCheck } from './late-checks.ts'
 import { checkMicrotaskDrain } from './microtasks.ts'
 import { trackOwners } from './ownership.ts'
 import type { Sim } from './sim-interface.ts'
 import { checkSimulatedOptions, type SimulatedOptions } from './simulated-options.ts'
 import { waitForFetchParser } from './sockets/http.ts'
-import { forgetAsyncAssertions, nameCurrentCall, runAfterTests } from './vitest-state.ts'
+import { forgetAsyncAssertions, nameCurrentCall } from './vitest-state.ts'
 
 /** Unaffected by fake timers that a test installs later. */
 const realSetImmediate = setImmediate
@@ -77,26 +76,17 @@ export function simulateVariants(
   )
   const title = knownTitle ?? 'An inline test'
   const files = new FailureFiles(file ?? 'test', title, canSave ? corpus : false, call?.name)
-  const getParts = (parameters: Parameters) => ({
-    ...parts,
-    title,
-    until,
-    faults: typeof faults === 'function' ? faults(parameters) : faults,
-    ...vary?.(parameters),
-  })
-  const test = { ...options, body, getParts }
-  return enterSimulation(() => {
-    const campaign = new InlineCampaign(new InlineScenario(test), files, options)
-    const result = campaign.run()
-    const { unfinished } = campaign
-    const extendRuns = () => warnOfLateCheck(new InlineScenario(test, true), unfinished)
-    // The body may need something that the hooks have removed by then.
-    if (unfinished.length > 0) runAfterTests(() => enterSimulation(extendRuns).catch(() => {}))
-    return result
-  })
-}
-
-function enterSimulation<Result>(work: () => Result): Promise<Result> {
+  const runAllSeeds = () => {
+    const getParts = (parameters: Parameters) => ({
+      ...parts,
+      title,
+      until,
+      faults: typeof faults === 'function' ? faults(parameters) : faults,
+      ...vary?.(parameters),
+    })
+    const inline = new InlineScenario({ ...options, body, getParts })
+    return new InlineCampaign(inline, files, options).run()
+  }
   // Microtasks cannot be drained from within one, so start a new macrotask.
   return new Promise((resolve, reject) => {
     const start = () => {
@@ -105,7 +95,7 @@ function enterSimulation<Result>(work: () => Result): Promise<Result> {
         installGlobals()
         // While the seeds run, async work is attributed to the node that started it (its owner),
         // and vitest is kept from waiting for assertions that a crash abandons.
-        resolve(forgetAsyncAssertions(() => keepWrappers(() => trackOwners(work))))
+        resolve(forgetAsyncAssertions(() => keepWrappers(() => trackOwners(runAllSeeds))))
       } catch (error) {
         reject(error)
       }

@@ -32,9 +32,7 @@ export function findUserFrame(captured: CapturedStack): string | undefined {
   return frames.find((frame) => !frame.includes('node_modules')) ?? frames[0]
 }
 
-/** Returns the line of `findUserFrame` as `client.ts:12`, or in a package `p-retry/index.js:40`. */
-export function findUserLine(captured: CapturedStack): string | null {
-  return findSourceLocation(findUserFrame(captured))
+/** Formats a frame as `client.ts:12`, or as `p-retry/index.js:40` if it is in a package. */
+export function formatFrame(frame: string | undefined): string | null {
+  return findSourceLocation(frame)
 }
-
-export { findSourceLocation as formatFrame }

@@ -17,7 +17,6 @@ import type { DriverControl } from '../simulator/simulation/loop/driver-control.
 import { getNodeLocations } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { createResultCheck, guardCondition } from './conditions.ts'
-import { currentWork } from './continuations.ts'
 import { findCurrentNode, Incarnation, wakeUpTimer } from './incarnation.ts'
 import { getOwner, ignoreLeaks, runAsOwner } from './ownership.ts'
 import type { RunState } from './run-state.ts'
@@ -35,12 +34,6 @@ const unawaitedEventsMax = 200
 /** Up to this many events, each assertion restarts that count. */
 const assertingEventsMax = 2_000
 
-/** How many events, of all nodes, an extended run goes on past its end. */
-const extensionEventsMax = 2_000
-
-/** In `pendingWork`, marks a `sim.sleep` for which nothing waits. */
-const unawaitedSleep = {}
-
 /** `sim` lacks the members that depend on the options. */
 type TestBody = (sim: BasicSim, test: Incarnation) => unknown
 
@@ -54,7 +47,7 @@ interface Watcher {
   readonly owner: Incarnation
   readonly check: () => boolean
   /** Rejects the promise that waits for `check`, if the run ends first. */
-  readonly abandon?: (() => void) | undefined
+  readonly abandon: (() => void) | undefined
 }
 
 export class TestRun {
@@ -96,7 +89,7 @@ export class TestRun {
     const onSettled = () => {
       this.state.isFinished = this.hasBodyReturned = true
       if (runsToEndTime) this.runFinishHooks(test, end)
-      else test.wake(() => this.finishUnawaitedWork(test, () => this.dropWork(test, end)))
+      else test.wake(() => this.finishUnawaitedWork(test, () => this.runFinishHooks(test, end)))
     }
     // In a later event, so that all nodes have started, and invariants have been checked on what
     // the body did last.
@@ -107,13 +100,16 @@ export class TestRun {
         this.declarations.size === 0 &&
         test.eventCount === eventCount &&
         countAssertions() === assertionCount
+      // The body gave its handler no time, so unawaited work may be waiting for a message.
+      if (test.firstHandlerEvent === test.eventCount) test.unansweredCount++
+      if (result === false)
+        this.state.warnings.add('the test body returned false, which is ignored. Use expect.')
       if (isIdle && typeof result === 'function')
         this.state.refuse(new UsageError('The test body only returned a function. Call it.'))
       test.wake(() => this.waitForAssertions(test, onSettled))
     }
     runAsOwner(test, () => {
-      const result = currentWork.run({}, body, this.createSim(test), test)
-      Promise.resolve(result).then(finish, (error) => test.fail(error))
+      Promise.resolve(body(this.createSim(test), test)).then(finish, (error) => test.fail(error))
     })
     this.acceptsDeclarations = false
   }
@@ -138,66 +134,34 @@ export class TestRun {
     const firstEvent = test.eventCount
     let lastEvent = firstEvent + unawaitedEventsMax
     let assertionCount = countAssertions()
-    const isWaiting = (intervalCount: number) =>
-      test.continuations!.size > 0 && test.refCount + test.calls.size + intervalCount > 0
+    const isWaiting = (sources: number) => test.continuations!.size > 0 && sources > 0
+    const hasWork = () => isWaiting(test.refCount + test.calls.size + test.intervalCount)
     this.rejectPendingWaits()
-    const shouldContinue = () => {
-      if (countAssertions() > assertionCount)
-        lastEvent = Math.min(test.eventCount, firstEvent + assertingEventsMax) + unawaitedEventsMax
-      assertionCount = countAssertions()
-      return isWaiting(test.intervalCount) && test.eventCount < lastEvent
-    }
+    this.state.hasDroppedWork = test.assertingTimerCount > 0
     if (test.continuations!.size === 0) onFinished()
-    else
-      this.continueWhile(test, shouldContinue, () => {
-        const isCutShort = isWaiting(0)
-        if (isCutShort)
-          this.state.warnings.add(
-            'work that the test body did not await was dropped before it had finished, with any checks in it. Await it, or run a background loop on a node.',
-          )
+    else {
+      let hasDeadline = false
+      // Evaluated from the end of this event on, when the rejections have been handled.
+      const check = () => {
+        const timeLeft = this.scenario!.until - 1 - test.instance.environment.now
+        if (countAssertions() > assertionCount)
+          lastEvent =
+            Math.min(test.eventCount, firstEvent + assertingEventsMax) + unawaitedEventsMax
+        assertionCount = countAssertions()
+        if (hasWork() && test.eventCount < lastEvent && timeLeft > 0) {
+          if (!hasDeadline) test.setTimer(wakeUpTimer, timeLeft, () => {})
+          hasDeadline = true
+          return false
+        }
+        const isCutShort = isWaiting(test.refCount + test.calls.size)
+        const awaitsMessage = test.messageHandler !== null && isWaiting(test.unansweredCount)
+        this.state.hasDroppedWork = isCutShort || awaitsMessage || test.assertingTimerCount > 0
         if (!isCutShort && this.rejectPendingWaits()) test.wake(onFinished)
         else onFinished()
-      })
-  }
-
-  /** Notes what is unfinished, and runs the finish hooks. An extended run first lets it go on. */
-  private dropWork(test: Incarnation, onFinished: () => void): void {
-    const { state } = this
-    const listWork = () =>
-      this.allIncarnations.flatMap((node) => (node.isAlive ? [...node.pendingWork.values()] : []))
-    // If nothing but termination was checked, the checks may be on nodes that got too little time.
-    const isUnchecked = !state.hasExpected && this.scenario!.holds.length === 1
-    const hasWork = () => isUnchecked || test.messageHandler !== null || listWork().length > 0
-    const finish = () => {
-      state.isPastEnd = false
-      // `undefined` stands for the nodes' own code.
-      for (const work of [undefined, ...listWork()]) state.lateChecks.delete(work)
-      this.runFinishHooks(test, onFinished)
+        return true
+      }
+      this.watchers.add({ owner: test, check, abandon: undefined })
     }
-    if (listWork().includes(unawaitedSleep))
-      state.warnings.add('a sim.sleep was not awaited, so it delayed nothing.')
-    state.hasDroppedWork = hasWork()
-    state.isPastEnd = state.isExtended
-    let eventsLeft = extensionEventsMax
-    if (state.isExtended) this.continueWhile(test, () => hasWork() && eventsLeft-- > 0, finish)
-    else finish()
-  }
-
-  /**
-   * Calls `onEnd` once `condition` is false, or just before the end time. It is evaluated from the
-   * end of this event on, when rejections have been handled.
-   */
-  private continueWhile(test: Incarnation, condition: () => boolean, onEnd: () => void): void {
-    let hasDeadline = false
-    const check = () => {
-      const timeLeft = this.scenario!.until - 1 - test.instance.environment.now
-      const isOver = !condition() || timeLeft <= 0
-      if (isOver) onEnd()
-      else if (!hasDeadline) test.setTimer(wakeUpTimer, timeLeft, () => {})
-      hasDeadline = true
-      return isOver
-    }
-    this.watchers.add({ owner: test, check })
   }
 
   /** Runs the `onTestFinished` hooks of this run, while its nodes and its clock still exist. */
@@ -254,7 +218,7 @@ export class TestRun {
 
   private createSim(test: Incarnation): BasicSim {
     return {
-      ...createSimNode(test),
+      ...createSimNode(test, this.scenario !== null),
       // `reportMisuse` makes a usage error fail the test, even if the calling code catches it.
       node: reportMisuse(
         test,
@@ -348,7 +312,7 @@ export class TestRun {
         const { describer } = node
         describer?.noteTask(`${name} starts a task`, task, origin)
         const execute = async () => {
-          const result = await currentWork.run({}, task, node.result?.value)
+          const result = await task(node.result?.value)
           describer?.addTaskResult(result)
           return result
         }
@@ -393,13 +357,12 @@ export class TestRun {
     is.time({ min: 0 })(duration, 'the duration of sim.sleep')
     const caller = this.getCaller()
     caller.refCount++
-    const { promise, resolve } = createDeferred<void>()
-    caller.setTimer('sim.sleep', duration, () => {
-      caller.refCount--
-      resolve()
-    })
-    caller.pendingWork.set(promise, unawaitedSleep)
-    return promise
+    return new Promise((resolve) =>
+      caller.setTimer('sim.sleep', duration, () => {
+        caller.refCount--
+        resolve()
+      }),
+    )
   }
 
   private until(condition: () => unknown): Promise<unknown> {
@@ -423,7 +386,6 @@ export class TestRun {
     const evaluate = guardCondition(this.state, check, 'sim.always')
     const throwIfViolated = createResultCheck(origin)
     this.watch(test, () => {
-      if (this.state.isPastEnd) return true
       throwIfViolated(evaluate())
       return false
     })
@@ -479,10 +441,10 @@ function createUnfinishedError(call: string, origin: CapturedStack | null, advic
   return createRejection('UnfinishedError', text.trimEnd(), origin)
 }
 
-function createDeferred<Value>() {
-  let resolve!: (value: Value) => void
-  let reject!: (error: Error) => void
-  const promise = new Promise<Value>((onValue, onError) => {
+function createDeferred() {
+  let resolve: (value: unknown) => void = () => {}
+  let reject: (error: Error) => void = () => {}
+  const promise = new Promise((onValue, onError) => {
     resolve = onValue
     reject = onError
   })

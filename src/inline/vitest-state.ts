@@ -29,6 +29,10 @@ function getWorker(): Worker | undefined {
   return (globalThis as { __vitest_worker__?: Worker }).__vitest_worker__
 }
 
+function getCurrentTask(): Task | undefined {
+  return getWorker()?.current
+}
+
 /**
  * Whether any module may have been loaded so far, apart from the test file, vitest, lightcone and
  * the built-in modules. True outside vitest, where that is unknown.
@@ -62,7 +66,7 @@ export function nameCurrentCall(): {
   readonly name: string
   readonly title: string
 } | null {
-  const test = getWorker()?.current
+  const test = getCurrentTask()
   if (test?.type !== 'test' || test.concurrent || test.file === undefined) return null
   const names: string[] = []
   for (let task: Task | undefined = test; task !== undefined; task = task.suite)
@@ -127,36 +131,18 @@ export function countAssertions(): number {
   return getExpect()?.getState().assertionCalls ?? 0
 }
 
-/** Returns the object that has vitest's matchers, or a substitute outside vitest. */
-export function findAssertionPrototype(): object {
+/** Returns the object that has vitest's matchers. */
+export function findAssertionPrototype(): object | undefined {
   const expect = getExpect()
-  const assertionCalls = countAssertions()
-  const assertion = expect?.(0)
-  expect?.setState({ assertionCalls })
-  return assertion ? Object.getPrototypeOf(assertion) : {}
-}
-
-let idleProcess: Promise<unknown> | undefined
-
-/**
- * Runs `work` after the current file's tests and hooks. Outside vitest, that is when the process
- * has nothing left to do. Vitest before 4.1 does not expose its hooks, so `work` never runs there.
- */
-export function runAfterTests(work: () => Promise<void>): void {
-  const current = getWorker()?.current
-  // The first `afterAll` hook runs last.
-  if (current)
-    Reflect.get(globalThis, '__vitest_index__')
-      ?.TestRunner?.getSuiteHooks(current.file)
-      .afterAll.unshift(work)
-  else {
-    idleProcess ??= new Promise((resolve) => process.once('beforeExit', resolve))
-    idleProcess.then(work)
-  }
+  if (expect === undefined) return undefined
+  const { assertionCalls } = expect.getState()
+  const prototype = Object.getPrototypeOf(expect(0))
+  expect.setState({ assertionCalls })
+  return prototype
 }
 
 function listCurrentTests(): Task[] {
-  const current = getWorker()?.current
+  const current = getCurrentTask()
   return current === undefined ? [] : listRunningTests(current.file ?? current)
 }
 

@@ -128,13 +128,24 @@ it('a callback of send', () => simulated({ seeds: 2 }, async (sim) => {
   const draw = Math.random()
   sim.send('test', 1, draw !== (firstDraw ??= draw) && (() => {}))
 }))
+it('a false result', () => simulated({ seed: 1 }, async () => false))
 it('one idle seed', () => simulated({ seed: 1, holds: [linearizable(registerModel())] }, () => {}))
 it('a second node', () => simulated({ seed: 1 }, (sim) => sim.inject(restart(sim.node('a', () => {}).name, 'test'))))
+for (const [title, delay] of [['an unanswered send', 0], ['an answered send', ms(500)]])
+  it(title, () => simulated({ seed: 1 }, async (sim) => {
+    sim.node('echo', (node) => node.onMessage((value, from) => node.send(from, value)))
+    void (async () => { for (;;) await new Promise(sim.onMessage) })()
+    sim.send('echo', 1)
+    await sim.sleep(delay)
+  }))
 it('a late console.assert', () => simulated({ seeds: 2 }, async (sim) => {
   await sim.sleep(1)
   console.assert(Math.random() === firstDraw)
 }))
 it('a done callback', () => simulated({ seed: 1 }, (sim, done) => void setTimeout(() => done(), 1)))
+it('an unawaited receive', () => simulated({ seed: 1 }, async (sim) => {
+  void (async () => expect(await new Promise(sim.onMessage)).toBe(1))()
+}))
 it('a correct receive loop', () => simulated({ seed: 1 }, async (sim, _optional) => {
   sim.node('a', (node) => void setTimeout(() => node.send('test', 1), 5))
   console.assert(true)
@@ -259,8 +270,11 @@ describe('the front ends', { tags: 'slow' }, () => {
   })
 
   it.for([
+    ['a false result', 'returned false'],
     ['one idle seed', "not exercised: 'linearizability'"],
     ['a second node', 'ignores its second node'],
+    ['an unanswered send', 'was dropped'],
+    ['an unawaited receive', 'was dropped'],
     ['a late console.assert', 'console.assert failed'],
     ['a done callback', 'no done callback'],
     ['a cut run', 'a handler threw'],
@@ -283,6 +297,7 @@ describe('the front ends', { tags: 'slow' }, () => {
   it('warn of unawaited work only if it was dropped', () => {
     expect(failures[0]).toMatch(/> a late check\n.* was dropped/)
     expect(failures[0]).not.toContain('> work that ends')
+    expect(failures[0]).not.toContain('> an answered send')
   })
 
   it('do not pass a scenario without properties silently', () => {

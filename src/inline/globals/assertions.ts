@@ -1,9 +1,7 @@
 // Keeps assertions inside `simulated()` from passing without having checked their run.
 
 import assert from 'node:assert'
-import { currentWork } from '../continuations.ts'
 import type { RunState } from '../run-state.ts'
-import { captureStack } from '../stack-frames.ts'
 import { findAssertionPrototype } from '../vitest-state.ts'
 import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
 
@@ -32,26 +30,10 @@ const checkSpy: VirtualFunction = (node, _args, callOriginal, assertion) => {
   return callOriginal()
 }
 
-const noteCheck: VirtualFunction = ({ run }, _args, callOriginal) => {
-  run.hasExpected = true
-  if (run.isPastEnd) run.lateChecks.set(currentWork.getStore(), captureStack())
-  return callOriginal()
-}
-
-/** `expect.soft` would fail a test that has finished, so in an extended run it throws. */
-const ignoreSoft: VirtualFunction = ({ run }, _args, callOriginal, assertion) =>
-  run.isExtended ? assertion : callOriginal()
-
 export function wrapAssertions(): void {
   for (const owner of [assert, assert.strict])
     wrapFunctions(owner, 'assert.', { rejects: trackAssertion, doesNotReject: trackAssertion })
-  const matchers = findAssertionPrototype()
-  // In a test, `expect` calls `withTest`. Extended runs are outside one, but most matchers `assert`.
-  wrapFunctions(matchers, 'expect.', {
-    withTest: noteCheck,
-    assert: noteCheck,
-    withContext: ignoreSoft,
-  })
+  const matchers = findAssertionPrototype() ?? {}
   for (const name of Object.getOwnPropertyNames(matchers))
     if (/^to.*(Called|Return|Resolved)/.test(name))
       wrapFunctions(matchers, 'expect.', { [name]: checkSpy })

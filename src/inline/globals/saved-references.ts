@@ -4,9 +4,9 @@
 // original function reports the call, and never pauses.
 
 import nodeCrypto from 'node:crypto'
-import type { Runtime } from 'node:inspector'
+import inspector from 'node:inspector'
+import { assert } from '../../simulator/kernel/errors.ts'
 import { type Incarnation, importOrderAdvice } from '../incarnation.ts'
-import { post } from '../inspector.ts'
 import { getCurrentOwner } from '../ownership.ts'
 import { captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
 import { mayHaveLoadedUserModules } from '../vitest-state.ts'
@@ -52,9 +52,27 @@ function isCalledByHookTimeout(): boolean {
   return /@vitest[\\/]runner/.test(caller)
 }
 
+/** Never disconnected, because disabling V8's debugger discards the counters of block coverage. */
+let session: inspector.Session | null = null
+
+/** Sends a command to V8's inspector. A session on the same thread answers synchronously. */
+function post<Reply>(method: string, parameters: object): Reply {
+  if (session === null) {
+    session = new inspector.Session()
+    session.connect()
+    post('Debugger.enable', { maxScriptsCacheSize: 0 })
+  }
+  let outcome: { readonly error: Error | null; readonly reply: unknown } | undefined
+  session.post(method, parameters, (error, reply) => {
+    outcome = { error, reply }
+  })
+  assert(outcome?.error === null, `the inspector accepts ${method}: ${outcome?.error}`)
+  return outcome.reply as Reply
+}
+
 /** Sets a breakpoint on one of the `originals`, and returns its id. */
 function watchOriginal(name: string): string {
-  const { result } = post<Runtime.EvaluateReturnType>('Runtime.evaluate', {
+  const { result } = post<inspector.Runtime.EvaluateReturnType>('Runtime.evaluate', {
     expression: `${bridgeName}.originals['${name}']`,
   })
   const argumentCount = name === 'Date' ? 'arguments.length' : 0
@@ -70,7 +88,6 @@ function watchOriginal(name: string): string {
  */
 export function detectSavedReferences<Result>(work: () => Result): Result {
   if (!isLoadedLate) return work()
-  post('Debugger.enable', { maxScriptsCacheSize: 0 })
   Reflect.set(globalThis, bridgeName, { originals, reportCall })
   const breakpointIds = Object.keys(originals).map(watchOriginal)
   try {

@@ -12,7 +12,6 @@ import {
 } from '../../runtime/timer-rules.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
-import { currentWork } from '../continuations.ts'
 import type { Incarnation } from '../incarnation.ts'
 import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
 
@@ -25,6 +24,12 @@ const firstTimerId = 2 ** 40
 const numberedTimers = new WeakMap<Incarnation, VirtualTimer[]>()
 
 /**
+ * Finds a likely call of `expect` or `assert` in source code, also after vitest has renamed imports.
+ * It only selects a warning: such a timer may be a deadline that was not cleared, and must not fire.
+ */
+const assertionCall = /\b(expect|assert)\)?\(|\.(ok|match|(not|deep|strict)\w*Equal|equal)\(/
+
+/**
  * A `Timeout` or `Immediate` on a node's virtual clock. Its fields are `#private`, so that logging
  * a timer does not print them.
  */
@@ -33,7 +38,7 @@ class VirtualTimer {
   readonly #kind: TimerKind
   readonly #delay: Micros
   readonly #callback: () => void
-  readonly #work = currentWork.getStore()
+  readonly #hasAssertion: boolean
   #cancel: (() => void) | null = null
   #isClosed = false
   #hasRef = true
@@ -53,14 +58,10 @@ class VirtualTimer {
     this.#node = node
     this.#kind = kind
     this.#delay = kind === 'setImmediate' ? loopIterationTime : toTimerDelay(delay)
-    this.#callback = () => {
-      try {
-        Reflect.apply(callback, this, args)
-      } catch (error) {
-        // An interval that is still running monitors the test, and need not hold after its end.
-        if (!node.run.isPastEnd || kind !== 'setInterval' || this.#isClosed) throw error
-      }
-    }
+    // Only the test body has `continuations`.
+    this.#hasAssertion =
+      node.continuations !== null && kind !== 'setInterval' && assertionCall.test(String(callback))
+    this.#callback = () => Reflect.apply(callback, this, args)
     this.refresh()
   }
 
@@ -105,8 +106,7 @@ class VirtualTimer {
     const isCounted = this.#hasRef && this.#cancel !== null
     const change = Number(isCounted) - Number(this.#isCounted)
     this.#node[this.#kind === 'setInterval' ? 'intervalCount' : 'refCount'] += change
-    if (isCounted && this.#work) this.#node.pendingWork.set(this, this.#work)
-    else this.#node.pendingWork.delete(this)
+    if (this.#hasAssertion) this.#node.assertingTimerCount += change
     this.#isCounted = isCounted
     return this
   }

@@ -15,7 +15,7 @@ import type { Incarnation } from '../incarnation.ts'
 import { getNamedType, type MessageNamer } from '../messages.ts'
 import { getCurrentOwner } from '../ownership.ts'
 import { reportMisuse } from '../sim-node.ts'
-import { captureStack, findUserLine } from '../stack-frames.ts'
+import { captureStack, findUserFrame, formatFrame } from '../stack-frames.ts'
 import { FrameUnmasker, findPayload } from './frame-unmasker.ts'
 import { readPrivateField } from './node-network.ts'
 
@@ -204,7 +204,7 @@ export class SocketHandle {
     const caller = getCurrentOwner() as Incarnation | null
     if (caller === this.#node && caller.isAlive) return
     // A pool uses its sockets from callbacks, whose stack has no line of the user's.
-    const source = findUserLine(this.#origin)
+    const source = formatFrame(findUserFrame(this.#origin))
     const opened = source === null ? '' : ` (opened at ${source})`
     throw (caller ?? this.#node).refuse(
       `used a socket of ${this.#node.isAlive ? `'${this.#node.name}'` : 'a crashed node or an earlier run'}${opened}`,
