@@ -16,7 +16,9 @@ import {
 
 type Message = LogRequest | LogResponse
 
-/** Writes at one server and, once that is acknowledged, reads at another. */
+const read = { f: 'read', key: 'k' }
+
+/** Writes at one server and, once that is acknowledged, reads at another, which may redirect it. */
 const client = defineNode<{ operation: number; hasWritten: boolean }, Message>('client', {
   client: true,
   initial: () => ({ operation: -1, hasWritten: false }),
@@ -29,12 +31,13 @@ const client = defineNode<{ operation: number; hasWritten: boolean }, Message>('
     result(state, { output }, ctx) {
       ctx.complete(state.operation, output)
       if (state.hasWritten) return
-      const command = { f: 'read', key: 'k' }
       state.hasWritten = true
-      state.operation = ctx.invoke(command)
-      ctx.send('n2', { type: 'query', command })
+      state.operation = ctx.invoke(read)
+      ctx.send('n2', { type: 'query', command: read })
     },
-    notLeader() {},
+    notLeader(_state, { leader }, ctx) {
+      if (ctx.from === 'n2' && leader === 'n1') ctx.send(leader, { type: 'query', command: read })
+    },
   },
 })
 
