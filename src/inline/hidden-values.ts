@@ -2,9 +2,10 @@
 // function has captured. V8's inspector supplies both synchronously. Nothing here runs the user's
 // code, so getters and proxies are skipped.
 
-import type { Runtime, Session } from 'node:inspector'
+import type { Debugger, Runtime } from 'node:inspector'
 import { Stream } from 'node:stream'
 import { types } from 'node:util'
+import { post } from './inspector.ts'
 import { ignoreLeaks } from './ownership.ts'
 
 type Entry = readonly [name: string, value: unknown]
@@ -72,12 +73,16 @@ export class ValueCopier {
  * Lists the variables of enclosing functions and blocks that a function uses, innermost first.
  * @param includesSiblings Whether to add those of its innermost scope that only other functions use.
  */
-export function listCapturedVariables(task: object, includesSiblings = false): Entry[] {
+export function listCapturedVariables(
+  task: object,
+  includesSiblings = false,
+  scopeKinds = /^(?:Block|Closure|Catch)/,
+): Entry[] {
   const names = new Set(Function.prototype.toString.call(task).match(/(?<![\w$]|[^.]\.)[\w$]+/g))
   return inspect(task, (id) => {
-    const scopes = getProperties(id).internalProperties?.find(({ name }) => name === '[[Scopes]]')
-    const variables = (scopes === undefined ? [] : getProperties(scopes.value!.objectId!).result)
-      .filter(({ value }) => /^(?:Block|Closure|Catch)/.test(value?.description ?? ''))
+    const scopes = findInternalProperty(id, '[[Scopes]]')
+    const variables = (scopes === undefined ? [] : getProperties(scopes.objectId!).result)
+      .filter(({ value }) => scopeKinds.test(value?.description ?? ''))
       .flatMap(({ value }, depth) =>
         getProperties(value!.objectId!).result.filter(
           ({ name }) => names.delete(name) || (includesSiblings && depth === 0),
@@ -85,6 +90,15 @@ export function listCapturedVariables(task: object, includesSiblings = false): E
       )
     return listEntries(variables)
   })
+}
+
+/** Returns `undefined` for a native or bound function. */
+export function findFunctionLocation(task: object): Debugger.Location | undefined {
+  return inspect(task, (id) => [findInternalProperty(id, '[[FunctionLocation]]')?.value])[0]
+}
+
+function findInternalProperty(objectId: string, name: string) {
+  return getProperties(objectId).internalProperties?.find((it) => it.name === name)?.value
 }
 
 const privateFieldUsers = new WeakMap<object, boolean>()
@@ -101,24 +115,21 @@ function mayHavePrivateFields(object: object): boolean {
   return privateFieldUsers.get(prototype)!
 }
 
-let session: Session | undefined
 /** The inspector refers to objects by id. Values pass to and from it through this global. */
 const slotName = 'lightcone.inspected'
 const slot = `globalThis[Symbol.for('${slotName}')]`
 const globals = globalThis as Record<symbol, unknown>
 
 /** Returns no entries where Node.js has no inspector, or may not use it. */
-function inspect(value: object, read: (objectId: string) => Entry[]): Entry[] {
+function inspect<Item>(value: object, read: (objectId: string) => Item[]): Item[] {
   globals[Symbol.for(slotName)] = value
   try {
     return ignoreLeaks(() => {
-      if (session === undefined) {
-        session = new (process.getBuiltinModule('node:inspector').Session)()
-        session.connect()
-      }
       const options = { expression: slot, objectGroup: slotName }
-      const entries = read(post<Runtime.EvaluateReturnType>('evaluate', options).result.objectId!)
-      post('releaseObjectGroup', { objectGroup: slotName })
+      const entries = read(
+        post<Runtime.EvaluateReturnType>('Runtime.evaluate', options).result.objectId!,
+      )
+      post('Runtime.releaseObjectGroup', { objectGroup: slotName })
       return entries
     })
   } catch {
@@ -132,22 +143,14 @@ function getProperties(objectId: string) {
   type Result = Runtime.GetPropertiesReturnType & {
     readonly privateProperties?: Runtime.PropertyDescriptor[]
   }
-  return post<Result>('getProperties', { objectId, ownProperties: true })
+  return post<Result>('Runtime.getProperties', { objectId, ownProperties: true })
 }
 
 function listEntries(properties: readonly Runtime.PropertyDescriptor[] = []): Entry[] {
   return properties.map(({ name, value }) => {
     if (value?.objectId === undefined) return [name, value?.unserializableValue ?? value?.value]
     const functionDeclaration = `function () { ${slot} = this }`
-    post('callFunctionOn', { objectId: value.objectId, functionDeclaration })
+    post('Runtime.callFunctionOn', { objectId: value.objectId, functionDeclaration })
     return [name, globals[Symbol.for(slotName)]]
   })
-}
-
-function post<Result>(method: string, parameters: object): Result {
-  let response: unknown
-  session!.post(`Runtime.${method}`, parameters, (_error, result) => {
-    response = result
-  })
-  return response as Result
 }

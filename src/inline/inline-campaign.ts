@@ -18,6 +18,7 @@ import { type Plan, planOf, validatePlan } from '../simulator/simulation/scenari
 import { selectVariant } from '../simulator/simulation/scenario/swarm.ts'
 import { listCopyWarnings } from '../simulator/simulation/scenario/validate-scenario.ts'
 import { type Run, Simulation, type SimulationOptions } from '../simulator/simulation/simulation.ts'
+import type { AssertionCoverage } from './assertion-coverage.ts'
 import { requireSameRun } from './determinism-check.ts'
 import type { FailureFiles } from './failure-files.ts'
 import { printOutput, reportFailure } from './failure-report.ts'
@@ -47,7 +48,7 @@ export class InlineCampaign {
   }
 
   /** @throws the error of the first unexpected failure, or a UsageError. */
-  run(): SimulatedResult {
+  run(coverage: AssertionCoverage): SimulatedResult {
     const { inline } = this
     const { scenario } = inline
     const { seed, seeds = 100 } = this.options
@@ -93,7 +94,7 @@ export class InlineCampaign {
         requireSameRun(first!, this.execute({ plan: first!.plan, record: true }))
         this.runGuided(campaign, firstSeed, runs)
       }
-      if (campaign.batch.failed === 0) this.requireMeaningfulPass(campaign.batch, runs)
+      if (campaign.batch.failed === 0) this.requireMeaningfulPass(campaign.batch, runs, coverage)
     }
     printOutput(output)
     for (const warning of takeAssumptionWarnings(scenario.holds)) console.warn(warning)
@@ -103,6 +104,7 @@ export class InlineCampaign {
     for (const { name } of scenario.holds)
       if (batch.failed === 0 && notExercised.includes(name))
         warnings.add(`not exercised: '${name}'`)
+    if (batch.failed === 0) for (const warning of coverage.listWarnings()) warnings.add(warning)
     for (const warning of warnings) console.warn(`Warning: ${warning}`)
     if (fails !== undefined && !this.hasFailedAsExpected)
       throw new Error(
@@ -225,11 +227,18 @@ export class InlineCampaign {
   }
 
   /** Fails a test whose properties are unmet across all seeds, or whose runs checked nothing. */
-  private requireMeaningfulPass(batch: Batch, runs: readonly Run[]): void {
+  private requireMeaningfulPass(
+    batch: Batch,
+    runs: readonly Run[],
+    coverage: AssertionCoverage,
+  ): void {
     const { scenario } = this.inline
     const holds = scenario.holds.filter(({ name }) => name !== terminationName)
     const problems = listUnmetExpectations({ ...scenario, holds }, batch, 'some')
-    problems.push(...this.inline.idleFaults.describe(runs.length))
+    problems.push(
+      ...this.inline.idleFaults.describe(runs.length),
+      ...coverage.listProblems(holds.length > 0),
+    )
     const hasTimedFaults = runs.some(({ plan }) =>
       selectVariant(scenario, plan).faults.some((source) => 'at' in source || 'generate' in source),
     )

@@ -6,6 +6,7 @@ import * as is from '../simulator/options/checks.ts'
 import { refuseExtraArgument } from '../simulator/options/extra-arguments.ts'
 import type { Parameters } from '../simulator/simulation/scenario/scenario.ts'
 import { findCallerFile } from '../testing/caller-file.ts'
+import { AssertionCoverage } from './assertion-coverage.ts'
 import { FailureFiles } from './failure-files.ts'
 import { installGlobals } from './globals/install.ts'
 import { keepWrappers } from './globals/wrappers.ts'
@@ -84,8 +85,10 @@ export function simulateVariants(
       faults: typeof faults === 'function' ? faults(parameters) : faults,
       ...vary?.(parameters),
     })
+    // The body of a conformance suite is not the user's.
+    const coverage = new AssertionCoverage(vary ? () => {} : body)
     const inline = new InlineScenario({ ...options, body, getParts })
-    return new InlineCampaign(inline, files, options).run()
+    return new InlineCampaign(inline, files, options).run(coverage)
   }
   // Microtasks cannot be drained from within one, so start a new macrotask.
   return new Promise((resolve, reject) => {

@@ -131,6 +131,7 @@ it('a callback of send', () => simulated({ seeds: 2 }, async (sim) => {
 it('a false result', () => simulated({ seed: 1 }, async () => false))
 it('one idle seed', () => simulated({ seed: 1, holds: [linearizable(registerModel())] }, () => {}))
 it('a second node', () => simulated({ seed: 1 }, (sim) => sim.inject(restart(sim.node('a', () => {}).name, 'test'))))
+it('an unreached check', () => simulated({ seed: 1 }, () => [() => expect(Date.now()).toBe(0)]))
 for (const [title, delay] of [['an unanswered send', 0], ['an answered send', ms(500)]])
   it(title, () => simulated({ seed: 1 }, async (sim) => {
     sim.node('echo', (node) => node.onMessage((value, from) => node.send(from, value)))
@@ -274,6 +275,7 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['one idle seed', "not exercised: 'linearizability'"],
     ['a second node', 'ignores its second node'],
     ['an unanswered send', 'was dropped'],
+    ['an unreached check', 'no run reached'],
     ['an unawaited receive', 'was dropped'],
     ['a late console.assert', 'console.assert failed'],
     ['a done callback', 'no done callback'],

@@ -4,9 +4,9 @@
 // original function reports the call, and never pauses.
 
 import nodeCrypto from 'node:crypto'
-import inspector from 'node:inspector'
-import { assert } from '../../simulator/kernel/errors.ts'
+import type { Runtime } from 'node:inspector'
 import { type Incarnation, importOrderAdvice } from '../incarnation.ts'
+import { post, setBreakpoint } from '../inspector.ts'
 import { getCurrentOwner } from '../ownership.ts'
 import { captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
 import { mayHaveLoadedUserModules } from '../vitest-state.ts'
@@ -52,34 +52,16 @@ function isCalledByHookTimeout(): boolean {
   return /@vitest[\\/]runner/.test(caller)
 }
 
-/** Never disconnected, because disabling V8's debugger discards the counters of block coverage. */
-let session: inspector.Session | null = null
-
-/** Sends a command to V8's inspector. A session on the same thread answers synchronously. */
-function post<Reply>(method: string, parameters: object): Reply {
-  if (session === null) {
-    session = new inspector.Session()
-    session.connect()
-    post('Debugger.enable', { maxScriptsCacheSize: 0 })
-  }
-  let outcome: { readonly error: Error | null; readonly reply: unknown } | undefined
-  session.post(method, parameters, (error, reply) => {
-    outcome = { error, reply }
-  })
-  assert(outcome?.error === null, `the inspector accepts ${method}: ${outcome?.error}`)
-  return outcome.reply as Reply
-}
-
-/** Sets a breakpoint on one of the `originals`, and returns its id. */
-function watchOriginal(name: string): string {
-  const { result } = post<inspector.Runtime.EvaluateReturnType>('Runtime.evaluate', {
+/** Sets a breakpoint on one of the `originals`, and returns a function that removes it. */
+function watchOriginal(name: string): () => void {
+  const { result } = post<Runtime.EvaluateReturnType>('Runtime.evaluate', {
     expression: `${bridgeName}.originals['${name}']`,
   })
   const argumentCount = name === 'Date' ? 'arguments.length' : 0
-  return post<{ readonly breakpointId: string }>('Debugger.setBreakpointOnFunctionCall', {
+  return setBreakpoint('setBreakpointOnFunctionCall', {
     objectId: result.objectId,
     condition: `${bridgeName}.reportCall('${name}', ${argumentCount})`,
-  }).breakpointId
+  })
 }
 
 /**
@@ -89,11 +71,11 @@ function watchOriginal(name: string): string {
 export function detectSavedReferences<Result>(work: () => Result): Result {
   if (!isLoadedLate) return work()
   Reflect.set(globalThis, bridgeName, { originals, reportCall })
-  const breakpointIds = Object.keys(originals).map(watchOriginal)
+  const removers = Object.keys(originals).map(watchOriginal)
   try {
     return work()
   } finally {
-    for (const breakpointId of breakpointIds) post('Debugger.removeBreakpoint', { breakpointId })
+    for (const remove of removers) remove()
     Reflect.deleteProperty(globalThis, bridgeName)
   }
 }

@@ -1,0 +1,122 @@
+import assert, { strictEqual } from 'node:assert'
+import { setTimeout as delay } from 'node:timers/promises'
+import { type Sim, simulated } from 'lightcone/inline'
+import { describe, expect, it } from 'vitest'
+import { AssertionCoverage } from '../../src/inline/assertion-coverage.ts'
+import { trackOwners } from '../../src/inline/ownership.ts'
+
+type Body = (sim: Sim) => unknown
+
+const runTwice = (body: Body) => simulated({ seeds: 2, corpus: false }, body)
+
+/** Calls a synchronous body, and returns what would be reported. */
+const report = (body: (value: number) => unknown) =>
+  trackOwners(() => {
+    const coverage = new AssertionCoverage(body)
+    body(0)
+    return { warnings: coverage.listWarnings(), problems: coverage.listProblems(false) }
+  })
+
+async function checkLater(value: number) {
+  await delay(50)
+  expect(value).toBe(1)
+}
+
+const sendTo = async (sim: Sim, handler: (message: unknown) => unknown) => {
+  sim.node('a', (node) => node.onMessage(handler))
+  await sim.sleep(5)
+  sim.send('a', 1)
+}
+
+const bodiesThatEndEarly: [string, Body, string][] = [
+  ['a handler', (sim) => sendTo(sim, (sent) => expect(sent).toBe(1)), 'expect(sent).toBe(1)'],
+  ['a helper function', (sim) => [sim.node('a', () => checkLater(1))], 'expect(value).toBe(1)'],
+  ['assert', (sim) => sendTo(sim, (sent) => assert(sent)), 'assert(sent)'],
+  ['a named import', (sim) => sendTo(sim, (sent) => strictEqual(sent, 1)), 'strictEqual(sent, 1)'],
+  [
+    'an assertion that waits for its argument',
+    (sim) => {
+      sim.node('a', async () => {
+        assert.equal(await delay(50, 1), 1)
+      })
+    },
+    'assert.equal(await',
+  ],
+  [
+    'a function expression',
+    async function named(sim) {
+      const a = sim.node('a', () => 0)
+      await a.run(() => [delay(50, 1).then((late) => expect(late).toBe(1))])
+    },
+    'expect(late).toBe(1)',
+  ],
+]
+
+describe('a check that no run reaches', () => {
+  it.for(bodiesThatEndEarly)('fails a test that has no other: %s', async ([, body, text]) => {
+    const { message } = await runTwice(body).catch((error) => error)
+    expect(message).toMatch(/^No run reached the check/)
+    expect(message).toContain(text)
+  })
+
+  it.for(bodiesThatEndEarly)(
+    'is reached once the test waits: %s',
+    { tags: 'slow' },
+    async ([, body]) => {
+      const wait = async (sim: Sim) => {
+        await body(sim)
+        await delay(100)
+      }
+      expect(await runTwice(wait)).toHaveLength(2)
+    },
+  )
+
+  it('fails a test in forEach(async …), also beside other checks', async () => {
+    const body: Body = async (sim) => {
+      const a = sim.node('a', () => [1, 2])
+      await a.run((items) => items.forEach(async (item) => expect(await delay(5, item)).toBe(1)))
+      expect(a.value).toHaveLength(2)
+    }
+    await expect(runTwice(body)).rejects.toThrow(/No run reached the check .*toBe\(1\)/)
+  })
+
+  it.for<[string, (value: number) => unknown]>([
+    ['beside other checks', (value) => [() => expect(value).toBe(1), expect(value).toBe(0)]],
+    [
+      'in a branch',
+      (value) => {
+        if (value > 0) expect(value).toBe(1)
+      },
+    ],
+    [
+      'in a catch block',
+      (value) => {
+        try {
+          value.toFixed()
+        } catch (error) {
+          expect(error).toBe(1)
+        }
+      },
+    ],
+    [
+      'if it is a guard that throws',
+      (value) => () => {
+        if (value !== 1) throw new Error('wrong')
+      },
+    ],
+  ])('only causes a warning %s', ([, body]) => {
+    const warnings = [expect.stringMatching(/no run reached .*[ (]1\)/)]
+    expect(report(body)).toEqual({ warnings, problems: [] })
+  })
+
+  it('is not reported if it is meant not to be reached, or is only text', () => {
+    const body = (value: number) => () => {
+      /** expect(value).toBe(2) */
+      'expect(value).toBe(3)'.at(value)
+      if (value === 4) expect(true).toBe(false)
+      if (value === 5) assert.fail()
+      assert.ok(false)
+    }
+    expect(report(body)).toEqual({ warnings: [], problems: [] })
+  })
+})
