@@ -18,6 +18,7 @@ import {
   eventuallyAlways,
   faultTrigger,
   heal,
+  multiRegisterModel,
   part,
   planOf,
   restart,
@@ -28,6 +29,7 @@ import {
   sometimes,
   summed,
   traceProperty,
+  UsageError,
   verify,
 } from 'lightcone'
 import { simulated } from 'lightcone/inline'
@@ -367,4 +369,81 @@ describe('the result of a filter', () => {
     expect(run(uses[0](({ n1 }) => n1.batch)).stats.faults).toEqual({ crash: 1 })
     expect(run(uses[1](({ entries }) => entries)).stats.faults).toEqual({ delay: 1 })
   })
+})
+
+describe('a check that would read nothing', () => {
+  const play = (script) =>
+    run(scriptedScenario({ title: 'Test', node: kind(), peers: ['n2'], script }))
+
+  it.for([
+    (ctx) => ctx.check(no, 'is true'),
+    (ctx) => ctx.check('is true', false),
+    (ctx) => ctx.forbid({ type: 'add', entries: expect.any(Array) }),
+    (ctx) => ctx.forbid({ type: 'add', entries: [expect.anything()] }),
+  ])('is refused in a script (%#)', (check) => {
+    const script = function* (ctx) {
+      check(ctx)
+      yield* ctx.sleep(10)
+    }
+    expect(() => play(script)).toThrow(UsageError)
+  })
+
+  it.for([new Map([['x', 1]]), new Set(['x'])])('is refused in summed (%#)', (collection) => {
+    const sum = always(
+      'sum',
+      kind,
+      summed(() => collection, yes),
+    )
+    expect(() => run(create({ holds: [sum] }))).toThrow('Object.fromEntries')
+  })
+
+  it('is refused if a transaction returns the read of another key', () => {
+    const input = { f: 'txn', value: [['r', 1, null]] }
+    const step = (key) => multiRegisterModel().step({}, input, [['r', key, null]])
+    expect(step('1')).toEqual({})
+    expect(() => step(2)).toThrow(UsageError)
+  })
+})
+
+it('a record that is not wrapped in scenario() is refused', () => {
+  expect(() => checkScenarioCopy(parts)).toThrow(UsageError)
+})
+
+it('verify keeps the groups of a stored match', async () => {
+  const parser = defineNode('parser', {
+    initial: () => ({ match: /(?<id>\d)/.exec('n1'), id: null }),
+    boot: (_state, ctx) => ctx.after(5, 'read'),
+    on: {},
+    timeout: {
+      read(state) {
+        state.id = state.match.groups?.id ?? null
+      },
+    },
+  })
+  const unread = always('unread', parser, ([{ id }]) => id === null)
+  expect((await verify(create({ nodes: cluster(1, parser()), holds: [unread] }))).verdict).toBe(
+    'violated',
+  )
+})
+
+it.for([0, 4096, 65_535])('a change to byte %i of a shared page is refused', (index) => {
+  const pager = defineNode('pager', {
+    initial: () => ({ page: new Uint8Array(65_536) }),
+    boot(state, ctx) {
+      if (ctx.self !== 'n1') return
+      ctx.broadcast({ type: 'page', page: state.page })
+      ctx.after(50_000, 'write')
+    },
+    on: {
+      page(state, { page }) {
+        state.page = page
+      },
+    },
+    timeout: {
+      write(state) {
+        state.page[index] = 1
+      },
+    },
+  })
+  expect(() => run(create({ nodes: cluster(2, pager()), holds: [] }))).toThrow('share no memory')
 })

@@ -1,3 +1,4 @@
+import { formatValue } from '../data/format.ts'
 import { UsageError } from '../kernel/errors.ts'
 import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import type { Predicate } from './predicate.ts'
@@ -51,7 +52,7 @@ export function summed<State, Counted extends Sums, Result extends Answer>(
 }
 
 function haveSameNames(a: Sums, b: Sums): boolean {
-  if (typeof a === 'number') return false
+  requireRecord(a)
   let count = 0
   for (const name in a) {
     if (typeof b[name] !== 'number') return false
@@ -84,10 +85,7 @@ class Totals {
 
   /** Adds or subtracts one node's contribution. */
   add(contribution: Sums, sign: 1 | -1): void {
-    if (typeof contribution === 'number')
-      throw new UsageError(
-        `Expected summed(…) to be given a record, such as { total: ${contribution} }, got a number.`,
-      )
+    requireRecord(contribution)
     const { sums, contributorCounts } = this
     for (const name of Object.keys(contribution)) {
       const amount = contribution[name]!
@@ -107,4 +105,16 @@ class Totals {
 function requireInteger(amount: number, name: string): void {
   if (!Number.isSafeInteger(amount))
     throw new UsageError(`Expected summed(…) to be given whole numbers, got ${amount} as ${name}.`)
+}
+
+/** A number, a `Map` or a `Set` has no fields, and so would add nothing. */
+function requireRecord(contribution: unknown): void {
+  if (
+    typeof contribution === 'number' ||
+    contribution instanceof Map ||
+    contribution instanceof Set
+  )
+    throw new UsageError(
+      `Expected summed(…) to be given a record, such as { total: 1 } or Object.fromEntries(map), got ${formatValue(contribution)}.`,
+    )
 }

@@ -125,6 +125,8 @@ class Copier {
       isSame &&= Object.is(child, before) && isPresent === index in previous!
     }
     if (copy.length < array.length) copy.length = array.length
+    // The match of a regular expression also has named fields.
+    if ('groups' in array) return this.copyOwnFields(copy as never, array as never)
     return isSame ? this.reusePrevious(array, copy, previous!) : copy
   }
 

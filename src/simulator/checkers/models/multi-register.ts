@@ -49,8 +49,12 @@ export function multiRegister(
       for (const [i, [f, key, value]] of input.value.entries()) {
         const read: unknown = output?.[i] ?? []
         if (f === 'w') after = { ...after, [key]: value }
-        else if (!Array.isArray(read))
-          throw invalidValue('a read in the output of a txn', "['r', key, value]", read)
+        else if (!Array.isArray(read) || String(read[1] ?? key) !== String(key))
+          throw invalidValue(
+            'a read in the output of a txn',
+            `['r', ${formatValue(key)}, value]`,
+            read,
+          )
         else if (
           output !== undefined &&
           !equal(getField(after, String(key)) ?? null, read[2] ?? null)

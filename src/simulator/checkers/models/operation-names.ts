@@ -24,7 +24,7 @@ export function isReadOperation(
     )
   if (f === read || updates.includes(f)) return f === read
   if (!updateName.test(f)) {
-    if (value === undefined || value === null) return readNames.includes(f)
+    if (value === undefined || value === null) return readName.test(f)
     if (output !== undefined) return true
   }
   throw new UsageError(
@@ -33,4 +33,5 @@ export function isReadOperation(
 }
 
 const updateName = /^((in|de)c(r|rement)?|del(ete)?|clear|reset|set|put|push|insert|update)$/
-const readNames = ['get', 'load', 'pop', 'shift', 'take']
+const readName =
+  /^(get|load|lookup|fetch|find|query|select|peek|poll|pop|shift|take|receive|consume)$/

@@ -12,6 +12,7 @@ import {
 import { unwrapProxy } from '../../data/tracked-proxy.ts'
 import { findUnsupported } from '../../data/validate.ts'
 import { UsageError } from '../../kernel/errors.ts'
+import { mix } from '../../kernel/mix.ts'
 import type { AnyMessage, NodeId } from '../../node/context.ts'
 
 /** The keys and values that an object holds directly. */
@@ -23,14 +24,20 @@ export type Contents = readonly unknown[]
  */
 const corrupted = new WeakSet<object>()
 
-/** Only the start of a longer typed array is compared. */
-const elementsMax = 4096
+/** Only the start of a longer typed array is compared, and most of that by a checksum. */
+const copiedElementsMax = 4096
+const elementsMax = 65_536
 
 export function readContents(object: object): Contents {
   if (isFlatRecord(object)) return Object.keys(object).concat(Object.values(object))
   const kind = classify(object)
-  if (kind === 'binary')
-    return Array.prototype.slice.call(binaryElements(object as Binary), 0, elementsMax)
+  if (kind === 'binary') {
+    const elements = binaryElements(object as Binary)
+    let checksum = 1
+    for (let index = Math.min(elements.length, elementsMax); index-- > copiedElementsMax; )
+      checksum = mix(checksum + Number(elements[index]))
+    return Array.prototype.slice.call(elements, 0, copiedElementsMax).concat(checksum)
+  }
   if (kind === 'date') return [Number(object)]
   const contents: unknown[] = kind === 'record' || kind === 'instance' ? Object.keys(object) : []
   for (const child of listChildren(object, kind))

@@ -3,6 +3,7 @@
 
 import { describeSend } from '../../checkers/trace-property.ts'
 import { equal } from '../../data/equal.ts'
+import { findUnsupported } from '../../data/validate.ts'
 import type { Fault } from '../../faults/fault.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { formatTime, type Micros, seconds } from '../../kernel/time.ts'
@@ -43,8 +44,11 @@ class ScriptFailure extends Error {}
 const quotedCountMax = 3
 
 const checkPattern = is.satisfying<MessagePattern>(
-  "a message pattern, such as { type: 'vote' }, or a predicate",
-  (pattern) => typeof pattern === 'function' || typeof pattern?.type === 'string',
+  "a message pattern, such as { type: 'vote' } (without matchers such as expect.any), or a predicate",
+  (pattern) =>
+    typeof pattern === 'function' ||
+    (typeof pattern?.type === 'string' &&
+      !findUnsupported(pattern, (part) => (Object(part).asymmetricMatch ? '' : null))),
 )
 
 /**
@@ -142,6 +146,10 @@ export class ScriptSession {
         this.mailbox = []
       },
       check(condition, message) {
+        is.ensure(
+          typeof condition !== 'function' && typeof message !== 'boolean',
+          "Expected a script's check to be given true or false, then a message, as in ctx.check(term === 1, 'the term is 1').",
+        )
         if (!condition) throw new ScriptFailure(message)
       },
     }

@@ -133,6 +133,10 @@ export function checkScenarioCopy(
   scenario: Scenario,
   lists: readonly ('holds' | 'violates' | 'reaches')[] = ['holds', 'violates', 'reaches'],
 ): string[] {
+  is.ensure(
+    'faults' in scenario,
+    'Expected a scenario, got a plain record. Wrap it in scenario(…).',
+  )
   for (const source of scenario.faults)
     if (Object(source) !== source || Array.isArray(source) || 'type' in source)
       checkFaultSource(source, "each item of a scenario's faults")

@@ -29,6 +29,8 @@ it.for([
   [setModel, 'add', 'read'],
   [counterModel, 'add', 'get'],
   [queueModel, 'enqueue', 'pop'],
+  [queueModel, 'enqueue', 'poll'],
+  [registerModel, 'write', 'lookup'],
 ])('another name hides no lost update (%#)', ([model, update, read]) => {
   expect(check(model, { f: read }, { f: update, value: 1 })).toBe('linearizable')
   expect(check(model, { f: update, value: 1 }, { f: read })).toBe('not-linearizable')
