@@ -9,7 +9,7 @@ import { runScenarios } from '../../runner/campaign/scenario-runner.ts'
 import { type LoadedScenario, loadSingleScenario } from '../../runner/loader/scenario-loader.ts'
 import { formatEstimate } from '../../simulator/checkers/distribution.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import { didYouMean } from '../../simulator/kernel/nearest.ts'
+import { parseName } from '../../simulator/kernel/nearest.ts'
 import { parseTime } from '../../simulator/kernel/time.ts'
 import { renderChartsSvg } from '../../simulator/metrics/chart.ts'
 import { formatQuantity } from '../../simulator/metrics/format-quantity.ts'
@@ -179,11 +179,9 @@ function selectMetrics(
     throw new UsageError(
       `Expected '${scenario.title}' to measure something, by ctx.measure('latency', …) or measures: { every: ms(100) }, got nothing to draw.`,
     )
-  for (const name of requested)
-    if (points.length > 0 && !all.includes(name))
-      throw new UsageError(
-        `Expected --measure to name what is measured (${all.join(', ')}), got '${name}'.${didYouMean(name, all)}`,
-      )
+  if (points.length > 0)
+    for (const name of requested)
+      parseName(name, all, `--measure to name what is measured (${all.join(', ')})`)
   return requested.length > 0 ? [...requested] : all
 }
 

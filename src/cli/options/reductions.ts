@@ -1,5 +1,4 @@
-import { UsageError } from '../../simulator/kernel/errors.ts'
-import { didYouMean } from '../../simulator/kernel/nearest.ts'
+import { parseName } from '../../simulator/kernel/nearest.ts'
 import type { Reductions } from '../../verify/states/transition-system.ts'
 
 /**
@@ -33,10 +32,7 @@ export function parseReductions(
     ['without', disabled, false],
   ] as const)
     for (const name of values) {
-      if (!names.includes(name))
-        throw new UsageError(
-          `Expected --${option} to name a reduction: ${names.join(', ')}, got '${name}'.${didYouMean(name, names)}`,
-        )
+      parseName(name, names, `--${option} to name a reduction: ${names.join(', ')}`)
       reductions[name] = isOn
     }
   return reductions

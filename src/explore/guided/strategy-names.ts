@@ -1,5 +1,4 @@
-import { UsageError } from '../../simulator/kernel/errors.ts'
-import { didYouMean } from '../../simulator/kernel/nearest.ts'
+import { parseName } from '../../simulator/kernel/nearest.ts'
 
 /**
  * Search strategies: `random` runs only seeds, and `adversary` adds guided runs, which choose
@@ -15,9 +14,5 @@ const legacyNames = ['swarm', 'priorities', 'coverage']
 /** @throws UsageError for an unknown strategy. */
 export function parseStrategy(name: string): StrategyName {
   if (legacyNames.includes(name)) return 'adversary'
-  const strategy = strategyNames.find((candidate) => candidate === name)
-  if (strategy !== undefined) return strategy
-  throw new UsageError(
-    `Expected a strategy: ${strategyNames.join(', ')}, got '${name}'.${didYouMean(name, strategyNames)}`,
-  )
+  return parseName(name, strategyNames, `a strategy: ${strategyNames.join(', ')}`)
 }

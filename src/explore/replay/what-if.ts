@@ -2,7 +2,7 @@ import type { Fault, TimedFault } from '../../simulator/faults/fault.ts'
 import { sortByTime } from '../../simulator/faults/generator.ts'
 import { validateFault } from '../../simulator/faults/validate.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import { didYouMean } from '../../simulator/kernel/nearest.ts'
+import { parseName } from '../../simulator/kernel/nearest.ts'
 import { getNodeLocations, type Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
@@ -34,10 +34,13 @@ export function applyWhatIf(scenario: Scenario, plan: Plan, { without, inject }:
     const [, kind, number] = /^(operation|condition|fault|pin|timer)#(\d+)$/.exec(name) ?? []
     if (kind !== undefined)
       removedEntries.add(`${kind} ${resolveEntryIndex(entries, kind, Number(number))}`)
-    else if (allNodes.includes(name)) removedNodes.add(name)
     else
-      throw new UsageError(
-        `Expected the item to remove to be a script entry, such as fault#1 or operation#2, or a node (${allNodes.join(', ')}), got '${name}'.${didYouMean(name, allNodes)}`,
+      removedNodes.add(
+        parseName(
+          name,
+          allNodes,
+          `the item to remove to be a script entry, such as fault#1 or operation#2, or a node (${allNodes.join(', ')})`,
+        ),
       )
   }
   if (removedNodes.size === allNodes.length)

@@ -7,7 +7,7 @@ import { checkLogs, formatAnomalies } from '../../simulator/checkers/logs/check.
 import { checkOrderedSequential } from '../../simulator/checkers/ordered-sequential/check.ts'
 import { checkConvergence } from '../../simulator/checkers/replicas/check-convergence.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import { didYouMean } from '../../simulator/kernel/nearest.ts'
+import { didYouMean, parseName } from '../../simulator/kernel/nearest.ts'
 import type { ParsedHistory } from './history-checker.ts'
 
 /** Command-line options that parameterize a contract. */
@@ -34,10 +34,11 @@ export const contracts: Readonly<Record<string, Contract>> = {
       // ended.
       const known = ['drained', ...Object.keys(LOG_ANOMALIES)]
       for (const name of assume)
-        if (!known.includes(name))
-          throw new UsageError(
-            `Expected --assume with --model kafka to be drained, or anomalies to allow (${Object.keys(LOG_ANOMALIES).join(', ')}), got '${name}'.${didYouMean(name, known)}`,
-          )
+        parseName(
+          name,
+          known,
+          `--assume with --model kafka to be drained, or anomalies to allow (${Object.keys(LOG_ANOMALIES).join(', ')})`,
+        )
       const options = {
         drained: assume.includes('drained'),
         allow: assume.filter((name) => name !== 'drained') as LogAnomalyName[],

@@ -35,7 +35,7 @@ import { set } from '../../simulator/checkers/models/set.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { formatValue } from '../../simulator/data/format.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import { didYouMean } from '../../simulator/kernel/nearest.ts'
+import { didYouMean, parseName } from '../../simulator/kernel/nearest.ts'
 import type { CheckerHooks, HistoryChecker, ParsedHistory } from './history-checker.ts'
 import { type Contract, contracts, normalizeHistory, type Vocabulary } from './history-contracts.ts'
 import { checkEachKey, type KeyVerdict } from './independent-keys.ts'
@@ -344,10 +344,5 @@ export function parseChoice<const Name extends string>(
   text: string,
   names: readonly Name[],
 ): Name {
-  const found = names.find((name) => name === text)
-  if (found === undefined)
-    throw new UsageError(
-      `Expected ${option} to be ${names.join(' or ')}, got '${text}'.${didYouMean(text, names)}`,
-    )
-  return found
+  return parseName(text, names, `${option} to be ${names.join(' or ')}`)
 }

@@ -1,3 +1,5 @@
+import { UsageError } from './errors.ts'
+
 /**
  * Returns the candidate closest to a mistyped word by edit distance; `null` if there is a tie, or
  * if more than a third of the letters differ.
@@ -23,6 +25,21 @@ export function findNearest(word: string, candidates: readonly string[]): string
 export function didYouMean(word: string, candidates: readonly string[]): string {
   const suggestion = findNearest(word, candidates)
   return suggestion === null ? '' : ` Did you mean '${suggestion}'?`
+}
+
+/**
+ * Returns the one of `names` that `text` spells.
+ * @param expected Follows "Expected" in the message, such as `a strategy: adversary, random`.
+ * @throws UsageError that suggests the nearest name.
+ */
+export function parseName<Name extends string>(
+  text: string,
+  names: readonly Name[],
+  expected: string,
+): Name {
+  const found = names.find((name) => name === text)
+  if (found !== undefined) return found
+  throw new UsageError(`Expected ${expected}, got '${text}'.${didYouMean(text, names)}`)
 }
 
 /**

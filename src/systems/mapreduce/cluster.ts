@@ -1,6 +1,6 @@
 import { appendTo } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import { didYouMean } from '../../simulator/kernel/nearest.ts'
+import { parseName } from '../../simulator/kernel/nearest.ts'
 import * as is from '../../simulator/options/checks.ts'
 import {
   type BatchClusterOptions,
@@ -78,10 +78,11 @@ function findDependentJobs(jobs: readonly MapReduceJob[], files: readonly string
   const reserved = new Set(files)
   for (const [index, job] of jobs.entries()) {
     for (const input of getInputPaths(job)) {
-      if (!writers.has(input))
-        throw new UsageError(
-          `Expected the input of '${job.name}' to be among the files, or the output of an earlier job, got '${input}'.${didYouMean(input, [...writers.keys()])}`,
-        )
+      parseName(
+        input,
+        [...writers.keys()],
+        `the input of '${job.name}' to be among the files, or the output of an earlier job`,
+      )
       for (const writer of writers.get(input)!) readers[writer]!.push(index)
       reserved.add(input)
     }

@@ -2,8 +2,7 @@ import * as fc from 'fast-check'
 import { formatScript } from '../../explore/explain/script.ts'
 import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { isRecovery } from '../../simulator/faults/recovery.ts'
-import { UsageError } from '../../simulator/kernel/errors.ts'
-import { didYouMean } from '../../simulator/kernel/nearest.ts'
+import { parseName } from '../../simulator/kernel/nearest.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -75,10 +74,11 @@ function createPlans(scenario: Scenario, constraints: PlanConstraints): fc.Arbit
   const { conditions, operations } = planOf(scenario, 0)
   const clients = Object.keys(operations)
   for (const id of Object.keys(constraints.operations ?? {}))
-    if (!clients.includes(id))
-      throw new UsageError(
-        `Expected plans({ operations }) to name clients with planned operations (${clients.join(', ') || 'there are none'}), got '${id}'.${didYouMean(id, clients)}`,
-      )
+    parseName(
+      id,
+      clients,
+      `plans({ operations }) to name clients with planned operations (${clients.join(', ') || 'there are none'})`,
+    )
   const isLiveness = [...scenario.holds, ...scenario.violates].some(
     ({ type }) => type === 'eventually',
   )

@@ -1,5 +1,4 @@
-import { UsageError } from '../../simulator/kernel/errors.ts'
-import { didYouMean } from '../../simulator/kernel/nearest.ts'
+import { parseName } from '../../simulator/kernel/nearest.ts'
 
 /**
  * The search orders of the model checker.
@@ -16,9 +15,5 @@ export type OrderName = (typeof orderNames)[number]
 
 /** @throws UsageError when there is no such order. */
 export function parseOrder(name: string): OrderName {
-  const order = orderNames.find((candidate) => candidate === name)
-  if (order !== undefined) return order
-  throw new UsageError(
-    `Expected an order to search in: ${orderNames.join(', ')}, got '${name}'.${didYouMean(name, orderNames)}`,
-  )
+  return parseName(name, orderNames, `an order to search in: ${orderNames.join(', ')}`)
 }
