@@ -1,4 +1,4 @@
-import { difference } from '../problems/node-lists.ts'
+import { difference, numberedIds } from '../problems/node-lists.ts'
 import {
   loadsOf,
   monotonicity,
@@ -60,7 +60,6 @@ const checkOptions = is.options<PlacementSuiteOptions>({
 const memberCountMax = 10
 const replicas = 3
 /** Similar keys, as applications have them, expose weak hash functions. */
-const createKeys = (count: number) => Array.from({ length: count }, (_, index) => `user:${index}`)
 
 /** Returns a description of the violation, or `null` if the property holds for these members. */
 type Check = (members: readonly string[]) => string | null
@@ -119,7 +118,7 @@ export function placementSuite(
     nodes: members,
     place: placement([...members]),
   })
-  const manyKeys = createKeys(2_000)
+  const manyKeys = numberedIds('user:', 2_000, 0)
   const keys = manyKeys.slice(0, 300)
   const checks: Record<PlacementProperty, Check> = {
     // More keys, because only few fall on special positions such as the end of a ring.

@@ -27,9 +27,9 @@ export function indexById<Node extends { readonly id: NodeId }>(
   return new Map(nodes.map((node) => [node.id, node]))
 }
 
-/** `numberedIds('n', 2)` is `['n1', 'n2']`. */
-export function numberedIds(prefix: string, count: number): NodeId[] {
-  return Array.from({ length: count }, (_, index) => `${prefix}${index + 1}`)
+/** `numberedIds('n', 2)` is `['n1', 'n2']`, and `numberedIds('n', 2, 0)` is `['n0', 'n1']`. */
+export function numberedIds(prefix: string, count: number, first = 1): NodeId[] {
+  return Array.from({ length: count }, (_, index) => `${prefix}${first + index}`)
 }
 
 /** This node and its peers, in an order that is the same on all of them. */

@@ -2,7 +2,7 @@
 // once the reassigned keys have been transferred from `base`, the previous view's members.
 
 import { compareVersions, neverWritten, noAcknowledgedWriteLost } from '../../problems/key-value.ts'
-import { indexById, listIds } from '../../problems/node-lists.ts'
+import { indexById, listIds, numberedIds } from '../../problems/node-lists.ts'
 import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
 import { eventually } from '../../simulator/checkers/eventually.ts'
 import { linearizable } from '../../simulator/checkers/linearizable.ts'
@@ -27,7 +27,7 @@ import { getCell, type StoreNode } from './store-state.ts'
 import type { View } from './view.ts'
 
 /** Sample keys for checking placements: enough to detect a share that is too large. */
-const sampleKeys: readonly string[] = Array.from({ length: 500 }, (_, index) => `sample-${index}`)
+const sampleKeys: readonly string[] = numberedIds('sample-', 500, 0)
 const smallKeySample = sampleKeys.slice(0, 100)
 
 /** Memoizes a pure function of an immutable object. */

@@ -1,3 +1,4 @@
+import { numberedIds } from '../../problems/node-lists.ts'
 import {
   type ConsistencyModel,
   parseConsistencyModel,
@@ -112,7 +113,7 @@ export function maelstrom(file: string | URL, options: MaelstromOptions): Maelst
     createLaunchConfig(file, options.program ?? {}, maelstrom),
     workload === 'broadcast',
   )
-  const servers = Array.from({ length: nodes }, (_, index) => `n${firstNode + index}`)
+  const servers = numberedIds('n', nodes, firstNode)
   const clients = is.nodeCount()(nodes * clientsPerNode, 'nodes × clientsPerNode of maelstrom()')
   const clientNodes = Array.from({ length: clients }, (_, index) => [
     `c${index + 1}`,

@@ -1,3 +1,4 @@
+import { numberedIds } from '../../problems/node-lists.ts'
 import * as is from '../../simulator/options/checks.ts'
 
 /** How many partitions each topic has. */
@@ -5,7 +6,7 @@ export type PartitionCounts = Readonly<Record<string, number>>
 
 /** Partition names have the form `orders-0`. */
 export function listPartitions(topic: string, count: number): string[] {
-  return Array.from({ length: count }, (_, index) => `${topic}-${index}`)
+  return numberedIds(`${topic}-`, count, 0)
 }
 
 export const getTopicName = (partition: string): string =>

@@ -1,3 +1,4 @@
+import { numberedIds } from '../../../problems/node-lists.ts'
 import {
   createThinkTimeSampler,
   type PaceOptions,
@@ -97,7 +98,7 @@ export const kafkaTransactionalProducer = defineClient<
     const pause = createThinkTimeSampler(pace)
     return Array.from({ length: transactions }, (_, txnIndex) => ({
       pause: pause(random),
-      values: Array.from({ length: size }, (_, index) => `${self}.${txnIndex + 1}.${index + 1}`),
+      values: numberedIds(`${self}.${txnIndex + 1}.`, size),
       commits: abortEvery === undefined || (txnIndex + 1) % abortEvery !== 0,
     }))
   },
