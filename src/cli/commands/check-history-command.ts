@@ -5,10 +5,10 @@ import type {
   CheckHistoryTask,
   HistoryCheckResult,
 } from '../../runner/workers/check-history-worker.ts'
+import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { formatTime, parseTime } from '../../simulator/kernel/time.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { console } from '../output/console.ts'
-import { pluralize } from '../output/number-format.ts'
 
 interface CheckHistoryCommandOptions extends HistoryCheckOptions {
   readonly format?: string

@@ -3,13 +3,13 @@ import { runInlineOrInWorker } from '../../runner/threads/main-thread.ts'
 import type { ComparedRun, DiffResult, DiffTask } from '../../runner/workers/diff-worker.ts'
 import { serialize } from '../../simulator/data/serialize.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { formatTime, parseTime } from '../../simulator/kernel/time.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { parseSavedFailure, recordGuidedRun } from '../options/run-selection.ts'
 import { console } from '../output/console.ts'
 import { formatDivergence } from '../output/divergence-text.ts'
 import { describeShrunkSeed } from '../output/explained-run.ts'
-import { pluralize } from '../output/number-format.ts'
 
 interface DiffCommandOptions {
   /** The number of transcript lines to show around the divergence. */

@@ -8,9 +8,9 @@ import { countSeeds, mergeRanges } from '../../runner/campaign/generations.ts'
 import { CoverageSketch } from '../../runner/campaign-log/coverage-sketch.ts'
 import { ALL_SEEDS, type LogEntry, type LoggedFailure } from '../../runner/campaign-log/log-file.ts'
 import { groupBy, sumBy } from '../../simulator/data/collections.ts'
+import { formatCount, pluralize } from '../../simulator/kernel/number-format.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import { formatColumns } from './columns.ts'
-import { formatCount, pluralize } from './number-format.ts'
 
 /**
  * A failure's status relative to the scenario's previous run: seen for the first time (`new`),

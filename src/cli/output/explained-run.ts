@@ -1,11 +1,11 @@
 import { getOriginalSeed } from '../../explore/guided/run-name.ts'
 import type { RunSummary } from '../../runner/threads/run-summary.ts'
 import { sumBy } from '../../simulator/data/collections.ts'
+import { formatCount, pluralize } from '../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { getMessage } from '../../simulator/trace/violation-text.ts'
 import { colorize } from './colors.ts'
-import { formatCount, pluralize } from './number-format.ts'
 
 /**
  * Formats a violation: the property, node, time, message and top stack frames.

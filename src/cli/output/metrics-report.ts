@@ -5,10 +5,10 @@ import { formatEstimate } from '../../simulator/checkers/distribution.ts'
 import type { DistributionVerdict } from '../../simulator/checkers/property.ts'
 import { mapValues } from '../../simulator/data/collections.ts'
 import { getField } from '../../simulator/data/kind.ts'
+import { formatCount } from '../../simulator/kernel/number-format.ts'
 import { formatQuantity } from '../../simulator/metrics/format-quantity.ts'
 import { formatMark } from './colors.ts'
 import { formatColumns } from './columns.ts'
-import { formatCount } from './number-format.ts'
 
 /** Formats each scenario's metrics and the results of its statistical properties. */
 export function formatMetricsReport(outcomes: readonly ScenarioOutcome[]): string[] {

@@ -3,8 +3,8 @@ import type { Mutant } from '../../runner/mutation/instrumentation.ts'
 import { MutantLocator } from '../../runner/mutation/mutant-locations.ts'
 import { REMOVED } from '../../runner/mutation/mutation-operators.ts'
 import type { MutantResult } from '../../runner/mutation/trial.ts'
+import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { colorize } from './colors.ts'
-import { pluralize } from './number-format.ts'
 
 interface TestedMutant {
   /** Such as `lock.ts:12`. */

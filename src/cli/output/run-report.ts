@@ -7,12 +7,12 @@ import { formatCommand } from '../../corpus/shell-command.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/parallel-campaign.ts'
 import type { LoadedScenario } from '../../runner/loader/scenario-loader.ts'
 import { sumBy } from '../../simulator/data/collections.ts'
+import { formatCount, pluralize } from '../../simulator/kernel/number-format.ts'
 import { hasOwnMessage } from '../../simulator/trace/violation-text.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import type { TestResult } from '../reporters/test-result.ts'
 import { formatMark } from './colors.ts'
 import { formatMetricsReport, formatStatisticalProblems } from './metrics-report.ts'
-import { formatCount, pluralize } from './number-format.ts'
 import {
   formatCoverageGaps,
   formatCoverageReport,

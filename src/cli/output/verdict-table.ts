@@ -14,6 +14,7 @@ import { formatRunName } from '../../explore/guided/run-name.ts'
 import { describeIgnoredMessages } from '../../explore/ignored-messages.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/parallel-campaign.ts'
 import { appendTo, sumBy } from '../../simulator/data/collections.ts'
+import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import { hasProperties } from '../../simulator/simulation/scenario/scenario.ts'
@@ -21,7 +22,6 @@ import { listCopyWarnings } from '../../simulator/simulation/scenario/validate-s
 import { exitCodes } from '../exit-codes.ts'
 import { getSeedArgs } from '../options/parameters.ts'
 import { colorize, formatMark, STATUS_COLORS, type Status } from './colors.ts'
-import { pluralize } from './number-format.ts'
 import { quoteNames } from './quote.ts'
 
 export interface TableOptions {

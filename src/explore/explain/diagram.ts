@@ -1,3 +1,4 @@
+import { getEventName } from '../../simulator/trace/transcript.ts'
 import type { AnnotatedEvent } from './causal-trace.ts'
 import { formatTimeColumn } from './event-text.ts'
 
@@ -58,17 +59,13 @@ function drawArrow(lanes: string[], from: number, to: number, isLost: boolean): 
   lanes[to - step] = isLost ? '✕' : from < to ? '▶' : '◀'
 }
 
-/**
- * Labels a row. A `worked` event is the completion of simulated CPU work, and `synced` of a disk
- * sync.
- */
-function formatLabel({ kind, detail }: AnnotatedEvent['event']): string {
-  if (kind === 'deliver' || kind === 'corrupted') return (detail as { type: string }).type
-  if (kind === 'worked') return (detail as { type: string } | null)?.type ?? 'work'
+/** Labels a row. A `synced` event is the completion of a disk sync. */
+function formatLabel(event: AnnotatedEvent['event']): string {
+  const { kind, detail } = event
   if (kind === 'lost') return (detail as { message: { type: string } }).message.type
-  if (kind === 'timeout' || kind === 'note' || kind === 'synced') return String(detail)
+  if (kind === 'synced') return String(detail)
   if (kind === 'fault') return `fault: ${(detail as { type: string }).type}`
   if (kind === 'fault-end') return `over: ${(detail as { type: string }).type}`
   if (kind === 'violation') return (detail as { property: string }).property
-  return kind
+  return getEventName(event)
 }

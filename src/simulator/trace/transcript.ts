@@ -68,3 +68,10 @@ export function describeEvent({ kind, node, peer, detail }: TraceEvent): string 
       return kind satisfies never
   }
 }
+
+/** The type of the message that an event handles, the name of its timer, its note, or its kind. */
+export function getEventName({ kind, detail }: TraceEvent): string {
+  if (kind === 'deliver' || kind === 'corrupted') return (detail as { type: string }).type
+  if (kind === 'worked') return (detail as { type: string } | null)?.type ?? 'work'
+  return kind === 'timeout' || kind === 'note' ? String(detail) : kind
+}

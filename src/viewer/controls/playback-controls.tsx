@@ -1,6 +1,6 @@
+import { formatCount } from '../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { describeEvent } from '../../simulator/trace/transcript.ts'
-import { formatCount } from '../format-count.ts'
 import { findNextStop, type StopKind } from '../navigation.ts'
 import { speeds } from '../playback.ts'
 import { useViewer } from '../viewer-context.ts'

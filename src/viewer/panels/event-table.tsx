@@ -1,10 +1,10 @@
 import { useComputed, useSignal, useSignalEffect } from '@preact/signals'
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
+import { formatCount } from '../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import type { EventKind } from '../../simulator/trace/journal.ts'
 import { describeEvent } from '../../simulator/trace/transcript.ts'
 import { Button } from '../controls/button.tsx'
-import { formatCount } from '../format-count.ts'
 import { useViewer } from '../viewer-context.ts'
 
 /** In pixels. */

@@ -1,8 +1,8 @@
+import { formatCount } from '../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
 import { describeEvent } from '../../simulator/trace/transcript.ts'
 import { Button } from '../controls/button.tsx'
-import { formatCount } from '../format-count.ts'
 import { useViewer } from '../viewer-context.ts'
 import { StateTree } from './state-tree.tsx'
 

@@ -1,11 +1,11 @@
 import type { Ballot } from '../../protocols/paxos/ballot.ts'
+import { formatBallot } from '../../protocols/paxos/ballot.ts'
 import { hashText } from '../../simulator/kernel/text-hash.ts'
 import { formatMessageLabel } from '../../simulator/trace/message-text.ts'
 import { ClusterDrawing } from '../cluster/cluster-drawing.tsx'
 import { getMenuAnchor } from '../controls/menu-anchor.ts'
 import { getEpoch } from '../model/epochs.ts'
 import { getEpochHue, hueCount } from '../model/hues.ts'
-import { formatBallot } from '../views/shared/format-ballot.ts'
 import { getNodeStatus } from '../views/shared/node-status.ts'
 import type { Playground } from './playground.ts'
 

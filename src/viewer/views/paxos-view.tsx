@@ -1,8 +1,8 @@
 import type { Acceptor } from '../../protocols/paxos/acceptor.ts'
+import { formatBallot } from '../../protocols/paxos/ballot.ts'
 import type { Learner } from '../../protocols/paxos/learner.ts'
 import type { Proposer } from '../../protocols/paxos/proposer.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
-import { formatBallot } from './shared/format-ballot.ts'
 import { Grid } from './shared/grid.tsx'
 import type { ProtocolView } from './shared/protocol-view.ts'
 

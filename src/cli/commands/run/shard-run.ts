@@ -16,9 +16,9 @@ import {
   serializeShardResult,
 } from '../../../runner/distributed/shard-file.ts'
 import { assignGenerations, type ShardingPlan } from '../../../runner/distributed/shards.ts'
+import { pluralize } from '../../../simulator/kernel/number-format.ts'
 import { type ExitCode, exitCodes } from '../../exit-codes.ts'
 import { parseShard } from '../../options/shard.ts'
-import { pluralize } from '../../output/number-format.ts'
 import type { RunMode } from './run-options.ts'
 
 /**

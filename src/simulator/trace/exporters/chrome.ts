@@ -1,6 +1,6 @@
 import { serialize } from '../../data/serialize.ts'
 import type { TraceEvent } from '../journal.ts'
-import { describeEvent } from '../transcript.ts'
+import { describeEvent, getEventName } from '../transcript.ts'
 import { environmentLane, getLane } from './lane.ts'
 
 /**
@@ -37,14 +37,14 @@ export function* chromeTrace(
       const { index, kind, detail } = event
       const ts = (start + slot * width) / 1_000
       slices[index] = { tid, ts }
-      const slice = { ph: 'X', cat: kind, name: getSliceName(event), pid: 1, tid, ts, dur }
+      const slice = { ph: 'X', cat: kind, name: getEventName(event), pid: 1, tid, ts, dur }
       yield `,${serialize({ ...slice, args: { index, event: describeEvent(event), detail: detail ?? null } })}`
     }
     for (const event of instant) {
       const { index, kind, cause } = event
       const origin = cause === null ? undefined : slices[cause]
       if (origin === undefined || (kind !== 'deliver' && kind !== 'corrupted')) continue
-      const flow = { cat: 'message', name: getSliceName(event), id: index, pid: 1 }
+      const flow = { cat: 'message', name: getEventName(event), id: index, pid: 1 }
       yield `,${serialize({ ph: 's', ...flow, ...origin })}`
       yield `,${serialize({ ph: 'f', bp: 'e', ...flow, ...slices[index] })}`
     }
@@ -88,10 +88,4 @@ function assignSlots(instant: readonly TraceEvent[], lanes: readonly string[]) {
     return { event, tid, slot }
   })
   return { placed, slotCount }
-}
-
-function getSliceName({ kind, detail }: TraceEvent): string {
-  if (kind === 'deliver' || kind === 'corrupted') return (detail as { type: string }).type
-  if (kind === 'worked') return (detail as { type: string } | null)?.type ?? 'work'
-  return kind === 'timeout' || kind === 'note' ? String(detail) : kind
 }

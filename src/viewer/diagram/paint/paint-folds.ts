@@ -1,5 +1,5 @@
 import type { RecordedNode } from '../../../explore/recording/recording.ts'
-import { formatCount } from '../../format-count.ts'
+import { formatCount } from '../../../simulator/kernel/number-format.ts'
 import type { Fold } from '../../model/folds.ts'
 import { getOpacity, positionToX, type Scene } from '../scene.ts'
 
