@@ -8,13 +8,44 @@ import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Arrivals } from '../arrivals.ts'
 import type { AnyMessage, Caller, Delay, NodeId, Wait } from '../context.ts'
+import { operationIndexes } from './unstarted-waits.ts'
 
-/** What the blocking operations need from a context. */
-export interface WaitContext {
+/**
+ * The blocking operations, and what they need from a context. A wait created without `yield*` never
+ * starts, so its creation and its start are both tracked.
+ */
+export abstract class WaitContext {
+  /** Records that the generator has created a wait, and returns its id. */
+  abstract trackWait(operationIndex: number): number
   /** Records that the generator has started a wait with `yield*`. */
-  startWait(waitId: number): void
+  abstract startWait(waitId: number): void
   /** Sends a request and returns its call id, which the reply carries negated. */
-  sendRequest(to: NodeId, message: AnyMessage): number
+  abstract sendRequest(to: NodeId, message: AnyMessage): number
+
+  sleep(delay: Delay | Arrivals): Wait<void> {
+    return sleep(this, this.trackWait(operationIndexes.sleep), delay)
+  }
+
+  call(to: NodeId, message: AnyMessage, timeout: Micros): Wait<AnyMessage | null> {
+    return call(this, this.trackWait(operationIndexes.call), to, message, timeout)
+  }
+
+  gather(
+    to: readonly NodeId[],
+    message: AnyMessage,
+    enough: number,
+    timeout: Micros,
+  ): Wait<Replies> {
+    return gather(this, this.trackWait(operationIndexes.gather), to, message, enough, timeout)
+  }
+
+  receive(timeout?: Micros): Wait<Received | null> {
+    return receive(this, this.trackWait(operationIndexes.receive), timeout)
+  }
+
+  fsync(file: string): Wait<boolean> {
+    return fsync(this, this.trackWait(operationIndexes.fsync), file)
+  }
 }
 
 export type Replies = { from: NodeId; message: AnyMessage }[]
@@ -25,14 +56,14 @@ export interface Received {
   message: AnyMessage
 }
 
-export function* sleep(ctx: WaitContext, waitId: number, delay: Delay | Arrivals): Wait<void> {
+function* sleep(ctx: WaitContext, waitId: number, delay: Delay | Arrivals): Wait<void> {
   ctx.startWait(waitId)
   if (typeof delay === 'number') validateWait(delay, 'ctx.sleep(delay)')
   else if (Array.isArray(delay)) for (const end of delay) validateWait(end, 'ctx.sleep([min, max])')
   yield { type: 'sleep', delay }
 }
 
-export function* call(
+function* call(
   ctx: WaitContext,
   waitId: number,
   to: NodeId,
@@ -45,7 +76,7 @@ export function* call(
   return reply as AnyMessage | null
 }
 
-export function* gather(
+function* gather(
   ctx: WaitContext,
   waitId: number,
   to: readonly NodeId[],
@@ -67,17 +98,13 @@ export function* gather(
   return (yield { type: 'answers', calls, enough, timeout }) as Replies
 }
 
-export function* receive(
-  ctx: WaitContext,
-  waitId: number,
-  timeout?: Micros,
-): Wait<Received | null> {
+function* receive(ctx: WaitContext, waitId: number, timeout?: Micros): Wait<Received | null> {
   ctx.startWait(waitId)
   if (timeout !== undefined) validateWait(timeout, 'ctx.receive(timeout)')
   return (yield { type: 'receive', timeout: timeout ?? null }) as Received | null
 }
 
-export function* fsync(ctx: WaitContext, waitId: number, file: string): Wait<boolean> {
+function* fsync(ctx: WaitContext, waitId: number, file: string): Wait<boolean> {
   ctx.startWait(waitId)
   return (yield { type: 'fsync', file }) as boolean
 }

@@ -21,7 +21,7 @@ import type {
 } from '../context.ts'
 import type { NodeSpec } from '../definition.ts'
 import { operationIndexes } from '../generator/unstarted-waits.ts'
-import * as waits from '../generator/waits.ts'
+import { validateWait, WaitContext } from '../generator/waits.ts'
 import { type NodeEnvironment, type RunningNode, submitWork } from '../node-environment.ts'
 import type { SameKindCheck } from '../parts/part-context.ts'
 import type { Cost, Load, SettledCost } from '../work.ts'
@@ -34,7 +34,8 @@ import { InstanceDisk } from './instance-disk.ts'
  * recording from which a copy of the run recreates the generator.
  */
 export class InstanceContext
-  implements Context, ProgramContext, RoutedConnect, SameKindCheck, waits.WaitContext
+  extends WaitContext
+  implements Context, ProgramContext, RoutedConnect, SameKindCheck
 {
   readonly self: NodeId
   /**
@@ -71,6 +72,7 @@ export class InstanceContext
     view: ClusterView,
     options: unknown,
   ) {
+    super()
     this.environment = environment
     this.self = self
     this.sender = index
@@ -285,7 +287,7 @@ export class InstanceContext
   addNode(node: NodeId | NodeKind<unknown>, delay: Delay = 0): NodeId | null {
     const { instance, environment } = this
     const drawnDelay = typeof delay === 'number' ? delay : this.random.int(delay[0], delay[1])
-    waits.validateWait(drawnDelay, 'the delay of ctx.addNode(node, delay)')
+    validateWait(drawnDelay, 'the delay of ctx.addNode(node, delay)')
     const index = environment.addNode(instance, node, drawnDelay)
     instance.generator?.tape?.numbers.push(index)
     return this.allNodes[index] ?? null
@@ -321,34 +323,6 @@ export class InstanceContext
 
   fail(operation: number, reason?: unknown): void {
     this.environment.fail(this.instance, operation, reason)
-  }
-
-  // A wait created without `yield*` never starts. Creation and start are both tracked to detect
-  // this.
-
-  sleep(delay: Delay | Arrivals): Wait<void> {
-    return waits.sleep(this, this.trackWait(operationIndexes.sleep), delay)
-  }
-
-  call(to: NodeId, message: AnyMessage, timeout: Micros): Wait<AnyMessage | null> {
-    return waits.call(this, this.trackWait(operationIndexes.call), to, message, timeout)
-  }
-
-  gather(
-    to: readonly NodeId[],
-    message: AnyMessage,
-    enough: number,
-    timeout: Micros,
-  ): Wait<waits.Replies> {
-    return waits.gather(this, this.trackWait(operationIndexes.gather), to, message, enough, timeout)
-  }
-
-  receive(timeout?: Micros): Wait<waits.Received | null> {
-    return waits.receive(this, this.trackWait(operationIndexes.receive), timeout)
-  }
-
-  fsync(file: string): Wait<boolean> {
-    return waits.fsync(this, this.trackWait(operationIndexes.fsync), file)
   }
 
   work(cost: Cost): Wait<boolean>
@@ -389,7 +363,7 @@ export class InstanceContext
     return isAccepted
   }
 
-  private trackWait(operationIndex: number): number {
+  trackWait(operationIndex: number): number {
     if (this.instance.spec.definition.run === null) throwWaitInHandler(this.self)
     return this.instance.generator === null
       ? -1

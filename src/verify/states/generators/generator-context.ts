@@ -1,18 +1,6 @@
-import type { Micros } from '../../../simulator/kernel/time.ts'
-import type { Arrivals } from '../../../simulator/node/arrivals.ts'
-import type {
-  AnyMessage,
-  Connection,
-  Delay,
-  Disk,
-  NodeId,
-  Wait,
-} from '../../../simulator/node/context.ts'
-import {
-  operationIndexes,
-  type UnstartedWaits,
-} from '../../../simulator/node/generator/unstarted-waits.ts'
-import * as waits from '../../../simulator/node/generator/waits.ts'
+import type { AnyMessage, Connection, Disk, NodeId } from '../../../simulator/node/context.ts'
+import type { UnstartedWaits } from '../../../simulator/node/generator/unstarted-waits.ts'
+import { WaitContext } from '../../../simulator/node/generator/waits.ts'
 import { RecordingContext } from '../nodes/recording-context.ts'
 
 /** What `ctx.connect` or `ctx.disk.read` returned. */
@@ -23,7 +11,7 @@ type ContextResult = Connection | Uint8Array
  * earlier inputs are replayed, it has no connections or files, and returns the results that they
  * gave originally.
  */
-export class GeneratorContext extends RecordingContext implements waits.WaitContext {
+export class GeneratorContext extends RecordingContext implements WaitContext {
   /** The number of requests that the node has sent, in all its incarnations. */
   calls = 0
   /** The results since the node last booted. */
@@ -34,6 +22,13 @@ export class GeneratorContext extends RecordingContext implements waits.WaitCont
   unstartedWaits!: UnstartedWaits
 
   protected override readonly randomDelayCall = 'yield* ctx.sleep([min, max])'
+
+  // A class has only one base class, so the blocking operations are borrowed.
+  readonly sleep = WaitContext.prototype.sleep
+  readonly call = WaitContext.prototype.call
+  readonly gather = WaitContext.prototype.gather
+  readonly receive = WaitContext.prototype.receive
+  readonly fsync = WaitContext.prototype.fsync
 
   /** One object for all steps, because a generator may keep it in a variable. */
   private readonly replayableDisk: Disk = {
@@ -59,31 +54,6 @@ export class GeneratorContext extends RecordingContext implements waits.WaitCont
     else this.effects.sent.push({ to, message })
   }
 
-  sleep(delay: Delay | Arrivals): Wait<void> {
-    return waits.sleep(this, this.trackWait(operationIndexes.sleep), delay)
-  }
-
-  call(to: NodeId, message: AnyMessage, timeout: Micros): Wait<AnyMessage | null> {
-    return waits.call(this, this.trackWait(operationIndexes.call), to, message, timeout)
-  }
-
-  gather(
-    to: readonly NodeId[],
-    message: AnyMessage,
-    enough: number,
-    timeout: Micros,
-  ): Wait<waits.Replies> {
-    return waits.gather(this, this.trackWait(operationIndexes.gather), to, message, enough, timeout)
-  }
-
-  receive(timeout?: Micros): Wait<waits.Received | null> {
-    return waits.receive(this, this.trackWait(operationIndexes.receive), timeout)
-  }
-
-  fsync(file: string): Wait<boolean> {
-    return waits.fsync(this, this.trackWait(operationIndexes.fsync), file)
-  }
-
   startWait(waitId: number): void {
     this.unstartedWaits.start(waitId)
   }
@@ -95,7 +65,7 @@ export class GeneratorContext extends RecordingContext implements waits.WaitCont
     return call
   }
 
-  private trackWait(operationIndex: number): number {
+  trackWait(operationIndex: number): number {
     return this.unstartedWaits.create(operationIndex)
   }
 
