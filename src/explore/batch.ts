@@ -13,6 +13,10 @@ import type { LinkOptions } from '../simulator/network/link-behaviour.ts'
 import type { FaultCoveragePoint } from '../simulator/simulation/faults/fault-coverage.ts'
 import { identifyFailure } from '../simulator/simulation/properties/failure-identity.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
+import {
+  type CallbackKind,
+  isCallbackOfKind,
+} from '../simulator/simulation/recording/callback-uses.ts'
 import type { IgnoredMessages } from '../simulator/simulation/recording/statistics.ts'
 import { getFaultContext, type Plan } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
@@ -335,9 +339,7 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
       ...notInjected.map((kind) => `fault ${kind}`),
       // Only warnings: a view may have to stay undefined, and a condition may be idle beside other
       // faults because the protocol is correct.
-      ...listIdleCallbacks(batch).filter(
-        (name) => !name.startsWith('the view') && !hasInjectedFault(batch),
-      ),
+      ...(hasInjectedFault(batch) ? [] : listIdleCallbacks(batch, ['trigger', 'condition'])),
     ],
     neverMet: asDeclared ? describeCoverageGaps(scenario, batch.perils) : [],
     judgements,
@@ -346,12 +348,16 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
 }
 
 /** Names the triggers, conditions and views that selected nothing in any run. */
-export function listIdleCallbacks(batch: Batch): string[] {
+export function listIdleCallbacks(
+  batch: Batch,
+  kinds: readonly CallbackKind[] = ['trigger', 'condition', 'view'],
+): string[] {
   const uses = batch.callbackUses ?? {}
-  // A trigger may fire, and yet return only faults that have no effect.
-  return Object.keys(uses).filter(
-    (name) => !uses[name] || (name.startsWith('fault') && !hasInjectedFault(batch)),
-  )
+  return Object.keys(uses).filter((name) => {
+    const kind = kinds.find((candidate) => isCallbackOfKind(name, candidate))
+    // A trigger may fire, and yet return only faults that have no effect.
+    return kind && (!uses[name] || (kind === 'trigger' && !hasInjectedFault(batch)))
+  })
 }
 
 export function hasInjectedFault({ faults }: Batch): boolean {

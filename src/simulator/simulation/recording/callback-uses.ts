@@ -1,5 +1,19 @@
 import type { Scenario } from '../scenario/scenario.ts'
 
+/** How the name of each kind of callback starts. Shard files store only the names. */
+const prefixes = {
+  trigger: 'fault trigger',
+  condition: 'the condition of',
+  view: 'the view of',
+}
+
+export type CallbackKind = keyof typeof prefixes
+
+/** Whether a key of `takeCallbackUses` names a callback of this kind. */
+export function isCallbackOfKind(name: string, kind: CallbackKind): boolean {
+  return name.startsWith(prefixes[kind])
+}
+
 /**
  * For each trigger, `when`, filter of a delay and view of a property, by its name in reports: 1 if
  * it selected something in the run that has just ended, or else 0. One that never does in a
@@ -13,11 +27,12 @@ export function takeCallbackUses({ faults, holds, violates }: Scenario, matched:
       const { name, trigger, when, fault } = Object(source)
       const callback = trigger ?? when ?? fault?.where
       if (callback)
-        uses[trigger ? `fault trigger '${name}'` : `the condition of faults[${index}]`] ||=
-          +matched.has(callback)
+        uses[
+          trigger ? `${prefixes.trigger} '${name}'` : `${prefixes.condition} faults[${index}]`
+        ] ||= +matched.has(callback)
     })
   for (const { name, watchedView: { hasValue } = {} } of holds)
-    if (hasValue !== undefined) uses[`the view of '${name}' (always undefined)`] = +hasValue
+    if (hasValue !== undefined) uses[`${prefixes.view} '${name}' (always undefined)`] = +hasValue
   // Separately, since properties may share a view.
   for (const { watchedView } of holds) delete watchedView?.hasValue
   return uses
