@@ -8,14 +8,8 @@ import { type Plan, planOf, type Seed } from '../simulator/simulation/scenario/p
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../simulator/simulation/simulate.ts'
 import type { Run, SimulationOptions } from '../simulator/simulation/simulation.ts'
-import {
-  type Batch,
-  batchFromGuidedRun,
-  batchFromRun,
-  emptyBatch,
-  evaluateBatch,
-  mergeBatches,
-} from './batch.ts'
+import { type Batch, batchFromGuidedRun, batchFromRun, emptyBatch, mergeBatches } from './batch.ts'
+import { evaluateBatch } from './batch-verdict.ts'
 import { CheckedRuns, listPaths } from './checked-runs.ts'
 import type { GuidedRunOptions } from './guided/guided-run.ts'
 import { countAffordableGuidedRuns, type SearchEffort } from './guided/guided-run-budget.ts'

@@ -4,7 +4,8 @@
 // failing run before it is reported. A plan is all inputs of a run: seed, faults and workload.
 
 import type { SavedFailure } from '../corpus/corpus.ts'
-import { type Batch, evaluateBatch, listIdleCallbacks } from '../explore/batch.ts'
+import type { Batch } from '../explore/batch.ts'
+import { evaluateBatch, listIdleCallbacks } from '../explore/batch-verdict.ts'
 import { Campaign, formatSeedCount, listSeeds, listUnmetExpectations } from '../explore/campaign.ts'
 import { hasAimableFaults } from '../explore/guided/allowed-faults.ts'
 import { findGuidedFailure } from '../explore/guided/guided-search.ts'

@@ -2,7 +2,7 @@
 
 import { saveFailure } from '../corpus/corpus.ts'
 import { defaultCorpusFolder } from '../corpus/project.ts'
-import { evaluateBatch, hasInjectedFault, listIdleCallbacks } from '../explore/batch.ts'
+import { evaluateBatch, hasInjectedFault, listIdleCallbacks } from '../explore/batch-verdict.ts'
 import {
   type CampaignPolicy,
   type CampaignResult,

@@ -19,9 +19,9 @@ import {
   type Batch,
   batchFromRun,
   emptyBatch,
-  evaluateBatch,
   mergeBatches,
 } from '../../src/explore/batch.ts'
+import { evaluateBatch } from '../../src/explore/batch-verdict.ts'
 
 const dice = defineNode<{ eyes: number }, { type: 'roll' }, Record<never, never>, 'roll'>('dice', {
   initial: () => ({ eyes: 1 }),

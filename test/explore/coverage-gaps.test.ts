@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { batchFromRun, evaluateBatch, mergeBatches } from '../../src/explore/batch.ts'
+import { batchFromRun, mergeBatches } from '../../src/explore/batch.ts'
+import { evaluateBatch } from '../../src/explore/batch-verdict.ts'
 import { crashes } from '../../src/simulator/faults/generators/crashes.ts'
 import { ms, seconds } from '../../src/simulator/kernel/time.ts'
 import { constant } from '../../src/simulator/network/latency.ts'

@@ -35,7 +35,8 @@ import {
 import { simulated } from 'lightcone/inline'
 import 'lightcone/vitest'
 import { describe, expect, it } from 'vitest'
-import { emptyBatch, evaluateBatch, listIdleCallbacks } from '../../src/explore/batch.ts'
+import { emptyBatch } from '../../src/explore/batch.ts'
+import { evaluateBatch, listIdleCallbacks } from '../../src/explore/batch-verdict.ts'
 import { listUnmetExpectations, runCampaign } from '../../src/explore/campaign.ts'
 import {
   checkScenarioCopy,

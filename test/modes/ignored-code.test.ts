@@ -23,7 +23,7 @@ import {
 } from 'lightcone'
 import 'lightcone/vitest'
 import { expect, it } from 'vitest'
-import { evaluateBatch } from '../../src/explore/batch.ts'
+import { evaluateBatch } from '../../src/explore/batch-verdict.ts'
 import { runCampaign } from '../../src/explore/campaign.ts'
 
 function create(tick, createProperty = (kind) => always('true', kind, () => true), parts = {}) {

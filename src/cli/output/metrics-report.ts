@@ -1,4 +1,5 @@
-import { type Batch, evaluateBatch } from '../../explore/batch.ts'
+import type { Batch } from '../../explore/batch.ts'
+import { evaluateBatch } from '../../explore/batch-verdict.ts'
 import { aggregateMetric, type MetricOverview } from '../../explore/metric-summary.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/parallel-campaign.ts'
 import { formatEstimate } from '../../simulator/checkers/distribution.ts'

@@ -3,13 +3,8 @@
 
 import { hasExpectedOutcome, isInconclusive, type SavedOutcome } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
-import {
-  type Batch,
-  evaluateBatch,
-  type Failure,
-  firstFailures,
-  listIdleCallbacks,
-} from '../../explore/batch.ts'
+import { type Batch, type Failure, firstFailures } from '../../explore/batch.ts'
+import { evaluateBatch, listIdleCallbacks } from '../../explore/batch-verdict.ts'
 import { formatRunName } from '../../explore/guided/run-name.ts'
 import { describeIgnoredMessages } from '../../explore/ignored-messages.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/parallel-campaign.ts'

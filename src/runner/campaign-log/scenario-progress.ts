@@ -1,4 +1,5 @@
-import { type Batch, evaluateBatch, firstFailures } from '../../explore/batch.ts'
+import { type Batch, firstFailures } from '../../explore/batch.ts'
+import { evaluateBatch } from '../../explore/batch-verdict.ts'
 import { DigestSum } from '../../simulator/kernel/trace-hash.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import type { RangeFindings } from '../campaign/dispatcher.ts'

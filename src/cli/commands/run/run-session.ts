@@ -7,7 +7,8 @@ import {
   type SavedOutcome,
 } from '../../../corpus/replay-saved.ts'
 import { formatCommand } from '../../../corpus/shell-command.ts'
-import { type Batch, evaluateBatch, type Failure } from '../../../explore/batch.ts'
+import type { Batch, Failure } from '../../../explore/batch.ts'
+import { evaluateBatch } from '../../../explore/batch-verdict.ts'
 import { describeCause } from '../../../explore/explain/states-read.ts'
 import { describeFaultRate } from '../../../explore/guided/fault-rate.ts'
 import { checkReproducible } from '../../../runner/campaign/failure-recheck.ts'

@@ -1,0 +1,116 @@
+// Compares the results of a batch with what its scenario declares.
+
+import type { DistributionVerdict } from '../simulator/checkers/property.ts'
+import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
+import {
+  type CallbackKind,
+  isCallbackOfKind,
+} from '../simulator/simulation/recording/callback-uses.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import type { Batch } from './batch.ts'
+import { describeCoverageGaps } from './coverage-gaps.ts'
+
+/** How a batch compares with what its scenario declares. */
+interface BatchVerdict {
+  /** Whether the scenario passed: every declared expectation was met. */
+  readonly asDeclared: boolean
+  /** Required properties that were violated. */
+  readonly violated: readonly string[]
+  /** Expected violations that no seed produced. */
+  readonly notShown: readonly string[]
+  /** Properties that some run must satisfy (`scenario.reaches`), but none did. */
+  readonly notReached: readonly string[]
+  /** Properties that were never evaluated, fault kinds never injected, and, if none was, idle conditions. */
+  readonly notExercised: readonly string[]
+  /** Warnings about gaps in fault coverage. Empty unless the scenario passed. */
+  readonly neverMet: readonly string[]
+  /** Results of the statistical properties over all seeds. */
+  readonly judgements: Readonly<Record<string, DistributionVerdict>>
+  /** Statistical properties with too little data for a decision. */
+  readonly open: readonly string[]
+}
+
+export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
+  const countViolations = (name: string) => batch.properties[name]?.violated ?? 0
+  const unexpectedCrash = batch.failures.some(({ property }) => property === noCrash.name)
+  const judgements = checkStatisticalProperties(scenario, batch)
+  const undecidedNames = Object.keys(judgements).filter(
+    (name) => judgements[name]!.answer === 'undecided',
+  )
+  const violated = [
+    ...scenario.holds
+      .filter(({ name }) => countViolations(name) > 0 || judgements[name]?.answer === 'violated')
+      .map(({ name }) => name),
+    ...(unexpectedCrash ? [noCrash.name] : []),
+  ]
+  const shown = new Set(batch.shown.map(({ property }) => property))
+  const notShown = scenario.violates
+    .filter(({ name }) =>
+      judgements[name] ? judgements[name].answer === 'holds' : !shown.has(name),
+    )
+    .map(({ name }) => name)
+  const notReached = scenario.reaches
+    .filter(({ name }) => !batch.properties[name]?.exercised)
+    .map(({ name }) => name)
+  const notEvaluated = [...scenario.holds, ...scenario.violates]
+    .filter(({ name }) => name !== noCrash.name && !batch.properties[name]?.exercised)
+    .map(({ name }) => name)
+  const notInjected = Object.keys(batch.faults).filter((kind) => !batch.faults[kind])
+  const asDeclared =
+    violated.length +
+      notShown.length +
+      notReached.length +
+      undecidedNames.length +
+      batch.undecided ===
+    0
+  return {
+    asDeclared,
+    violated,
+    notShown,
+    notReached,
+    notExercised: [
+      ...notEvaluated,
+      ...notInjected.map((kind) => `fault ${kind}`),
+      // Only warnings: a view may have to stay undefined, and a condition may be idle beside other
+      // faults because the protocol is correct.
+      ...(hasInjectedFault(batch) ? [] : listIdleCallbacks(batch, ['trigger', 'condition'])),
+    ],
+    neverMet: asDeclared ? describeCoverageGaps(scenario, batch.perils) : [],
+    judgements,
+    open: undecidedNames,
+  }
+}
+
+/** Names the triggers, conditions and views that selected nothing in any run. */
+export function listIdleCallbacks(
+  batch: Batch,
+  kinds: readonly CallbackKind[] = ['trigger', 'condition', 'view'],
+): string[] {
+  const uses = batch.callbackUses ?? {}
+  return Object.keys(uses).filter((name) => {
+    const kind = kinds.find((candidate) => isCallbackOfKind(name, candidate))
+    // A trigger may fire, and yet return only faults that have no effect.
+    return kind && (!uses[name] || (kind === 'trigger' && !hasInjectedFault(batch)))
+  })
+}
+
+export function hasInjectedFault({ faults }: Batch): boolean {
+  return Object.values(faults).some((count) => count > 0)
+}
+
+function checkStatisticalProperties(
+  scenario: Scenario,
+  batch: Batch,
+): Record<string, DistributionVerdict> {
+  const judgements: Record<string, DistributionVerdict> = {}
+  // Only statistical properties have `judge`, which evaluates the values of all runs together.
+  for (const { name, judge } of [...scenario.holds, ...scenario.violates]) {
+    if (judge === undefined) continue
+    const { unit = '', runs = [] } = batch.properties[name]?.measured ?? {}
+    judgements[name] = judge(
+      runs.map(({ value }) => value),
+      unit,
+    )
+  }
+  return judgements
+}
