@@ -94,6 +94,16 @@ export interface Batch {
 
 const failuresMax = 1_000
 
+const counters = [
+  'seeds',
+  'passed',
+  'failed',
+  'undecided',
+  'events',
+  'games',
+  'eventsOfGames',
+] as const
+
 /** Creates a batch with a zero count for every allowed fault kind and every property. */
 export function emptyBatch(scenario: Scenario): Batch {
   const faults = fromKeys(allowedFaults(scenario), () => 0)
@@ -216,16 +226,11 @@ export function mergeBatches(...batches: readonly Batch[]): Batch {
     batches.map((batch) => batch.measures),
     (a, b) => mergeMeasurements(a, b)!,
   )
+  const totals = fromKeys(counters, (counter) => sumBy(batches, (batch) => batch[counter]))
   const failures = batches.flatMap((batch) => batch.failures)
   const shown = batches.flatMap((batch) => batch.shown)
   return {
-    seeds: sumBy(batches, ({ seeds }) => seeds),
-    passed: sumBy(batches, ({ passed }) => passed),
-    failed: sumBy(batches, ({ failed }) => failed),
-    undecided: sumBy(batches, ({ undecided }) => undecided),
-    events: sumBy(batches, ({ events }) => events),
-    games: sumBy(batches, ({ games }) => games),
-    eventsOfGames: sumBy(batches, ({ eventsOfGames }) => eventsOfGames),
+    ...(totals as Record<(typeof counters)[number], number>),
     hash: hash.digest(),
     faults: mergeRecords(
       batches.map(({ faults }) => faults),

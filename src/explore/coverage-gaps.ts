@@ -65,20 +65,18 @@ const priorityOrder = /* @__PURE__ */ Object.keys(warningFormatters)
 export function mergeFaultCoverage(
   lists: readonly (readonly FaultCoveragePoint[])[],
 ): FaultCoveragePoint[] {
-  const sums = new Map<string, { point: FaultCoveragePoint; met: number; chances: number }>()
+  const sums = new Map<string, FaultCoveragePoint & { met: number; chances: number }>()
   for (const points of lists)
     for (const point of points) {
       const name = `${point.danger}/${point.kind}/${point.what}`
       const sum = sums.get(name)
-      if (sum === undefined) sums.set(name, { point, met: point.met, chances: point.chances })
+      if (sum === undefined) sums.set(name, { ...point })
       else {
         sum.met += point.met
         sum.chances += point.chances
       }
     }
-  return [...sums]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([, { point, met, chances }]) => ({ ...point, met, chances }))
+  return [...sums].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, sum]) => sum)
 }
 
 function formatAlternatives(names: readonly string[]): string {
