@@ -1,6 +1,7 @@
 // Maps the `--model` option of `check-history` to a checker: linearizability, transaction
 // isolation, or the guarantees of a specific system.
 
+import { isTransaction } from '../../simulator/checkers/formats/conventions.ts'
 import type { History } from '../../simulator/checkers/history.ts'
 import type { HistoryVerdict } from '../../simulator/checkers/history-property.ts'
 import { noDependenciesReason } from '../../simulator/checkers/isolation/check.ts'
@@ -87,12 +88,7 @@ const models: Readonly<Record<string, ModelEntry>> = {
     ...defineModelEntry(['txn'], (initial) => multiRegister(initialOption(initial) as object)),
     microOperations: ['r', 'w'],
     argumentRules: {
-      txn: [
-        'a list of ["r", key, value] and ["w", key, value]',
-        (value) =>
-          Array.isArray(value) &&
-          value.every((item) => Array.isArray(item) && typeof item[0] === 'string'),
-      ],
+      txn: ['a list of ["r", key, value] and ["w", key, value]', isTransaction],
     },
   },
   counter: {

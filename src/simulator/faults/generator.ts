@@ -60,6 +60,18 @@ export function listPossibleKinds(
   return possible === undefined ? kinds : possible(context)
 }
 
+/** The fault kinds of a generator that draws from all of `generators`. */
+export function combineKinds(
+  generators: readonly FaultGenerator[],
+): Pick<FaultGenerator, 'kinds' | 'possible'> {
+  return {
+    kinds: [...new Set(generators.flatMap(({ kinds }) => kinds))],
+    possible: (context) => [
+      ...new Set(generators.flatMap((generator) => listPossibleKinds(generator, context))),
+    ],
+  }
+}
+
 /** An inclusive range in µs. */
 export type Span = readonly [min: Micros, max: Micros]
 

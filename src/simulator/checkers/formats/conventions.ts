@@ -63,3 +63,11 @@ export function isPair(value: unknown): value is readonly [string | number, unkn
     (typeof value[0] === 'string' || typeof value[0] === 'number')
   )
 }
+
+/** Whether `value` is a list of micro-operations, such as `["r", key, value]`. */
+export function isTransaction(value: unknown): boolean {
+  return (
+    Array.isArray(value) &&
+    value.every((item) => Array.isArray(item) && typeof item[0] === 'string')
+  )
+}

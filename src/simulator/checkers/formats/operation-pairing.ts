@@ -6,6 +6,7 @@ import {
   isLockFunction,
   isPair,
   isQuery,
+  isTransaction,
   needsArgument,
   outputField,
   standardFields,
@@ -288,12 +289,7 @@ function createMissingValueError(subject: string, fields: Fields, line: number):
 function parseFunction(f: unknown, value: unknown, line: number): string {
   if (typeof f === 'string' && f !== '') return f.replace(/^:/, '')
   // Elle's histories omit `f`.
-  const isTransaction =
-    Array.isArray(value) &&
-    value.every(
-      (microOperation) => Array.isArray(microOperation) && typeof microOperation[0] === 'string',
-    )
-  if (f === undefined && isTransaction) return 'txn'
+  if (f === undefined && isTransaction(value)) return 'txn'
   throw createLineError(
     line,
     `expected \`f\` to name a function, such as read, got ${quoteValue(f)}.`,

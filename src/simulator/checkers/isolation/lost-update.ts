@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../data/collections.ts'
 import { formatItem, listTransactions } from './explanations.ts'
 import type { Findings } from './findings.ts'
 import { READ, type Transactions, type WriteName } from './transaction.ts'
@@ -33,10 +34,12 @@ export function findLostUpdates(
       const firstRead = firstReads.get(keyIndex)
       if (firstRead === undefined) continue
       const id = `${keyIndex} ${firstRead.version}`
-      const group = updatersByVersion.get(id)
-      if (group === undefined)
-        updatersByVersion.set(id, { key: keyIndex, read: firstRead.read, writers: [transaction] })
-      else group.writers.push(transaction)
+      const group = getOrCreate(updatersByVersion, id, () => ({
+        key: keyIndex,
+        read: firstRead.read,
+        writers: [],
+      }))
+      group.writers.push(transaction)
     }
   }
   for (const { key: keyIndex, read, writers } of updatersByVersion.values()) {

@@ -1,4 +1,4 @@
-import { sumBy } from '../../data/collections.ts'
+import { getOrCreate, sumBy } from '../../data/collections.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { News } from '../../node/instance/dirty-tracker.ts'
 import {
@@ -38,11 +38,7 @@ export class InnerMonitor {
     // relevant bits; `unread` says whether a skipped check counts as passed.
     const { news, reads = -1, unread } = this.property
     if (news === undefined) return true
-    let detector = this.changeDetectors.get(view)
-    if (detector === undefined) {
-      detector = news()
-      this.changeDetectors.set(view, detector)
-    }
+    const detector = getOrCreate(this.changeDetectors, view, news)
     if ((detector.of(view.state) & reads) !== 0) return true
     if (unread !== 'nothing at risk') this.skippedChecks++
     return false

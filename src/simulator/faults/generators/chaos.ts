@@ -6,10 +6,10 @@ import { type DiskFaultKind, diskFaultKinds } from '../../storage/disk.ts'
 import { type Budget, countMinority, createBudgetFilter } from '../budget.ts'
 import type { TimedFault } from '../fault.ts'
 import {
+  combineKinds,
   deriveSubstream,
   drawLogUniform,
   type FaultGenerator,
-  listPossibleKinds,
   type Span,
 } from '../generator.ts'
 import { faultTraits, getDuration } from '../traits.ts'
@@ -127,11 +127,7 @@ export function chaos(options: ChaosOptions = {}): FaultGenerator {
   const generators = kinds.map((kind) => createGenerator(kind, options, allFaultsProfile))
   return {
     name: 'chaos',
-    kinds: [...new Set(generators.flatMap((generator) => generator.kinds))],
-    // The kinds that can occur in this cluster.
-    possible: (context) => [
-      ...new Set(generators.flatMap((generator) => listPossibleKinds(generator, context))),
-    ],
+    ...combineKinds(generators),
     // Filters a schedule so that it respects the limit on nodes down at once.
     within: applyBudget,
     // The range within which a fault's duration stays when a failure is minimized.

@@ -1,7 +1,7 @@
 import * as is from '../../options/checks.ts'
 import { filterByGeneratorBudgets } from '../admission.ts'
 import { type Budget, createBudgetFilter } from '../budget.ts'
-import { deriveSubstream, type FaultGenerator, listPossibleKinds } from '../generator.ts'
+import { combineKinds, deriveSubstream, type FaultGenerator } from '../generator.ts'
 import { faultLabel } from '../label.ts'
 import { budgetShape } from './options.ts'
 
@@ -25,11 +25,7 @@ export function together(
   const applySharedBudget = createBudgetFilter(budget, generators)
   return {
     name: 'together',
-    kinds: [...new Set(generators.flatMap(({ kinds }) => kinds))],
-    // The kinds that can occur in this cluster.
-    possible: (context) => [
-      ...new Set(generators.flatMap((generator) => listPossibleKinds(generator, context))),
-    ],
+    ...combineKinds(generators),
     // Filters a schedule so that it respects the limit on nodes down at once.
     within: (schedule, context) =>
       applySharedBudget(filterByGeneratorBudgets(generators, schedule, context), context),

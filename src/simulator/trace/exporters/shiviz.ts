@@ -1,3 +1,4 @@
+import { doubleCapacity } from '../../data/collections.ts'
 import type { TraceEvent } from '../journal.ts'
 import { describeEvent } from '../transcript.ts'
 import { environmentLane, getLane } from './lane.ts'
@@ -20,7 +21,7 @@ export function* shivizLog(
   const lanes = [environmentLane, ...nodes]
   const latest = lanes.map(() => new Int32Array(lanes.length))
   // The vector clocks of all events, concatenated, because a cause may be arbitrarily old.
-  let clocks = new Int32Array(1024 * lanes.length)
+  let clocks: Int32Array = new Int32Array(1024 * lanes.length)
   for (const event of events) {
     const { index, cause } = event
     const lane = lanes.indexOf(getLane(event))
@@ -29,11 +30,7 @@ export function* shivizLog(
     for (let other = 0; cause !== null && other < lanes.length; other++)
       clock[other] = Math.max(clock[other]!, clocks[causeOffset + other]!)
     clock[lane]!++
-    if ((index + 1) * lanes.length > clocks.length) {
-      const larger = new Int32Array(clocks.length * 2)
-      larger.set(clocks)
-      clocks = larger
-    }
+    if ((index + 1) * lanes.length > clocks.length) clocks = doubleCapacity(clocks)
     clocks.set(clock, index * lanes.length)
     const ticks = lanes.flatMap((name, other) =>
       clock[other]! > 0 ? [`${JSON.stringify(name)}:${clock[other]}`] : [],

@@ -1,6 +1,6 @@
 import { appendTo, mapToIndexes } from '../../../data/collections.ts'
 import type { History } from '../../history.ts'
-import { formatItem, listTransactions } from '../explanations.ts'
+import { describeFinding, formatItem } from '../explanations.ts'
 import type { Findings } from '../findings.ts'
 import { CycleSearch, type SearchBudget } from '../graph/cycle-search.ts'
 import {
@@ -149,16 +149,17 @@ function describeCyclicVersions(
 ) {
   const members = [...new Set(steps.flatMap(({ shownBy }) => shownBy))].sort((a, b) => a - b)
   const names = new Map(members.map((member, i) => [member, `T${i + 1}`]))
-  const lines = [
+  const details = steps.map((step, i) => {
+    const versions = `${formatItem(registry.values[step.before])} came before ${formatItem(registry.values[step.after])}`
+    const formatName = (transaction: number) => names.get(transaction)!
+    return `${i === steps.length - 1 ? 'But ' : ''}${versions}, because ${describeEvidence(step, transactions.operations, formatName)}.`
+  })
+  return describeFinding(
+    transactions,
+    members,
     `cyclic-versions: the versions of ${formatItem(transactions.keys[key])} are ordered in a cycle.`,
-    ...listTransactions(transactions, members),
-    ...steps.map((step, i) => {
-      const versions = `${formatItem(registry.values[step.before])} came before ${formatItem(registry.values[step.after])}`
-      const formatName = (transaction: number) => names.get(transaction)!
-      return `${i === steps.length - 1 ? 'But ' : ''}${versions}, because ${describeEvidence(step, transactions.operations, formatName)}.`
-    }),
-  ]
-  return { transactions: members, explanation: lines.join('\n') }
+    details.join('\n'),
+  )
 }
 
 /** Describes why one version precedes another. */
