@@ -49,7 +49,7 @@ interface PropertyTally {
    */
   readonly exercised: number
   /** For statistical properties, the value measured in each run. */
-  readonly measured?: { readonly unit: string; readonly runs: readonly SeedValue[] }
+  readonly measured?: Measurements<SeedValue>
 }
 
 interface SeedValue {
@@ -118,16 +118,12 @@ export function emptyBatch(scenario: Scenario): Batch {
   return { ...mergeBatches(), faults, properties }
 }
 
-/** Converts one run into a batch. */
-export function batchFromRun(scenario: Scenario, run: Run): Batch {
-  return createBatch(scenario, run, false)
-}
-
 /**
+ * Converts one run into a batch.
  * @param isGuided Whether the plan comes from a guided run. No seed generates such a plan, so it is
  *   stored with the failures.
  */
-function createBatch(scenario: Scenario, { plan, ...run }: Run, isGuided: boolean): Batch {
+export function batchFromRun(scenario: Scenario, { plan, ...run }: Run, isGuided = false): Batch {
   const { seed } = plan
   const expected = new Set(scenario.violates.map(({ name }) => name))
   // Outside the closure, which would otherwise keep the whole run alive.
@@ -194,7 +190,7 @@ export function batchFromGuidedRun(
   empty: Batch,
   { events, faultCoverage, failingRun }: GuidedRunResult,
 ): Batch {
-  const batch = failingRun === null ? empty : createBatch(scenario, failingRun, true)
+  const batch = failingRun === null ? empty : batchFromRun(scenario, failingRun, true)
   // Guided runs are biased, so they must not contribute to metrics.
   return {
     ...withoutMetrics(batch),
@@ -216,16 +212,6 @@ export function mergeBatches(...batches: readonly Batch[]): Batch {
   const hash = new DigestSum()
   for (const batch of batches) hash.merge(batch.hash)
   const sum = (a: number, b: number) => a + b
-  const addTallies = (a: PropertyTally, b: PropertyTally): PropertyTally => ({
-    type: a.type,
-    violated: a.violated + b.violated,
-    exercised: a.exercised + b.exercised,
-    ...((a.measured ?? b.measured) && { measured: mergeMeasurements(a.measured, b.measured)! }),
-  })
-  const measures = mergeRecords(
-    batches.map((batch) => batch.measures),
-    (a, b) => mergeMeasurements(a, b)!,
-  )
   const totals = fromKeys(counters, (counter) => sumBy(batches, (batch) => batch[counter]))
   const failures = batches.flatMap((batch) => batch.failures)
   const shown = batches.flatMap((batch) => batch.shown)
@@ -249,7 +235,10 @@ export function mergeBatches(...batches: readonly Batch[]): Batch {
       (a, b) => mergeRecords([a, b], sum),
     ),
     perils: mergeFaultCoverage(batches.map(({ perils }) => perils)),
-    measures,
+    measures: mergeRecords(
+      batches.map(({ measures }) => measures),
+      mergeMeasurements,
+    ),
     failures: trimFailures(sortBySeed(failures)),
     shown: firstPerIdentity(sortBySeed(shown)),
   }
@@ -275,17 +264,28 @@ export function allowedFaults(scenario: Scenario): string[] {
   return [...new Set([...possible, ...networkFaults])]
 }
 
+function addTallies(a: PropertyTally, b: PropertyTally): PropertyTally {
+  const measured =
+    a.measured && b.measured
+      ? mergeMeasurements(a.measured, b.measured)
+      : (a.measured ?? b.measured)
+  return {
+    type: a.type,
+    violated: a.violated + b.violated,
+    exercised: a.exercised + b.exercised,
+    ...(measured && { measured }),
+  }
+}
+
 /**
  * Concatenates per-seed measurements, sorted by seed so that floating-point sums do not depend on
  * merge order.
  */
 function mergeMeasurements<Run extends { readonly seed: string }>(
-  a: Measurements<Run> | undefined,
-  b: Measurements<Run> | undefined,
-): Measurements<Run> | undefined {
-  return a === undefined || b === undefined
-    ? (a ?? b)
-    : { unit: a.unit, runs: sortBySeed([...a.runs, ...b.runs]) }
+  a: Measurements<Run>,
+  b: Measurements<Run>,
+): Measurements<Run> {
+  return { unit: a.unit, runs: sortBySeed([...a.runs, ...b.runs]) }
 }
 
 function mergeRecords<Value>(
