@@ -17,7 +17,6 @@ import { withParameters } from '../../simulator/simulation/scenario/parameters.t
 import type { Parameters } from '../../simulator/simulation/scenario/scenario.ts'
 import { formatMessageSuffix } from '../../simulator/trace/violation-text.ts'
 import { createInterruptSignal, type ExitCode, exitCodes } from '../exit-codes.ts'
-import { parseOneOf } from '../options/choice.ts'
 import { requireOutputPath } from '../options/export-target.ts'
 import { parseOptionalJobs } from '../options/jobs.ts'
 import { parseSeeds } from '../options/seeds.ts'
@@ -63,7 +62,11 @@ async function runSweep(
   seeds: SeedRange,
   workers: LocalWorkers,
 ): Promise<ExitCode> {
-  const statistic = parseOneOf('--figure', options.figure, STATISTICS)
+  const statistic = parseName(
+    options.figure,
+    STATISTICS,
+    `--figure to be one of ${STATISTICS.join(', ')}`,
+  )
   requireReportName(options.report)
   if (options.export !== undefined && !options.export.endsWith('.svg'))
     throw new UsageError(

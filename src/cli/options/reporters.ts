@@ -2,7 +2,7 @@ import { mkdirSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { requireWritable } from '../../corpus/atomic-write.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import { parseOneOf } from './choice.ts'
+import { parseName } from '../../simulator/kernel/nearest.ts'
 
 const REPORTER_NAMES = ['default', 'junit', 'github-actions']
 
@@ -25,7 +25,8 @@ export interface Reporters {
  */
 export function parseReporters(options: ReporterOptions): Reporters {
   const { json, reporter = [], outputFile } = options
-  for (const name of reporter) parseOneOf('--reporter', name, REPORTER_NAMES)
+  for (const name of reporter)
+    parseName(name, REPORTER_NAMES, `--reporter to be one of ${REPORTER_NAMES.join(', ')}`)
   const hasJunit = reporter.includes('junit')
   if (outputFile !== undefined && !hasJunit)
     throw new UsageError('Expected --output-file together with --reporter junit, got it alone.')

@@ -23,3 +23,12 @@ export function compareBallots(a: Ballot | null, b: Ballot | null): number {
 export function formatBallot({ round, proposer }: Ballot): string {
   return `${round}.${proposer}`
 }
+
+/** The message for an acceptor whose promised or accepted ballot has decreased. */
+export function describeDecrease(
+  field: 'promised' | 'accepted',
+  before: Ballot,
+  after: Ballot | null,
+): string {
+  return `${formatBallot(before)} was ${field}, and now ${after ? formatBallot(after) : 'nothing'} is`
+}

@@ -10,7 +10,7 @@ import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeKind } from '../../simulator/node/context.ts'
 import { type Acceptor, acceptor } from './acceptor.ts'
 import { checkDeciders, type Deciders, formsQuorum } from './acceptor-quorums.ts'
-import { compareBallots, formatBallot } from './ballot.ts'
+import { compareBallots, describeDecrease, formatBallot } from './ballot.ts'
 import { type Learner, learner } from './learner.ts'
 import { paxos } from './paxos.ts'
 
@@ -92,9 +92,9 @@ function promisesAreKept<State extends Acceptor>(kind: NodeKind<State>): Propert
     ({ promised, accepted }) => ({ promised, accepted: accepted?.ballot ?? null }),
     (before, { promised, accepted }) => {
       if (compareBallots(promised, before.promised) < 0)
-        return `${formatBallot(before.promised!)} was promised, and now ${promised ? formatBallot(promised) : 'nothing'} is`
+        return describeDecrease('promised', before.promised!, promised)
       if (compareBallots(accepted, before.accepted) < 0)
-        return `${formatBallot(before.accepted!)} was accepted, and now ${accepted ? formatBallot(accepted) : 'nothing'} is`
+        return describeDecrease('accepted', before.accepted!, accepted)
       return (
         compareBallots(accepted, promised) <= 0 ||
         `${formatBallot(accepted!)} is accepted, and ${promised ? formatBallot(promised) : 'nothing'} promised`

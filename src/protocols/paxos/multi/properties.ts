@@ -6,7 +6,7 @@ import type { Property } from '../../../simulator/checkers/property.ts'
 import { fingerprint } from '../../../simulator/data/fingerprint.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import { checkDeciders, type Deciders, formsQuorum } from '../acceptor-quorums.ts'
-import { compareBallots, formatBallot } from '../ballot.ts'
+import { compareBallots, describeDecrease, formatBallot } from '../ballot.ts'
 import { multiPaxos } from './multi-paxos.ts'
 
 /** No two replicas apply different values in one slot. */
@@ -65,7 +65,7 @@ export const multiPaxosPromisesKept = alwaysStepUncopied(
   ({ promised, accepted }) => ({ promised, accepted: { ...accepted } }),
   (before, { promised, accepted }, { state: { chosen, snapshot } }) => {
     if (compareBallots(promised, before.promised) < 0)
-      return `${formatBallot(before.promised!)} was promised, and now ${promised ? formatBallot(promised) : 'nothing'} is`
+      return describeDecrease('promised', before.promised!, promised)
     for (const [key, { ballot }] of Object.entries(before.accepted)) {
       const slot = Number(key)
       if (slot <= snapshot.slot || chosen[slot] !== undefined) continue

@@ -169,19 +169,18 @@ export function describeEvidence(
   formatName: (transaction: number) => string,
 ): string {
   const [first, second] = shownBy
+  const verb = source === 'session' || source === 'real-time' ? 'wrote' : 'accessed'
   switch (source) {
     case 'initial-state':
       return 'the earlier one is the initial value'
     case 'writes-follow-reads':
       return `${formatName(first!)} read the former before it wrote the latter`
     case 'sequential-keys':
-      return `process ${history[first!]!.process} accessed the former in ${formatName(first!)} before the latter in ${formatName(second!)}`
-    case 'linearizable-keys':
-      return `${formatName(first!)}, which accessed the former, returned before ${formatName(second!)}, which accessed the latter, was invoked`
     case 'session':
-      return `process ${history[first!]!.process} wrote the former in ${formatName(first!)} before the latter in ${formatName(second!)}`
+      return `process ${history[first!]!.process} ${verb} the former in ${formatName(first!)} before the latter in ${formatName(second!)}`
+    case 'linearizable-keys':
     case 'real-time':
-      return `${formatName(first!)}, which wrote the former, returned before ${formatName(second!)}, which wrote the latter, was invoked`
+      return `${formatName(first!)}, which ${verb} the former, returned before ${formatName(second!)}, which ${verb} the latter, was invoked`
     case 'search':
       return 'the opposite order gives an anomaly at least as severe'
     default:
