@@ -124,7 +124,8 @@ const checkFields = is.options<Definition>(
 /**
  * Checks a copy, `{ ...scenario, hold: […] }`, which may carry data of the user's own, as a row in
  * a table of tests does. Returns a warning for each unknown key that resembles a known one, or has
- * properties or faults.
+ * properties or faults. The result is not cached, because a test may change a copy, or push to the
+ * lists of any scenario, between runs.
  * @param lists The lists of properties that the caller reads.
  * @throws UsageError for a misspelt list of properties or faults that the scenario lacks, a fault
  *   without a time, or an item that is no fault or property, such as a nested list.
@@ -143,8 +144,9 @@ export function checkScenarioCopy(
   for (const list of lists)
     if (!scenario[list]?.every((property) => property?.monitor))
       properties(scenario[list], `a scenario's ${list}`)
-  return Object.entries(scenario).flatMap(([key, value]) => {
-    if (key in fields || key === 'variable') return []
+  const unknownKeys = Object.keys(scenario).filter((key) => !(key in fields) && key !== 'variable')
+  return unknownKeys.flatMap((key) => {
+    const value = Reflect.get(scenario, key)
     const hint = didYouMean(key, Object.keys(fields))
     const hasChecks = Array.isArray(value)
       ? value.some((it) => it?.monitor ?? it?.generate ?? it?.trigger ?? it?.fault)
