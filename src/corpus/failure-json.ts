@@ -1,5 +1,6 @@
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import { toJsonValue } from '../simulator/data/serialize.ts'
+import { withoutUndefined } from '../simulator/options/defaults.ts'
 
 /**
  * Formats a failure record as diff-friendly JSON, with one line per field, fault, operation and
@@ -23,8 +24,8 @@ function formatJson(value: unknown, indent: string, depth: number): string {
     return `[\n${value.map((item) => inner + JSON.stringify(item)).join(',\n')}\n${indent}]`
   }
   if (depth > MAX_EXPANDED_DEPTH) return text
-  const fields = Object.entries(value)
-    .filter(([, field]) => field !== undefined)
-    .map(([key, field]) => `${inner}${JSON.stringify(key)}: ${formatJson(field, inner, depth + 1)}`)
+  const fields = Object.entries(withoutUndefined(value)).map(
+    ([key, field]) => `${inner}${JSON.stringify(key)}: ${formatJson(field, inner, depth + 1)}`,
+  )
   return `{\n${fields.join(',\n')}\n${indent}}`
 }

@@ -3,7 +3,7 @@
 
 import type { Property } from '../simulator/checkers/property.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
-import { didYouMean } from '../simulator/kernel/nearest.ts'
+import { parseName } from '../simulator/kernel/nearest.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import { hasProperties, type Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import type { Run } from '../simulator/simulation/simulation.ts'
@@ -18,12 +18,9 @@ export function resolveProperty(
 ): Property {
   if (typeof propertyOrName === 'string') {
     const declared = [...holds, ...violates, noCrash]
-    const found = declared.find(({ name }) => name === propertyOrName)
-    if (found) return found
     const names = [...new Set(declared.map(({ name }) => name))]
-    throw new UsageError(
-      `Expected a property of the scenario '${title}' (${names.join(', ')}), got '${propertyOrName}'.${didYouMean(propertyOrName, names)}`,
-    )
+    parseName(propertyOrName, names, `a property of the scenario '${title}' (${names.join(', ')})`)
+    return declared.find(({ name }) => name === propertyOrName)!
   }
   if (typeof propertyOrName?.monitor !== 'function')
     throw new UsageError(

@@ -1,3 +1,4 @@
+import { withoutUndefined } from '../../options/defaults.ts'
 import type { History } from '../history.ts'
 import { isPair } from './conventions.ts'
 import { toJepsenEvents } from './jepsen-events.ts'
@@ -10,12 +11,10 @@ import { toJepsenEvents } from './jepsen-events.ts'
  */
 export function* ednLinesOf(history: History): Generator<string> {
   for (const { type, f, ...rest } of toJepsenEvents(history)) {
-    const fields = Object.entries(rest)
-      .filter(([, value]) => value !== undefined)
-      .map(
-        ([name, value]) =>
-          `${formatKeyword(name)} ${name === 'value' ? formatArgument(f, value) : formatEdn(value)}`,
-      )
+    const fields = Object.entries(withoutUndefined(rest)).map(
+      ([name, value]) =>
+        `${formatKeyword(name)} ${name === 'value' ? formatArgument(f, value) : formatEdn(value)}`,
+    )
     yield `{:type :${type}, :f ${formatKeyword(f)}, ${fields.join(', ')}}`
   }
 }
@@ -46,6 +45,6 @@ function formatEdn(value: unknown, formatKey: (key: string) => string = JSON.str
     return JSON.stringify(value).replace(/^-?\d+$/, '$&.0')
   if (typeof value !== 'object' || value === null)
     return value == null ? 'nil' : JSON.stringify(value)
-  const entries = Object.entries(value).filter(([, part]) => part !== undefined)
+  const entries = Object.entries(withoutUndefined(value))
   return `{${entries.map(([key, part]) => `${formatKey(key)} ${formatEdn(part)}`).join(', ')}}`
 }

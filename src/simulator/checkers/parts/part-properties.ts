@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../data/collections.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeKind } from '../../node/context.ts'
 import type { Output, Send } from '../../node/effects.ts'
@@ -230,9 +231,11 @@ function liftRule(rule: Rule, type: Property['type'], scope: PropertyScope): Rul
             const memories = memory as Record<string, object>
             let combined: Answer | null = null
             for (const { group, view } of groups.listMembers(node)) {
-              if (!observers.has(group)) observers.set(group, rule.observer(groups.getNodes(group)))
+              const observe = getOrCreate(observers, group, () =>
+                rule.observer(groups.getNodes(group)),
+              )
               memories[group] ??= rule.memory()
-              const result = observers.get(group)!(memories[group], view.state, view)
+              const result = observe(memories[group], view.state, view)
               if (result !== null && result !== true)
                 return prefixWithGroup(group, toViolationMessage(result))
               combined ??= result

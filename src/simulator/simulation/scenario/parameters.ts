@@ -4,7 +4,7 @@
 
 import type { Property } from '../../checkers/property.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import { didYouMean } from '../../kernel/nearest.ts'
+import { parseName } from '../../kernel/nearest.ts'
 import type { Parameters, Scenario, Swarm, Variable } from './scenario.ts'
 
 /**
@@ -93,10 +93,7 @@ export function checkParameters(
   const { parameters } = variable
   const names = Object.keys(parameters)
   for (const [name, value] of Object.entries(values)) {
-    if (!Object.hasOwn(parameters, name))
-      throw new UsageError(
-        `Expected a parameter of the scenario '${title}' (${names.join(', ')}), got '${name}'.${didYouMean(name, names)}`,
-      )
+    parseName(name, names, `a parameter of the scenario '${title}' (${names.join(', ')})`)
     if (typeof value !== typeof parameters[name])
       throw new UsageError(
         `Expected the parameter ${name} of the scenario '${title}' to be a ${typeof parameters[name]}, such as ${JSON.stringify(parameters[name])}, got ${JSON.stringify(value)}.`,
