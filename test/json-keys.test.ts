@@ -10,9 +10,14 @@ const command = new BuiltCommand()
 for (const [path, text] of Object.entries(files)) command.write(path, text)
 afterAll(() => command.remove())
 
-test.each(commands)('lightcone %s keeps its JSON keys', async (...[line, file]) => {
+async function checkKeys([line, file]: (typeof commands)[number]): Promise<void> {
   const { out } = await command.run(line.split(' '))
   const current = listKeyPaths(file === undefined ? out : command.read(file).toString())
   const expected = (released as Record<string, string[]>)[line]!
   expect(expected.filter((path) => !current.includes(path))).toEqual([])
-})
+}
+
+const title = 'lightcone %s keeps its JSON keys'
+const isSlow = ([line]: (typeof commands)[number]) => line.startsWith('grade')
+test.for(commands.filter((entry) => !isSlow(entry)))(title, checkKeys)
+test.for(commands.filter(isSlow))(title, { tags: 'slow' }, checkKeys)

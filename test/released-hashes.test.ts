@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { groupBy } from '../src/simulator/data/collections.ts'
 import { cases } from './cases.ts'
 import { hashRuns, importScenario } from './released/scenario-hashes.ts'
 
@@ -24,7 +25,7 @@ function readRelease(commit: string) {
 const previous = readRelease('5c2a81a')
 const latest = readRelease('522248f')
 
-test.for(Object.keys(latest.hashes))('%s', async (name) => {
+async function checkScenario(name: string): Promise<void> {
   const scenario = await importScenario(name)
   const properties = [...scenario.holds, ...scenario.violates].map((property) => property.name)
   expect(properties).toEqual(expect.arrayContaining(latest.properties[name]!))
@@ -36,7 +37,12 @@ test.for(Object.keys(latest.hashes))('%s', async (name) => {
   const hint =
     `${actual}` === `${expected}` ? '' : `"hashes": ${JSON.stringify(hashRuns(scenario))}`
   expect(actual, hint).toEqual(expected)
-})
+}
+
+// The first scenario of each folder is the smoke test of its protocol or system.
+const folders = [...groupBy(Object.keys(latest.hashes), (name) => name.split('/')[0]).values()]
+test.for(folders.map(([first]) => first!))('%s', checkScenario)
+test.for(folders.flatMap((names) => names.slice(1)))('%s', { tags: 'slow' }, checkScenario)
 
 test('the latest release has the scenarios, properties and corrected runs of the previous one', () => {
   for (const name of Object.keys(previous.hashes)) {

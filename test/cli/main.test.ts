@@ -415,7 +415,7 @@ describe('lightcone list', () => {
     expect([code, out]).toEqual([0, 'clock/it-ticks  A clock ticks\n'])
   })
 
-  it('gives the planted bugs with what they violate', async () => {
+  it('gives the planted bugs with what they violate', { tags: 'slow' }, async () => {
     const bugs = lines((await command.run(['list', '--bugs', '--json'])).out)
     const forgets = bugs.filter(
       ({ protocol, name }) => protocol === 'raft' && name === 'forgets-its-vote',

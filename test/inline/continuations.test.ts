@@ -44,12 +44,12 @@ describe('work that the body does not await', () => {
     await expect(runOnce((sim) => [start(sim)], { budget: 0 })).rejects.toThrow(/to be 99/)
   })
 
-  it('does not include a deadline that was not cleared', async () => {
+  it('does not include a deadline that was not cleared', { tags: 'slow' }, async () => {
     const [run] = await runOnce(() => [setTimeout(() => assert.ok(false, 'too slow'), 100)])
     expect(run.verdict).toBe('passed')
   })
 
-  it('may be an endless loop, also one that injects faults', async () => {
+  it('may be an endless loop, also one that injects faults', { tags: 'slow' }, async () => {
     await runOnce(
       (sim) => {
         declareEcho(sim)

@@ -65,7 +65,9 @@ it('shows a lost reply without its envelope, and the timeout of its call', async
   expect(message).not.toContain('$')
 })
 
-it('shows the failing message whole, and a timer that changes only a variable', async () => {
+it('shows the failing message whole, and a timer that changes only a variable', {
+  tags: 'slow',
+}, async () => {
   const entries = Array.from({ length: 40 }, (_, index) => ({ index }))
   const message = await explainFailure(async (sim) => {
     sim.node('follower', (node) => {
@@ -82,7 +84,9 @@ it('shows the failing message whole, and a timer that changes only a variable', 
   expect(message).toContain(`follower gets {body: {entries: [${list}], committedUpTo: 4242}}`)
 })
 
-it('shows a shared variable changing at the node that changed it, and none of ours', async () => {
+it('shows a shared variable changing at the node that changed it, and none of ours', {
+  tags: 'slow',
+}, async () => {
   const message = await explainFailure(async (sim) => {
     let total = 0
     for (const name of ['a', 'b'])

@@ -58,12 +58,12 @@ function expectPass(scenario: Scenario, options = {}): void {
 }
 
 describe('a saved failure is replayed', () => {
-  it.each([
+  it.for([
     ['beside package.json', 'rare.ts', '.', 'rare'],
     ['in scenarios/', 'scenarios/a/rare.mts', '.', 'a/rare'],
     ['in a package, from the root of the monorepo', 'packages/a/rare.ts', '.', 'packages/a/rare'],
     ['in a package, from the package', 'packages/a/rare.ts', 'packages/a', 'rare'],
-  ])('for a scenario %s', async (_layout, file, from, name) => {
+  ])('for a scenario %s', { tags: 'slow' }, async ([_layout, file, from, name]) => {
     const root = createProject({ [file]: 'export default RARE' })
     const scenario = await load(root, file)
     expectPass(scenario)
@@ -88,14 +88,14 @@ describe('a saved failure is replayed', () => {
     expectFailure(await load(root, 'src/rare.ts'), "It was saved for 'alias'")
   })
 
-  it('after the scenario has moved, or if it has no file', async () => {
+  it('after the scenario has moved, or if it has no file', { tags: 'slow' }, async () => {
     const root = createProject({ 'rare.ts': 'export default RARE' })
     save(root, 'old-name')
     expectFailure(await load(root, 'rare.ts'), "It was saved for 'old-name'")
     expectFailure(createRare('Inline'), 'saved before', { corpus: join(root, 'corpus') })
   })
 
-  it('for a copy of the scenario under another title', async () => {
+  it('for a copy of the scenario under another title', { tags: 'slow' }, async () => {
     const root = createProject({ 'rare.ts': 'export default RARE' })
     save(root, 'rare')
     const copy = { ...(await load(root, 'rare.ts')), title: 'A copy' }

@@ -80,7 +80,7 @@ it('every JSON value round-trips through EDN', { tags: 'slow' }, () => {
   )
 })
 
-it('an independent EDN parser reads the same values', () => {
+it('an independent EDN parser reads the same values', { tags: 'slow' }, () => {
   const plain = { mapAs: 'object', listAs: 'array', setAs: 'array', keywordAs: 'string' } as const
   fc.assert(
     fc.property(fc.jsonValue({ noUnicodeString: false }), (value) => {

@@ -49,7 +49,7 @@ describe('a message storm', () => {
     )
   })
 
-  it('counts data that messages share only once', () => {
+  it('counts data that messages share only once', { tags: 'slow' }, () => {
     const shared = new Uint8Array(1_000_000)
     expect(
       simulate(
