@@ -59,7 +59,6 @@ const checkOptions = is.options<PlacementSuiteOptions>({
 
 const memberCountMax = 10
 const replicas = 3
-/** Similar keys, as applications have them, expose weak hash functions. */
 
 /** Returns a description of the violation, or `null` if the property holds for these members. */
 type Check = (members: readonly string[]) => string | null
@@ -118,6 +117,7 @@ export function placementSuite(
     nodes: members,
     place: placement([...members]),
   })
+  // Similar keys, as applications have them, expose weak hash functions.
   const manyKeys = numberedIds('user:', 2_000, 0)
   const keys = manyKeys.slice(0, 300)
   const checks: Record<PlacementProperty, Check> = {
