@@ -9,24 +9,23 @@ import { countAssertions } from './vitest-state.ts'
 /** The global through which the debugger's expressions reach this module. */
 const bridgeName = '__lightconeReached'
 
-/** A test may rightly never take a branch. */
-const branch = /\b(if|else|catch|switch)\s*(\{|(await |throw |return )?\S*$)|\.catch\(|(&&|\?).*$/
-
 export class AssertionCoverage {
   private readonly unreached = new Map<string, AssertionSite & { remove(): void }>()
   private readonly assertionCount = countAssertions()
-  private hasReachedAny = false
+  private hasOtherChecks: boolean
 
   /** Follows the assertions of `body` until the tracking of owners ends. */
-  constructor(body: object) {
-    const markReached = (key: string) => {
-      this.unreached.get(key)?.remove()
-      this.unreached.delete(key)
-      this.hasReachedAny = true
+  constructor(body: object, hasProperties: boolean) {
+    this.hasOtherChecks = hasProperties || /\.(always|until)\(/.test(`${body}`)
+    const markReached = (reachedKey: string) => {
+      this.hasOtherChecks = true
+      // A function with a breakpoint is slow, so stop following the optional ones too.
+      for (const [key, { kind, remove }] of this.unreached)
+        if ((key === reachedKey || kind === 'optional') && this.unreached.delete(key)) remove()
     }
     Reflect.set(globalThis, bridgeName, markReached)
     cleanups.push(() => {
-      for (const site of this.unreached.values()) site.remove()
+      for (const { remove } of this.unreached.values()) remove()
       Reflect.deleteProperty(globalThis, bridgeName)
     })
     for (const site of listAssertionSites(body)) {
@@ -34,32 +33,27 @@ export class AssertionCoverage {
       const key = `${location.lineNumber}:${location.columnNumber}`
       const parameters = { location, condition: `${bridgeName}('${key}')` }
       // Several closures may have one source.
-      if (!this.unreached.has(key))
+      if (!this.unreached.has(key) && !(this.hasOtherChecks && site.kind === 'optional'))
         this.unreached.set(key, { ...site, remove: setBreakpoint('setBreakpoint', parameters) })
     }
   }
 
-  listWarnings(): string[] {
-    return [...this.unreached.values()].map((site) => `no run reached the check ${quote(site)}`)
+  /**
+   * Returns a warning for each unreached assertion.
+   * @param mayFail Whether to throw for one that makes the pass meaningless.
+   */
+  check(mayFail: boolean): string[] {
+    const hasChecked = this.hasOtherChecks || countAssertions() > this.assertionCount
+    return [...this.unreached.values()].flatMap(({ kind, text }) => {
+      const code = text
+        .replace(/(__vi\w+\.)default/g, '$1assert')
+        .replace(/\(0, ?__vi\w+\.(\w+)\)|__vi\w+\./g, '$1')
+      const problem = `no run reached the check \`${code.trim()}\``
+      if (mayFail && (kind === 'in an async forEach' || (kind === 'required' && !hasChecked)))
+        throw new Error(
+          `The test is incomplete: ${problem}. A run ends when the body returns, so await the work that has the check, or wait for it with sim.until.`,
+        )
+      return kind === 'optional' && hasChecked ? [] : [problem]
+    })
   }
-
-  /** Describes the unreached assertions that make a pass meaningless. */
-  listProblems(hasProperties: boolean): string[] {
-    const hasChecked =
-      hasProperties || this.hasReachedAny || countAssertions() > this.assertionCount
-    return [...this.unreached.values()]
-      .filter(({ context }) => !branch.test(context))
-      .filter(({ context }) => !hasChecked || /forEach\(\s*async/.test(context))
-      .map(
-        (site) =>
-          `No run reached the check ${quote(site)}. A run ends when the body returns: await the work that has the check, or wait for it with sim.until.`,
-      )
-  }
-}
-
-function quote({ text }: AssertionSite): string {
-  return `\`${text
-    .replace(/\(0, ?__vi\w+\.(\w+)\)|__vi\w+\./g, '$1')
-    .replace(/\bdefault\b/, 'assert')
-    .trim()}\``
 }

@@ -9,21 +9,29 @@ export interface AssertionSite {
   readonly location: Debugger.Location
   /** Its line, or the nearest part of a long one. */
   readonly text: string
-  /** The code before it, without the brackets that have been closed and their contents. */
-  readonly context: string
+  /**
+   * Whether a correct test reaches it. One that is `optional` is in a branch or in supporting code.
+   * One that is `required` lies directly in the body or its callbacks.
+   */
+  readonly kind: 'optional' | 'expected' | 'required' | 'in an async forEach'
 }
 
-const commentOrString = /\/\/.*|\/\*[\s\S]*?\*\/|(['"])(?:\\.|[^\\\n])*?\1|`(?:\\.|[^\\])*?`/g
+const commentOrLiteral =
+  /\/\/.*|\/\*[\s\S]*?\*\/|(['"])(?:\\.|[^\\\n])*?\1|`(?:\\.|[^\\])*?`|(?<=[(,=:!] ?)\/(?:\\.|[^\\\n])+?\//g
 
-/** `expect(true).toBe(false)`, `assert(false)` and `assert.fail()` are meant not to be reached. */
-const createPattern = (assertNames: string) =>
-  new RegExp(
-    String.raw`(?<!\((true|false|\d+| *)\))\.to(Be|Equal|StrictEqual|Have|Match|Contain|Throw|Satisfy)([A-Z]\w*)?\(|\b(${assertNames})(\.(?!fail|ifError)\w+)*\)?\((?!false)|\bif \(.*\)[\s{]*throw new`,
-    'g',
-  )
+/** `expect(true).toBe(false)` and `assert(false)` are meant not to be reached. */
+const matcher =
+  /(?<!\((true|false|\d+)(, *_+)?\))\.to(\.[\w.]+|(Be|Equal|StrictEqual|Have|Match|Contain|Throw|Satisfy)([A-Z]\w*)?)\(/
 
-const isAssert = (value: unknown) =>
-  [assert, assert.strict].some((it) => it === value || Object.values(it).includes(value))
+const branch =
+  /\b(if|else|catch|switch)\s*(\{|(await |throw |return )?\S*$)|\.catch\(|\(.error.,|(&&|\?|\|\|).*$/
+
+/** An object that a helper returns, whose methods a test need not all use. */
+const fixture = /return \{|=> \(\{/
+
+const isAssertion = (value: unknown) =>
+  [assert, assert.strict].some((it) => [it, ...Object.values(it)].includes(value)) &&
+  value !== assert.fail
 
 export function listAssertionSites(body: object): AssertionSite[] {
   const sites: AssertionSite[] = []
@@ -34,31 +42,47 @@ export function listAssertionSites(body: object): AssertionSite[] {
     const source = Function.prototype.toString.call(task)
     // A class is the code under test, whose own assertions need not all run.
     if (!start || start.scriptId !== scriptId || /^class\b/.test(source)) continue
-    const code = source.replace(commentOrString, (text) => text.replace(/./g, ' '))
+    const code = source.replace(commentOrLiteral, (text) =>
+      /^.error.$/.test(text) ? text : text.replace(/./g, '_'),
+    )
     const words = new Set(code.match(/[\w$]+(?![\w$:])/g))
     let assertNames = 'assert'
-    for (const [name, value] of listCapturedVariables(task, false, /^(?!Global)/))
-      if (isAssert(name.startsWith('__vi') ? Object(value).default : value))
-        assertNames += `|${name}`
+    for (const [name, value] of listCapturedVariables(task, false, /^(?!Global)/)) {
+      // A mocked module throws if a missing export is read.
+      const hasDefault = name.startsWith('__vi') && 'default' in Object(value)
+      if (isAssertion(hasDefault ? Object(value).default : value)) assertNames += `|${name}`
       else if (typeof value === 'function' && words.has(name)) functions.add(value)
+    }
+    const pattern = String.raw`${matcher.source}|(?<!new )\b(${assertNames})(\.(?!fail|ifError)\w+)*\)?\((?!false)|\bif \(.*\)[\s{]*throw new`
     // V8 locates a function that is no arrow at its parameters.
     const isArrow = /^(async\s*)?(\(|[\w$]+\s*=>)/.test(code)
     const firstColumn = start.columnNumber! - (isArrow ? 0 : code.indexOf('('))
-    for (const { index, 0: match } of code.matchAll(createPattern(assertNames))) {
+    for (const { index, 0: match } of code.matchAll(new RegExp(pattern, 'g'))) {
+      // Such as `message.to.includes(…)`.
+      if (match.startsWith('.') && !/(\)|not|resolves|rejects)\s*$/.test(code.slice(0, index)))
+        continue
       // The position of the call itself, which is reached after its arguments have been awaited.
       const offset = index + match.search(/^if|\w*\($/)
-      const end = index + match.length
       const lines = source.slice(0, offset).split('\n')
       const lineNumber = start.lineNumber + lines.length - 1
       const columnNumber = lines.at(-1)!.length + (lines.length > 1 ? 0 : firstColumn)
       sites.push({
         location: { scriptId, lineNumber, columnNumber },
         text: lines.at(-1)!.slice(-120) + /.{0,60}/.exec(source.slice(offset))![0],
-        context: removeClosedBrackets(code.slice(0, end - 1)),
+        kind: classify(match, removeClosedBrackets(code.slice(0, index)), task === body),
       })
     }
   }
   return sites
+}
+
+/** @param context The code before the assertion, without closed brackets and their contents. */
+function classify(match: string, context: string, isInBody: boolean): AssertionSite['kind'] {
+  const isSupport = !isInBody && (!match.startsWith('.') || fixture.test(context))
+  if (isSupport || branch.test(context)) return 'optional'
+  if (/\.(run|node)\([\s\S]*forEach\(\s*async/.test(context)) return 'in an async forEach'
+  const mayBeSkipped = /\b(if|for|forEach|while|class)\b|\.then\(.*,/.test(context + match)
+  return isInBody && !mayBeSkipped ? 'required' : 'expected'
 }
 
 function removeClosedBrackets(code: string): string {

@@ -95,7 +95,7 @@ export class InlineCampaign {
         requireSameRun(first!, this.execute({ plan: first!.plan, record: true }))
         this.runGuided(campaign, firstSeed, runs)
       }
-      if (campaign.batch.failed === 0) this.requireMeaningfulPass(campaign.batch, runs, coverage)
+      if (campaign.batch.failed === 0) this.requireMeaningfulPass(campaign.batch, runs)
     }
     printOutput(output)
     for (const warning of takeAssumptionWarnings(scenario.holds)) console.warn(warning)
@@ -105,7 +105,8 @@ export class InlineCampaign {
     for (const { name } of scenario.holds)
       if (batch.failed === 0 && notExercised.includes(name))
         warnings.add(`not exercised: '${name}'`)
-    if (batch.failed === 0) for (const warning of coverage.listWarnings()) warnings.add(warning)
+    if (batch.failed === 0)
+      for (const warning of coverage.check(!isSingleRun)) warnings.add(warning)
     for (const warning of warnings) console.warn(`Warning: ${warning}`)
     if (fails !== undefined && !this.hasFailedAsExpected)
       throw new Error(
@@ -228,18 +229,11 @@ export class InlineCampaign {
   }
 
   /** Fails a test whose properties are unmet across all seeds, or whose runs checked nothing. */
-  private requireMeaningfulPass(
-    batch: Batch,
-    runs: readonly Run[],
-    coverage: AssertionCoverage,
-  ): void {
+  private requireMeaningfulPass(batch: Batch, runs: readonly Run[]): void {
     const { scenario } = this.inline
     const holds = scenario.holds.filter(({ name }) => name !== terminationName)
     const problems = listUnmetExpectations({ ...scenario, holds }, batch, 'some')
-    problems.push(
-      ...this.inline.idleFaults.describe(runs.length),
-      ...coverage.listProblems(holds.length > 0),
-    )
+    problems.push(...this.inline.idleFaults.describe(runs.length))
     const hasTimedFaults = runs.some(({ plan }) =>
       selectVariant(scenario, plan).faults.some((source) => 'at' in source || 'generate' in source),
     )

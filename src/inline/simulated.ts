@@ -86,7 +86,7 @@ export function simulateVariants(
       ...vary?.(parameters),
     })
     // The body of a conformance suite is not the user's.
-    const coverage = new AssertionCoverage(vary ? () => {} : body)
+    const coverage = new AssertionCoverage(vary ? () => {} : body, Boolean(options.holds?.length))
     const inline = new InlineScenario({ ...options, body, getParts })
     return new InlineCampaign(inline, files, options).run(coverage)
   }

@@ -12,15 +12,20 @@ const runTwice = (body: Body) => simulated({ seeds: 2, corpus: false }, body)
 /** Calls a synchronous body, and returns what would be reported. */
 const report = (body: (value: number) => unknown) =>
   trackOwners(() => {
-    const coverage = new AssertionCoverage(body)
+    const coverage = new AssertionCoverage(body, false)
     body(0)
-    return { warnings: coverage.listWarnings(), problems: coverage.listProblems(false) }
+    return coverage.check(true)
   })
 
 async function checkLater(value: number) {
-  await delay(50)
+  await new Promise(() => {})
   expect(value).toBe(1)
 }
+
+const createAccount = () => ({
+  withdraw: (amount: number) => assert(amount > 0),
+  check: (balance: number) => expect(balance).toBe(1),
+})
 
 const sendTo = async (sim: Sim, handler: (message: unknown) => unknown) => {
   sim.node('a', (node) => node.onMessage(handler))
@@ -30,7 +35,12 @@ const sendTo = async (sim: Sim, handler: (message: unknown) => unknown) => {
 
 const bodiesThatEndEarly: [string, Body, string][] = [
   ['a handler', (sim) => sendTo(sim, (sent) => expect(sent).toBe(1)), 'expect(sent).toBe(1)'],
-  ['a helper function', (sim) => [sim.node('a', () => checkLater(1))], 'expect(value).toBe(1)'],
+  ['a chain', (sim) => sendTo(sim, (sent) => expect(`${sent}`).to.equal('1')), '.to.equal('],
+  [
+    'after a regular expression',
+    (sim) => sendTo(sim, (sent) => expect(/`\//.test(`${sent}`)).toBe(false)),
+    'toBe(false)',
+  ],
   ['assert', (sim) => sendTo(sim, (sent) => assert(sent)), 'assert(sent)'],
   ['a named import', (sim) => sendTo(sim, (sent) => strictEqual(sent, 1)), 'strictEqual(sent, 1)'],
   [
@@ -55,7 +65,7 @@ const bodiesThatEndEarly: [string, Body, string][] = [
 describe('a check that no run reaches', () => {
   it.for(bodiesThatEndEarly)('fails a test that has no other: %s', async ([, body, text]) => {
     const { message } = await runTwice(body).catch((error) => error)
-    expect(message).toMatch(/^No run reached the check/)
+    expect(message).toMatch(/^The test is incomplete: no run reached the check/)
     expect(message).toContain(text)
   })
 
@@ -77,11 +87,18 @@ describe('a check that no run reaches', () => {
       await a.run((items) => items.forEach(async (item) => expect(await delay(5, item)).toBe(1)))
       expect(a.value).toHaveLength(2)
     }
-    await expect(runTwice(body)).rejects.toThrow(/No run reached the check .*toBe\(1\)/)
+    await expect(runTwice(body)).rejects.toThrow(/no run reached the check .*toBe\(1\)/)
   })
 
   it.for<[string, (value: number) => unknown]>([
     ['beside other checks', (value) => [() => expect(value).toBe(1), expect(value).toBe(0)]],
+    ['in a helper function', (value) => checkLater(value)],
+    [
+      'in a loop over nothing',
+      (value) => {
+        for (const item of new Array(value)) expect(item).toBe(1)
+      },
+    ],
     [
       'in a branch',
       (value) => {
@@ -105,8 +122,16 @@ describe('a check that no run reaches', () => {
       },
     ],
   ])('only causes a warning %s', ([, body]) => {
-    const warnings = [expect.stringMatching(/no run reached .*[ (]1\)/)]
-    expect(report(body)).toEqual({ warnings, problems: [] })
+    expect(report(body)).toEqual([expect.stringMatching(/no run reached .*[ (]1\)/)])
+  })
+
+  it('is not reported in a branch or a fixture, once another has been reached', () => {
+    const body = (value: number) => {
+      createAccount()
+      if (value > 0) expect(value).toBe(1)
+      else expect(value).toBe(0)
+    }
+    expect(report(body)).toEqual([])
   })
 
   it('is not reported if it is meant not to be reached, or is only text', () => {
@@ -117,6 +142,6 @@ describe('a check that no run reaches', () => {
       if (value === 5) assert.fail()
       assert.ok(false)
     }
-    expect(report(body)).toEqual({ warnings: [], problems: [] })
+    expect(report(body)).toEqual([])
   })
 })
