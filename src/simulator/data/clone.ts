@@ -11,6 +11,7 @@ import {
   setField,
 } from './kind.ts'
 import { unwrapProxy } from './tracked-proxy.ts'
+import { isBuffer } from './validate.ts'
 
 /**
  * A deep, mutable copy. It keeps the order of keys, classes, shared references and cycles.
@@ -19,8 +20,12 @@ import { unwrapProxy } from './tracked-proxy.ts'
 export function clone<Value>(value: Value): Value {
   if (!isObject(value)) return value
   if (isFlatRecord(value)) return { ...value }
-  return new Copier(new Map(), false).copy(value, undefined) as Value
+  return new Copier(new Map(), false).copy(value) as Value
 }
+
+/** Like {@link clone}, but slower: also keeps seals, every own property, and shared buffers. */
+export const cloneExactly: typeof clone = (value) =>
+  new ExactCopier(new Map(), false).copy(value as object) as never
 
 /**
  * Like {@link clone}, for large graphs such as a whole simulation: immutable objects are shared,
@@ -49,7 +54,7 @@ export interface GraphCopy<Root> {
 }
 
 class Copier {
-  private readonly copies: Map<object, unknown>
+  protected readonly copies: Map<object, unknown>
   private readonly sharesImmutableObjects: boolean
   /** Objects of the previous copy that were already reused. Each may replace only one original. */
   private reused: Set<object> | null = null
@@ -59,7 +64,7 @@ class Copier {
     this.sharesImmutableObjects = sharesImmutableObjects
   }
 
-  copy(value: object, previous: unknown): unknown {
+  copy(value: object, previous?: unknown): unknown {
     const existing = this.copies.get(value)
     if (existing !== undefined) return existing
     if (!this.sharesImmutableObjects) return this.copyContents(value, previous)
@@ -96,7 +101,7 @@ class Copier {
     }
   }
 
-  private register<Copy>(value: object, copy: Copy): Copy {
+  protected register<Copy>(value: object, copy: Copy): Copy {
     this.copies.set(value, copy)
     return copy
   }
@@ -125,8 +130,6 @@ class Copier {
       isSame &&= Object.is(child, before) && isPresent === index in previous!
     }
     if (copy.length < array.length) copy.length = array.length
-    // The match of a regular expression also has named fields.
-    if ('groups' in array) return this.copyOwnFields(copy as never, array as never)
     return isSame ? this.reusePrevious(array, copy, previous!) : copy
   }
 
@@ -170,6 +173,29 @@ class Copier {
         Map.prototype.set.call(copy, this.copyValue(key), this.copyValue(child, before))
       }
     return this.copyOwnFields(copy as Fields, value as Fields)
+  }
+}
+
+class ExactCopier extends Copier {
+  override copy(value: object): unknown {
+    if (this.copies.has(value)) return this.copies.get(value)
+    const { buffer, byteOffset, byteLength, length = byteLength } = value as Uint8Array
+    const copy = ArrayBuffer.isView(value)
+      ? this.register(
+          value,
+          Reflect.construct(
+            isBuffer(value) ? Uint8Array : value.constructor,
+            [this.copy(buffer), byteOffset, length],
+            value.constructor,
+          ),
+        )
+      : super.copy(value)
+    for (const key of Reflect.ownKeys(value)) {
+      const field = Object.getOwnPropertyDescriptor(value, key)!
+      if (isObject(field.value)) field.value = this.copy(field.value)
+      Object.defineProperty(copy, key, field)
+    }
+    return Object.isExtensible(value) ? copy : Object.preventExtensions(copy)
   }
 }
 

@@ -76,7 +76,8 @@ export function describeMisusedCollection(part: object): string | null {
   return null
 }
 
-function describeNonData(part: unknown, kind: Kind | null): string | null {
+/** A {@link Restriction} that rejects everything but data. */
+export function describeNonData(part: unknown, kind: Kind | null): string | null {
   if (!isObject(part))
     return typeof part === 'function' || typeof part === 'symbol' ? `a ${typeof part}` : null
   if (!isBuiltIn(part, kind!)) return `an instance of ${className(part)}`

@@ -92,6 +92,12 @@ export class Audit {
     // This search merges no layouts, and the search before it already sampled the handlers.
     if (this.local.rules.keepsLayouts) return null
     const { runner } = this.local
+    if (runner.sharing.hasHiddenParts)
+      return {
+        reduction: 'layout',
+        reason:
+          'a state or message has a seal, an accessor, a field such as log.owner, or overlapping typed arrays',
+      }
     // The audit's handler executions must not count towards the search's.
     const { runs } = runner
     const unsound = withDeterminismGuard(() => {

@@ -78,7 +78,9 @@ export function requireEquivariance(
 
   // Run the handler on the exact renamed values, bypassing the memoized transition.
   const { next, sent } = local.runner.run(renamedSource, stimulus)
-  if (isExpected(local.locals.intern(next, false), sent)) return null
+  // Renaming loses hidden parts, for which the search will be repeated without symmetry.
+  if (isExpected(local.locals.intern(next, false), sent) || local.runner.sharing.hasHiddenParts)
+    return null
   const node = local.ids[source.node]!
   const target = local.ids[renamedSource.node]!
   throw new UsageError(

@@ -29,6 +29,7 @@ export class GeneratorStep {
   /** The objects that the generator can reach but does not own: others would see a mutation. */
   readonly shared: object[] = []
   private readonly spec: NodeSpec
+  private readonly cloneInput: typeof clone
   private readonly ctx: GeneratorContext
   private readonly run: GeneratorRun
   /** Where set, a received object is replaced by an equal one of these, or of `shared`. */
@@ -43,6 +44,7 @@ export class GeneratorStep {
     spec: NodeSpec,
     ctx: GeneratorContext,
     before: LocalState,
+    cloneInput: typeof clone,
     externalObjects?: readonly object[],
   ) {
     // `invoked` and `calls` count the node's client operations and requests so far.
@@ -56,6 +58,7 @@ export class GeneratorStep {
     const { boot, consumed, mailbox, results } = this.log
     this.spec = spec
     this.ctx = ctx
+    this.cloneInput = cloneInput
     this.externalObjects = externalObjects
     this.state = this.copy(boot.state, boot) as Record<string, unknown>
     this.run = new GeneratorRun({
@@ -162,7 +165,7 @@ export class GeneratorStep {
     const originals = [value, ...shared]
     const [copy, ...sharedCopies] =
       this.externalObjects === undefined
-        ? clone(originals)
+        ? this.cloneInput(originals)
         : cloneGraph(originals, this.matchEqualObjects(shared, this.externalObjects)).copy
     this.shared.push(...sharedCopies)
     return copy as Value

@@ -141,8 +141,15 @@ export class NodeRunner {
     // Copy them separately: an object that the state and the message both contain is two objects in
     // this step.
     const shared: object[] = []
-    const state = copyWithShared(before.state, before, shared, merged) as Copies['state']
-    const message = envelope && copyWithShared(envelope.message, envelope, shared, merged)
+    const state = copyWithShared(
+      before.state,
+      before,
+      shared,
+      this.sharing,
+      merged,
+    ) as Copies['state']
+    const message =
+      envelope && copyWithShared(envelope.message, envelope, shared, this.sharing, merged)
     const copies = { state, message, merged }
     const { next, violations, isDiscarded, inherited } = this.execute(
       before,
@@ -251,7 +258,13 @@ export class NodeRunner {
     // A generator that has returned ignores every input, like a node without handlers.
     const generator =
       ctx instanceof GeneratorContext && (!before.up || before.generator !== undefined)
-        ? new GeneratorStep(spec, ctx, before, copies.merged && [...copies.merged.values()])
+        ? new GeneratorStep(
+            spec,
+            ctx,
+            before,
+            this.sharing.clone,
+            copies.merged && [...copies.merged.values()],
+          )
         : null
     const { state } = generator ?? copies
     ctx.enter(effects, before.now ?? null, this.openConnections(before, effects.sent))

@@ -3,14 +3,14 @@
  * other nodes, the options or a constant can reach it too. A run would show a mutation of such an
  * object to all of them, which the copies cannot model, so it is refused.
  */
-import { clone, cloneGraph } from '../../../simulator/data/clone.ts'
+import { cloneGraph } from '../../../simulator/data/clone.ts'
 import { identical } from '../../../simulator/data/equal.ts'
 import { findUnsupported } from '../../../simulator/data/validate.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import type { AnyMessage, NodeId } from '../../../simulator/node/context.ts'
 import { createMessageError } from '../../../simulator/simulation/isolation/object-contents.ts'
 import type { Envelope, LocalState } from './local-state.ts'
-import type { Sharing } from './sharing.ts'
+import type { Sharing, SharingAnalysis } from './sharing.ts'
 
 /**
  * Copies a state or a message, and appends the copies of its shared objects to `copies`. `merged`
@@ -20,6 +20,7 @@ export function copyWithShared<Value extends object>(
   value: Value,
   { shared }: Sharing,
   copies: object[],
+  { clone }: SharingAnalysis,
   merged?: ReadonlyMap<object, object>,
 ): Value {
   if (shared === undefined) return clone(value)

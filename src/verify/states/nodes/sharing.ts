@@ -6,7 +6,9 @@
  * constants stored in its state. The model checker keeps nodes separate and cannot model such a
  * change. Each state and message therefore lists its shared objects, and mutating one is an error.
  */
+import { clone, cloneExactly } from '../../../simulator/data/clone.ts'
 import { isObject, listChildren } from '../../../simulator/data/kind.ts'
+import { describeHiddenParts, isSealedOrExtended } from './hidden-parts.ts'
 
 /** The sharing information of a state or a message. */
 export interface Sharing {
@@ -33,6 +35,21 @@ export class SharingAnalysis {
    */
   private readonly earlierObjects = new Set<object>()
 
+  /** Whether a value has had a part that fingerprints omit; see `hidden-parts.ts`. */
+  hasHiddenParts = false
+
+  /** The function that copies a value for a node to mutate. */
+  get clone() {
+    return this.hasHiddenParts ? cloneExactly : clone
+  }
+
+  /** Returns a suffix for a value's key, which is empty if it has no hidden parts. */
+  findHiddenParts(value: unknown): string {
+    const text = [...collect(value, new Set())].map(describeHiddenParts).join('')
+    if (text) this.hasHiddenParts = true
+    return text
+  }
+
   addExternal(value: unknown): void {
     collect(value, this.external)
   }
@@ -41,6 +58,7 @@ export class SharingAnalysis {
   rememberObjects(value: unknown): void {
     if (this.earlierObjects.size > earlierObjectsMax) this.earlierObjects.clear()
     collect(value, this.earlierObjects)
+    this.findHiddenParts(value)
   }
 
   /**
@@ -59,6 +77,7 @@ export class SharingAnalysis {
       if (before === owner || before === multipleOwners) return
       const after = before !== undefined || this.isExternal(value) ? multipleOwners : owner
       owners.set(value, after)
+      this.hasHiddenParts ||= isSealedOrExtended(value)
       isAnyShared ||= after === multipleOwners
       for (const part of listChildren(value)) visit(part, after)
     }

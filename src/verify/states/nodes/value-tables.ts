@@ -102,7 +102,9 @@ export class LocalStateTable extends Interned<LocalState> {
         ? ''
         : ` ${stateFingerprint(files, () => `the files of ${this.nodeIds[node]}`)}`
     const connections = ends === undefined ? '' : ` ${stateFingerprint(ends, () => 'connections')}`
-    const layout = this.rules.keepsLayouts ? describeLayout(state, local) : ''
+    const layout = this.rules.keepsLayouts
+      ? describeLayout(state, local) + this.sharing.findHiddenParts(local)
+      : ''
     const labels =
       timers.length === 0 ? '[]' : JSON.stringify(timers.length === 1 ? timers : timers.toSorted())
     const contents = text + disk + connections + layout + this.describeGenerator(local)
@@ -205,7 +207,9 @@ export class EnvelopeTable extends Interned<Envelope> {
     }
     const { text } = this.lastMessage
     // With `keepsLayouts`, key order and aliasing distinguish messages.
-    const layout = this.rules.keepsLayouts ? describeLayout(message, envelope) : ''
+    const layout = this.rules.keepsLayouts
+      ? describeLayout(message, envelope) + this.sharing.findHiddenParts(message)
+      : ''
     const connection = over === undefined ? '' : ` ${brings} ${over}`
     return `${from}>${to} ${text}${connection}${layout}${call === undefined ? '' : ` #${call}`}`
   }
