@@ -1,5 +1,5 @@
 import type { History } from './history.ts'
-import type { Property } from './property.ts'
+import { type Property, undecided } from './property.ts'
 
 /** The result of checking a whole history. */
 export interface HistoryVerdict {
@@ -15,6 +15,8 @@ export interface HistoryCheckResult {
   readonly verdict: 'valid' | 'invalid' | 'unknown'
   /** One message per violation. */
   readonly messages: readonly string[]
+  /** Whether the check ran out of its budget before a verdict. */
+  readonly isUndecided?: boolean
 }
 
 /**
@@ -25,8 +27,8 @@ export function createHistoryProperty(
   name: string,
   check: (history: History, isCutShort?: boolean) => HistoryCheckResult,
 ): Property {
-  const toViolation = ({ verdict, messages }: HistoryCheckResult) =>
-    verdict === 'invalid' ? messages.join('\n') : null
+  const toViolation = ({ verdict, messages, isUndecided }: HistoryCheckResult) =>
+    verdict === 'invalid' ? messages.join('\n') : isUndecided ? undecided : null
   return {
     name,
     type: 'history',

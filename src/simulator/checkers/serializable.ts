@@ -2,15 +2,16 @@ import { UsageError } from '../kernel/errors.ts'
 import * as is from '../options/checks.ts'
 import { assumptionWarnings } from './assumption-warnings.ts'
 import type { History } from './history.ts'
+import { createHistoryProperty } from './history-property.ts'
 import { type IsolationOptions, isolationChecks } from './isolation/check.ts'
 import { type ConsistencyModel, parseConsistencyModel } from './isolation/consistency-model.ts'
-import { assumedValuesPrefix, type IsolationResult } from './isolation/findings.ts'
+import { assumedValuesPrefix } from './isolation/findings.ts'
 import { checkListAppend } from './isolation/lists/list-append.ts'
 import {
   checkReadWriteRegister,
   registerChecks,
 } from './isolation/registers/read-write-register.ts'
-import { type Property, undecided } from './property.ts'
+import type { Property } from './property.ts'
 
 interface SerializableOptions extends Omit<IsolationOptions, 'level'> {
   /**
@@ -52,24 +53,24 @@ export function serializable(
       ])
     return result
   }
+  const createProperty = (isModelChecked: boolean) =>
+    createHistoryProperty(level, (history) => {
+      const { verdict, judged, complete, reason, anomalies } = check(history)
+      if (isModelChecked && !judged)
+        throw new UsageError(
+          `Expected a history that can be checked for '${level}' under model checking, got one that cannot: ${reason} Make clients write unique values.`,
+        )
+      const worst = anomalies.find(({ forbidden }) => forbidden)
+      return {
+        verdict,
+        messages: worst ? [reason, worst.explanation] : [reason],
+        isUndecided: verdict === 'unknown' && history.length > 0 && !complete,
+      }
+    })
   const property: Property = {
-    name: level,
-    type: 'history',
-    // The node kinds whose state changes it observes: none.
-    kinds: [],
-    // The model checker's form of the property: `judge` checks one history.
-    rule: {
-      type: 'history',
-      // The check uses only the real-time order of operations, which the model checker preserves.
-      judge(history) {
-        const result = check(history)
-        if (!result.judged)
-          throw new UsageError(
-            `Expected a history that can be checked for '${level}' under model checking, got one that cannot: ${result.reason} Make clients write unique values.`,
-          )
-        return toViolation(result, history)
-      },
-    },
+    ...createProperty(false),
+    // The check uses only the real-time order of operations, which the model checker preserves.
+    rule: createProperty(true).rule!,
     // Returns the data for a diagram of the anomalies.
     depict(history) {
       const { anomalies } = check(history)
@@ -84,29 +85,6 @@ export function serializable(
         }))
       return { linearizations: [], cycles }
     },
-    monitor() {
-      let checkedOperationCount = 0
-      return {
-        ended({ history }) {
-          const result = check(history)
-          if (result.verdict !== 'unknown')
-            checkedOperationCount = history.filter(({ outcome }) => outcome === 'ok').length
-          return toViolation(result, history)
-        },
-        // The number of completed operations that were checked; 0 marks the run as vacuous.
-        exercised: () => checkedOperationCount,
-      }
-    },
   }
   return property
-}
-
-function toViolation(
-  { verdict, complete, anomalies, reason }: IsolationResult,
-  history: History,
-): string | null | typeof undecided {
-  if (verdict === 'unknown') return history.length === 0 || complete ? null : undecided
-  if (verdict === 'valid') return null
-  const worst = anomalies.find(({ forbidden }) => forbidden)
-  return `${reason}${worst ? `\n${worst.explanation}` : ''}`
 }

@@ -5,13 +5,8 @@
  * all.
  */
 import { clone } from '../../simulator/data/clone.ts'
-import {
-  classify,
-  type Fields,
-  isObject,
-  listChildren,
-  setField,
-} from '../../simulator/data/kind.ts'
+import { classify, type Fields, isObject, setField } from '../../simulator/data/kind.ts'
+import { findUnsupported } from '../../simulator/data/validate.ts'
 
 /** Node's `util.inspect` bypasses the traps of a proxy, but looks this method up on its target. */
 const inspect = Symbol.for('nodejs.util.inspect.custom')
@@ -70,10 +65,8 @@ export class OrderProbe {
 type Collection = Map<unknown, unknown> | Set<unknown>
 
 /** Whether a value contains a record with several keys, without which it has only one order. */
-export function hasKeyOrder(value: unknown, visited = new Set<object>()): boolean {
-  if (!isObject(value) || visited.has(value)) return false
-  visited.add(value)
-  const kind = classify(value)
-  const parts = listChildren(value, kind)
-  return (kind === 'record' && parts.length > 1) || parts.some((part) => hasKeyOrder(part, visited))
+export function hasKeyOrder(value: unknown): boolean {
+  return !!findUnsupported(value, (part, kind) =>
+    kind === 'record' && Object.keys(part!).length > 1 ? '' : null,
+  )
 }

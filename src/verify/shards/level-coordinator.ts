@@ -1,7 +1,7 @@
 import { sumBy } from '../../simulator/data/collections.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { VerifyBounds } from '../../simulator/simulation/scenario/verify-bounds.ts'
-import type { LayoutBatch, UnsoundReduction } from '../audit/audit.ts'
+import { Audit, type LayoutBatch, type UnsoundReduction } from '../audit/audit.ts'
 import type { Gap } from '../audit/calls.ts'
 import type { Fingerprint } from '../order/fingerprints.ts'
 import type { VerifyProgress } from '../progress.ts'
@@ -230,7 +230,6 @@ export class LevelCoordinator {
     const violations = [...this.violations]
     const reached = [...this.reached]
     const levels = [...this.levelSizes]
-    const { local, memories } = this.firstShard.system
     return {
       violations,
       reached,
@@ -244,13 +243,8 @@ export class LevelCoordinator {
       level,
       isLevelDone,
       levels,
-      layouts: {
-        locals: [...local.locals.layouts.all],
-        envelopes: [...local.envelopes.layouts.all],
-        memories: memories.flatMap(({ layouts }, index) =>
-          layouts.all.map(({ memory }) => [index, memory] as const),
-        ),
-      },
+      // A new audit has exported nothing yet, and so exports all layouts.
+      layouts: new Audit(this.firstShard.model).exportLayouts(),
       gaps: [...this.gaps],
       isAudited: this.unsound === null,
     }

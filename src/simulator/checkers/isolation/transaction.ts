@@ -91,11 +91,10 @@ export function parseTransactions(history: History, writeName: WriteName): Trans
   for (const [index, list] of lists.entries()) {
     start[index] = count
     count += list.length
-    if (index > 0 && history[index]!.invoked <= history[index - 1]!.invoked) {
+    if (index > 0 && history[index]!.invoked <= history[index - 1]!.invoked)
       throw new UsageError(
         `Expected the operations in the order of their invocations, got operation ${index} at position ${history[index]!.invoked} after operation ${index - 1} at position ${history[index - 1]!.invoked}; sort them by \`invoked\`.`,
       )
-    }
   }
   start[history.length] = count
 
@@ -133,41 +132,36 @@ function parseMicroOperations(
   const { input, output, outcome, process } = operation
   const location = `operation ${index} (process ${process})`
   const transaction = input as Partial<Transaction> | null | undefined
-  if (typeof transaction !== 'object' || transaction === null || transaction.f !== 'txn') {
+  if (transaction?.f !== 'txn')
     throw new UsageError(
       `Expected ${location} to be a transaction, { f: 'txn', value: [['${writeName}', key, value], ['r', key, null]] }, got ${formatTruncated(input)}.`,
     )
-  }
-  if (outcome === 'ok' && output === undefined) {
+  if (outcome === 'ok' && output === undefined)
     throw new UsageError(
       `Expected ${location} to have as output its micro-operations with the reads filled in, got nothing; if its return was never seen, make it indeterminate.`,
     )
-  }
   const list: unknown = outcome === 'ok' ? output : transaction.value
-  if (!Array.isArray(list)) {
+  if (!Array.isArray(list))
     throw new UsageError(
       `Expected ${location} to hold a list of micro-operations, got ${formatTruncated(list)}.`,
     )
-  }
   for (const microOperation of list as unknown[]) {
     if (
       !Array.isArray(microOperation) ||
       microOperation.length < 2 ||
       (microOperation[0] !== 'r' && microOperation[0] !== writeName)
-    ) {
+    )
       throw new UsageError(
         `Expected every micro-operation of ${location} to be ['r', key, value] or ['${writeName}', key, value], got ${formatTruncated(microOperation)}.`,
       )
-    }
     if (
       writeName === 'append' &&
       microOperation[0] === 'r' &&
       !Array.isArray(microOperation[2] ?? [])
-    ) {
+    )
       throw new UsageError(
         `Expected ${location} to read a list or null, got ${formatTruncated(microOperation)}.`,
       )
-    }
   }
   return list as (readonly unknown[])[]
 }
