@@ -1,9 +1,8 @@
-import type { Operation } from '../history.ts'
 import type { CycleAnomaly, VisibilityAnomaly } from './consistency-model.ts'
 import type { Dependency, Finding } from './findings.ts'
 import type { Cycle } from './graph/cycle.ts'
 import { PROCESS, REALTIME, RW, WW } from './graph/dependency-graph.ts'
-import { formatTruncated, type Transactions, WRITE } from './transaction.ts'
+import { formatTruncated, type Transaction, type Transactions, WRITE } from './transaction.ts'
 
 /** Formats a key or value: simple strings are unquoted, and long lists are elided in the middle. */
 export function formatItem(value: unknown): string {
@@ -19,28 +18,20 @@ export function formatItem(value: unknown): string {
 /** Describes the transaction at an index of the history. */
 export function describeTransaction(transactions: Transactions, transaction: number): string {
   const { operations, start, f, key, value, keys } = transactions
-  const operation = operations[transaction]!
+  const { input, outcome, process } = operations[transaction]!
   const parts: string[] = []
   for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
     const name = formatItem(keys[key[row]!])
-    const input = operation.input as { readonly value: readonly (readonly unknown[])[] }
-    const isAppendWorkload = input.value.some(([f]) => f === 'append')
+    const isAppendWorkload = (input as Transaction).value.some(([f]) => f === 'append')
     if (f[row] === WRITE)
       parts.push(
         isAppendWorkload
           ? `append ${formatItem(value[row])} to ${name}`
           : `${name} := ${formatItem(value[row])}`,
       )
-    else
-      parts.push(
-        operation.outcome === 'ok' ? `read ${name} = ${formatItem(value[row])}` : `read ${name}`,
-      )
+    else parts.push(outcome === 'ok' ? `read ${name} = ${formatItem(value[row])}` : `read ${name}`)
   }
-  return `operation ${transaction} (process ${operation.process}${formatOutcome(operation)}): ${parts.join(', ') || 'nothing'}`
-}
-
-function formatOutcome({ outcome }: Operation): string {
-  return outcome === 'ok' ? '' : `, ${outcome}`
+  return `operation ${transaction} (process ${process}${outcome === 'ok' ? '' : `, ${outcome}`}): ${parts.join(', ') || 'nothing'}`
 }
 
 /** Explains why one transaction depends on another, using the given display names. */

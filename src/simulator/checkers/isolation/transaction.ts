@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../data/collections.ts'
 import { fingerprint } from '../../data/fingerprint.ts'
 import { formatValue } from '../../data/format.ts'
 import { classify, type Fields, getField, isObject } from '../../data/kind.ts'
@@ -107,15 +108,9 @@ export function parseTransactions(history: History, writeName: WriteName): Trans
   for (const [index, list] of lists.entries()) {
     const areReadsKnown = history[index]!.outcome === 'ok'
     for (const microOperation of list) {
-      const id = toIdentity(microOperation[1])
-      let keyIndex = keyIndices.get(id)
-      if (keyIndex === undefined) {
-        keyIndex = keys.length
-        keyIndices.set(id, keyIndex)
-        keys.push(microOperation[1])
-      }
+      const [, name] = microOperation
       f[row] = microOperation[0] === writeName ? WRITE : READ
-      key[row] = keyIndex
+      key[row] = getOrCreate(keyIndices, toIdentity(name), () => keys.push(name) - 1)
       value[row] =
         microOperation[0] === writeName || areReadsKnown ? (microOperation[2] ?? null) : null
       row++

@@ -57,11 +57,9 @@ export function checkLogs(history: History, options: LogOptions = {}): LogResult
   const { allow = [], drained = false } = checkLogOptions(options, 'checkLogs()')
   const operations = parseLogOperations(history)
   const findings = new LogFindings()
-  const formatOperation = (index: number) =>
-    `operation ${index} (process ${history[index]!.process})`
-  const logs = reconstructLogs(history, operations, findings, formatOperation)
-  checkOrder(history, operations, logs, findings, formatOperation)
-  checkDelivery(history, operations, logs, findings, formatOperation)
+  const logs = reconstructLogs(history, operations, findings)
+  checkOrder(history, operations, logs, findings)
+  checkDelivery(history, operations, logs, findings)
   // Transactions may interleave their sends, and a run may end before everything is read.
   const allowed = new Set<LogAnomalyName>([
     ...allow,
@@ -76,7 +74,8 @@ export function checkLogs(history: History, options: LogOptions = {}): LogResult
   return { verdict: hasPolledRecords ? 'valid' : 'unknown', anomalies }
 }
 
-type OperationFormatter = (index: number) => string
+const formatOperation = (history: History, index: number) =>
+  `operation ${index} (process ${history[index]!.process})`
 
 /**
  * Reconstructs the logs from all clients' observations, and reports inconsistencies and duplicates.
@@ -85,7 +84,6 @@ function reconstructLogs(
   history: History,
   operations: readonly LogOperation[],
   findings: LogFindings,
-  formatOperation: OperationFormatter,
 ): Map<string, Log> {
   const logs = new Map<string, Log>()
   const getLog = (name: string): Log => getOrCreate(logs, name, () => new Log(name))
@@ -110,7 +108,7 @@ function reconstructLogs(
     findings.add(
       'inconsistent-offsets',
       () =>
-        `${record.log} holds ${formatRecord(record)} as ${formatOperation(operationIndex)} observed, but others observed ${formatIdentity(other.id)}.`,
+        `${record.log} holds ${formatRecord(record)} as ${formatOperation(history, operationIndex)} observed, but others observed ${formatIdentity(other.id)}.`,
     )
   }
   for (const [operationIndex, { sends, polls }] of operations.entries()) {
@@ -137,7 +135,6 @@ function checkOrder(
   operations: readonly LogOperation[],
   logs: ReadonlyMap<string, Log>,
   findings: LogFindings,
-  formatOperation: OperationFormatter,
 ): void {
   const clients = new Map<string, Client>()
   /** Compares a record with the previous one, and stores it as the latest. */
@@ -155,8 +152,8 @@ function checkOrder(
     if (distance === 1) return
     const isSameOperation = before.operationIndex === operationIndex
     const verb = action === 'poll' ? 'got' : 'sent'
-    const current = `${formatOperation(operationIndex)} ${verb} ${formatRecord(record)} of ${record.log}`
-    const previous = `${formatRecord(before.record)}${isSameOperation ? '' : ` of ${formatOperation(before.operationIndex)}`}`
+    const current = `${formatOperation(history, operationIndex)} ${verb} ${formatRecord(record)} of ${record.log}`
+    const previous = `${formatRecord(before.record)}${isSameOperation ? '' : ` of ${formatOperation(history, before.operationIndex)}`}`
     if (distance < 1)
       findings.add(
         // The prefix `int-` (internal) marks an anomaly within one operation.
@@ -201,7 +198,6 @@ function checkDelivery(
   operations: readonly LogOperation[],
   logs: ReadonlyMap<string, Log>,
   findings: LogFindings,
-  formatOperation: OperationFormatter,
 ): void {
   for (const [operationIndex, { sends, polls }] of operations.entries()) {
     for (const records of polls)
@@ -212,7 +208,7 @@ function checkDelivery(
           senderIndex: sender,
         } = logs.get(record.log)!.getValue(record.value)
         const describe = () =>
-          `${formatOperation(operationIndex)} got ${formatRecord(record)} of ${record.log}`
+          `${formatOperation(history, operationIndex)} got ${formatRecord(record)} of ${record.log}`
         if (sendCount === 0 && hasFailed)
           findings.add('G1a', () => `${describe()}, though its send had failed.`)
         else if (sendCount === 0)
@@ -225,7 +221,7 @@ function checkDelivery(
       const log = logs.get(record.log)!
       if (log.getValue(record.value).isPolled) continue
       const describe = () =>
-        `${formatOperation(operationIndex)} sent ${formatRecord(record)} to ${record.log}, and it was never polled`
+        `${formatOperation(history, operationIndex)} sent ${formatRecord(record)} to ${record.log}, and it was never polled`
       if (record.offset !== null && record.offset < log.highestPolled)
         findings.add(
           'lost-write',

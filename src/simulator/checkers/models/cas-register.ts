@@ -4,7 +4,7 @@ import * as is from '../../options/checks.ts'
 import { invalidValue } from '../../options/messages.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
 import { isReadOperation } from './operation-names.ts'
-import type { RegisterInput, RegisterOptions } from './register.ts'
+import { type RegisterInput, type RegisterOptions, register } from './register.ts'
 
 /** A register operation, or `cas`, which sets the register to `to` if it equals `from`. */
 export type CasRegisterInput =
@@ -34,22 +34,16 @@ export function casRegister(
     initial: is.anything,
     failures: is.oneOf(['ignored', 'observed']),
   })(options, 'casRegisterModel()')
-  const { initial = null, failures = 'ignored' } = options
+  const { failures, ...registerOptions } = options
+  const plain = register(registerOptions)
   return {
+    ...(plain as Model<unknown, CasRegisterInput, unknown>),
     name: 'cas-register',
-    initial: () => initial,
     step(value, input, output) {
-      switch (input.f) {
-        case 'write':
-          return input.value ?? null
-        case 'cas': {
-          const [from = null, to = null] = input.value
-          if (output === false) return equal(from, value) ? impossible : value
-          return equal(from, value) ? to : impossible
-        }
-        default:
-          return output === undefined || equal(output, value) ? value : impossible
-      }
+      if (input.f !== 'cas') return plain.step(value, input, output)
+      const [from = null, to = null] = input.value
+      if (output === false) return equal(from, value) ? impossible : value
+      return equal(from, value) ? to : impossible
     },
     ...(failures === 'observed' && {
       // Whether an operation with the outcome `failed` could have failed in this state.
@@ -61,21 +55,16 @@ export function casRegister(
         throw invalidValue('the value of a cas', '[from, to]', input.value)
       return isReadOperation(input, output, 'read', ['write', 'cas']) || input.f === 'cas'
     },
-    key: (input) => input.key ?? '',
     isRead: (input, output) => input.f === 'read' || (input.f === 'cas' && output === false),
-    // Marks blind writes, whose result does not depend on the state.
-    overwrites: (input) => input.f === 'write',
     // The value that an operation reads or writes, for the linear-time register algorithm.
     access(input, output) {
-      if (input.f === 'write') return { write: input.value ?? null }
-      if (input.f !== 'cas') return { read: output }
+      if (input.f !== 'cas') return plain.access!(input, output)
       const [from = null, to = null] = input.value
       // A refused `cas` shows only that the register held a value `other` than the expected one.
       return output === false ? { other: from } : { read: from, write: to }
     },
     describeOperation(input, output) {
-      if (input.f === 'write') return `write ${formatValue(input.value)}`
-      if (input.f !== 'cas') return `read → ${output === undefined ? '?' : formatValue(output)}`
+      if (input.f !== 'cas') return plain.describeOperation!(input, output)
       const [from, to] = input.value
       return `cas ${formatValue(from)} → ${formatValue(to)}${output === false ? ', refused' : ''}`
     },
