@@ -1,3 +1,4 @@
+import { warnOfAlteredWrites } from './assumption-warnings.ts'
 import { createHistoryProperty } from './history-property.ts'
 import { checkLogOptions, checkLogs, formatAnomalies, type LogOptions } from './logs/check.ts'
 import type { Property } from './property.ts'
@@ -9,12 +10,14 @@ import type { Property } from './property.ts'
  */
 export function intactLogs(options: LogOptions = {}): Property {
   checkLogOptions(options, 'intactLogs()')
-  return createHistoryProperty('intact logs', (history, isCutShort) => {
+  const property: Property = createHistoryProperty('intact logs', (history, isCutShort) => {
     const { verdict, anomalies } = checkLogs(
       history,
       // A run that stopped early skipped the final reads of each log, which `drained` promises.
       isCutShort ? { ...options, drained: false } : options,
     )
+    warnOfAlteredWrites(property, history)
     return { verdict, messages: formatAnomalies(anomalies.filter(({ forbidden }) => forbidden)) }
   })
+  return property
 }

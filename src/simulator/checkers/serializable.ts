@@ -1,6 +1,6 @@
 import { UsageError } from '../kernel/errors.ts'
 import * as is from '../options/checks.ts'
-import { assumptionWarnings } from './assumption-warnings.ts'
+import { warnOfAlteredWrites, warnOfAssumption } from './assumption-warnings.ts'
 import type { History } from './history.ts'
 import { createHistoryProperty } from './history-property.ts'
 import { type IsolationOptions, isolationChecks } from './isolation/check.ts'
@@ -47,10 +47,8 @@ export function serializable(
   const check = (history: History) => {
     const result = checkers[kind](history, { ...options, level })
     const start = result.reason.indexOf(assumedValuesPrefix)
-    if (start >= 0 && !assumptionWarnings.has(property))
-      assumptionWarnings.set(property, [
-        `Warning: '${level}' holds in a run.${result.reason.slice(start)}`,
-      ])
+    if (start >= 0) warnOfAssumption(property, `holds in a run.${result.reason.slice(start)}`)
+    warnOfAlteredWrites(property, history)
     return result
   }
   const createProperty = (isModelChecked: boolean) =>

@@ -163,7 +163,10 @@ export function recoverState(spec: NodeSpec, self: NodeId, persisted: State): St
   const { definition, options } = spec
   const state = createState(spec, self)
   for (const field of definition.persistent(options))
-    if (field in persisted) state[field] = persisted[field]
+    if (field in persisted && !Reflect.set(state, field, persisted[field]))
+      throw new UsageError(
+        `Expected the persistent field '${field}' of ${self} to be writable, but it is a getter or frozen; for a getter, list the fields that it reads instead.`,
+      )
   // `holding.revive` resets the volatile fields of nested protocols to their initial values.
   definition.holding?.revive(state, options, self)
   return state
