@@ -1,7 +1,6 @@
 // The layout of `--help`: commands and options grouped by task, and examples. The reference in
 // docs/command-line.md is generated from the same declarations.
 import type { Command, Help, Option } from 'commander'
-import { sortBy } from '../../simulator/data/collections.ts'
 import { runFlagGroups } from './run-flags.ts'
 
 const MAX_WIDTH = 80
@@ -149,5 +148,5 @@ function sortByGroups<Item>(
     const index = names.indexOf(getName(item) ?? '')
     return index === -1 ? names.length : index
   }
-  return sortBy(items, rank)
+  return items.toSorted((a, b) => rank(a) - rank(b))
 }
