@@ -64,11 +64,15 @@ function getRelativeName(folder: string, path: string, paths: PlatformPath = nat
 
 /** Resolves a scenario name to a real path in a project. */
 export function findScenarioFile(project: string, name: string): string | undefined {
-  const stems = [resolve(project, SCENARIO_FOLDER, name), resolve(project, name)]
-  const path = stems
-    .flatMap((stem) => ['', ...scenarioExtensions].map((extension) => stem + extension))
-    .find(isFile)
+  const path = findScriptFile([resolve(project, SCENARIO_FOLDER, name), resolve(project, name)])
   return path === undefined ? undefined : realpathSync(path)
+}
+
+/** Returns the first of the paths that names a file, as it is or with a scenario's extension. */
+export function findScriptFile(paths: readonly string[]): string | undefined {
+  return paths
+    .flatMap((path) => ['', ...scenarioExtensions].map((extension) => path + extension))
+    .find(isFile)
 }
 
 /** Formats a path relative to a folder, with `/` on every system. */

@@ -7,6 +7,7 @@ import { type Micros, ms } from '../simulator/kernel/time.ts'
 import type { NodeId } from '../simulator/node/context.ts'
 import type { Outlook } from '../simulator/node/definition.ts'
 import * as is from '../simulator/options/checks.ts'
+import { captureFrames } from './describe/call-sites.ts'
 import { ProjectImage, precompile, type SourceFile } from './loader/project-image.ts'
 import type { ScheduleCompilation } from './program-hooks.ts'
 
@@ -164,15 +165,7 @@ function toFilePath(file: string): string {
 }
 
 function getCallerFolder(apiFunction: (...args: never[]) => unknown): string {
-  const { prepareStackTrace, stackTraceLimit } = Error
-  const caller: { stack?: string } = {}
-  try {
-    Error.stackTraceLimit = 1
-    Error.prepareStackTrace = (_, [site]) => site?.getFileName()
-    Error.captureStackTrace(caller, apiFunction)
-    const path = toFilePath(caller.stack ?? '')
-    return isAbsolute(path) ? dirname(path) : process.cwd()
-  } finally {
-    Object.assign(Error, { prepareStackTrace, stackTraceLimit })
-  }
+  const [caller] = captureFrames(1, apiFunction)
+  const path = toFilePath(caller?.getFileName() ?? '')
+  return isAbsolute(path) ? dirname(path) : process.cwd()
 }

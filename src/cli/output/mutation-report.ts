@@ -3,6 +3,7 @@ import type { Mutant } from '../../runner/mutation/instrumentation.ts'
 import { MutantLocator } from '../../runner/mutation/mutant-locations.ts'
 import { REMOVED } from '../../runner/mutation/mutation-operators.ts'
 import type { MutantResult } from '../../runner/mutation/trial.ts'
+import { mapValues } from '../../simulator/data/collections.ts'
 import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { colorize } from './colors.ts'
 
@@ -55,39 +56,25 @@ export function createMutantRecords(
   })
   return [
     ...records,
-    { type: 'score', scenarios: scenarios.map(({ name }) => name), ...computeScore(tested) },
+    {
+      type: 'score',
+      scenarios: scenarios.map(({ name }) => name),
+      ...mapValues(groupByResult(tested), ({ length }) => length),
+    },
   ]
 }
 
 /** Lists the surviving and uncovered mutants, followed by the mutation score. */
 export function formatMutationReport(tested: readonly TestedMutant[]): string[] {
-  const { mutants, killed, lived, unchanged, neverRan } = computeScore(tested)
-  const percent = mutants === 0 ? '' : ` (${Math.floor((100 * killed) / mutants)}%)`
+  const { mutants, killed, lived, unchanged, neverRan } = groupByResult(tested)
+  const percent =
+    mutants.length === 0 ? '' : ` (${Math.floor((100 * killed.length) / mutants.length)}%)`
   return [
-    ...formatSection(
-      'Survived (the trace changed, but no property failed):',
-      tested.filter(({ result }) => result.type === 'lived' && result.differed),
-    ),
-    ...formatSection(
-      'Survived (no trace changed):',
-      tested.filter(({ result }) => result.type === 'lived' && !result.differed),
-    ),
-    ...formatUncovered(tested.filter(({ result }) => result.type === 'never ran')),
-    `${killed} of ${pluralize(mutants, 'mutant')} killed${percent}; ${lived} survived with a changed trace, ${unchanged} with no change; ${neverRan} had no coverage`,
+    ...formatSection('Survived (the trace changed, but no property failed):', lived),
+    ...formatSection('Survived (no trace changed):', unchanged),
+    ...formatUncovered(neverRan),
+    `${killed.length} of ${pluralize(mutants.length, 'mutant')} killed${percent}; ${lived.length} survived with a changed trace, ${unchanged.length} with no change; ${neverRan.length} had no coverage`,
   ]
-}
-
-/** `lived` counts survivors that changed a trace, and `unchanged` the other survivors. */
-function computeScore(tested: readonly TestedMutant[]) {
-  const count = (predicate: (result: MutantResult) => boolean) =>
-    tested.filter(({ result }) => predicate(result)).length
-  return {
-    mutants: tested.length,
-    killed: count(({ type }) => type === 'killed'),
-    lived: count((result) => result.type === 'lived' && result.differed),
-    unchanged: count((result) => result.type === 'lived' && !result.differed),
-    neverRan: count(({ type }) => type === 'never ran'),
-  }
 }
 
 function formatSection(title: string, tested: readonly TestedMutant[]): string[] {
@@ -117,4 +104,15 @@ const MAX_SNIPPET_LENGTH = 60
 function formatSnippet(code: string): string {
   const line = code.replace(/\s+/g, ' ')
   return line.length <= MAX_SNIPPET_LENGTH ? line : `${line.slice(0, MAX_SNIPPET_LENGTH - 2)} …`
+}
+
+/** `lived` are the survivors that changed a trace, and `unchanged` the other survivors. */
+function groupByResult(mutants: readonly TestedMutant[]) {
+  return {
+    mutants,
+    killed: mutants.filter(({ result }) => result.type === 'killed'),
+    lived: mutants.filter(({ result }) => result.type === 'lived' && result.differed),
+    unchanged: mutants.filter(({ result }) => result.type === 'lived' && !result.differed),
+    neverRan: mutants.filter(({ result }) => result.type === 'never ran'),
+  }
 }

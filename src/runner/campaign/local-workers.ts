@@ -6,14 +6,8 @@ import { SHORT_RUN_EVENTS, withLateOptimization } from '../threads/late-optimiza
 import { runWithTimeout } from '../threads/main-thread.ts'
 import { shouldUseWorkerThreads } from '../threads/thread-policy.ts'
 import { createThreadPool, restoreUsageError } from '../threads/thread-pool.ts'
-import { createVitals, isDebugging, startWatchdog } from '../threads/watchdog.ts'
-import {
-  type RunError,
-  type RunTask,
-  runTask,
-  type WorkItem,
-  type WorkResult,
-} from '../workers/run-worker.ts'
+import { isDebugging, startWatchdog } from '../threads/watchdog.ts'
+import { type RunTask, runTask, type WorkItem, type WorkResult } from '../workers/run-worker.ts'
 import type { Workers } from './dispatcher.ts'
 import { countSeeds, type SeedRange } from './generations.ts'
 
@@ -54,30 +48,26 @@ export class LocalWorkers implements Workers {
   async run(workItem: WorkItem, signal: AbortSignal): Promise<WorkResult> {
     signal.throwIfAborted()
     const { seeds, isGuided, stall, nodes } = workItem
-    const vitals = createVitals()
-    const controller = new AbortController()
-    const onAbort = () => controller.abort()
-    signal.addEventListener('abort', onAbort)
-    let stallError: RunError | undefined
-    const stopWatching = startWatchdog(vitals, stall, nodes, ({ runs, message }) => {
-      stallError = { type: 'stuck', seed: seeds.first + runs - 1, isGuided, sentence: message }
-      controller.abort()
-    })
+    const watchdog = startWatchdog(stall, nodes, signal)
     try {
-      return await this.dispatch({ ...workItem, vitals }, controller.signal)
+      return await this.dispatch({ ...workItem, vitals: watchdog.vitals }, watchdog.signal)
     } catch (error) {
-      if (stallError === undefined) throw restoreUsageError(error)
+      if (watchdog.stall === undefined) throw restoreUsageError(error)
     } finally {
-      stopWatching()
-      signal.removeEventListener('abort', onAbort)
+      watchdog.stop()
     }
+    const { runs, message } = watchdog.stall
+    const seed = seeds.first + runs - 1
     // The results of earlier seeds were lost with the thread. Rerun them, so that the count does
     // not depend on task boundaries.
     const earlierResult = await this.run(
-      { ...workItem, seeds: { first: seeds.first, last: stallError.seed - 1 } },
+      { ...workItem, seeds: { first: seeds.first, last: seed - 1 } },
       signal,
     )
-    return { ...earlierResult, runError: earlierResult.runError ?? stallError }
+    return {
+      ...earlierResult,
+      runError: earlierResult.runError ?? { type: 'stuck', seed, isGuided, sentence: message },
+    }
   }
 
   private async dispatch(task: RunTask, signal: AbortSignal): Promise<WorkResult> {

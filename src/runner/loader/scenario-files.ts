@@ -1,5 +1,6 @@
 import { join, resolve } from 'node:path'
 import {
+  findScriptFile,
   formatPath,
   getNameWithin,
   getScenarioName,
@@ -104,13 +105,13 @@ function resolveArgument(argument: string): FoundFile[] {
 
 /** Resolves a name to a user file, ignoring built-in scenarios. */
 export function findUserFile(name: string): string | undefined {
-  return findFile(getSearchPaths(name))
+  return findScriptFile(getSearchPaths(name))
 }
 
 /** `lock.ts` and `scenarios/lock.ts` are both `lock` in printed commands and saved failures. */
 export function describeAmbiguousName(name: string): string | null {
   const used = findUserFile(name)
-  const other = findFile([resolve(scenarioFolder(), name)])
+  const other = findScriptFile([resolve(scenarioFolder(), name)])
   if (other === undefined || used === other || isFile(name)) return null
   return `'${name}' names both ${formatPath(used!)}, which is used, and ${formatPath(other)}. Rename one.`
 }
@@ -120,18 +121,9 @@ function getSearchPaths(argument: string): string[] {
 }
 
 function findFileOrFolder(candidates: readonly string[]): string | undefined {
-  const path = findFile(candidates) ?? candidates.find(isFolder)
+  const path = findScriptFile(candidates) ?? candidates.find(isFolder)
   return path && restoreLetterCase(path)
 }
-
-/** Returns the first path that is a file, with or without an added extension. */
-function findFile(paths: readonly string[]): string | undefined {
-  return paths
-    .flatMap((path) => ['', ...extensions].map((extension) => path + extension))
-    .find(isFile)
-}
-
-const extensions = ['.ts', '.mts', '.js', '.mjs']
 
 function listFolder(folder: string): FoundFile[] {
   const files = listScriptFiles(folder).map((path) => ({

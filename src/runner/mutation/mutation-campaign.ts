@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events'
 import type { Tinypool } from 'tinypool'
 import type { SeedRange } from '../campaign/generations.ts'
 import { createThreadPool } from '../threads/thread-pool.ts'
-import { createVitals, startWatchdog, watchdogLayout } from '../threads/watchdog.ts'
+import { startWatchdog, watchdogLayout } from '../threads/watchdog.ts'
 import type { BaselineTask, CodeTask, MutantTask } from '../workers/mutate-worker.ts'
 import type { InstrumentedCode } from './instrumented-bundle.ts'
 import type { Baseline, BaselineRun, MutantResult } from './trial.ts'
@@ -129,30 +129,21 @@ export class MutationCampaign {
   private async run<Task, Result>(task: Task): Promise<Result | AbortedTask> {
     const { code, instrumenter, mutatesClients } = this.instrumented
     const { stall, signal } = this.options
-    const vitals = createVitals()
-    const controller = new AbortController()
-    const onAbort = () => controller.abort()
-    signal.addEventListener('abort', onAbort)
-    let abortReason: string | null = null
-    const stopWatching = startWatchdog(vitals, stall, [], ({ message }) => {
-      abortReason = message
-      controller.abort()
-    })
+    const watchdog = startWatchdog(stall, [], signal)
+    const { vitals } = watchdog
     try {
       const mutants = instrumenter.mutants.length
       const fullTask = { ...task, code, mutants, mutatesClients, vitals }
-      return await (await this.pool).run(fullTask, { signal: controller.signal })
+      return await (await this.pool).run(fullTask, { signal: watchdog.signal })
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY')
-        abortReason = 'it runs out of memory'
-      else if (!controller.signal.aborted) throw error
+      const isOutOfMemory = (error as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY'
+      if (!isOutOfMemory && !watchdog.signal.aborted) throw error
       return {
-        abortReason,
+        abortReason: isOutOfMemory ? 'it runs out of memory' : (watchdog.stall?.message ?? null),
         runsStarted: vitals[watchdogLayout.runsOffset]!,
       }
     } finally {
-      stopWatching()
-      signal.removeEventListener('abort', onAbort)
+      watchdog.stop()
     }
   }
 }

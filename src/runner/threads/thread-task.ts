@@ -6,7 +6,7 @@ import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { loadScenario } from '../loader/scenario-loader.ts'
 import { beginTask, createThreadPool } from './thread-pool.ts'
 import { failOnUnhandledRejection } from './unhandled-rejections.ts'
-import { createVitals, type Stall, startWatchdog, watchdogLayout } from './watchdog.ts'
+import { startWatchdog, watchdogLayout } from './watchdog.ts'
 
 /** Fields added to every task that is sent to a worker thread. */
 export interface ThreadTask {
@@ -102,34 +102,25 @@ export async function runInPool<Task, Progress, Result>(
   task: Task,
   { stall, nodes, onProgress, signal, kill, transfer = [] }: ThreadOptions<Progress>,
 ): Promise<Result> {
-  const vitals = createVitals()
+  const watchdog = startWatchdog(stall, nodes, kill)
+  const { vitals } = watchdog
   const { port1, port2 } = new MessageChannel()
   port1.on('message', (progress: Progress) => onProgress?.(progress))
   const onStop = () => Atomics.store(vitals, watchdogLayout.stopOffset, 1)
   if (signal?.aborted) onStop()
   signal?.addEventListener('abort', onStop)
-  const killController = new AbortController()
-  const onKill = () => killController.abort()
-  if (kill?.aborted) onKill()
-  kill?.addEventListener('abort', onKill)
-  let stalled: Stall | undefined
-  const stopWatching = startWatchdog(vitals, stall, nodes, (report) => {
-    stalled = report
-    killController.abort()
-  })
   try {
-    const options = { transferList: [port2, ...transfer], signal: killController.signal }
+    const options = { transferList: [port2, ...transfer], signal: watchdog.signal }
     const reply: Reply<Result> = await thread.run({ ...task, vitals, port: port2 }, options)
     // The result can overtake progress messages, which use a different port.
     for (const progress of drainMessages<Progress>(port1)) onProgress?.(progress)
     if ('usageError' in reply) throw new UsageError(reply.usageError)
     return reply.answer
   } catch (error) {
-    if (stalled === undefined) throw error
-    throw new UsageError(`Expected the run to finish, but ${stalled.message}`)
+    if (watchdog.stall === undefined) throw error
+    throw new UsageError(`Expected the run to finish, but ${watchdog.stall.message}`)
   } finally {
-    stopWatching()
-    kill?.removeEventListener('abort', onKill)
+    watchdog.stop()
     port1.close()
   }
 }

@@ -37,25 +37,38 @@ export function isDebugging(): boolean {
   return inspector.url() !== undefined
 }
 
-export interface Stall {
+interface Stall {
   /** How many runs the task had started. */
   readonly runs: number
   /** A user-facing description of the hang. */
   readonly message: string
 }
 
+interface Watchdog {
+  /** The buffer that the task's thread must write. */
+  readonly vitals: Int32Array
+  /** Aborts when the task stalls or is killed. */
+  readonly signal: AbortSignal
+  stall?: Stall
+  stop(): void
+}
+
 /**
- * Calls `onStall` once if the thread that writes the buffer stalls. Disabled under a debugger.
+ * Watches one task until `stop` is called. Under a debugger, nothing counts as a stall.
  * @param timeout how long user code may run without progress, in wall-clock ms
  * @param nodes the node names, by index
- * @returns a function that stops the watchdog
+ * @param kill ends the task even if it has not stalled
  */
 export function startWatchdog(
-  vitals: Int32Array,
   timeout: number,
   nodes: readonly string[],
-  onStall: (stall: Stall) => void,
-): () => void {
+  kill?: AbortSignal,
+): Watchdog {
+  const vitals = createVitals()
+  const controller = new AbortController()
+  const abort = () => controller.abort()
+  if (kill?.aborted) abort()
+  kill?.addEventListener('abort', abort)
   const status = vitals.subarray(activityOffset)
   let previous = ''
   // Samples are counted, not timed: the clock also advances while the process is suspended.
@@ -68,12 +81,18 @@ export function startWatchdog(
     stalledForMs = isStalled ? stalledForMs + SAMPLE_INTERVAL_MS : 0
     if (stalledForMs <= timeout) return
     clearInterval(timer)
-    onStall({
+    watchdog.stall = {
       runs: vitals[runsOffset]!,
       message: describeStall(activity, nodes[vitals[nodeOffset]!], timeout),
-    })
+    }
+    abort()
   }, SAMPLE_INTERVAL_MS)
-  return () => clearInterval(timer)
+  const stop = () => {
+    clearInterval(timer)
+    kill?.removeEventListener('abort', abort)
+  }
+  const watchdog: Watchdog = { vitals, signal: controller.signal, stop }
+  return watchdog
 }
 
 function describeStall(activity: number, node: string | undefined, timeout: number): string {

@@ -1,6 +1,7 @@
 import { StringDecoder } from 'node:string_decoder'
 import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { EventEmitter, on } from './events.ts'
+import { addListeners } from './listeners.ts'
 
 interface Options {
   readonly input: NodeJS.ReadableStream
@@ -25,7 +26,7 @@ export class Interface extends EventEmitter {
     this.input = options.input
     this.output = options.output
     this.#prompt = options.prompt ?? '> '
-    const listeners = Object.entries({
+    const removeListeners = addListeners(this.input, {
       data: (chunk: Buffer) => this.write(chunk),
       error: (error: unknown) => this.emit('error', error),
       end: () => {
@@ -33,10 +34,7 @@ export class Interface extends EventEmitter {
         this.close()
       },
     })
-    for (const [name, listener] of listeners) this.input.on(name, listener)
-    this.once('close', () => {
-      for (const [name, listener] of listeners) this.input.off(name, listener)
-    })
+    this.once('close', removeListeners)
     this.input.resume()
   }
 

@@ -17,23 +17,36 @@ export interface CallSite {
 /** Deep enough to reach the user's code below a framework's middleware. */
 const FRAMES_MAX = 50
 
-/** Returns the program's frames of the current stack, innermost first. */
-export function captureCallSites(image: ProjectImage): CallSite[] {
+/** Returns up to `limit` frames of the current stack, starting with the caller of `callee`. */
+export function captureFrames(
+  limit: number,
+  callee: (...args: never[]) => unknown,
+): NodeJS.CallSite[] {
   const { prepareStackTrace, stackTraceLimit } = Error
   const holder: { stack?: NodeJS.CallSite[] } = {}
   try {
-    Error.stackTraceLimit = FRAMES_MAX
+    Error.stackTraceLimit = limit
     Error.prepareStackTrace = (_, frames) => frames
-    Error.captureStackTrace(holder)
-    return holder.stack!.flatMap((frame) => {
-      const source = image.find(frame.getFileName() ?? '')
-      if (source === undefined) return []
-      const generated = { line: frame.getLineNumber() ?? 1, column: frame.getColumnNumber() ?? 1 }
-      return { source, ...source.compiled.findSource(generated), isOwn: !isInstalled(source.path) }
-    })
+    Error.captureStackTrace(holder, callee)
+    return holder.stack!
   } finally {
     Object.assign(Error, { prepareStackTrace, stackTraceLimit })
   }
+}
+
+/** Returns the program's frames of the current stack, innermost first. */
+export function captureCallSites(image: ProjectImage): CallSite[] {
+  return captureFrames(FRAMES_MAX, captureFrames).flatMap(
+    (frame) => findCallSite(image, frame) ?? [],
+  )
+}
+
+/** Maps a frame to the program's source; `undefined` if it is not the program's. */
+export function findCallSite(image: ProjectImage, frame: NodeJS.CallSite): CallSite | undefined {
+  const source = image.find(frame.getFileName() ?? '')
+  if (source === undefined) return undefined
+  const generated = { line: frame.getLineNumber() ?? 1, column: frame.getColumnNumber() ?? 1 }
+  return { source, ...source.compiled.findSource(generated), isOwn: !isInstalled(source.path) }
 }
 
 /** Formats a site as `store.js:31`, or with its package as `steno/lib/index.js:70`. */

@@ -1,5 +1,6 @@
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { EventEmitter } from '../builtins/events.ts'
+import { addListeners } from '../builtins/listeners.ts'
 import { perProcess } from '../emulated-process.ts'
 import { connect, type Socket } from '../sockets/socket.ts'
 import type { SocketOptions } from '../sockets/socket-options.ts'
@@ -172,7 +173,7 @@ export class Agent extends EventEmitter {
 
   #adopt(socket: Socket, pool: Pool): void {
     const removeFromPool = () => {
-      for (const [name, listener] of listeners) socket.off(name, listener)
+      removeListeners()
       remove(pool.sockets, socket)
       remove(pool.freeSockets, socket)
       this.totalSocketCount--
@@ -186,14 +187,13 @@ export class Agent extends EventEmitter {
       this.#free(socket, pool)
       this.emit('free', socket, pool.options)
     }
-    const listeners = Object.entries({
+    const removeListeners = addListeners(socket, {
       free,
       close: removeFromPool,
       agentRemove: removeFromPool,
       error: dropIfFree,
       timeout: dropIfFree,
     })
-    for (const [name, listener] of listeners) socket.on(name, listener)
     socket._keepAliveMs = Infinity
     pool.sockets.push(socket)
     this.totalSocketCount++

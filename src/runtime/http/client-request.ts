@@ -1,4 +1,5 @@
 import { urlToHttpOptions } from 'node:url'
+import { addListeners } from '../builtins/listeners.ts'
 import { jobs, nextTick } from '../loop/jobs.ts'
 import type { Socket } from '../sockets/socket.ts'
 import { createAbortError, createCodedError, createStacklessError } from '../system-error.ts'
@@ -127,7 +128,7 @@ export class ClientRequest extends OutgoingMessage {
       (request, bytes: string) => request.#read(bytes),
       () => socket.destroy(),
     )
-    const listeners = Object.entries({
+    const removeListeners = addListeners(socket, {
       data: (bytes: Buffer) => parse(bytes.toString('latin1')),
       end: forCurrentRequest((request) => request.#onSocketEnd()),
       drain: forCurrentRequest((request) => request._drained()),
@@ -135,10 +136,9 @@ export class ClientRequest extends OutgoingMessage {
       error: forCurrentRequest((request, error: Error) => request.#fail(error)),
       close: forCurrentRequest((request) => request.#onSocketClose()),
     })
-    for (const [name, listener] of listeners) socket.on(name, listener)
     socket._parse = parse
     socketUnsubscribers.set(socket, () => {
-      for (const [name, listener] of listeners) socket.off(name, listener)
+      removeListeners()
       socketUnsubscribers.delete(socket)
     })
   }

@@ -1,5 +1,6 @@
 import { STATUS_CODES } from 'node:http'
 import type { Micros } from '../../simulator/kernel/time.ts'
+import { addListeners } from '../builtins/listeners.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { jobs } from '../loop/jobs.ts'
 import type { Task } from '../loop/task-queue.ts'
@@ -100,29 +101,29 @@ class ServerConnection {
   /** Start time of the request that is still being received. */
   private requestStartedAt: Micros | null = null
   private requestTimeoutTask: Task | null = null
-  private readonly listeners = Object.entries({
-    data: (bytes: Buffer) => this.read(bytes.toString('latin1')),
-    drain: () => this.responses[0]?._drained(),
-    end: () => this.end(),
-    error: (error: Error) => this.fail(error),
-    close: () => this.abort(),
-    timeout: () => {
-      const targets = [
-        this.request?.complete === false ? this.request : null,
-        this.responses[0],
-        this.server,
-      ]
-      if (!targets.map((target) => target?.emit('timeout', this.socket)).includes(true))
-        this.socket.destroy()
-    },
-  })
+  private readonly removeListeners: () => void
 
   constructor(server: HttpServer, socket: Socket, connections: Set<ServerConnection>) {
     this.server = server
     this.socket = socket
     this.connections = connections
     this.parser = new HttpParser(null, server._options.maxHeaderSize)
-    for (const [name, listener] of this.listeners) socket.on(name, listener)
+    this.removeListeners = addListeners(socket, {
+      data: (bytes: Buffer) => this.read(bytes.toString('latin1')),
+      drain: () => this.responses[0]?._drained(),
+      end: () => this.end(),
+      error: (error: Error) => this.fail(error),
+      close: () => this.abort(),
+      timeout: () => {
+        const targets = [
+          this.request?.complete === false ? this.request : null,
+          this.responses[0],
+          server,
+        ]
+        if (!targets.map((target) => target?.emit('timeout', socket)).includes(true))
+          socket.destroy()
+      },
+    })
     socket._parse = (bytes) => this.read(bytes)
     if (server.timeout) socket.setTimeout?.(server.timeout)
     this.armRequestTimeout()
@@ -227,7 +228,7 @@ class ServerConnection {
     const { socket } = this
     this.connections.delete(this)
     this.clearRequestTimeout()
-    for (const [name, listener] of this.listeners) socket.off(name, listener)
+    this.removeListeners()
     Object.assign(socket, { _parse: null, readableFlowing: null })
     Object.assign(request, { upgrade: true, complete: true }).push(null)
     if (!this.server.emit(event, request, socket, this.parser.takeRemaining())) socket.destroy()

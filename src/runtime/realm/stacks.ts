@@ -1,3 +1,4 @@
+import { findCallSite } from '../describe/call-sites.ts'
 import type { ProjectImage } from '../loader/project-image.ts'
 
 /**
@@ -12,10 +13,9 @@ export function formatProgramStack(
 ): string {
   let stack = Error.prototype.toString.call(error)
   for (const site of sites) {
-    const source = image.find(site.getFileName() ?? '')
-    if (source === undefined) continue
-    const generated = { line: site.getLineNumber() ?? 1, column: site.getColumnNumber() ?? 1 }
-    const { line, column } = source.compiled.findSource(generated)
+    const callSite = findCallSite(image, site)
+    if (callSite === undefined) continue
+    const { source, line, column } = callSite
     const location = `${source.virtualPath}:${line}:${column}`
     // Remove `$lc.…`, the helpers that the loader inserts into the code.
     const name = site.getFunctionName()?.replace(/.*\$lc\.\w+\.?/, '')

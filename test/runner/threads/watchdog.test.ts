@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createVitals, startWatchdog } from '../../../src/runner/threads/watchdog.ts'
+import { startWatchdog } from '../../../src/runner/threads/watchdog.ts'
 import { BuiltCommand } from '../../cli/built-command.ts'
 
 let command: BuiltCommand
@@ -100,13 +100,11 @@ describe('the watchdog', () => {
   ]
 
   it("does not count lightcone's own work after an event", { tags: 'slow' }, async () => {
-    const vitals = createVitals()
-    vitals.set([7, 0, 1])
-    const stalls: unknown[] = []
-    const stop = startWatchdog(vitals, 0, ['n1'], (stall) => stalls.push(stall))
+    const watchdog = startWatchdog(0, ['n1'])
+    watchdog.vitals.set([7, 0, 1])
     await sleep(800)
-    stop()
-    expect(stalls).toEqual([])
+    watchdog.stop()
+    expect(watchdog.stall).toBeUndefined()
   })
 
   it('blames no node for a generator that loops', { tags: 'slow' }, async () => {
