@@ -32,9 +32,19 @@ function toggle(flag: { value: boolean }): void {
 }
 
 /** Moves to the nearest event of a kind. */
+type Move = (viewer: Viewer, direction: 1 | -1) => void
+
+/** Binds keys to the next and to the previous item of a kind. */
+function bindMoves(item: string, next: string[], previous: string[], move: Move): KeyBinding[] {
+  return [
+    { keys: next, description: `next ${item}`, run: (viewer) => move(viewer, 1) },
+    { keys: previous, description: `previous ${item}`, run: (viewer) => move(viewer, -1) },
+  ]
+}
+
 const goToStop =
-  (stop: StopKind, direction: 1 | -1) =>
-  (viewer: Viewer): void =>
+  (stop: StopKind): Move =>
+  (viewer, direction) =>
     viewer.select(
       findNextStop(
         viewer.run.value.timeline,
@@ -45,24 +55,20 @@ const goToStop =
       ),
     )
 
-const goToFieldChange =
-  (direction: 1 | -1) =>
-  (viewer: Viewer): void => {
-    const cursor = viewer.cursor.value
-    const entries = viewer.colours.watchedFieldChanges.value.map(({ entry }) => entry)
-    const next =
-      direction > 0
-        ? entries.find((entry) => entry > cursor)
-        : entries.findLast((entry) => entry < cursor)
-    if (next !== undefined) viewer.select(next)
-  }
+const goToFieldChange: Move = (viewer, direction) => {
+  const cursor = viewer.cursor.value
+  const entries = viewer.colours.watchedFieldChanges.value.map(({ entry }) => entry)
+  const next =
+    direction > 0
+      ? entries.find((entry) => entry > cursor)
+      : entries.findLast((entry) => entry < cursor)
+  if (next !== undefined) viewer.select(next)
+}
 
-const goToFailureStep =
-  (direction: 1 | -1) =>
-  (viewer: Viewer): void => {
-    const stepIndex = viewer.currentStep.value ?? (direction > 0 ? -1 : viewer.steps.length)
-    viewer.showStep(stepIndex + direction)
-  }
+const goToFailureStep: Move = (viewer, direction) => {
+  const stepIndex = viewer.currentStep.value ?? (direction > 0 ? -1 : viewer.steps.length)
+  viewer.showStep(stepIndex + direction)
+}
 
 /** Scrolls the diagram by a fraction of its visible width. */
 const pan =
@@ -83,42 +89,17 @@ const withCurrentLane =
 
 /** All keyboard shortcuts, as listed by `?`. */
 export const keyBindings: readonly KeyBinding[] = [
-  { keys: ['ArrowRight'], description: 'next event', run: goToStop('event', 1) },
-  { keys: ['ArrowLeft'], description: 'previous event', run: goToStop('event', -1) },
-  {
-    keys: ['ArrowDown', 'n'],
-    description: 'next event at the same node',
-    run: goToStop('same node', 1),
-  },
-  {
-    keys: ['ArrowUp', 'p'],
-    description: 'previous event at the same node',
-    run: goToStop('same node', -1),
-  },
-  { keys: ['f'], description: 'next fault', run: goToStop('fault', 1) },
-  { keys: ['F'], description: 'previous fault', run: goToStop('fault', -1) },
-  { keys: ['v'], description: 'next violation', run: goToStop('violation', 1) },
-  {
-    keys: ['V'],
-    description: 'previous violation',
-    run: goToStop('violation', -1),
-  },
-  { keys: ['s'], description: 'next step to the failure', run: goToFailureStep(1) },
-  {
-    keys: ['S'],
-    description: 'previous step to the failure',
-    run: goToFailureStep(-1),
-  },
-  {
-    keys: ['x'],
-    description: 'next change of the followed field',
-    run: goToFieldChange(1),
-  },
-  {
-    keys: ['X'],
-    description: 'previous change of the followed field',
-    run: goToFieldChange(-1),
-  },
+  ...bindMoves('event', ['ArrowRight'], ['ArrowLeft'], goToStop('event')),
+  ...bindMoves(
+    'event at the same node',
+    ['ArrowDown', 'n'],
+    ['ArrowUp', 'p'],
+    goToStop('same node'),
+  ),
+  ...bindMoves('fault', ['f'], ['F'], goToStop('fault')),
+  ...bindMoves('violation', ['v'], ['V'], goToStop('violation')),
+  ...bindMoves('step to the failure', ['s'], ['S'], goToFailureStep),
+  ...bindMoves('change of the followed field', ['x'], ['X'], goToFieldChange),
   {
     keys: ['c'],
     description: 'the event that caused this one',

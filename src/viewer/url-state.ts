@@ -6,25 +6,25 @@ import type { Change } from './model/what-if/changes.ts'
 /** The part of the viewer's state that is stored in the URL fragment. */
 export interface UrlState {
   /** The index of the selected event. */
-  readonly event?: number
-  readonly panel?: string
-  readonly axis?: AxisKind
+  readonly event: number | null
+  readonly panel: string | null
+  readonly axis: AxisKind
   /** The diagram's visible range, in axis units. */
-  readonly view?: readonly [from: number, to: number]
+  readonly view: readonly [from: number, to: number] | null
   /** Whether the selected event's causal past and future are highlighted. */
-  readonly cone?: boolean
+  readonly cone: boolean
   /** The what-if changes with which the run is repeated as a branch. */
-  readonly changes?: readonly Change[]
+  readonly changes: readonly Change[]
   /** The search query. */
-  readonly find?: string
+  readonly find: string
   /** Nodes whose lanes are pinned to the top. */
-  readonly lanes?: readonly string[]
+  readonly lanes: readonly string[]
   /** Nodes whose lanes are hidden. */
-  readonly hidden?: readonly string[]
+  readonly hidden: readonly string[]
   /** Whether the large font for projectors is on. */
-  readonly isLarge?: boolean
+  readonly isLarge: boolean
   /** The displayed run. */
-  readonly run?: 'original' | 'branch'
+  readonly run: 'original' | 'branch'
 }
 
 /** Formats as `#event=812&axis=order&change={…}`, with one parameter per change. */
@@ -34,18 +34,18 @@ export function formatUrlState({
   axis,
   view,
   cone,
-  lanes = [],
-  hidden = [],
+  lanes,
+  hidden,
   isLarge,
-  changes = [],
+  changes,
   run,
   find,
 }: UrlState): string {
   const parameters = new URLSearchParams()
-  if (event !== undefined) parameters.set('event', String(event + 1))
+  if (event !== null) parameters.set('event', String(event + 1))
   if (run === 'branch') parameters.set('run', run)
-  if (panel !== undefined && panel !== 'cluster') parameters.set('panel', panel)
-  if (axis === 'order' || axis === 'focus') parameters.set('axis', axis)
+  if (panel !== null && panel !== 'cluster') parameters.set('panel', panel)
+  if (axis !== 'time') parameters.set('axis', axis)
   if (view) parameters.set('view', view.map((position) => Math.round(position)).join('..'))
   if (find) parameters.set('find', find)
   if (cone) parameters.set('cone', 'on')
@@ -72,24 +72,19 @@ export function parseUrlState(hash: string): UrlState {
   const [from = Number.NaN, to = Number.NaN] = (parameters.get('view') ?? '')
     .split('..')
     .map(Number)
-  const panel = parameters.get('panel')
-  const find = parameters.get('find')
-  const changes = parameters.getAll('change').flatMap(parseChange)
-  const lanes = parameters.getAll('lane')
-  const hidden = parameters.getAll('hide')
+  const axis = parameters.get('axis')
   return {
-    ...(Number.isSafeInteger(event) && event > 0 && { event: event - 1 }),
-    ...(panel !== null && { panel }),
-    ...(find !== null && find !== '' && { find }),
-    ...(parameters.get('axis') === 'order' && { axis: 'order' }),
-    ...(parameters.get('axis') === 'focus' && { axis: 'focus' }),
-    ...(to > from && { view: [from, to] }),
-    ...(parameters.get('cone') === 'on' && { cone: true }),
-    ...(parameters.get('run') === 'branch' && { run: 'branch' }),
-    ...(lanes.length > 0 && { lanes }),
-    ...(hidden.length > 0 && { hidden }),
-    ...(parameters.get('size') === 'large' && { isLarge: true }),
-    ...(changes.length > 0 && { changes }),
+    event: Number.isSafeInteger(event) && event > 0 ? event - 1 : null,
+    panel: parameters.get('panel'),
+    find: parameters.get('find') ?? '',
+    axis: axis === 'order' || axis === 'focus' ? axis : 'time',
+    view: to > from ? [from, to] : null,
+    cone: parameters.get('cone') === 'on',
+    run: parameters.get('run') === 'branch' ? 'branch' : 'original',
+    lanes: parameters.getAll('lane'),
+    hidden: parameters.getAll('hide'),
+    isLarge: parameters.get('size') === 'large',
+    changes: parameters.getAll('change').flatMap(parseChange),
   }
 }
 

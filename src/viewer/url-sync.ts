@@ -69,30 +69,18 @@ export function syncUrl(viewer: Viewer): () => void {
 
   function applyFragment(hash: string): void {
     if (hash === '') return
-    const urlState = parseUrlState(hash)
-    const {
-      event,
-      panel,
-      axis = 'time',
-      view,
-      cone = false,
-      changes = [],
-      run,
-      find = '',
-    } = urlState
+    const { event, panel, axis, view, cone, changes, run, find, lanes, hidden, isLarge } =
+      parseUrlState(hash)
     const hasSameChanges = equal(changes, viewer.runs.changes.value)
     if (!hasSameChanges || (run === 'branch') !== viewer.runs.showsBranch.value)
       viewer.setChanges(changes, run === 'branch')
     if (viewer.viewport.axisKind.value !== axis) viewer.viewport.switchAxis(axis)
     if (view) viewer.viewport.setView(...view)
-    if (event !== undefined) viewer.select(event)
+    if (event !== null) viewer.select(event)
     viewer.display.panel.value = panels.find((name) => name === panel) ?? 'cluster'
     viewer.display.showsCone.value = cone
     viewer.query.value = find
-    viewer.display.arrangement.value = {
-      first: urlState.lanes ?? [],
-      hidden: new Set(urlState.hidden),
-    }
-    viewer.display.isLarge.value = urlState.isLarge ?? false
+    viewer.display.arrangement.value = { first: lanes, hidden: new Set(hidden) }
+    viewer.display.isLarge.value = isLarge
   }
 }

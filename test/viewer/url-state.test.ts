@@ -8,6 +8,22 @@ import {
   type UrlState,
 } from '../../src/viewer/url-state.ts'
 
+const defaults: UrlState = {
+  event: null,
+  panel: null,
+  axis: 'time',
+  view: null,
+  cone: false,
+  changes: [],
+  find: '',
+  lanes: [],
+  hidden: [],
+  isLarge: false,
+  run: 'original',
+}
+
+const format = (state: Partial<UrlState>) => formatUrlState({ ...defaults, ...state })
+
 const change: fc.Arbitrary<Change> = fc.oneof(
   fc.record({ type: fc.constant('seed' as const), seed: fc.string({ minLength: 1 }) }),
   fc.record({ type: fc.constant('without' as const), fault: fc.nat(50) }),
@@ -22,7 +38,7 @@ const change: fc.Arbitrary<Change> = fc.oneof(
 )
 
 it("round-trips the viewer's state", () => {
-  const address: fc.Arbitrary<UrlState> = fc.record(
+  const address: fc.Arbitrary<Partial<UrlState>> = fc.record(
     {
       event: fc.nat(),
       panel: fc.constantFrom('state', 'events'),
@@ -40,29 +56,29 @@ it("round-trips the viewer's state", () => {
   )
   fc.assert(
     fc.property(address, (given) => {
-      expect(parseUrlState(formatUrlState(given))).toEqual(given)
+      expect(parseUrlState(format(given))).toEqual({ ...defaults, ...given })
     }),
   )
 })
 
 it('treats another event, panel, run or change as a new location, but not another zoom', () => {
-  const here = formatUrlState({ event: 7, view: [0, 10] })
-  expect(
-    isSameLocation(here, formatUrlState({ event: 7, view: [2, 9], axis: 'order', cone: true })),
-  ).toBe(true)
+  const here = format({ event: 7, view: [0, 10] })
+  expect(isSameLocation(here, format({ event: 7, view: [2, 9], axis: 'order', cone: true }))).toBe(
+    true,
+  )
   for (const other of [
     { event: 8 },
     { event: 7, panel: 'why' },
     { event: 7, run: 'branch' as const },
     { event: 7, changes: [{ type: 'shrunk' as const }] },
   ])
-    expect(isSameLocation(here, formatUrlState(other))).toBe(false)
+    expect(isSameLocation(here, format(other))).toBe(false)
 })
 
 it('ignores invalid parameters', () => {
   const hash =
     '#event=x&view=9..1&change={"type":"nothing"}&change=oops&change={"type":"seed"}&run=both&axis=up'
-  expect(parseUrlState(hash)).toEqual({})
+  expect(parseUrlState(hash)).toEqual(defaults)
   fc.assert(
     fc.property(fc.string(), (text) => {
       parseUrlState(`#${text}`)

@@ -4,7 +4,7 @@ import { isNodeEvent } from '../model/timeline.ts'
 import type { MenuTarget } from '../model/what-if/change-options.ts'
 import { landmarkKinds } from './paint/paint-events.ts'
 import { findFoldAt } from './paint/paint-folds.ts'
-import { computeFlightPath, entryToX, getOpacity, type Scene } from './scene.ts'
+import { computeFlightPath, entryToX, getOpacity, type Scene, xToPosition } from './scene.ts'
 
 /**
  * The object under the pointer: an event (`entry` is its index in the run's log), a message
@@ -28,24 +28,23 @@ export function hitTest(scene: Scene, x: number, y: number): Hit | null {
 }
 
 /** The simulated time and the lane at a point, in pixels. */
-export function getTimeAndNodeAt(
-  { axis, view, width, lanes }: Scene,
-  x: number,
-  y: number,
-): MenuTarget {
-  const at = axis.timeAt(view.from + (x / width) * (view.to - view.from))
+export function getTimeAndNodeAt(scene: Scene, x: number, y: number): MenuTarget {
+  const { axis, lanes } = scene
+  const at = axis.timeAt(xToPosition(scene, x))
   const node = lanes.y.findIndex((middle) => Math.abs(middle - y) <= lanes.laneSpacing / 2)
   return { type: 'moment', at, node: node < 0 ? null : node }
 }
 
 function findNearestEvent(scene: Scene, x: number, y: number): number | null {
-  const { run, lanes, axis, view, width } = scene
+  const { run, lanes, axis } = scene
   const { timeline } = run
-  const margin = ((view.to - view.from) / width) * hitRadius
-  const position = view.from + (x / width) * (view.to - view.from)
   let best: number | null = null
   let distance = hitRadius
-  for (let entry = axis.entryAt(position - margin); entry < timeline.length; entry++) {
+  for (
+    let entry = axis.entryAt(xToPosition(scene, x - hitRadius));
+    entry < timeline.length;
+    entry++
+  ) {
     const dx = entryToX(scene, entry) - x
     if (dx > hitRadius) break
     const node = timeline.entryNodes[entry]!

@@ -127,3 +127,8 @@ function getMedianLatency(timeline: Timeline, flights: readonly Flight[]): numbe
     return latencies[latencies.length >> 1] ?? timeline.end / 50
   })
 }
+
+/** The inverse of `positionToX`. */
+export function xToPosition({ view, width }: Scene, x: number): number {
+  return view.from + (x / width) * (view.to - view.from)
+}

@@ -12,7 +12,7 @@ import { LaneNames } from './lane-names.tsx'
 import { layOutLanes } from './lanes.ts'
 import { Overlay } from './overlay.tsx'
 import { paint } from './paint/paint.ts'
-import type { Scene } from './scene.ts'
+import { type Scene, xToPosition } from './scene.ts'
 import { useZoom } from './zoom.ts'
 
 const durationMs = 350
@@ -167,19 +167,14 @@ export function Track({
 
   useZoom(viewer.viewport, frame)
 
-  const hitTestEvent = (event: { clientX: number; clientY: number }): Hit | null => {
-    if (scene.value === null) return null
+  /** The pointer's coordinates in the scene. */
+  const locate = ({ clientX, clientY }: MouseEvent): [x: number, y: number] => {
     const { left, top } = canvas.current!.getBoundingClientRect()
-    return hitTest(
-      scene.value,
-      (event.clientX - left) / zoom.value,
-      (event.clientY - top) / zoom.value,
-    )
+    return [(clientX - left) / zoom.value, (clientY - top) / zoom.value]
   }
+  const hitTestEvent = (event: MouseEvent) => scene.value && hitTest(scene.value, ...locate(event))
   /** Zooms in at the click until the fold's messages are drawn individually. */
-  const expandFold = (fold: Fold, x: number) => {
-    const { from, to } = view.value
-    const position = from + (x / size.value.width) * (to - from)
+  const expandFold = (fold: Fold, position: number) => {
     const { flights, gap, types } = fold
     // Flights are messages, and `origin` is the index of the event that sent one.
     const nearest = flights.findLast(
@@ -193,15 +188,13 @@ export function Track({
     const hit = hitTestEvent(event)
     hovered.value = null
     if (!isMain.value) viewer.switchRun(currentRun.value !== viewer.runs.baseline.value)
-    const { left, top } = canvas.current!.getBoundingClientRect()
-    const x = event.clientX - left
-    const y = event.clientY - top
-    if (hit?.type === 'fold') return expandFold(hit.fold, x)
-    const { from, to } = view.value
-    if (hit === null) viewer.select(axis.value.entryAt(from + (x / size.value.width) * (to - from)))
+    const [x, y] = locate(event)
+    const position = xToPosition(scene.value!, x)
+    if (hit?.type === 'fold') return expandFold(hit.fold, position)
+    if (hit === null) viewer.select(axis.value.entryAt(position))
     else if (hit.type === 'event') viewer.select(hit.entry)
     else viewer.select(hit.flight.end >= 0 ? hit.flight.end : Math.max(0, hit.flight.origin))
-    const target = hit ?? getTimeAndNodeAt(scene.value!, x / zoom.value, y / zoom.value)
+    const target = hit ?? getTimeAndNodeAt(scene.value!, x, y)
     viewer.menuAnchor.value = { target, x: event.clientX, y: event.clientY }
   }
 

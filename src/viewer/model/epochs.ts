@@ -16,12 +16,12 @@ export function getEpoch(value: unknown): string {
 
 /** The name of the epoch field in these messages; `null` if there is none. */
 export function findEpochName(messages: Iterable<unknown>): string | null {
-  for (const message of messages)
-    if (getEpoch(message) !== '') {
-      const fields = message as Readonly<Record<string, unknown>>
-      const name = epochFields.find((name) => toEpochNumber(fields[name]) !== null)!
-      return name === 'currentTerm' ? 'term' : name
-    }
+  for (const message of messages) {
+    if (!isObject(message)) continue
+    const fields = message as Readonly<Record<string, unknown>>
+    const name = epochFields.find((name) => toEpochNumber(fields[name]) !== null)
+    if (name !== undefined) return name === 'currentTerm' ? 'term' : name
+  }
   return null
 }
 

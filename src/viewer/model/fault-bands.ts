@@ -36,33 +36,28 @@ export function computeBands(timeline: Timeline): Band[] {
         bands.push({ ...band, to })
       }
   }
-  for (const [node, { id, comes }] of timeline.recording.nodes.entries())
-    if (comes)
-      open.push({
-        kind: 'down',
-        label: `${id} has not been added yet`,
-        from: 0,
-        nodes: [node],
-        entry: 0,
-        fault: null,
-      })
+  const closeAtNode = (kind: Band['kind'], node: number, to: Micros) =>
+    close((band) => band.kind === kind && band.nodes[0] === node, to)
+  const openDown = (node: number, state: string, entry: number, from: Micros) =>
+    open.push({
+      kind: 'down',
+      label: `${nodes[node]} ${state}`,
+      from,
+      nodes: [node],
+      entry,
+      fault: null,
+    })
+  for (const [node, { comes }] of timeline.recording.nodes.entries())
+    if (comes) openDown(node, 'has not been added yet', 0, 0)
   for (let entry = 0; entry < timeline.length; entry++) {
     const kind = timeline.kind(entry)
     const from = timeline.times[entry]!
     const node = timeline.entryNodes[entry]!
     if (kind === 'crash') {
-      close((band) => band.kind === 'down' && band.nodes[0] === node, from)
-      const state = timeline.detail(entry) === 'removed' ? 'was removed' : 'is down'
-      open.push({
-        kind: 'down',
-        label: `${nodes[node]} ${state}`,
-        from,
-        nodes: [node],
-        entry,
-        fault: null,
-      })
-    } else if (kind === 'boot')
-      close((band) => band.kind === 'down' && band.nodes[0] === node, from)
+      closeAtNode('down', node, from)
+      openDown(node, timeline.detail(entry) === 'removed' ? 'was removed' : 'is down', entry, from)
+      closeAtNode('paused', node, from)
+    } else if (kind === 'boot') closeAtNode('down', node, from)
     else if (kind === 'heal') close((band) => band.kind !== 'down' && canHeal(band), from)
     else if (kind === 'fault-end') {
       const fault = timeline.detail(entry) as Fault
@@ -71,8 +66,7 @@ export function computeBands(timeline: Timeline): Band[] {
       const fault = timeline.detail(entry) as Fault
       if (fault.type === 'heal')
         close((band) => (band.kind === 'cut' || band.kind === 'link') && canHeal(band), from)
-      if (fault.type === 'resume')
-        close((band) => band.kind === 'paused' && band.nodes[0] === nodes.indexOf(fault.node), from)
+      if (fault.type === 'resume') closeAtNode('paused', nodes.indexOf(fault.node), from)
       const bandKind = getBandKind(fault)
       if (bandKind === null) continue
       const sides =
@@ -88,7 +82,6 @@ export function computeBands(timeline: Timeline): Band[] {
         ...(sides && { sides }),
       })
     }
-    if (kind === 'crash') close((band) => band.kind === 'paused' && band.nodes[0] === node, from)
   }
   close(() => true, timeline.end)
   return bands.sort((a, b) => a.from - b.from)

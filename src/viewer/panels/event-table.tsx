@@ -24,13 +24,12 @@ export function EventTable() {
       viewer.matches.value ?? Array.from({ length: timeline.length }, (_, entry) => entry)
     return cone === null ? entries : entries.filter((entry) => cone[entry] !== 0)
   })
+  const measure = () => {
+    viewport.value = { top: scroller.current!.scrollTop, height: scroller.current!.clientHeight }
+  }
   useEffect(() => {
-    const element = scroller.current!
-    const measure = () => {
-      viewport.value = { top: element.scrollTop, height: element.clientHeight }
-    }
     const observer = new ResizeObserver(measure)
-    observer.observe(element)
+    observer.observe(scroller.current!)
     measure()
     return () => observer.disconnect()
   }, [])
@@ -50,14 +49,7 @@ export function EventTable() {
   return (
     <div class="events">
       <Search count={rows.value.length} matchIndex={rows.value.indexOf(viewer.cursor.value)} />
-      <div
-        ref={scroller}
-        class="rows"
-        onScroll={(event) => {
-          const { scrollTop, clientHeight } = event.currentTarget
-          viewport.value = { top: scrollTop, height: clientHeight }
-        }}
-      >
+      <div ref={scroller} class="rows" onScroll={measure}>
         <table
           aria-rowcount={rows.value.length + 1}
           style={{

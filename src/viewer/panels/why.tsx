@@ -76,12 +76,8 @@ export function Why() {
 }
 
 function describeCone(cone: Uint8Array): string {
-  let past = 0
-  let future = 0
-  for (const relation of cone) {
-    if (relation === ConeRelation.past) past++
-    else if (relation === ConeRelation.future) future++
-  }
+  const past = cone.filter((relation) => relation === ConeRelation.past).length
+  const future = cone.filter((relation) => relation === ConeRelation.future).length
   const outside = cone.length - past - future - 1
   return `${past} events may have led to it, ${future} may follow from it, ${outside} are concurrent with it.`
 }

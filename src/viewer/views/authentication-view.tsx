@@ -1,5 +1,6 @@
 import type { Correspondent } from '../../systems/authentication/correspondent.ts'
 import type { ProtocolView } from './shared/protocol-view.ts'
+import { type GridCell, StateRow } from './shared/state-grid.tsx'
 
 const numbersShown = 8
 
@@ -27,24 +28,12 @@ export default {
           (_, offset) => highest - numbersShown + 1 + offset,
         )
         const oldest = Math.max(0, highest - endpoint.windowSize)
-        return (
-          <tr key={`${from} ${id}`} class={up ? '' : 'down'}>
-            <th scope="row">
-              {from} → {id}
-            </th>
-            {numbers.map((number) => (
-              <td
-                key={number}
-                class={number <= oldest ? '' : seen.includes(number) ? 'good' : 'open'}
-              >
-                {number > oldest ? number : ''}
-              </td>
-            ))}
-            <td class={refused ? 'bad' : ''}>
-              {refused && `${refused.sealed.number} ${refused.fate}`}
-            </td>
-          </tr>
+        const cells = numbers.map(
+          (number): GridCell =>
+            number <= oldest ? '' : [number, seen.includes(number) ? 'good' : 'open'],
         )
+        cells.push(refused ? [`${refused.sealed.number} ${refused.fate}`, 'bad'] : '')
+        return <StateRow key={`${from} ${id}`} id={`${from} → ${id}`} up={up} cells={cells} />
       })
     })
     if (rows.length === 0) return <p class="empty">No message has been accepted yet.</p>

@@ -3,7 +3,7 @@ import type { Autoscaler } from '../../systems/load-balancing/capacity/autoscale
 import type { Balancer } from '../../systems/load-balancing/state.ts'
 import { Grid } from './shared/grid.tsx'
 import type { ProtocolView } from './shared/protocol-view.ts'
-import { type GridRow, StateGrid } from './shared/state-grid.tsx'
+import { type GridCell, type GridRow, StateGrid, StateRow } from './shared/state-grid.tsx'
 
 /**
  * Load balancing: each balancer's view of its servers, beside their actual load. The style `open`
@@ -58,17 +58,12 @@ function UpstreamTable({ id, state }: { id: string; state: Balancer }) {
         .filter((server) => server in upstreams)
         .map((server) => {
           const { isHealthy, isEjected, inFlight, succeeded, failed } = upstreams[server]!
-          return (
-            <tr key={server}>
-              <th scope="row">{server}</th>
-              <td class={isHealthy && !isEjected ? 'good' : 'bad'}>
-                {isEjected ? 'ejected' : isHealthy ? 'usable' : 'unhealthy'}
-              </td>
-              <td>{inFlight}</td>
-              <td>{succeeded}</td>
-              <td>{failed}</td>
-            </tr>
-          )
+          const health: GridCell = isEjected
+            ? ['ejected', 'bad']
+            : isHealthy
+              ? ['usable', 'good']
+              : ['unhealthy', 'bad']
+          return <StateRow key={server} id={server} cells={[health, inFlight, succeeded, failed]} />
         })}
       <tr>
         <th scope="row">retries</th>

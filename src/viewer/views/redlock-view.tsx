@@ -3,6 +3,7 @@ import { formatTime, type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Instance } from '../../systems/redlock/instance.ts'
 import { Grid } from './shared/grid.tsx'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+import { type GridCell, StateRow } from './shared/state-grid.tsx'
 
 /**
  * Redlock: each instance's value for a key, and the client that holds a majority. The style `open`
@@ -26,15 +27,14 @@ export default {
         <Grid key={name} titles={[name, 'is set to', 'expires in']}>
           {nodes.map((node) => {
             const [value, remaining] = readKey(name, node)
-            return (
-              <tr key={node.id} class={node.up ? '' : 'down'}>
-                <th scope="row">{node.id}</th>
-                <td class={remaining <= 0 ? '' : value === holder ? 'good' : 'open'}>{value}</td>
-                <td>
-                  {value && (remaining > 0 ? formatTime(ms(Math.ceil(remaining / ms(1)))) : 'over')}
-                </td>
-              </tr>
-            )
+            const cells: GridCell[] =
+              remaining > 0
+                ? [
+                    [value, value === holder ? 'good' : 'open'],
+                    value && formatTime(ms(Math.ceil(remaining / ms(1)))),
+                  ]
+                : [value, value && 'over']
+            return <StateRow key={node.id} {...node} cells={cells} />
           })}
           <tr>
             <th scope="row">majority</th>

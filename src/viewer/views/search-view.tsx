@@ -2,6 +2,7 @@ import { formatTime } from '../../simulator/kernel/time.ts'
 import type { SearchLeaf } from '../../systems/search/leaf.ts'
 import type { SearchRoot } from '../../systems/search/state.ts'
 import type { ProtocolView } from './shared/protocol-view.ts'
+import { type GridCell, type GridRow, StateRow } from './shared/state-grid.tsx'
 
 const searchesMax = 8
 
@@ -17,46 +18,41 @@ export default {
     const root = nodes.find(({ kind }) => kind === 'search-root')!
     const { gatherings, probation, hedges, requests } = root.state as SearchRoot
     const searches = Object.values(gatherings)
+    const searchRows = searches.slice(0, searchesMax).map(({ query, attempts, since }): GridRow => {
+      const awaited = attempts.flatMap(
+        (shardAttempts) => shardAttempts?.map(({ leaf }) => leaf).join(' or ') ?? [],
+      )
+      return {
+        id: query.id,
+        cells: [
+          query.text,
+          [`waits ${formatTime(root.steadyNow - since)} for ${awaited.join(', ')}`, 'open'],
+        ],
+      }
+    })
+    const leafRows = nodes
+      .filter((node) => node !== root)
+      .map(({ id, up, state }): GridRow => {
+        const { running, waiting } = state as SearchLeaf
+        const status: GridCell =
+          id in probation ? ['on probation', 'bad'] : up ? ['serves', 'good'] : 'down'
+        return {
+          id,
+          up,
+          cells: [status, running ? `${running.id}, ${Object.keys(waiting).length} waiting` : ''],
+        }
+      })
     return (
       <table class="grid">
         <tbody>
-          <tr class={root.up ? '' : 'down'}>
-            <th scope="row">root</th>
-            <td>{searches.length} in flight</td>
-            <td>
-              {hedges} hedges for {requests} requests
-            </td>
-          </tr>
-          {searches.slice(0, searchesMax).map(({ query, attempts, since }) => (
-            <tr key={query.id}>
-              <th scope="row">{query.id}</th>
-              <td>{query.text}</td>
-              <td class="open">
-                waits {formatTime(root.steadyNow - since)} for{' '}
-                {attempts
-                  .flatMap(
-                    (shardAttempts) => shardAttempts?.map(({ leaf }) => leaf).join(' or ') ?? [],
-                  )
-                  .join(', ')}
-              </td>
-            </tr>
+          <StateRow
+            id="root"
+            up={root.up}
+            cells={[`${searches.length} in flight`, `${hedges} hedges for ${requests} requests`]}
+          />
+          {[...searchRows, ...leafRows].map((row) => (
+            <StateRow key={row.id} {...row} />
           ))}
-          {nodes
-            .filter((node) => node !== root)
-            .map(({ id, up, state }) => {
-              const { running, waiting } = state as SearchLeaf
-              return (
-                <tr key={id} class={up ? '' : 'down'}>
-                  <th scope="row">{id}</th>
-                  {id in probation ? (
-                    <td class="bad">on probation</td>
-                  ) : (
-                    <td class={up ? 'good' : ''}>{up ? 'serves' : 'down'}</td>
-                  )}
-                  <td>{running && `${running.id}, ${Object.keys(waiting).length} waiting`}</td>
-                </tr>
-              )
-            })}
         </tbody>
       </table>
     )

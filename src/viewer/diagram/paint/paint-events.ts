@@ -23,39 +23,30 @@ export function paintMark(
   y: number,
 ): void {
   context.strokeStyle = colours.ink
-  context.fillStyle = colours.ink
+  context.fillStyle = colours.surface
   context.lineWidth = 1.3
   context.beginPath()
   switch (kind) {
     case 'boot':
       context.arc(x, y, radius + 2, 0, 2 * Math.PI)
-      context.fillStyle = colours.surface
-      context.fill()
-      context.stroke()
       break
     case 'crash':
       context.strokeStyle = colours.bad
       context.lineWidth = 2.5
       traceCross(context, x, y, radius + 3)
       context.stroke()
-      break
+      return
     case 'timeout':
       context.moveTo(x, y - radius - 2)
       context.lineTo(x + radius + 1, y)
       context.lineTo(x, y + radius + 2)
       context.lineTo(x - radius - 1, y)
       context.closePath()
-      context.fillStyle = colours.surface
-      context.fill()
-      context.stroke()
       break
     // An fsync or a unit of simulated CPU work completes.
     case 'synced':
     case 'worked':
       context.rect(x - radius, y - radius, 2 * radius, 2 * radius)
-      context.fillStyle = colours.surface
-      context.fill()
-      context.stroke()
       break
     case 'note':
     case 'output':
@@ -66,11 +57,15 @@ export function paintMark(
       context.stroke()
       context.fillStyle = colours.accent
       context.fill()
-      break
+      return
     default:
       context.arc(x, y, radius - 0.5, 0, 2 * Math.PI)
+      context.fillStyle = colours.ink
       context.fill()
+      return
   }
+  context.fill()
+  context.stroke()
 }
 
 /** Adds an × to the current path, without stroking it. */

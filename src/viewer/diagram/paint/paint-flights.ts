@@ -121,8 +121,14 @@ function paintBatch(
     context.stroke()
   }
   context.setLineDash([])
-  if (status === 'lost') paintCrosses(context, paths, 3.5, colours.bad)
-  else for (const path of paths) paintArrowhead(context, path, status, duplicated, colours.surface)
+  if (status === 'lost') {
+    context.strokeStyle = colours.bad
+    context.lineWidth = 1.6
+    context.beginPath()
+    for (const { x1, y1 } of paths) traceCross(context, x1, y1, 3.5)
+    context.stroke()
+  } else
+    for (const path of paths) paintArrowhead(context, path, status, duplicated, colours.surface)
 }
 
 /** A zigzag line marks a corrupted message. */
@@ -134,19 +140,6 @@ function traceZigzag(context: CanvasRenderingContext2D, { x0, y0, x1, y1 }: Flig
   for (let distance = 6, side = 1; distance < length - 6; distance += 6, side = -side)
     context.lineTo(x0 + dx * distance - dy * 3 * side, y0 + dy * distance + dx * 3 * side)
   context.lineTo(x1, y1)
-}
-
-function paintCrosses(
-  context: CanvasRenderingContext2D,
-  paths: readonly FlightPath[],
-  size: number,
-  colour: string,
-): void {
-  context.strokeStyle = colour
-  context.lineWidth = 1.6
-  context.beginPath()
-  for (const { x1, y1 } of paths) traceCross(context, x1, y1, size)
-  context.stroke()
 }
 
 /**

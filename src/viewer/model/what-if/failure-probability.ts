@@ -4,6 +4,7 @@
 
 import { formatAnnotatedEvent, truncateLine } from '../../../explore/explain/event-text.ts'
 import type { LiveScenario } from '../../../explore/recording/live-scenario.ts'
+import { sortBy } from '../../../simulator/data/collections.ts'
 import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
 import type { Plan } from '../../../simulator/simulation/scenario/plan.ts'
 import { describeStateChanges } from '../../../simulator/trace/state-changes.ts'
@@ -61,65 +62,46 @@ export async function* sampleFailureProbability(
   const alternatives = Array.from({ length: futuresPerSample }, (_, index) =>
     live.plan(`future ${index + 1}`),
   )
-  const sampled = new Map<number, FailureSample>()
-  const sortSamples = () => [...sampled.entries()].sort(([a], [b]) => a - b)
-  const sampleAt = async (point: number) => {
-    const entry = branchPoints[point]!
+  let samples: readonly FailureSample[] = []
+  const sampleAt = async (entry: number) => {
     const at = run.timeline.times[entry]!
     const plans = alternatives.map((plan) => ({
       ...createFuturePlan(run.recording, at, plan),
       ...horizon,
     }))
-    sampled.set(point, { entry, at, failed: (await checkPlans(plans)).filter(Boolean).length })
-    return sortSamples().map(([, sample]) => sample)
+    const failed = (await checkPlans(plans)).filter(Boolean).length
+    samples = sortBy([...samples, { entry, at, failed }], (sample) => sample.entry)
+    return samples
   }
   for (let index = 0; index < initialSamples; index++) {
-    const point = Math.round((index * (branchPoints.length - 1)) / (initialSamples - 1))
-    if (!sampled.has(point)) yield await sampleAt(point)
+    const entry =
+      branchPoints[Math.round((index * (branchPoints.length - 1)) / (initialSamples - 1))]!
+    if (entry !== samples.at(-1)?.entry) yield await sampleAt(entry)
   }
-  for (
-    let midpoint = bisectTurningPoint(sortSamples());
-    midpoint !== null;
-    midpoint = bisectTurningPoint(sortSamples())
-  )
-    yield await sampleAt(midpoint)
-  for (let refinements = 0; refinements < maxRefinements; refinements++) {
-    const midpoint = bisectSteepestRise(sortSamples())
-    if (midpoint === null) break
-    yield await sampleAt(midpoint)
-  }
-  const all = sortSamples().map(([, sample]) => sample)
-  const { before } = findTurningPoint(all)
+  yield* bisect(findTurningPoint, Infinity)
+  yield* bisect(findSteepestRise, maxRefinements)
+  const { before } = findTurningPoint(samples)
   if (before === null) return
   const failures = await checkPlans(
     alternatives.map((plan) => createFuturePlan(run.recording, before.at, plan)),
   )
   const passingSeed = alternatives[failures.indexOf(false)]?.seed
   if (passingSeed !== undefined)
-    yield all.map((candidate) => (candidate === before ? { ...candidate, passingSeed } : candidate))
+    yield samples.map((candidate) =>
+      candidate === before ? { ...candidate, passingSeed } : candidate,
+    )
 
-  /**
-   * The midpoint between the last sample below the threshold and the next; `null` if they are
-   * adjacent.
-   */
-  function bisectTurningPoint(
-    sorted: readonly (readonly [number, FailureSample])[],
-  ): number | null {
-    const last = sorted.findLastIndex(([, { failed }]) => failed < inevitableThreshold)
-    return last < 0 ? null : getMidpoint(sorted[last]![0], sorted[last + 1]?.[0])
-  }
-
-  /** The midpoint between the neighbouring samples that differ most. */
-  function bisectSteepestRise(
-    sorted: readonly (readonly [number, FailureSample])[],
-  ): number | null {
-    const steepest = findSteepestRise(sorted.map(([, sample]) => sample))
-    const index = sorted.findIndex(([, sample]) => sample === steepest.before)
-    return index < 0 ? null : getMidpoint(sorted[index]![0], sorted[index + 1]?.[0])
-  }
-
-  function getMidpoint(below: number, above = branchPoints.length): number | null {
-    return above - below < 2 ? null : (below + above) >> 1
+  /** Samples the middle of a transition until its ends are adjacent, at most `stepsMax` times. */
+  async function* bisect(findTransition: typeof findTurningPoint, stepsMax: number) {
+    for (let step = 0; step < stepsMax; step++) {
+      const { before } = findTransition(samples)
+      if (before === null) return
+      const after = samples[samples.indexOf(before) + 1]
+      const below = branchPoints.indexOf(before.entry)
+      const above = after === undefined ? branchPoints.length : branchPoints.indexOf(after.entry)
+      if (above - below < 2) return
+      yield await sampleAt(branchPoints[(below + above) >> 1]!)
+    }
   }
 }
 

@@ -24,18 +24,8 @@ export function StateGrid({
 }) {
   return (
     <Grid titles={headings}>
-      {rows.slice(0, maxRows).map(({ id, up = true, cells }) => (
-        <tr key={id} class={up ? '' : 'down'}>
-          <th scope="row">{id}</th>
-          {cells.map((cell, column) => {
-            const [text, tone] = typeof cell === 'object' ? cell : [cell, '']
-            return (
-              <td key={headings[column + 1]} class={tone}>
-                {text}
-              </td>
-            )
-          })}
-        </tr>
+      {rows.slice(0, maxRows).map((row) => (
+        <StateRow key={row.id} {...row} />
       ))}
       {rows.length > maxRows && (
         <tr>
@@ -43,5 +33,21 @@ export function StateGrid({
         </tr>
       )}
     </Grid>
+  )
+}
+
+export function StateRow({ id, up = true, cells }: GridRow) {
+  return (
+    <tr class={up ? '' : 'down'}>
+      <th scope="row">{id}</th>
+      {cells.map((cell, column) => {
+        const [text, tone] = typeof cell === 'object' ? cell : [cell, '']
+        return (
+          <td key={column} class={tone}>
+            {text}
+          </td>
+        )
+      })}
+    </tr>
   )
 }
