@@ -101,9 +101,9 @@ function parseSendsAndPolls({ input, output, outcome }: Operation, location: str
     else if (f === 'poll' && (key === undefined || key === null)) polls.push([])
     else if (f === 'poll' && typeof key === 'object')
       polls.push(
-        Object.entries(key as Readonly<Record<string, unknown>>).flatMap(([log, records]) =>
+        (key instanceof Map ? [...key] : Object.entries(key!)).flatMap(([log, records]) =>
           (Array.isArray(records) ? records : [records]).map((record: unknown) =>
-            parseRecord(log, record, location),
+            parseRecord(String(log), record, location),
           ),
         ),
       )

@@ -30,6 +30,18 @@ describe('logs', () => {
     })
   })
 
+  it('are checked if a poll returns a Map of logs', () => {
+    const operation = {
+      process: 'c',
+      input: { f: 'poll', value: [['poll']] },
+      output: [['poll', new Map([[0, [[0, 'never sent']]]])]],
+      outcome: 'ok',
+      invoked: 0,
+      returned: 1,
+    } as const
+    expect(checkLogs([operation]).anomalies).toMatchObject([{ name: 'garbage-read' }])
+  })
+
   it('may have gaps in their offsets', () => {
     expect(checkOperations([send(0, 1, 3), send(0, 2, 9), poll(1, '[3 1]', '[9 2]')]).verdict).toBe(
       'valid',
