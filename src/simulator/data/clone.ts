@@ -176,6 +176,11 @@ class Copier {
   }
 }
 
+/** An object's own keys, without the indices of a typed array, whose elements its buffer holds. */
+export function listKeysBeyondBuffer(value: object): PropertyKey[] {
+  return Reflect.ownKeys(value).slice(ArrayBuffer.isView(value) ? (value as Uint8Array).length : 0)
+}
+
 class ExactCopier extends Copier {
   override copy(value: object): unknown {
     if (this.copies.has(value)) return this.copies.get(value)
@@ -190,7 +195,7 @@ class ExactCopier extends Copier {
           ),
         )
       : super.copy(value)
-    for (const key of Reflect.ownKeys(value)) {
+    for (const key of listKeysBeyondBuffer(value)) {
       const field = Object.getOwnPropertyDescriptor(value, key)!
       if (isObject(field.value)) field.value = this.copy(field.value)
       Object.defineProperty(copy, key, field)

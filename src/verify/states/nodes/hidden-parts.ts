@@ -4,6 +4,7 @@
  * symbol-keyed fields, and the overlap of typed arrays. A search that sees one is repeated without
  * merging layouts, and then keeps them in its keys and copies.
  */
+import { listKeysBeyondBuffer } from '../../../simulator/data/clone.ts'
 import { formatValue } from '../../../simulator/data/format.ts'
 import { classify } from '../../../simulator/data/kind.ts'
 import { describeNonData } from '../../../simulator/data/validate.ts'
@@ -37,8 +38,10 @@ export function describeHiddenParts(object: object, index: number, all: object[]
   return formatValue([
     index,
     overlapped,
-    (object as Uint8Array).byteOffset,
+    // Relative, because a position in the pool differs each time that a handler runs.
+    overlapped >= 0 &&
+      (object as Uint8Array).byteOffset - ((all[overlapped] as Uint8Array).byteOffset ?? 0),
     Object.isExtensible(object),
-    Reflect.ownKeys(object).map((key) => [key, Object.getOwnPropertyDescriptor(object, key)]),
+    listKeysBeyondBuffer(object).map((key) => [key, Object.getOwnPropertyDescriptor(object, key)]),
   ])
 }

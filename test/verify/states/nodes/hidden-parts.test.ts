@@ -195,3 +195,32 @@ test('frozen objects and Buffers from one pool need no second search', () => {
   expect(verification.verdict).toBe('verified')
   expect(verification.repeated).toBeUndefined()
 })
+
+test("a view's position in Node's pool of buffers does not distinguish states", () => {
+  const node = defineNode('reader', {
+    initial: () => ({ frame: null, header: null }),
+    boot: (_state, ctx) => ctx.broadcast({ type: 'frame' }),
+    on: {
+      frame(state) {
+        state.frame = Buffer.from('abc')
+        state.header = state.frame.subarray(0, 1)
+      },
+    },
+  })
+  const result = verify(
+    scenario({
+      title: 'pooled buffers',
+      nodes: cluster(2, node()),
+      until: seconds(1),
+      verify: { network: 'set', states: 100 },
+      holds: [
+        always(
+          'the header has one byte',
+          node,
+          each(({ header }) => header === null || header.length === 1),
+        ),
+      ],
+    }),
+  )
+  expect(result).toMatchObject({ verdict: 'verified', states: 4 })
+})
