@@ -2,7 +2,7 @@ import { replayWithOriginal } from '../explore/replay/original-plan.ts'
 import { type ReplayOutcome, replay } from '../explore/replay/replay.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import type { Violation } from '../simulator/simulation/properties/violation.ts'
-import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { expectsViolation, type Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import type { SimulationOptions } from '../simulator/simulation/simulation.ts'
 import type { SavedFailure } from './corpus.ts'
 
@@ -36,7 +36,7 @@ export function replaySaved(
 ): SavedOutcome {
   const { property, scenario: name } = failure
   const common = { path, scenario: name, property }
-  const declared = scenario.violates.some((other) => other.name === property)
+  const declared = expectsViolation(scenario, property)
   try {
     const { result, note } = replayWithOriginal(
       failure,

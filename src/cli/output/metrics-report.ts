@@ -8,6 +8,7 @@ import { mapValues } from '../../simulator/data/collections.ts'
 import { getField } from '../../simulator/data/kind.ts'
 import { formatCount } from '../../simulator/kernel/number-format.ts'
 import { formatQuantity } from '../../simulator/metrics/format-quantity.ts'
+import { expectsViolation } from '../../simulator/simulation/scenario/scenario.ts'
 import { formatMark } from './colors.ts'
 import { formatColumns } from './columns.ts'
 
@@ -16,7 +17,6 @@ export function formatMetricsReport(outcomes: readonly ScenarioOutcome[]): strin
   return outcomes.flatMap(({ scenario, batch, file, complete }) => {
     // Statistical properties cannot be decided if the run was interrupted.
     const judgements = complete ? evaluateBatch(scenario, batch).judgements : {}
-    const expected = new Set(scenario.violates.map(({ name }) => name))
     const rows = Object.entries(summarizeMetrics(batch)).map(([name, overview]) =>
       formatRow(name, overview),
     )
@@ -25,7 +25,7 @@ export function formatMetricsReport(outcomes: readonly ScenarioOutcome[]): strin
       '',
       ...formatColumns([[file.name, 'mean', 'median', '90 %', '99 %', 'max', 'count'], ...rows]),
       ...Object.entries(judgements).map(([name, judgement]) =>
-        formatPropertyResult(name, judgement, expected.has(name)),
+        formatPropertyResult(name, judgement, expectsViolation(scenario, name)),
       ),
     ]
   })

@@ -16,7 +16,7 @@ import type { VerifyResult } from '../../runner/workers/verify-worker.ts'
 import { toJsonValue } from '../../simulator/data/serialize.ts'
 import { formatCount, pluralize } from '../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
-import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { expectsViolation, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { formatMessageSuffix } from '../../simulator/trace/violation-text.ts'
 import type { Counterexample } from '../../verify/counterexample.ts'
 import { estimateStateCount } from '../../verify/order/estimate.ts'
@@ -58,10 +58,9 @@ export function formatVerification(
   lines.push(colorize('dim', `  ${formatSearchStats(verification, took)}`))
   lines.push(colorize('dim', `  ${formatReductionsHint(verification)}`))
   if (verification.repeated !== undefined) lines.push(`  ${verification.repeated}`)
-  const expected = new Set(scenario.violates.map(({ name }) => name))
   for (const violation of violations) {
     const isExplained = explanation?.violation.property === violation.property
-    const isExpected = expected.has(violation.property)
+    const isExpected = expectsViolation(scenario, violation.property)
     const isShownBelow =
       isExplained && !isExpected && explanation.violation.message === violation.message
     lines.push(
@@ -78,7 +77,7 @@ export function formatVerification(
     }
   }
   if (explanation !== null) {
-    if (!expected.has(explanation.violation.property))
+    if (!expectsViolation(scenario, explanation.violation.property))
       lines.push('', explanationText(explanation), '')
     lines.push(`  ${formatCommand('replay', createToken(file, explanation))}`)
   }
@@ -118,10 +117,9 @@ function formatVerdict(scenario: Scenario, verification: Verification): string {
   if (verdict === 'verified') return `verified within its bounds (${formatBounds(scenario)})`
   if (verdict === 'shown')
     return `expected failure: ${quoteNames(violations.map(({ property }) => property))}`
-  const expected = new Set(scenario.violates.map(({ name }) => name))
   const unexpected = violations
     .map(({ property }) => property)
-    .filter((name) => !expected.has(name))
+    .filter((name) => !expectsViolation(scenario, name))
   if (unexpected.length > 0) return `violated ${quoteNames(unexpected)}`
   const unreached = Object.keys(reached).filter((name) => reached[name] === null)
   const parts: string[] = []

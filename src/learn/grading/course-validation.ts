@@ -1,5 +1,6 @@
 import { Instrumenter, MUTANT_SWITCH_NAME } from '../../runner/mutation/instrumentation.ts'
 import { REMOVED } from '../../runner/mutation/mutation-operators.ts'
+import { shorten } from '../../simulator/data/format.ts'
 import {
   type AnswerFiles,
   ENTRY_FILE,
@@ -33,8 +34,7 @@ function createMutants({ markedSolution, text }: ExerciseFolder): SampleAnswer[]
 }
 
 function toExcerpt(code: string): string {
-  const line = code.replace(/\s+/g, ' ').replaceAll('`', "'")
-  return line.length > MAX_EXCERPT_LENGTH ? `${line.slice(0, MAX_EXCERPT_LENGTH)}…` : line
+  return shorten(code.replace(/\s+/g, ' ').replaceAll('`', "'"), MAX_EXCERPT_LENGTH)
 }
 
 /** The result of testing an exercise with its author's answers. */

@@ -19,74 +19,73 @@ export interface LogSuffix {
   readonly entries: readonly LoggedCommand[]
 }
 
-export interface WithViewNumber {
-  readonly viewNumber: number
-}
-
 /** The messages among replicas, as Liskov & Cowling name them. */
 export type ViewstampedReplicationMessage =
   | LogRequest
   | LogResponse
+  | ({ readonly viewNumber: number } & MessageBody)
+
+type MessageBody =
   /** Assigns an operation its op-number in the view (§4.1). */
-  | (WithViewNumber & {
+  | {
       readonly type: 'prepare'
       readonly command: LoggedCommand
       readonly opNumber: number
       readonly commitNumber: number
-    })
+    }
   /**
    * The sender has all operations up to `opNumber`. `round` echoes the round of a Commit message;
    * it is 0 in response to any other message.
    */
-  | (WithViewNumber & {
+  | {
       readonly type: 'prepareOk'
       readonly opNumber: number
       readonly round: number
-    })
+    }
   /**
    * The primary's heartbeat. A majority of responses to its `round` confirms that it is still the
    * primary.
    */
-  | (WithViewNumber & {
+  | {
       readonly type: 'commit'
       readonly opNumber: number
       readonly commitNumber: number
       readonly round: number
-    })
-  | (WithViewNumber & { readonly type: 'startViewChange' })
+    }
+  | { readonly type: 'startViewChange' }
   /**
    * To the new view's primary: the sender's log, and the last view in which its status was normal
    * (§4.2).
    */
-  | (WithViewNumber & {
+  | {
       readonly type: 'doViewChange'
       readonly lastNormalView: number
       readonly log: LogSuffix
       readonly commitNumber: number
-    })
-  | (WithViewNumber & {
+    }
+  | {
       readonly type: 'startView'
       readonly log: LogSuffix
       readonly commitNumber: number
-    })
+    }
   /** A lagging replica requests the log after `opNumber` (§5.2). */
-  | (WithViewNumber & { readonly type: 'getState'; readonly opNumber: number })
-  | (WithViewNumber & {
+  | { readonly type: 'getState'; readonly opNumber: number }
+  | {
       readonly type: 'newState'
       readonly log: LogSuffix
       readonly commitNumber: number
-    })
+    }
   /**
    * A restarted replica requests the full state (§4.3). It must not recover into a view before
    * `viewNumber`.
    */
-  | (WithViewNumber & { readonly type: 'recovery'; readonly nonce: number })
+  | { readonly type: 'recovery'; readonly nonce: number }
   /** Only the primary sends its log. */
-  | (WithViewNumber & {
+  | {
       readonly type: 'recoveryResponse'
       readonly nonce: number
       readonly log: LogSuffix | null
       readonly commitNumber: number
-    })
+    }
 
 export type Messages = MessagesByType<ViewstampedReplicationMessage>

@@ -2,6 +2,7 @@ import { createReadStream } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
 import { isFile } from '../../corpus/project.ts'
+import { shorten } from '../../simulator/data/format.ts'
 import { fromJsonValue, toJsonValue } from '../../simulator/data/serialize.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { decodeText } from '../text-stream.ts'
@@ -58,5 +59,5 @@ export async function* readLines(
 
 /** Quotes the start of a line for an error message. */
 export function excerpt(text: string): string {
-  return `'${text.length > 60 ? `${text.slice(0, 60)}…` : text}'`
+  return `'${shorten(text, 60)}'`
 }

@@ -1,4 +1,4 @@
-import { formatValue } from '../../simulator/data/format.ts'
+import { formatValue, shorten } from '../../simulator/data/format.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -73,7 +73,6 @@ function lastEvent(journal: Journal): TraceEvent | undefined {
 function describeEvent(event: TraceEvent | undefined): string {
   if (event === undefined) return 'missing'
   const { at, kind, node, peer, detail } = event
-  const text = detail === undefined ? '' : formatValue(detail)
-  const truncated = text.length > 120 ? `${text.slice(0, 120)}…` : text
-  return `${kind}${node ? ` at ${node}` : ''}${peer ? ` from ${peer}` : ''} (${formatTime(at)}) ${truncated}`
+  const text = detail === undefined ? '' : shorten(formatValue(detail), 120)
+  return `${kind}${node ? ` at ${node}` : ''}${peer ? ` from ${peer}` : ''} (${formatTime(at)}) ${text}`
 }

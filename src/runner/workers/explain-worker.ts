@@ -1,6 +1,5 @@
 import { isStillFailing } from '../../corpus/replay-saved.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
-import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { replayWithOriginal } from '../../explore/replay/original-plan.ts'
 import { replay, restrictToFailure } from '../../explore/replay/replay.ts'
 import { measurePlan, type PlanSize } from '../../explore/shrink/plan-size.ts'
@@ -8,17 +7,13 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
-import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { loadScenario } from '../loader/scenario-loader.ts'
 import { explainWithinBudget } from '../reports/budgeted-explanation.ts'
 import { defineWorker, type ThreadTask } from '../threads/thread-task.ts'
 import { watchdogLayout } from '../threads/watchdog.ts'
+import type { RunTask } from './replay-worker.ts'
 
-export interface ExplainTask {
-  readonly file: ScenarioFile
-  readonly seed: string | null
-  /** A saved failure to explain instead of a seed. */
-  readonly failure: FailureRecord | null
+export interface ExplainTask extends RunTask {
   /** The property to explain; `null` selects the first one violated. */
   readonly property: string | null
   /** Other seeds known to fail. If empty, the worker searches for some. */

@@ -5,7 +5,7 @@ import { countAffordableGuidedRuns } from '../../explore/guided/guided-run-budge
 import { GuidedSearch } from '../../explore/guided/guided-search.ts'
 import { getErrorMessage } from '../../simulator/kernel/errors.ts'
 import { planOf } from '../../simulator/simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { expectsViolation, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import type { SeedRange } from '../campaign/generations.ts'
@@ -192,10 +192,9 @@ interface TrialOutcome {
   readonly reason: string | null
 }
 
-function summarizeRun({ violates }: Scenario, run: Run): TrialOutcome {
+function summarizeRun(scenario: Scenario, run: Run): TrialOutcome {
   const { events, hash, verdict, violations, properties } = run
-  const expected = new Set(violates.map(({ name }) => name))
-  const unexpected = violations.find(({ property }) => !expected.has(property))
+  const unexpected = violations.find(({ property }) => !expectsViolation(scenario, property))
   const reason =
     unexpected?.property ?? (verdict === 'undecided' ? 'it is not decided within its limits' : null)
   const reached = properties.filter(({ type, exercised }) => type === 'sometimes' && exercised > 0)

@@ -12,10 +12,15 @@ import { type ExportTarget, writeExport } from '../reports/export-file.ts'
 import { type RunSummary, toRunSummary } from '../threads/run-summary.ts'
 import { defineScenarioWorker, type ThreadTask } from '../threads/thread-task.ts'
 
-export interface ReplayTask {
+/** Names a run of a scenario. */
+export interface RunTask {
   readonly file: ScenarioFile
   readonly seed: string | null
+  /** A saved failure to run instead of a seed. */
   readonly failure: FailureRecord | null
+}
+
+export interface ReplayTask extends RunTask {
   /** The run's inputs, if they are not the seed's, as when a guided search found them. */
   readonly explicitPlan?: Plan
   /** Stop at this point and report the node states. */

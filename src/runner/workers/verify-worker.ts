@@ -2,6 +2,7 @@ import type { MessagePort } from 'node:worker_threads'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import { activities, runAsActivity } from '../../simulator/kernel/activity.ts'
 import { getErrorMessage } from '../../simulator/kernel/errors.ts'
+import { expectsViolation } from '../../simulator/simulation/scenario/scenario.ts'
 import type { VerifyBounds } from '../../simulator/simulation/scenario/verify-bounds.ts'
 import type { OrderName } from '../../verify/order/order-names.ts'
 import type { VerifyProgress } from '../../verify/progress.ts'
@@ -119,14 +120,14 @@ export default defineScenarioWorker(
     }
     const conclude = (verification: Verification): VerifyResult => {
       const took = previousElapsedMs + Date.now() - startTime
-      const expected = new Set(scenario.violates.map(({ name }) => name))
       // Keep those that a simulation reproduces (`replays`), and skip liveness counterexamples
       // (those with a `cycle`). Shrinking could turn one into an unfair run that just withholds
       // messages.
       const replayable = verification.violations.filter(
         ({ replays, cycle }) => replays && cycle === undefined,
       )
-      const toExplain = replayable.find(({ property }) => !expected.has(property)) ?? replayable[0]
+      const toExplain =
+        replayable.find(({ property }) => !expectsViolation(scenario, property)) ?? replayable[0]
       const explanation =
         toExplain === undefined
           ? null

@@ -2,20 +2,16 @@ import { version } from '../../corpus/version.ts'
 import { differenceOf, type Parting, partingOf } from '../../explore/diff.ts'
 import { formatScript } from '../../explore/explain/script.ts'
 import { createFailureRecord } from '../../explore/replay/create-failure-record.ts'
-import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { restrictToFailure } from '../../explore/replay/replay.ts'
 import { encodeToken } from '../../explore/replay/token.ts'
 import { applyWhatIf, type WhatIf } from '../../explore/replay/what-if.ts'
 import { planOf } from '../../simulator/simulation/scenario/plan.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
-import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { type RunSummary, toRunSummary } from '../threads/run-summary.ts'
 import { defineScenarioWorker, type ThreadTask } from '../threads/thread-task.ts'
+import type { RunTask } from './replay-worker.ts'
 
-export interface WhatIfTask {
-  readonly file: ScenarioFile
-  readonly seed: string | null
-  readonly failure: FailureRecord | null
+export interface WhatIfTask extends RunTask {
   /** What to remove from, or add to, the plan (the run's inputs). */
   readonly change: WhatIf
 }

@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs'
 import { isInstalled } from '../../compiler/files.ts'
+import { shorten } from '../../simulator/data/format.ts'
 import { formatLocation } from '../../simulator/kernel/stack-frames.ts'
 import type { ProjectImage, SourceFile } from '../loader/project-image.ts'
 
@@ -79,6 +80,5 @@ export function readCodeAt({ source, line, column }: CallSite): string {
     if ('([{'.includes(text[end]!)) depth++
     else if (')]}'.includes(text[end]!) ? --depth < 0 : text[end] === ';' && depth === 0) break
   }
-  const code = text.slice(start, end).trim()
-  return code.length > 80 ? `${code.slice(0, 80)}…` : code
+  return shorten(text.slice(start, end).trim(), 80)
 }

@@ -1,3 +1,4 @@
+import { shorten } from '../../simulator/data/format.ts'
 import type { Connection, NodeId } from '../../simulator/node/context.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
 import {
@@ -181,7 +182,7 @@ export function formatData(bytes: string, tracked?: ConnectionState): string {
   const status = findStatusLine(bytes)
   if (request !== undefined) {
     tracked.isHttp = true
-    tracked.requests.push(request.length > 40 ? `${request.slice(0, 40)}…` : request)
+    tracked.requests.push(shorten(request, 40))
   }
   if (status === undefined || status.startsWith('100')) return text
   // After status 101 the connection carries another protocol.

@@ -20,3 +20,8 @@ const displayStyle: TextStyle = {
     return typeof part === 'symbol' ? String(part) : 'function'
   },
 }
+
+/** Cuts `text` after `lengthMax` characters, and marks the cut with an ellipsis. */
+export function shorten(text: string, lengthMax: number): string {
+  return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text
+}

@@ -1,6 +1,8 @@
 // Formats the TCP data of simulated Node.js programs as HTTP, WebSocket, PostgreSQL or Redis
 // messages. Each packet is read by itself, so a part of a message that was split shows as plain text.
 
+import { shorten } from '../data/format.ts'
+
 const requestLine = /^([A-Z-]+ \S+) HTTP\/1\.[01]\r\n/
 const statusLine = /^HTTP\/1\.[01] (\d{3}(?: [^\r]+)?) ?\r\n/
 
@@ -70,10 +72,6 @@ export function quoteBytes(bytes: string, lengthMax: number): string {
   const shown = isComplete ? text : `${text.slice(0, lengthMax)}…`
   const quoted = isJson ? shown : `'${shown}'`
   return isComplete ? quoted : `${quoted} (${bytes.length} bytes)`
-}
-
-function shorten(text: string, lengthMax: number): string {
-  return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text
 }
 
 function joinChunks(body: string): string {

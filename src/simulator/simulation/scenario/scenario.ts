@@ -188,3 +188,8 @@ export function isScenario(value: unknown): value is Scenario {
 export function hasProperties({ holds, violates, reaches }: Scenario): boolean {
   return holds.length + violates.length + reaches.length > 0
 }
+
+/** Whether `property` is one that the scenario is declared to violate. */
+export function expectsViolation({ violates }: Scenario, property: string): boolean {
+  return violates.some(({ name }) => name === property)
+}
