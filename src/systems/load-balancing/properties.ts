@@ -5,6 +5,7 @@ import { each } from '../../simulator/checkers/each.ts'
 import { eventually } from '../../simulator/checkers/eventually.ts'
 import {
   type Answer,
+  createKindProperty,
   createMemoryProperty,
   type Property,
 } from '../../simulator/checkers/property.ts'
@@ -27,13 +28,12 @@ function defineBalancerProperty<Memory extends object>(
   createMemory: () => Memory,
   check: (state: Balancer, memory: Memory) => Answer | null,
 ): Property {
-  return createMemoryProperty<Record<NodeId, Memory>>(name, [balancer.kind], {
-    memory: () => ({}),
+  return createKindProperty<Balancer, Record<NodeId, Memory>>(name, balancer, {
     observer:
       () =>
       (memoryByNode, state, { id, up }) => {
         if (!up || memoryByNode[id] === undefined) memoryByNode[id] = createMemory()
-        const result = check(state as Balancer, memoryByNode[id])
+        const result = check(state, memoryByNode[id])
         return typeof result === 'string' ? `${id} ${result}` : result
       },
   })

@@ -1,15 +1,11 @@
 // Invariants of a master's volatile records. Section numbers (§) refer to the Chubby paper.
 
 import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
-import {
-  createMemoryProperty,
-  filterByKind,
-  type Property,
-} from '../../../simulator/checkers/property.ts'
+import { createKindProperty, type Property } from '../../../simulator/checkers/property.ts'
 import { chubby, getDatabase } from '../chubby.ts'
 import { type Database, findLock } from '../database.ts'
 import type { Path } from '../messages.ts'
-import type { ChubbyReplica, FileUsage, Master } from '../state.ts'
+import type { FileUsage, Master } from '../state.ts'
 
 /** Builds a property of each master. `findProblem` returns what is wrong with it, or `null`. */
 function createMasterProperty(
@@ -119,13 +115,11 @@ function lacksDelayTimer({ delayed }: Master, database: Database, path: Path): b
 const countActions = ({ reads, grants, lastProposal }: Master) => reads + grants + lastProposal
 
 /** A master's lease ends before its successor's begins, and it does nothing afterwards (§2.2). */
-const deposedMastersAreSilent = createMemoryProperty('a deposed master is silent', [chubby.kind], {
+const deposedMastersAreSilent = createKindProperty('a deposed master is silent', chubby, {
   // `final` is, by epoch, the master's number of actions when a later master was first seen.
   memory: () => ({ latest: 0, final: {} as Record<number, number> }),
-  observer(nodes) {
-    const replicas = filterByKind(nodes, chubby)
-    return (memory, state, { id }) => {
-      const { master } = state as ChubbyReplica
+  observer(replicas) {
+    return (memory, { master }, { id }) => {
       if (master === null) return null
       if (master.epoch > memory.latest) {
         memory.latest = master.epoch

@@ -1,10 +1,6 @@
 import { always } from '../../../simulator/checkers/always.ts'
 import { alwaysStep } from '../../../simulator/checkers/always-step.ts'
-import {
-  createMemoryProperty,
-  filterByKind,
-  type Property,
-} from '../../../simulator/checkers/property.ts'
+import { createKindProperty, type Property } from '../../../simulator/checkers/property.ts'
 import { formatZxid, isEstablished } from './delivery-observer.ts'
 import { isSameZxid, logLength, zxidAt } from './history.ts'
 import { zabSafety } from './properties.ts'
@@ -17,15 +13,13 @@ import { zab } from './zab.ts'
  * A leader synchronizes followers once a majority has promised its epoch, and broadcasts once a
  * majority is in that epoch. A transaction is delivered once a majority has logged it.
  */
-const stepsHaveMajorities = createMemoryProperty('every step has a majority', [zab.kind], {
+const stepsHaveMajorities = createKindProperty('every step has a majority', zab, {
   // The latest epochs that reached each phase, and the longest delivered prefix.
   memory: () => ({ synchronization: 0, broadcast: 0, delivered: 0 }),
-  observer(nodes) {
-    const servers = filterByKind(nodes, zab)
+  observer(servers) {
     const holdsForMajority = (predicate: (server: ZabServer) => boolean) =>
       2 * servers.filter(({ state }) => predicate(state)).length > servers.length
-    return (latest, state, { id }) => {
-      const server = state as ZabServer
+    return (latest, server, { id }) => {
       const { currentEpoch: epoch, lastCommitted: length } = server
       if (countsServerTwice(server)) return `${id} counts a server twice`
       if (epoch > latest.synchronization && isEstablished(server, 'synchronization')) {
