@@ -17,22 +17,18 @@ import type { DriverControl } from '../simulator/simulation/loop/driver-control.
 import { getNodeLocations } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { createResultCheck, guardCondition } from './conditions.ts'
-import { findCurrentNode, Incarnation, wakeUpTimer } from './incarnation.ts'
-import { getOwner, ignoreLeaks, runAsOwner } from './ownership.ts'
+import { findCurrentNode, Incarnation } from './incarnation.ts'
+import { runAsOwner } from './ownership.ts'
+import { finishUnawaitedWork, runFinishHooks, waitForAssertions } from './run-ending.ts'
 import type { RunState } from './run-state.ts'
 import type { NodeHandle, Sim, SimNode } from './sim-interface.ts'
 import { createRejection, createSimNode, reportMisuse } from './sim-node.ts'
 import { type CapturedStack, captureStack } from './stack-frames.ts'
-import { countAssertions, listPendingAssertions, takeFinishHooks } from './vitest-state.ts'
+import { countAssertions, takeFinishHooks } from './vitest-state.ts'
+import { Watchers } from './watchers.ts'
 
 /** The name of the node that runs the test body. */
 export const testNodeName = 'test'
-
-/** Unawaited work that needs more events of the test's node is taken for a background loop. */
-const unawaitedEventsMax = 200
-
-/** Up to this many events, each assertion restarts that count. */
-const assertingEventsMax = 2_000
 
 /** `sim` lacks the members that depend on the options. */
 type TestBody = (sim: BasicSim, test: Incarnation) => unknown
@@ -41,14 +37,6 @@ type BasicSim = Omit<Sim, 'parameters' | 'operations'>
 
 /** The function that starts an async node, or a handler node (one made with `defineNode`). */
 export type NodeDeclaration = ((node: SimNode) => unknown) | NodeSpec
-
-/** A function that is evaluated after every event, until it returns true. */
-interface Watcher {
-  readonly owner: Incarnation
-  readonly check: () => boolean
-  /** Rejects the promise that waits for `check`, if the run ends first. */
-  readonly abandon: (() => void) | undefined
-}
 
 export class TestRun {
   readonly state: RunState
@@ -60,10 +48,9 @@ export class TestRun {
   readonly control: DriverControl
   /** `null` in the run that only discovers which nodes the body declares. */
   readonly scenario: Scenario | null
-  private readonly watchers = new Set<Watcher>()
+  private readonly watchers = new Watchers()
   private acceptsDeclarations = true
   private hasBodyReturned = false
-  private readonly finishHooks: (() => unknown)[] = []
 
   constructor(state: RunState, control: DriverControl, scenario: Scenario | null) {
     this.state = state
@@ -88,8 +75,13 @@ export class TestRun {
     }
     const onSettled = () => {
       this.state.isFinished = this.hasBodyReturned = true
-      if (runsToEndTime) this.runFinishHooks(test, end)
-      else test.wake(() => this.finishUnawaitedWork(test, () => this.runFinishHooks(test, end)))
+      if (runsToEndTime) runFinishHooks(test, end)
+      else
+        test.wake(() =>
+          finishUnawaitedWork(this.watchers, test, this.scenario!.until, () =>
+            runFinishHooks(test, end),
+          ),
+        )
     }
     // In a later event, so that all nodes have started, and invariants have been checked on what
     // the body did last.
@@ -106,92 +98,12 @@ export class TestRun {
         this.state.warnings.add('the test body returned false, which is ignored. Use expect.')
       if (isIdle && typeof result === 'function')
         this.state.refuse(new UsageError('The test body only returned a function. Call it.'))
-      test.wake(() => this.waitForAssertions(test, onSettled))
+      test.wake(() => waitForAssertions(this.watchers, test, onSettled))
     }
     runAsOwner(test, () => {
       Promise.resolve(body(this.createSim(test), test)).then(finish, (error) => test.fail(error))
     })
     this.acceptsDeclarations = false
-  }
-
-  /** Waits, as vitest does, for the asynchronous assertions that the test has not awaited. */
-  private waitForAssertions(test: Incarnation, onSettled: () => void): void {
-    const isLive = (assertion: object) => {
-      const owner = getOwner(assertion) as Incarnation | undefined
-      return owner?.run === this.state && owner.isAlive
-    }
-    const listPending = () => [...listPendingAssertions(), ...this.state.assertions]
-    const begun = new Set(listPending().filter(isLive))
-    this.watch(test, () => {
-      const isSettled = !listPending().some((it) => begun.has(it) && isLive(it))
-      if (isSettled) onSettled()
-      return isSettled
-    })
-  }
-
-  /** Lets the code that the body started and did not await run on, since it may contain checks. */
-  private finishUnawaitedWork(test: Incarnation, onFinished: () => void): void {
-    const firstEvent = test.eventCount
-    let lastEvent = firstEvent + unawaitedEventsMax
-    let assertionCount = countAssertions()
-    const isWaiting = (sources: number) => test.continuations!.size > 0 && sources > 0
-    const hasWork = () => isWaiting(test.refCount + test.calls.size + test.intervalCount)
-    this.rejectPendingWaits()
-    this.state.hasDroppedWork = test.assertingTimerCount > 0
-    if (test.continuations!.size === 0) onFinished()
-    else {
-      let hasDeadline = false
-      // Evaluated from the end of this event on, when the rejections have been handled.
-      const check = () => {
-        const timeLeft = this.scenario!.until - 1 - test.instance.environment.now
-        if (countAssertions() > assertionCount)
-          lastEvent =
-            Math.min(test.eventCount, firstEvent + assertingEventsMax) + unawaitedEventsMax
-        assertionCount = countAssertions()
-        if (hasWork() && test.eventCount < lastEvent && timeLeft > 0) {
-          if (!hasDeadline) test.setTimer(wakeUpTimer, timeLeft, () => {})
-          hasDeadline = true
-          return false
-        }
-        const isCutShort = isWaiting(test.refCount + test.calls.size)
-        const awaitsMessage = test.messageHandler !== null && isWaiting(test.unansweredCount)
-        this.state.hasDroppedWork = isCutShort || awaitsMessage || test.assertingTimerCount > 0
-        if (!isCutShort && this.rejectPendingWaits()) test.wake(onFinished)
-        else onFinished()
-        return true
-      }
-      this.watchers.add({ owner: test, check, abandon: undefined })
-    }
-  }
-
-  /** Runs the `onTestFinished` hooks of this run, while its nodes and its clock still exist. */
-  private runFinishHooks(test: Incarnation, onFinished: () => void): void {
-    this.finishHooks.unshift(...takeFinishHooks())
-    const hook = this.finishHooks.shift()
-    if (hook === undefined) {
-      onFinished()
-      return
-    }
-    this.state.isFinished = false
-    // vitest sets a real timer for the hook's timeout.
-    const run = async () => await ignoreLeaks(hook)
-    const next = () => test.wake(() => this.runFinishHooks(test, onFinished))
-    test.wake(() => run().then(next, (error) => test.fail(error)))
-  }
-
-  /**
-   * Rejects each `handle.run` and `sim.until` that is still pending. If the test forgot to await
-   * one, that is an unhandled rejection, so the checks in it cannot be skipped silently.
-   * @returns whether there was any
-   */
-  private rejectPendingWaits(): boolean {
-    const { size } = this.watchers
-    for (const watcher of [...this.watchers]) {
-      if (watcher.abandon === undefined || watcher.owner.name !== testNodeName) continue
-      this.watchers.delete(watcher)
-      watcher.abandon()
-    }
-    return this.watchers.size < size
   }
 
   /** Starts or restarts an async node. */
@@ -327,7 +239,7 @@ export class TestRun {
         return isDelivered
       }
       const advice = 'For background work, write await handle.run((value) => void value.work()).'
-      this.watch(caller, check, () =>
+      this.watchers.watch(caller, check, () =>
         reject(createUnfinishedError(`run() on ${name}`, origin, advice)),
       )
     })
@@ -345,7 +257,7 @@ export class TestRun {
     if (instance.durableSnapshot === null) deliver(true)
     else if (!node.isAlive || instance.pendingWriteCount === 0) deliver(node.isAlive)
     else
-      this.watch(caller, () => {
+      this.watchers.watch(caller, () => {
         const { isAlive } = node
         if (isAlive && instance.pendingWriteCount > 0 && environment.now <= busyUntil) return false
         caller.wake(() => deliver(isAlive))
@@ -376,7 +288,7 @@ export class TestRun {
       if (value) caller.wake(() => resolve(value))
       return Boolean(value)
     }
-    this.watch(caller, check, () => reject(createUnfinishedError('sim.until', origin)))
+    this.watchers.watch(caller, check, () => reject(createUnfinishedError('sim.until', origin)))
     return promise
   }
 
@@ -385,7 +297,7 @@ export class TestRun {
     const origin = this.state.isDiagnostic ? captureStack() : null
     const evaluate = guardCondition(this.state, check, 'sim.always')
     const throwIfViolated = createResultCheck(origin)
-    this.watch(test, () => {
+    this.watchers.watch(test, () => {
       throwIfViolated(evaluate())
       return false
     })
@@ -416,11 +328,6 @@ export class TestRun {
       caller.describer?.addEffect(`injects ${describeFault(fault)}`)
     }
     return new Promise((resolve) => caller.wake(resolve))
-  }
-
-  /** Evaluates `check` now and after every event, until it returns true. */
-  private watch(owner: Incarnation, check: () => boolean, abandon?: () => void): void {
-    if (!check()) this.watchers.add({ owner, check, abandon })
   }
 
   private evaluateWatchers(): void {
