@@ -102,11 +102,13 @@ export class InlineCampaign {
     const { batch } = campaign
     const { fails } = this.options
     const { notExercised } = evaluateBatch(scenario, batch)
-    for (const { name } of scenario.holds)
-      if (batch.failed === 0 && notExercised.includes(name))
-        warnings.add(`not exercised: '${name}'`)
-    if (batch.failed === 0)
+    if (batch.failed === 0) {
+      for (const { name } of scenario.holds)
+        if (notExercised.includes(name)) warnings.add(`not exercised: '${name}'`)
+      if (runs.length > 1)
+        for (const name of listIdleCallbacks(batch)) warnings.add(`not exercised: ${name}`)
       for (const warning of coverage.check(!isSingleRun)) warnings.add(warning)
+    }
     for (const warning of warnings) console.warn(`Warning: ${warning}`)
     if (fails !== undefined && !this.hasFailedAsExpected)
       throw new Error(
@@ -248,9 +250,6 @@ export class InlineCampaign {
         `The option operations returned an empty list in all ${formatSeedCount(runs.length)}.`,
       )
     if (problems.length > 0) throw new Error(problems.join('\n'))
-    if (runs.length > 1)
-      for (const name of listIdleCallbacks(batch))
-        console.warn(`${scenario.title}: not exercised: ${name}`)
   }
 }
 
