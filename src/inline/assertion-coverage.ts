@@ -45,10 +45,7 @@ export class AssertionCoverage {
   check(mayFail: boolean): string[] {
     const hasChecked = this.hasOtherChecks || countAssertions() > this.assertionCount
     return [...this.unreached.values()].flatMap(({ kind, text }) => {
-      const code = text
-        .replace(/(__vi\w+\.)default/g, '$1assert')
-        .replace(/\(0, ?__vi\w+\.(\w+)\)|__vi\w+\./g, '$1')
-      const problem = `no run reached the check \`${code.trim()}\``
+      const problem = `no run reached the check \`${text.trim()}\``
       if (mayFail && (kind === 'in an async forEach' || (kind === 'required' && !hasChecked)))
         throw new Error(
           `The test is incomplete: ${problem}. A run ends when the body returns, so await the work that has the check, or wait for it with sim.until.`,

@@ -21,10 +21,10 @@ const commentOrLiteral =
 
 /** `expect(true).toBe(false)` and `assert(false)` are meant not to be reached. */
 const matcher =
-  /(?<!\((true|false|\d+)(, *_+)?\))\.to(\.[\w.]+|(Be|Equal|StrictEqual|Have|Match|Contain|Throw|Satisfy)([A-Z]\w*)?)\(/
+  /(?<!\((true|false|\d+)(, *_+)?\))\.to(\.[\w.]+\(|[\w.]*\.(true|false|ok|null|undefined|empty|exist)\b|(Be|Equal|StrictEqual|Have|Match|Contain|Throw|Satisfy)([A-Z]\w*)?\()/
 
 const branch =
-  /\b(if|else|catch|switch)\s*(\{|(await |throw |return )?\S*$)|\.catch\(|\(.error.,|(&&|\?|\|\|).*$/
+  /\b(if|else|catch|switch)\s*(\{|(await |throw |return )?\S*$)|\.catch\(|\.then\([^{]*,|\(['"]error|(&&|\?(?!\.)|\|\||onError)[^;\n]*$/
 
 /** An object that a helper returns, whose methods a test need not all use. */
 const fixture = /return \{|=> \(\{/
@@ -32,6 +32,13 @@ const fixture = /return \{|=> \(\{/
 const isAssertion = (value: unknown) =>
   [assert, assert.strict].some((it) => [it, ...Object.values(it)].includes(value)) &&
   value !== assert.fail
+
+/** Whether a function appears to call `expect` or `assert`, also under vitest's names for imports. */
+export const mayAssert = (task: unknown): boolean =>
+  /\b(expect|assert)\)?\(|\.(ok|match|(not|deep|strict)\w*Equal|equal)\(/.test(String(task))
+
+const restoreImportNames = (code: string) =>
+  code.replace(/(__vi\w+\.)default/g, '$1assert').replace(/\(0, ?__vi\w+\.(\w+)\)|__vi\w+\./g, '$1')
 
 export function listAssertionSites(body: object): AssertionSite[] {
   const sites: AssertionSite[] = []
@@ -62,14 +69,19 @@ export function listAssertionSites(body: object): AssertionSite[] {
       if (match.startsWith('.') && !/(\)|not|resolves|rejects)\s*$/.test(code.slice(0, index)))
         continue
       // The position of the call itself, which is reached after its arguments have been awaited.
-      const offset = index + match.search(/^if|\w*\($/)
+      const offset = index + match.search(/^if|\w*\(?$/)
       const lines = source.slice(0, offset).split('\n')
       const lineNumber = start.lineNumber + lines.length - 1
       const columnNumber = lines.at(-1)!.length + (lines.length > 1 ? 0 : firstColumn)
+      const context = removeClosedBrackets(code.slice(0, index))
+      // A deadline, which a correct test clears.
+      if (context.includes('setTimeout(') && words.has('clearTimeout')) continue
       sites.push({
         location: { scriptId, lineNumber, columnNumber },
-        text: lines.at(-1)!.slice(-120) + /.{0,60}/.exec(source.slice(offset))![0],
-        kind: classify(match, removeClosedBrackets(code.slice(0, index)), task === body),
+        text:
+          restoreImportNames(lines.at(-1)!).slice(-120) +
+          restoreImportNames(/.*/.exec(source.slice(offset))![0]).slice(0, 60),
+        kind: classify(match, context, task === body),
       })
     }
   }
@@ -81,11 +93,11 @@ function classify(match: string, context: string, isInBody: boolean): AssertionS
   const isSupport = !isInBody && (!match.startsWith('.') || fixture.test(context))
   if (isSupport || branch.test(context)) return 'optional'
   if (/\.(run|node)\([\s\S]*forEach\(\s*async/.test(context)) return 'in an async forEach'
-  const mayBeSkipped = /\b(if|for|forEach|while|class)\b|\.then\(.*,/.test(context + match)
+  const mayBeSkipped = /\b(if|for|forEach|while|class)\b/.test(context + match)
   return isInBody && !mayBeSkipped ? 'required' : 'expected'
 }
 
 function removeClosedBrackets(code: string): string {
-  const shorter = code.replace(/\([^(){}]*\)|\{[^(){}]*\}/g, '')
+  const shorter = code.replace(/\([^(){}]*\)/g, '').replace(/\{[^(){}]*\}/g, ' ')
   return shorter === code ? code : removeClosedBrackets(shorter)
 }

@@ -1,5 +1,6 @@
 // Evaluates the functions that a test gives to `sim.until` and `sim.always`.
 
+import { types } from 'node:util'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { isThenable } from '../simulator/node/step.ts'
 import type { RunState } from './run-state.ts'
@@ -16,6 +17,7 @@ export function guardCondition(
     state.refuse(new UsageError(`The function given to ${method} ${mistake}.`))
   if (/\.(every|some|filter|find)\(\s*async\b/.test(String(condition)))
     throw refuse('tests items with an async function. It must be synchronous')
+  if (types.isGeneratorFunction(condition)) throw refuse('is a generator. Remove the *')
   return () => {
     const result = condition()
     if (isThenable(result)) throw refuse('returned a promise. It must be synchronous')

@@ -64,6 +64,8 @@ export class Incarnation implements Owner {
   unansweredCount = 0
   /** The `eventCount` at which it first set a message handler. */
   firstHandlerEvent: number | undefined
+  /** The recipient and the time of its latest `send`. */
+  lastSend: { readonly to: string; readonly at: Micros } | undefined
   eventCount = 0
   /** Clock reads during the current event, to detect busy-waiting. */
   clockReads = 0

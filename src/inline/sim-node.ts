@@ -138,6 +138,7 @@ export function createSimNode(node: Incarnation, isConnected = true): SimNode {
       if (typeof callback === 'function')
         run.warnings.add('node.send never calls a callback. For a reply, use node.call.')
       node.unansweredCount++
+      node.lastSend = { to, at: instance.environment.now }
       send(to, value, 0)
     }),
     call: restrictToOwner('call', call) as SimNode['call'],

@@ -3,6 +3,7 @@
 // on it unchanged. Invariant: a promise of the API is settled only in an event of the node that
 // asked for it, so the code of a crashed or paused node is never resumed.
 
+import { types } from 'node:util'
 import { describeFault } from '../simulator/faults/describe.ts'
 import type { Fault } from '../simulator/faults/fault.ts'
 import { listFaultWarnings, validateFault } from '../simulator/faults/validate.ts'
@@ -16,6 +17,7 @@ import * as is from '../simulator/options/checks.ts'
 import type { DriverControl } from '../simulator/simulation/loop/driver-control.ts'
 import { getNodeLocations } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { mayAssert } from './assertion-sites.ts'
 import { createResultCheck, guardCondition } from './conditions.ts'
 import { findCurrentNode, Incarnation } from './incarnation.ts'
 import { runAsOwner } from './ownership.ts'
@@ -71,7 +73,9 @@ export class TestRun {
     takeFinishHooks()
     const end = () => {
       this.state.isFinished = true
-      if (!runsToEndTime) this.control.complete()
+      if (runsToEndTime) return
+      this.warnOfUncheckedMessage(test)
+      this.control.complete()
     }
     const onSettled = () => {
       this.state.isFinished = this.hasBodyReturned = true
@@ -104,6 +108,14 @@ export class TestRun {
       Promise.resolve(body(this.createSim(test), test)).then(finish, (error) => test.fail(error))
     })
     this.acceptsDeclarations = false
+  }
+
+  private warnOfUncheckedMessage({ lastSend, instance }: Incarnation): void {
+    if (lastSend?.at !== instance.environment.now) return
+    if (mayAssert(this.incarnations.get(lastSend.to)?.messageHandler))
+      this.state.warnings.add(
+        `the test ended before its last message reached the checks of '${lastSend.to}'. Use sim.call, or wait.`,
+      )
   }
 
   /** Starts or restarts an async node. */
@@ -165,6 +177,7 @@ export class TestRun {
       name !== testNodeName && !this.declarations.has(name),
       `The node name '${name}' is taken. Names must be unique, and '${testNodeName}' is the test body.`,
     )
+    this.warnOfGenerator(declaration)
     this.declarations.set(name, declaration)
     const instance = this.control.instances.find(({ id }) => id === name)
     const getValue = isAsync
@@ -176,6 +189,7 @@ export class TestRun {
         isAsync,
         `run() needs an async node, but '${name}' is a handler node. Use sim.send or sim.call.`,
       )
+      this.warnOfGenerator(task)
       return this.runOnNode(name, task)
     }
     return {
@@ -185,6 +199,11 @@ export class TestRun {
       },
       run: reportMisuse(test, run, 'run') as NodeHandle<unknown>['run'],
     }
+  }
+
+  private warnOfGenerator(task: unknown): void {
+    if (types.isGeneratorFunction(task))
+      this.state.warnings.add('a node or task is a generator, which is not run. Remove the *.')
   }
 
   /** Returns the node if it is up and its function has returned. */

@@ -41,6 +41,8 @@ const bodiesThatEndEarly: [string, Body, string][] = [
     (sim) => sendTo(sim, (sent) => expect(/`\//.test(`${sent}`)).toBe(false)),
     'toBe(false)',
   ],
+  ['a property', (sim) => sendTo(sim, (sent) => expect(sent).to.be.ok), '.to.be.ok'],
+  ['after ?.', (sim) => sendTo(sim, (sent) => [sent?.valueOf(), assert(sent)]), 'assert(sent)'],
   ['assert', (sim) => sendTo(sim, (sent) => assert(sent)), 'assert(sent)'],
   ['a named import', (sim) => sendTo(sim, (sent) => strictEqual(sent, 1)), 'strictEqual(sent, 1)'],
   [
@@ -131,6 +133,20 @@ describe('a check that no run reaches', () => {
       if (value > 0) expect(value).toBe(1)
       else expect(value).toBe(0)
     }
+    expect(report(body)).toEqual([])
+  })
+
+  it('is not reported in a deadline that is cleared', () => {
+    const body = (value: number) => clearTimeout(setTimeout(() => expect(value).toBe(1), 10))
+    expect(report(body)).toEqual([])
+  })
+
+  it('is not reported in a handler of errors, once another has been reached', () => {
+    const body = (value: number) => [
+      { onError: (error: unknown) => expect(error).toBe(1) },
+      Promise.resolve().then(null, (error) => expect(error).toBe(1)),
+      expect(value).toBe(0),
+    ]
     expect(report(body)).toEqual([])
   })
 

@@ -191,6 +191,14 @@ describe('a test', { tags: 'slow' }, () => {
       (sim) => sim.always(() => [1].every(async () => false)),
       /must be synchronous/,
     ],
+    [
+      'a generator as a check',
+      (sim) =>
+        sim.always(function* () {
+          yield false
+        }),
+      /is a generator/,
+    ],
     ['an async condition', (sim) => sim.until(async () => false), /must be synchronous/],
     ['a fault on an unknown node', (sim) => sim.inject(crash('nobody')), /nobody/],
     [

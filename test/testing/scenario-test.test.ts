@@ -132,6 +132,14 @@ it('a false result', () => simulated({ seed: 1 }, async () => false))
 it('one idle seed', () => simulated({ seed: 1, holds: [linearizable(registerModel())] }, () => {}))
 it('a second node', () => simulated({ seed: 1 }, (sim) => sim.inject(restart(sim.node('a', () => {}).name, 'test'))))
 it('an unreached check', () => simulated({ seed: 1 }, () => [() => expect(Date.now()).toBe(0)]))
+for (const [title, delay] of [['a last message', 0], ['a delivered message', ms(500)]])
+  it(title, () => simulated({ seed: 1 }, async (sim) => {
+    sim.node('a', (node) => node.onMessage((value) => void expect(value).toBe(1)))
+    await sim.call('a', 1)
+    sim.send('a', 1)
+    if (delay > 0) await sim.sleep(delay)
+  }))
+it('a generator as a task', () => simulated({ seed: 1 }, (sim) => sim.node('a', () => 0).run(async function* () {})))
 for (const [title, delay] of [['an unanswered send', 0], ['an answered send', ms(500)]])
   it(title, () => simulated({ seed: 1 }, async (sim) => {
     sim.node('echo', (node) => node.onMessage((value, from) => node.send(from, value)))
@@ -275,6 +283,8 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['one idle seed', "not exercised: 'linearizability'"],
     ['a second node', 'ignores its second node'],
     ['an unanswered send', 'was dropped'],
+    ['a last message', 'before its last message'],
+    ['a generator as a task', 'is a generator'],
     ['an unreached check', 'no run reached'],
     ['an unawaited receive', 'was dropped'],
     ['a late console.assert', 'console.assert failed'],
@@ -285,7 +295,7 @@ describe('the front ends', { tags: 'slow' }, () => {
     expect(findPrinted(test)).toBeUndefined()
   })
 
-  it.for(['a correct receive loop', 'a correct script', 'a correct run'])(
+  it.for(['a correct receive loop', 'a correct script', 'a correct run', 'a delivered message'])(
     'are silent on %s',
     (test) => {
       expect(failures.join()).not.toContain(`> ${test}`)

@@ -12,6 +12,7 @@ import {
 } from '../../runtime/timer-rules.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
+import { mayAssert } from '../assertion-sites.ts'
 import type { Incarnation } from '../incarnation.ts'
 import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
 
@@ -22,12 +23,6 @@ const firstTimerId = 2 ** 40
 
 /** The timers that each node has converted to numeric ids. */
 const numberedTimers = new WeakMap<Incarnation, VirtualTimer[]>()
-
-/**
- * Finds a likely call of `expect` or `assert` in source code, also after vitest has renamed imports.
- * It only selects a warning: such a timer may be a deadline that was not cleared, and must not fire.
- */
-const assertionCall = /\b(expect|assert)\)?\(|\.(ok|match|(not|deep|strict)\w*Equal|equal)\(/
 
 /**
  * A `Timeout` or `Immediate` on a node's virtual clock. Its fields are `#private`, so that logging
@@ -58,9 +53,10 @@ class VirtualTimer {
     this.#node = node
     this.#kind = kind
     this.#delay = kind === 'setImmediate' ? loopIterationTime : toTimerDelay(delay)
-    // Only the test body has `continuations`.
+    // Only the test body has `continuations`. Such a timer may be a deadline that was not cleared,
+    // so it causes a warning, and must not fire after the body has returned.
     this.#hasAssertion =
-      node.continuations !== null && kind !== 'setInterval' && assertionCall.test(String(callback))
+      node.continuations !== null && kind !== 'setInterval' && mayAssert(callback)
     this.#callback = () => Reflect.apply(callback, this, args)
     this.refresh()
   }
