@@ -18,7 +18,7 @@ export function isSealedOrExtended(object: { length?: number }): boolean {
     !(Object.isExtensible(object) || Object.isFrozen(object)) ||
     (Array.isArray(object)
       ? Reflect.ownKeys(object).at(-1) !== 'length'
-      : classify(object) !== 'record' && Object.keys(object).length > (object.length ?? 0))
+      : classify(object) !== 'record' && Object.values(object).length > (object.length ?? 0))
   )
 }
 
