@@ -19,13 +19,16 @@ export function warnOfAssumption(property: Property, predicate: string): void {
  */
 export function warnOfAlteredWrites(property: Property, history: History): void {
   for (const { input, output, outcome } of history as History<{ value?: string[] }, string[]>)
-    input.value?.forEach?.((step, index) => {
-      const echo = output?.[index]?.[2]
+    input.value?.forEach?.((step) => {
       if (
         outcome === 'ok' &&
         output !== undefined &&
         /^(w|append|send)$/.test(step[0]!) &&
-        !equal(step[2], step[0] === 'send' ? echo?.[1] : echo)
+        // `null` is a placeholder for a value that the server chooses.
+        step[2] != null &&
+        !output?.some?.((echo) =>
+          equal(step, [echo?.[0], echo?.[1], step[0] === 'send' ? echo?.[2]?.[1] : echo?.[2]]),
+        )
       )
         warnOfAssumption(
           property,

@@ -34,3 +34,11 @@ test.for([
   expect(check([])).toEqual(warning)
   expect(check([[f, 'x', 1.5]])).toEqual([])
 })
+
+test('reordered steps and a filled placeholder cause no warning', () => {
+  const check = (input, output) => listWarnings(serializable('rw-register'), 'txn', input, output)
+  const [x, y] = ['x', 'y'].map((key) => ['w', key, 1])
+  expect(check([x, y], [y, x])).toEqual([])
+  expect(check([['w', 'x', null]], [x])).toEqual([])
+  expect(check([x, y], [x, x])).toEqual(warning)
+})
