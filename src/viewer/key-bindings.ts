@@ -31,7 +31,6 @@ function toggle(flag: { value: boolean }): void {
   flag.value = !flag.value
 }
 
-/** Moves to the nearest event of a kind. */
 type Move = (viewer: Viewer, direction: 1 | -1) => void
 
 /** Binds keys to the next and to the previous item of a kind. */
@@ -42,7 +41,8 @@ function bindMoves(item: string, next: string[], previous: string[], move: Move)
   ]
 }
 
-const goToStop =
+/** Moves to the nearest event of a kind. */
+export const goToStop =
   (stop: StopKind): Move =>
   (viewer, direction) =>
     viewer.select(

@@ -1,7 +1,7 @@
 import { computed, signal } from '@preact/signals'
 import type { LiveScenario } from '../explore/recording/live-scenario.ts'
 import type { NodeSnapshot } from '../explore/recording/rewinder.ts'
-import { appendTo } from '../simulator/data/collections.ts'
+import { groupBy } from '../simulator/data/collections.ts'
 import { serialize } from '../simulator/data/serialize.ts'
 import type { Plan } from '../simulator/simulation/scenario/plan.ts'
 import type { EmbeddedData } from './embedded-data.ts'
@@ -64,7 +64,12 @@ export class RunSelection {
     const isShown = this.run.value === this.explained && this.otherRun.value === null
     return isShown && steps.length > 0 ? markStepEntries(steps, this.run.value) : null
   })
-  private readonly flightsByEntry = computed(() => indexFlightsByEntry(this.run.value))
+  private readonly flightsByEnd = computed(
+    () => new Map(this.run.value.flights.map((flight) => [flight.end, flight])),
+  )
+  private readonly flightsByOrigin = computed(() =>
+    groupBy(this.run.value.flights, ({ origin }) => origin),
+  )
 
   constructor(embedded: EmbeddedData) {
     this.embedded = embedded
@@ -86,12 +91,12 @@ export class RunSelection {
 
   /** The message that an entry delivers or drops. */
   flightEndingAt(entry: number): Flight | null {
-    return this.flightsByEntry.value.ending.get(entry) ?? null
+    return this.flightsByEnd.value.get(entry) ?? null
   }
 
   /** The messages sent while an entry was handled. */
   flightsFrom(entry: number): readonly Flight[] {
-    return this.flightsByEntry.value.from.get(entry) ?? []
+    return this.flightsByOrigin.value.get(entry) ?? []
   }
 
   /**
@@ -128,14 +133,4 @@ export class RunSelection {
       throw error
     }
   }
-}
-
-function indexFlightsByEntry({ flights }: ShownRun) {
-  const ending = new Map<number, Flight>()
-  const from = new Map<number, Flight[]>()
-  for (const flight of flights) {
-    if (flight.end >= 0) ending.set(flight.end, flight)
-    if (flight.origin >= 0) appendTo(from, flight.origin, flight)
-  }
-  return { ending, from }
 }

@@ -12,6 +12,7 @@ import { searchEntries } from './model/search.ts'
 import type { ShownRun } from './model/shown-run.ts'
 import type { MenuTarget } from './model/what-if/change-options.ts'
 import type { Change } from './model/what-if/changes.ts'
+import { findViolationEntry } from './model/what-if/failure-probability.ts'
 import { RunSelection } from './run-selection.ts'
 import { Viewport } from './viewport.ts'
 
@@ -164,7 +165,7 @@ export class Viewer {
   /** Shows the original run around its violation, or from its start if it has none. */
   showOriginalRun(): void {
     const { timeline, recording } = this.runs.original
-    const violation = timeline.entryKinds.indexOf(timeline.kinds.indexOf('violation'))
+    const violation = findViolationEntry(this.runs.original)
     batch(() => {
       this.setChanges([], false)
       // In a short run, a time scale would be mostly empty.

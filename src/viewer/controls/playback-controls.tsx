@@ -1,7 +1,8 @@
 import { formatCount } from '../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { describeEvent } from '../../simulator/trace/transcript.ts'
-import { findNextStop, type StopKind } from '../navigation.ts'
+import { goToStop } from '../key-bindings.ts'
+import type { StopKind } from '../navigation.ts'
 import { speeds } from '../playback.ts'
 import { useViewer } from '../viewer-context.ts'
 import { Button } from './button.tsx'
@@ -32,8 +33,7 @@ export function PlaybackControls() {
   // The index of the selected event.
   const cursor = viewer.cursor.value
   const event = timeline.event(cursor)
-  const stepTo = (stop: StopKind, direction: 1 | -1) => () =>
-    viewer.select(findNextStop(timeline, cursor, stop, direction, viewer.display.folded.value))
+  const stepTo = (stop: StopKind, direction: 1 | -1) => () => goToStop(stop)(viewer, direction)
   const isPlaying = viewer.isPlaying.value
   return (
     <section class="transport" aria-label="Time">

@@ -18,7 +18,7 @@ export function moveLane(viewer: Viewer, id: string, position: number): void {
   const { hidden } = viewer.display.arrangement.value
   viewer.display.arrangement.value = {
     hidden,
-    first: [...others.slice(0, index), id, ...others.slice(index)],
+    first: others.toSpliced(index, 0, id),
   }
 }
 

@@ -1,5 +1,6 @@
 import { signal } from '@preact/signals'
 import type { LiveScenario } from '../../explore/recording/live-scenario.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { ShownRun } from '../model/shown-run.ts'
 import {
   type FailureSample,
@@ -36,8 +37,7 @@ export class Forecaster {
     }
     update({})
     try {
-      const checkPlans: Parameters<typeof sampleFailureProbability>[2] = (plans) =>
-        worker.checkPlans(plans, property)
+      const checkPlans = (plans: readonly Plan[]) => worker.checkPlans(plans, property)
       for await (const samples of sampleFailureProbability(run, live, checkPlans))
         update({ samples })
       update({ state: 'whole' })

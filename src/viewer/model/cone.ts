@@ -1,4 +1,5 @@
-import { isNodeEvent, type Timeline } from './timeline.ts'
+import { getOrCreate } from '../../simulator/data/collections.ts'
+import type { Timeline } from './timeline.ts'
 
 /**
  * An entry's happens-before relation to the selected entry (Lamport 1978). An entry is an index
@@ -39,16 +40,11 @@ const predecessorCache = new WeakMap<Timeline, Int32Array>()
 
 /** Each entry's previous entry at the same node; −1 for the first and for events without a node. */
 function getPredecessors(timeline: Timeline): Int32Array {
-  const cached = predecessorCache.get(timeline)
-  if (cached) return cached
-  const previous = new Int32Array(timeline.length).fill(-1)
-  const last = new Int32Array(timeline.recording.nodes.length).fill(-1)
-  for (let entry = 0; entry < timeline.length; entry++) {
-    const node = timeline.entryNodes[entry]!
-    if (node < 0 || !isNodeEvent(timeline.kind(entry))) continue
-    previous[entry] = last[node]!
-    last[node] = entry
-  }
-  predecessorCache.set(timeline, previous)
-  return previous
+  return getOrCreate(predecessorCache, timeline, () => {
+    const previous = new Int32Array(timeline.length).fill(-1)
+    for (const entries of timeline.entriesByNode)
+      for (let index = 1; index < entries.length; index++)
+        previous[entries[index]!] = entries[index - 1]!
+    return previous
+  })
 }

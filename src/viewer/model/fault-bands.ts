@@ -14,8 +14,6 @@ export interface Band {
   readonly to: Micros
   /** Indices of the affected nodes. */
   readonly nodes: readonly number[]
-  /** The index of the event that started it. */
-  readonly entry: number
   /** For a partition, each node's side. Unaffected nodes are absent. */
   readonly sides?: ReadonlyMap<number, number>
 }
@@ -38,24 +36,23 @@ export function computeBands(timeline: Timeline): Band[] {
   }
   const closeAtNode = (kind: Band['kind'], node: number, to: Micros) =>
     close((band) => band.kind === kind && band.nodes[0] === node, to)
-  const openDown = (node: number, state: string, entry: number, from: Micros) =>
+  const openDown = (node: number, state: string, from: Micros) =>
     open.push({
       kind: 'down',
       label: `${nodes[node]} ${state}`,
       from,
       nodes: [node],
-      entry,
       fault: null,
     })
   for (const [node, { comes }] of timeline.recording.nodes.entries())
-    if (comes) openDown(node, 'has not been added yet', 0, 0)
+    if (comes) openDown(node, 'has not been added yet', 0)
   for (let entry = 0; entry < timeline.length; entry++) {
     const kind = timeline.kind(entry)
     const from = timeline.times[entry]!
     const node = timeline.entryNodes[entry]!
     if (kind === 'crash') {
       closeAtNode('down', node, from)
-      openDown(node, timeline.detail(entry) === 'removed' ? 'was removed' : 'is down', entry, from)
+      openDown(node, timeline.detail(entry) === 'removed' ? 'was removed' : 'is down', from)
       closeAtNode('paused', node, from)
     } else if (kind === 'boot') closeAtNode('down', node, from)
     else if (kind === 'heal') close((band) => band.kind !== 'down' && canHeal(band), from)
@@ -77,7 +74,6 @@ export function computeBands(timeline: Timeline): Band[] {
         label: describeFault(fault),
         from,
         nodes: affected,
-        entry,
         fault,
         ...(sides && { sides }),
       })

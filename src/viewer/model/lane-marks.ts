@@ -1,4 +1,5 @@
 import type { RecordedNode } from '../../explore/recording/recording.ts'
+import { isObject } from '../../simulator/data/kind.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { ParentState } from '../../simulator/node/parts/part-kind.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
@@ -72,7 +73,7 @@ function isLeaderRole(role: string): boolean {
 
 /** Guesses the role and epoch from conventional field names. */
 export function inferStatus(state: unknown, id?: string): NodeStatus | null {
-  if (typeof state !== 'object' || state === null) return null
+  if (!isObject(state)) return null
   const fields = state as Readonly<Record<string, unknown>>
   const role = getRoleName(fields, id)
   const epoch =
@@ -132,6 +133,5 @@ function getStatusFromNestedProtocols(parts: unknown): NodeStatus | null {
 
 function getTagName(value: unknown): string | null {
   if (typeof value === 'string') return value
-  if (typeof value !== 'object' || value === null || !('type' in value)) return null
-  return typeof value.type === 'string' ? value.type : null
+  return isObject(value) && 'type' in value && typeof value.type === 'string' ? value.type : null
 }

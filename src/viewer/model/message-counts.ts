@@ -16,9 +16,9 @@ export interface MessageCounts {
 /** Counts a run's flights: each copy of a message, from sending to delivery or loss. */
 export function countMessages({ flights, timeline }: ShownRun, bucketCount: number): MessageCounts {
   const bucketWidth = timeline.end / bucketCount
-  const [sent, lost, inFlight] = [0, 1, 2].map(() =>
-    Array.from({ length: bucketCount }, () => 0),
-  ) as [number[], number[], number[]]
+  const sent = Array.from({ length: bucketCount }, () => 0)
+  const lost = [...sent]
+  const inFlight = [...sent]
   const toBucket = (time: Micros) => Math.min(bucketCount - 1, Math.floor(time / bucketWidth))
   const deltas: { readonly at: Micros; readonly delta: 1 | -1 }[] = []
   for (const { sentAt, endedAt, status } of flights) {

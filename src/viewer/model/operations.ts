@@ -23,9 +23,11 @@ export interface ShownOperation {
 /** The clients' operations, in the order of their invocations. */
 export function listOperations(timeline: Timeline): ShownOperation[] {
   const { history } = timeline.recording
-  const returns = new Map<number, number>()
-  for (const entry of timeline.listEntries('return'))
-    returns.set((timeline.detail(entry) as { operation: number }).operation, entry)
+  const returns = new Map(
+    timeline
+      .listEntries('return')
+      .map((entry) => [(timeline.detail(entry) as { operation: number }).operation, entry]),
+  )
   const invocations = timeline.listEntries('invoke')
   const nextByIndex = findNextInvocations(timeline, invocations)
   return invocations.flatMap((invoked, index) => {

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks'
 import { RingPlacement } from '../../protocols/consistent-hashing/placement/ring.ts'
 import { placementOf, preferenceList } from '../../protocols/consistent-hashing/preference-list.ts'
 import type { StoreNode } from '../../protocols/consistent-hashing/store-state.ts'
-import { isMember, listInvolvedNodes, type View } from '../../protocols/consistent-hashing/view.ts'
+import { isMember, listInvolvedNodes } from '../../protocols/consistent-hashing/view.ts'
 import { hueCount } from '../model/hues.ts'
 import { Grid } from './shared/grid.tsx'
 import type { PanelProps, ProtocolView } from './shared/protocol-view.ts'
@@ -29,12 +29,8 @@ const namedKeysMax = 8
 function HashRing({ nodes }: PanelProps<StoreNode>) {
   const [selected, select] = useState<string | null>(null)
   const states = nodes.map(({ state }) => state)
-  const latest = states.reduce<View | null>(
-    (best, { view }) =>
-      view !== null && (best === null || view.number > best.number) ? view : best,
-    null,
-  )
-  if (latest === null) return <p class="empty">No view has been installed.</p>
+  const [latest] = states.flatMap(({ view }) => view ?? []).sort((a, b) => b.number - a.number)
+  if (latest === undefined) return <p class="empty">No view has been installed.</p>
   const { settings } = states[0]!
   const placement = placementOf(settings, latest.members)
   const keys = [...new Set(states.flatMap(({ cells }) => Object.keys(cells)))].sort()

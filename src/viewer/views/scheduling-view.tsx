@@ -21,8 +21,8 @@ export default {
 } satisfies ProtocolView
 
 function Shares({ scheduler: { users, total, sets } }: { scheduler: Scheduler }) {
-  const rows = Object.entries(users).map(([name, { used }]) => ({
-    name,
+  const rows = Object.entries(users).map(([id, { used }]) => ({
+    id,
     cells: [
       `${used.cpus}/${total.cpus}`,
       `${used.memory}/${total.memory}`,

@@ -1,13 +1,13 @@
 import type { SparkExecutor } from '../../systems/spark/executor.ts'
 import type { SparkDriver } from '../../systems/spark/state.ts'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+import type { GridRow } from './shared/state-grid.tsx'
 import {
-  createProgressRow,
   createWorkerRow,
   getWorkerStatus,
+  listProgressCells,
   Outcomes,
   progressColumns,
-  type Row,
   Table,
 } from './shared/task-tables.tsx'
 
@@ -33,19 +33,20 @@ export default {
   },
 } satisfies ProtocolView
 
-function createStageRows({ applications, scheduler: { sets } }: SparkDriver): Row[] {
+function createStageRows({ applications, scheduler: { sets } }: SparkDriver): GridRow[] {
   const stages = Object.values(applications).flatMap(({ stages }) =>
     Object.values(stages).sort((a, b) => a.rdd - b.rdd),
   )
   return stages.map(({ name, status }) => {
-    const row = sets[name] === undefined ? { cells: ['', '', ''] } : createProgressRow(sets[name])
-    return status === 'running'
-      ? { ...row, name }
-      : { ...row, name: `${name}, ${status}`, tone: status === 'failed' ? 'bad' : '' }
+    const tone = status === 'running' ? undefined : status === 'failed' ? 'bad' : ''
+    return {
+      id: status === 'running' ? name : `${name}, ${status}`,
+      cells: sets[name] ? listProgressCells(sets[name], tone) : [['', tone ?? ''], '', ''],
+    }
   })
 }
 
-function createExecutorRow(node: ViewedNode): Row {
+function createExecutorRow(node: ViewedNode): GridRow {
   const row = createWorkerRow(node)
   const cached = Object.values((node.state as SparkExecutor).cache)
     .flatMap(({ ids }) => ids)

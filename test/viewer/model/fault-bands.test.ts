@@ -41,9 +41,7 @@ function bands(...faults: TimedFault<'n1' | 'n2' | 'n3'>[]) {
     faults,
     until: seconds(1),
   })
-  return computeBands(new Timeline(recordRun(world, planOf(world, 1)))).map(
-    ({ entry: _, ...band }) => band,
-  )
+  return computeBands(new Timeline(recordRun(world, planOf(world, 1))))
 }
 
 it('shows a node as down from its crash to its restart', () => {

@@ -122,17 +122,12 @@ function addBar(bars: Bar[], band: Band, from: number, to: number): void {
     bars.findLast((bar) => bar.row === row),
   )
   const row = lastInRow.findIndex((bar) => bar === undefined || bar.to <= from)
-  if (row >= 0) {
-    const previous = lastInRow[row]
-    const isTiny = previous !== undefined && to - previous.from < 24
-    if (!isTiny) bars.push({ from, to, row, bands: [band] })
-    else mergeIntoBar(previous, band, to)
-  } else mergeIntoBar(lastInRow.at(-1)!, band, to)
-}
-
-function mergeIntoBar(bar: Bar, band: Band, to: number): void {
-  bar.to = Math.max(bar.to, to)
-  bar.bands.push(band)
+  // Joins the last bar if no row is free (the index is then -1), or if both would be tiny.
+  const previous = lastInRow.at(row)
+  if (previous !== undefined && (row < 0 || to - previous.from < 24)) {
+    previous.to = Math.max(previous.to, to)
+    previous.bands.push(band)
+  } else bars.push({ from, to, row, bands: [band] })
 }
 
 function paintBar(

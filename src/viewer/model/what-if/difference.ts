@@ -1,3 +1,4 @@
+import { sortBy } from '../../../simulator/data/collections.ts'
 import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
 import type { Violation } from '../../../simulator/simulation/properties/violation.ts'
 import type { LaneMark } from '../lane-marks.ts'
@@ -74,13 +75,13 @@ interface Leadership {
 }
 
 function findFirstLeader({ run, marks }: MarkedRun, after: Micros): Leadership | null {
-  let first: { readonly mark: LaneMark; readonly node: number } | null = null
-  for (const [node, all] of marks!.entries()) {
+  const leaderships = marks!.flatMap((all, node) => {
     // Leaders and nodes that have decided are emphasized.
     const mark = all.find(({ from, isEmphasized }) => isEmphasized && from >= after)
-    if (mark && (first === null || mark.entry < first.mark.entry)) first = { mark, node }
-  }
-  if (first === null) return null
+    return mark ? { mark, node } : []
+  })
+  const [first] = sortBy(leaderships, ({ mark }) => mark.entry)
+  if (first === undefined) return null
   const { mark, node } = first
   return {
     node: run.recording.nodes[node]!.id,

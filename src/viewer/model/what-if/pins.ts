@@ -14,8 +14,7 @@ export function pinMessagesUntil(recording: Recording, until: Micros): Pin[] {
   for (const [index, at] of sent.at.entries()) {
     if (at > until) break
     const link = `${sent.from[index]}>${sent.to[index]}`
-    increment(counts, link)
-    pins.push(createPin(recording, index, counts.get(link)!))
+    pins.push(createPin(recording, index, increment(counts, link)))
   }
   return pins
 }

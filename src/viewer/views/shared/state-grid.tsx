@@ -1,10 +1,10 @@
 import { Grid } from './grid.tsx'
 
 /** A cell's text, optionally with a status colour. `open` means pending. */
-export type GridCell =
-  | string
-  | number
-  | readonly [text: string | number, tone: 'good' | 'open' | 'bad' | '']
+export type GridCell = string | number | readonly [text: string | number, tone: Tone]
+
+/** The colour of a cell; `open` means pending. */
+export type Tone = 'good' | 'open' | 'bad' | ''
 
 export interface GridRow {
   readonly id: string

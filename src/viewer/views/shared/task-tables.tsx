@@ -4,41 +4,30 @@ import { formatTime, ms } from '../../../simulator/kernel/time.ts'
 import type { BatchMaster } from '../../../systems/batch/master-state.ts'
 import type { BatchWorker } from '../../../systems/batch/worker-state.ts'
 import type { ViewedNode, ViewStatus } from './protocol-view.ts'
-import { type GridRow, StateGrid } from './state-grid.tsx'
+import { type GridCell, type GridRow, StateGrid, type Tone } from './state-grid.tsx'
 
 /** Rows beyond these are only counted. */
 const maxRows = 40
 
-export interface Row {
-  readonly name: string
-  readonly cells: readonly (string | number)[]
-  /** The colour of its first cell; `open` means pending. */
-  readonly tone?: 'good' | 'open' | 'bad' | ''
-  readonly isDown?: boolean
-}
-
 /** A table, or nothing when it has no rows. */
-export function Table({ columns, rows }: { columns: readonly string[]; rows: readonly Row[] }) {
+export function Table({ columns, rows }: { columns: readonly string[]; rows: readonly GridRow[] }) {
   if (rows.length === 0) return null
-  const gridRows = rows.map(
-    ({ name, cells, tone, isDown }): GridRow => ({
-      id: name,
-      up: !isDown,
-      cells: cells.map((cell, column) => (column === 0 && tone ? [cell, tone] : cell)),
-    }),
-  )
-  return <StateGrid headings={columns} rows={gridRows} maxRows={maxRows} />
+  return <StateGrid headings={columns} rows={rows} maxRows={maxRows} />
 }
 
 export const progressColumns = ['done', 'running', 'idle']
 
-export function createProgressRow({
-  name,
-  counts: { completed, inProgress, idle },
-  tasks,
-}: TaskSet): Row {
-  const tone = completed === tasks.length ? 'good' : inProgress > 0 ? 'open' : ''
-  return { name, tone, cells: [`${completed}/${tasks.length}`, inProgress, idle] }
+export function createProgressRow(set: TaskSet): GridRow {
+  return { id: set.name, cells: listProgressCells(set) }
+}
+
+/** The cells below `progressColumns`. By default, the first is coloured by the progress. */
+export function listProgressCells(
+  { counts: { completed, inProgress, idle }, tasks }: TaskSet,
+  tone?: Tone,
+): GridCell[] {
+  tone ??= completed === tasks.length ? 'good' : inProgress > 0 ? 'open' : ''
+  return [[`${completed}/${tasks.length}`, tone], inProgress, idle]
 }
 
 /** A worker's number of running tasks, in any framework. A master is emphasized. */
@@ -52,10 +41,13 @@ export function getWorkerStatus(state: unknown): ViewStatus {
 /** Finished jobs or applications, most recent first. `took` is the duration in µs. */
 export function Outcomes({ master }: { master: BatchMaster }) {
   const rows = master.outcomes.toReversed().map(
-    ({ name, took, error }): Row => ({
-      name,
-      tone: error === null ? 'good' : 'bad',
-      cells: [error ?? `succeeded in ${formatTime(ms(Math.round(took / ms(1))))}`],
+    ({ name, took, error }): GridRow => ({
+      id: name,
+      cells: [
+        error === null
+          ? [`succeeded in ${formatTime(ms(Math.round(took / ms(1))))}`, 'good']
+          : [error, 'bad'],
+      ],
     }),
   )
   return <Table columns={['ended', 'how']} rows={rows} />
@@ -65,16 +57,16 @@ export function Outcomes({ master }: { master: BatchMaster }) {
  * A worker's running tasks and its number of map outputs. A reading task has `slots` inputs, of
  * which `missing` are still to be fetched.
  */
-export function createWorkerRow({ id, up, state }: ViewedNode): Row {
+export function createWorkerRow({ id, up, state }: ViewedNode): GridRow {
   const { attempts, mapOutputs } = state as BatchWorker
   const activities = Object.values(attempts).map(
     ({ task: { name, slots }, phase, missing }) =>
       `${name}: ${phase}${phase === 'reading' ? ` ${slots - missing}/${slots}` : ''}`,
   )
+  const tone = activities.length > 0 ? 'open' : ''
   return {
-    name: id,
-    isDown: !up,
-    tone: activities.length > 0 ? 'open' : '',
-    cells: [up ? activities.join(', ') : 'down', Object.keys(mapOutputs).length],
+    id,
+    up,
+    cells: [[up ? activities.join(', ') : 'down', tone], Object.keys(mapOutputs).length],
   }
 }
