@@ -3,6 +3,7 @@
 // line that sent each, its locks, and what became of its reply. A long list is cut by whole
 // transactions, and never loses a write or a COMMIT whose reply did not arrive.
 
+import { alignRight, formatTimeColumn } from '../explore/explain/event-text.ts'
 import { getConnectionLogs } from '../runtime/describe/connection-log.ts'
 import { increment } from '../simulator/data/collections.ts'
 import { formatTime, type Micros, ms } from '../simulator/kernel/time.ts'
@@ -116,8 +117,8 @@ export class DatabaseDescriber implements EventDescriber {
 
   listCommands(isImportant: (text: string) => boolean): CommandList {
     const rows = this.entries.map((entry, index) => ({ ...entry, ...this.review(entry), index }))
-    const times = padAll(rows.map(({ at }) => formatTime(at)))
-    const names = padAll(rows.map(({ connection }) => formatConnection(connection)))
+    const times = formatTimeColumn(rows.map(({ at }) => at))
+    const names = alignRight(rows.map(({ connection }) => formatConnection(connection)))
     const lines = rows.map(({ isLost, blockers, isError, index, text }) => {
       const mark = isLost || blockers || isError ? '!' : ' '
       return `${mark} ${times[index]}  ${names[index]}  ${text}`
@@ -210,11 +211,6 @@ function isOvertaken(rows: readonly Row[], first: Row, last: Row): boolean {
     if (row.isWrite && row.connection !== first.connection) return true
   }
   return false
-}
-
-function padAll(texts: readonly string[]): string[] {
-  const width = texts.reduce((most, { length }) => Math.max(most, length), 0)
-  return texts.map((text) => text.padStart(width))
 }
 
 function formatActivity({ type, command, outcome, blockers }: Activity): string {

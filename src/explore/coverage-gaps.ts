@@ -1,4 +1,4 @@
-import { groupBy } from '../simulator/data/collections.ts'
+import { groupBy, sumBy } from '../simulator/data/collections.ts'
 import type {
   FaultCoverageKind,
   FaultCoveragePoint,
@@ -65,18 +65,14 @@ const priorityOrder = /* @__PURE__ */ Object.keys(warningFormatters)
 export function mergeFaultCoverage(
   lists: readonly (readonly FaultCoveragePoint[])[],
 ): FaultCoveragePoint[] {
-  const sums = new Map<string, FaultCoveragePoint & { met: number; chances: number }>()
-  for (const points of lists)
-    for (const point of points) {
-      const name = `${point.danger}/${point.kind}/${point.what}`
-      const sum = sums.get(name)
-      if (sum === undefined) sums.set(name, { ...point })
-      else {
-        sum.met += point.met
-        sum.chances += point.chances
-      }
-    }
-  return [...sums].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, sum]) => sum)
+  const groups = groupBy(lists.flat(), ({ danger, kind, what }) => `${danger}/${kind}/${what}`)
+  return [...groups]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([, points]) => ({
+      ...points[0]!,
+      met: sumBy(points, ({ met }) => met),
+      chances: sumBy(points, ({ chances }) => chances),
+    }))
 }
 
 function formatAlternatives(names: readonly string[]): string {

@@ -1,6 +1,6 @@
 // Compares two recorded runs, and describes where they first diverge.
 
-import { countBy } from '../simulator/data/collections.ts'
+import { countBy, increment } from '../simulator/data/collections.ts'
 import { equal } from '../simulator/data/equal.ts'
 import { classify, isObject } from '../simulator/data/kind.ts'
 import { formatTime } from '../simulator/kernel/time.ts'
@@ -107,11 +107,7 @@ export function scriptDifference(
 /** Multiset difference `lines − others`, ignoring entry numbers such as `fault#2:`. */
 function subtractLines(others: readonly string[], lines: readonly string[]): string[] {
   const counts = countBy(others, stripNumber)
-  return lines.filter((line) => {
-    const remaining = counts.get(stripNumber(line)) ?? 0
-    counts.set(stripNumber(line), remaining - 1)
-    return remaining <= 0
-  })
+  return lines.filter((line) => increment(counts, stripNumber(line), -1) < 0)
 }
 
 function stripNumber(line: string): string {

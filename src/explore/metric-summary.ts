@@ -1,5 +1,6 @@
 // Summarizes the metrics of runs across seeds.
 
+import { sumBy } from '../simulator/data/collections.ts'
 import { type Estimate, estimateMean } from '../simulator/metrics/estimate.ts'
 import type { Measures, Summary } from '../simulator/metrics/series.ts'
 
@@ -40,19 +41,14 @@ export function summarizeMetrics(seed: string, measures: Measures): Record<strin
 
 export function aggregateMetric({ unit, runs }: MetricTally): MetricOverview {
   const estimate = (statistic: keyof Summary) => estimateMean(runs.map((run) => run[statistic]))
-  let count = 0
-  let max = -Infinity
-  for (const run of runs) {
-    count += run.count
-    max = Math.max(max, run.max)
-  }
+
   return {
     unit,
-    count,
+    count: sumBy(runs, ({ count }) => count),
     mean: estimate('mean'),
     median: estimate('median'),
     p90: estimate('p90'),
     p99: estimate('p99'),
-    max,
+    max: runs.reduce((most, { max }) => Math.max(most, max), -Infinity),
   }
 }

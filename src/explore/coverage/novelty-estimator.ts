@@ -1,3 +1,4 @@
+import { increment } from '../../simulator/data/collections.ts'
 import type { RunCoverage } from './run-coverage.ts'
 
 /**
@@ -25,9 +26,8 @@ export class NoveltyEstimator {
         this.soleRunByState.set(state, number)
       } else if (soleRun !== -1) {
         this.soleRunByState.set(state, -1)
-        const remaining = this.uniqueCountByRun.get(soleRun)! - 1
-        if (remaining === 0) this.uniqueCountByRun.delete(soleRun)
-        else this.uniqueCountByRun.set(soleRun, remaining)
+        if (increment(this.uniqueCountByRun, soleRun, -1) === 0)
+          this.uniqueCountByRun.delete(soleRun)
       }
     }
     if (uniqueCount > 0) this.uniqueCountByRun.set(number, uniqueCount)

@@ -23,7 +23,7 @@ import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { Simulation } from '../../simulator/simulation/simulation.ts'
 import type { TraceEvent } from '../../simulator/trace/journal.ts'
-import { listDatabases } from '../guided/allowed-faults.ts'
+import { listDatabases, listPrograms } from '../guided/allowed-faults.ts'
 import { minimise } from '../shrink/minimise.ts'
 
 /** Total work of the search, in simulated events; about two seconds of CPU time. */
@@ -67,9 +67,7 @@ export function computeCausalSlice(
     'each event of a run has a unique name',
   )
   // `isReal` marks a Node.js program.
-  const nodeJsProgramCount = Object.values(scenario.nodes).filter(
-    ({ definition }) => definition.isReal,
-  ).length
+  const nodeJsProgramCount = listPrograms(scenario).length
   const replayer = new EffectReplayer()
   const knownNames = new Set(candidates.map(({ name }) => name))
   const expectedMessage = omitHistoryPositions(violation.message)

@@ -2,6 +2,7 @@
 // event log) leaves out: its state changes, the messages that it sent, the timers that it set, and
 // its source location.
 
+import { indexById } from '../../problems/node-lists.ts'
 import { cloneGraph } from '../../simulator/data/clone.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { findUserFrames } from '../../simulator/kernel/stack-frames.ts'
@@ -180,7 +181,7 @@ class Annotator {
     })
     // `hosts` are the running nodes.
     const { hosts, states } = this.simulation
-    this.instances = new Map(hosts.map((instance) => [instance.id, instance]))
+    this.instances = indexById(hosts)
     this.describers = new Map(
       hosts.map((instance) => [instance.id, instance.spec.definition.createDescriber?.(instance)]),
     )

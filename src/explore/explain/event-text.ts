@@ -106,7 +106,11 @@ export function formatEventSummary(
 
 /** Formats times, right-aligned to a common width. */
 export function formatTimeColumn(times: readonly Micros[]): string[] {
-  const formatted = times.map(formatTime)
-  const width = Math.max(0, ...formatted.map(({ length }) => length))
-  return formatted.map((time) => time.padStart(width))
+  return alignRight(times.map(formatTime))
+}
+
+/** Pads the texts to the length of the longest. */
+export function alignRight(texts: readonly string[]): string[] {
+  const width = texts.reduce((most, { length }) => Math.max(most, length), 0)
+  return texts.map((text) => text.padStart(width))
 }

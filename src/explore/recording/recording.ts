@@ -191,24 +191,17 @@ function toJournalColumns(
   nodes: readonly NodeId[],
   details: DetailTable,
 ): JournalColumns {
-  const columns = {
-    at: [] as number[],
-    kind: [] as number[],
-    node: [] as number[],
-    peer: [] as number[],
-    cause: [] as number[],
-    detail: [] as number[],
-  }
+  const events = [...journal]
   const indexes = mapToIndexes<string | null>(nodes)
-  for (const event of journal) {
-    columns.at.push(event.at)
-    columns.kind.push(eventKinds.indexOf(event.kind))
-    columns.node.push(indexes.get(event.node) ?? -1)
-    columns.peer.push(indexes.get(event.peer) ?? -1)
-    columns.cause.push(event.cause ?? -1)
-    columns.detail.push(details.intern(event.detail))
+  return {
+    kinds: eventKinds,
+    at: events.map(({ at }) => at),
+    kind: events.map(({ kind }) => eventKinds.indexOf(kind)),
+    node: events.map(({ node }) => indexes.get(node) ?? -1),
+    peer: events.map(({ peer }) => indexes.get(peer) ?? -1),
+    cause: events.map(({ cause }) => cause ?? -1),
+    detail: events.map(({ detail }) => details.intern(detail)),
   }
-  return { kinds: eventKinds, ...columns }
 }
 
 function toSentColumns(

@@ -20,8 +20,9 @@ export interface Drift {
  * has no `trail` (hashes of the saved run's prefixes).
  */
 export function findDrift({ trail }: FailureRecord, events: Journal): Drift | null {
-  const divergence = trail === undefined ? null : findDivergence(trail, events)
-  if (trail === undefined || divergence === null) return null
+  if (trail === undefined) return null
+  const divergence = findDivergence(trail, events)
+  if (divergence === null) return null
   const { sharedEvents, rangeLength } = divergence
   const savedLines = trail.told ?? []
   const currentLines: string[] = []

@@ -1,3 +1,4 @@
+import { isObject } from '../../simulator/data/kind.ts'
 import { deserialize } from '../../simulator/data/serialize.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
@@ -116,11 +117,7 @@ function validatePlan(plan: unknown, name: string, where: string): void {
       fail('faults', 'a list of { at, fault } with times in whole µs', timed)
   if (!Array.isArray(conditions) || !conditions.every(Number.isSafeInteger))
     fail('conditions', 'a list of indexes', conditions)
-  if (
-    typeof operations !== 'object' ||
-    operations === null ||
-    !Object.values(operations).every(Array.isArray)
-  )
+  if (!isObject(operations) || !Object.values(operations).every(Array.isArray))
     fail('operations', 'lists by the names of nodes', operations)
   if (
     nodes !== undefined &&

@@ -1,4 +1,3 @@
-import type { Micros } from '../../simulator/kernel/time.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -54,20 +53,13 @@ export class ShrinkSession {
   isDone = false
   /** Identifies the failure that every candidate must reproduce. */
   readonly identity: string
-  private readonly limits: ScenarioLimits
-  private readonly scenario: Scenario
   private readonly original: Plan
-  private readonly property: string
   private readonly options: ShrinkOptions
   private readonly trials: TrialRunner
   private readonly control: ControlCheck
-  /** When the original plan violates the property, in µs. */
-  private readonly violationTime: Micros
   private readonly trialLog = new TrialLog()
-  /** Constant message latencies to try instead of the random network, in µs. */
-  private readonly fixedLatencies: readonly Micros[]
-  /** Number of messages sent in the original plan's run. */
-  private readonly messageCount: number
+  private readonly measure: (plan: Plan) => PlanSize
+  private readonly createShrinker: (shouldStop: () => boolean) => Shrinker
   private shrinker: Shrinker
 
   /** @throws UsageError when the plan does not violate the property. */
@@ -80,19 +72,32 @@ export class ShrinkSession {
     const { sent = [], violations } = initialRun
     const violation = violations.find((candidate) => candidate.property === property)!
     this.identity = identifyFailure(violation)
-    this.limits = new ScenarioLimits(scenario)
-    this.scenario = scenario
     this.original = plan
-    this.property = property
     this.options = options
     this.trials = new TrialRunner(scenario, violation, vitals)
-    this.fixedLatencies = this.limits.listFixedLatencies(sent)
-    this.violationTime = violation.at
-    const network = this.limits.createNetwork(this.fixedLatencies[0]!)
+    const limits = new ScenarioLimits(scenario)
+    // Constant message latencies to try instead of the random network.
+    const fixedLatencies = limits.listFixedLatencies(sent)
+    const network = limits.createNetwork(fixedLatencies[0]!)
     // Without its faults a run may be much busier, or may never settle.
     const eventLimit = 10 * initialRun.events + 10_000
     this.control = new ControlCheck(scenario, plan, violation, network, eventLimit, vitals)
-    this.messageCount = sent.length
+    // Only the count is retained, since the messages may be large.
+    const messageCount = sent.length
+    const failing = { plan, at: violation.at }
+    this.measure = (each) => measurePlan(scenario, each, messageCount)
+    this.createShrinker = (shouldStop) =>
+      new Shrinker(
+        scenario,
+        limits,
+        failing,
+        fixedLatencies,
+        this.trials,
+        this.control,
+        this.trialLog,
+        shouldStop,
+        (better) => options.progress?.(this.measure(better), this.trials.count),
+      )
     this.shrinker = this.createShrinker(() => true)
   }
 
@@ -121,11 +126,11 @@ export class ShrinkSession {
   }
 
   getResult(): Shrunk {
-    const { original, property, trials, shrinker, isDone } = this
+    const { original, trials, shrinker, isDone } = this
     shrinker.dropRedundantEndTime()
     const { plan } = shrinker
     return {
-      property,
+      property: trials.property,
       from: original,
       plan,
       run: trials.record(plan),
@@ -134,24 +139,5 @@ export class ShrinkSession {
       trials: trials.count,
       minimal: isDone,
     }
-  }
-
-  private createShrinker(shouldStop: () => boolean): Shrinker {
-    const { scenario, original, fixedLatencies, trials, control, trialLog, options } = this
-    return new Shrinker(
-      scenario,
-      this.limits,
-      { plan: original, at: this.violationTime },
-      fixedLatencies,
-      trials,
-      control,
-      trialLog,
-      shouldStop,
-      (better) => options.progress?.(this.measure(better), trials.count),
-    )
-  }
-
-  private measure(plan: Plan): PlanSize {
-    return measurePlan(this.scenario, plan, this.messageCount)
   }
 }

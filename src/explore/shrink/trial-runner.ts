@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import { serialize } from '../../simulator/data/serialize.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
@@ -65,15 +66,12 @@ export class TrialRunner {
   findViolation(plan: Plan): Violation | null {
     const hash = new TraceHash()
     hash.addText(serialize(plan))
-    const key = hash.digest()
-    const cached = this.cache.get(key)
-    if (cached !== undefined) return cached
-    const run = this.run(plan)
-    const violation = run?.violations.find(({ property }) => property === this.property) ?? null
-    this.cache.set(key, violation)
-    // A failure that comes much later than the best so far is no simpler.
-    if (run !== null && !this.hasFixedLimit) this.eventLimit = 4 * run.events + 1_000
-    return violation
+    return getOrCreate(this.cache, hash.digest(), () => {
+      const run = this.run(plan)
+      // A failure that comes much later than the best so far is no simpler.
+      if (run !== null && !this.hasFixedLimit) this.eventLimit = 4 * run.events + 1_000
+      return run?.violations.find(({ property }) => property === this.property) ?? null
+    })
   }
 
   /** The run of a plan, if the failure occurs in it. */
