@@ -117,10 +117,9 @@ const instantiate = promisify(
 )
 
 const sharedGlobals = {
-  ...Object.fromEntries(
-    [...PURE_GLOBALS, ...PURE_NODE_GLOBALS]
-      .filter((name) => name in globalThis)
-      .map((name) => [name, getNativeGlobal(name)]),
+  ...fromKeys(
+    [...PURE_GLOBALS, ...PURE_NODE_GLOBALS].filter((name) => name in globalThis),
+    getNativeGlobal,
   ),
   ...timers,
   ...messageChannels,

@@ -223,17 +223,11 @@ export class Volume implements MountedFileSystem {
   private createRoot(): Inode {
     const root = new Inode('directory', ++this.inodeCount, epoch)
     this.rootInode = root
-    for (const folder of [home, '/tmp']) this.install(root, folder.slice(1), 'directory')
+    for (const folder of [home, '/tmp']) this.installPath(root, folder, 'directory')
     // Back the program's folder with the project's files on the real disk (`image`).
-    this.install(root, imageFolder.slice(1), 'directory').sourcePath = this.launch.image.root
+    this.installPath(root, imageFolder, 'directory').sourcePath = this.launch.image.root
     for (const [path, data] of Object.entries(this.launch.files ?? {})) {
-      const names = posix.resolve(home, path).slice(1).split('/')
-      const file = names.reduce(
-        (directory, name, index) =>
-          this.install(directory, name, index < names.length - 1 ? 'directory' : 'file'),
-        root,
-      )
-      fill(file, toBuffer(data))
+      fill(this.installPath(root, posix.resolve(home, path), 'file'), toBuffer(data))
     }
     return root
   }
@@ -242,13 +236,18 @@ export class Volume implements MountedFileSystem {
     for (const [folder, realFolder] of this.packageFolders) {
       if (realFolder === null || !`${path}/`.startsWith(`${folder}/`)) continue
       this.packageFolders.set(folder, null)
-      const names = folder.slice(1).split('/')
-      const mountPoint = names.reduce(
-        (parent, name) => this.install(parent, name, 'directory'),
-        root,
-      )
-      mountPoint.sourcePath = realFolder
+      this.installPath(root, folder, 'directory').sourcePath = realFolder
     }
+  }
+
+  /** Installs an inode at an absolute path, and the directories above it. */
+  private installPath(root: Inode, path: string, kind: Inode['kind']): Inode {
+    const names = path.slice(1).split('/')
+    return names.reduce(
+      (parent, name, index) =>
+        this.install(parent, name, index < names.length - 1 ? 'directory' : kind),
+      root,
+    )
   }
 
   /** Adds an entry that is durable from the start. */

@@ -100,13 +100,10 @@ export class SourceFile {
 
   /** Resolves a specifier imported by this file; `null` if it cannot be resolved. */
   resolve(specifier: string, kind: ImportKind): SourceFile | null {
-    let source = this.resolvedImports[kind].get(specifier)
-    if (source === undefined) {
+    return getOrCreate(this.resolvedImports[kind], specifier, () => {
       const path = withoutDeterminismGuard(() => this.findPath(specifier, kind))
-      source = path === null ? null : this.image.source(path)
-      this.resolvedImports[kind].set(specifier, source)
-    }
-    return source
+      return path === null ? null : this.image.source(path)
+    })
   }
 
   private findPath(specifier: string, kind: ImportKind): string | null {

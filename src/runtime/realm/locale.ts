@@ -10,9 +10,9 @@ import { currentProcess } from '../emulated-process.ts'
 export function inLocale(localeIndex: number, ...args: unknown[]): unknown[] {
   currentProcess().warnVersionDependent('the data of Intl')
   const locales = args[localeIndex]
-  if (locales === undefined) args[localeIndex] = 'en-US'
+  if (locales === undefined || locales === 'default') args[localeIndex] = 'en-US'
   else if (Array.isArray(locales)) args[localeIndex] = [...locales, 'en-US']
-  else if (locales === 'default') args[localeIndex] = 'en-US'
+
   return args
 }
 
