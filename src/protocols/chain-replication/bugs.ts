@@ -1,7 +1,7 @@
 // Deliberate bugs that the properties must detect. A copy is a transfer of the full state from the
 // predecessor. An update is clean once it is known to be committed.
 
-import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** Planted bugs of chain replication, keyed by the `bug` option of `chainServer`. */
@@ -56,7 +56,7 @@ export const chainReplicationBugs = {
     violates: 'linearizability',
     rules: { predatesRemoval: () => false },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of chain replication. */
 export type ChainReplicationBug = keyof typeof chainReplicationBugs

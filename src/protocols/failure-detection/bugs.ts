@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../problems/planted-bug.ts'
 import { overrides } from './member-status.ts'
 import { type Rules, rules } from './rules.ts'
 
@@ -46,7 +46,7 @@ export const swimBugs = {
     violates: 'only different witnesses shorten a suspicion',
     rules: { isNewWitness: () => true },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of SWIM. */
 export type SwimBug = keyof typeof swimBugs

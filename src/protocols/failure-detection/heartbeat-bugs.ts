@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../problems/planted-bug.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 
 /** The rules of heartbeats that planted bugs break. */
@@ -18,7 +18,7 @@ export const heartbeatBugs = {
     violates: 'nobody is given up who is there',
     rules: { hasSlept: () => false },
   },
-} as const satisfies Readonly<Record<string, Mutant<typeof heartbeatRules>>>
+} as const satisfies Mutants<typeof heartbeatRules>
 
 /** The names of the planted bugs of heartbeats. */
 export type HeartbeatBug = keyof typeof heartbeatBugs

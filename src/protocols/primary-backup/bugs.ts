@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** Planted primary–backup bugs, keyed by the `bug` option of `primaryBackup`. */
@@ -21,7 +21,7 @@ export const primaryBackupBugs = {
     violates: 'linearizability',
     rules: { isDeposed: () => false },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of primary–backup. */
 export type PrimaryBackupBug = keyof typeof primaryBackupBugs

@@ -1,4 +1,4 @@
-import type { Mutant } from '../../problems/planted-bug.ts'
+import type { Mutants } from '../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
 /**
@@ -30,7 +30,7 @@ export const schedulingBugs = {
     // The job never relaxes its locality level (node-local, rack-local, off-rack).
     rules: { levelsGivenUp: () => 0 },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of schedulers. */
 export type SchedulingBug = keyof typeof schedulingBugs

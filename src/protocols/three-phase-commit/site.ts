@@ -126,15 +126,19 @@ export function listSites({
 
 /** Whether the site has voted yes on some transaction and does not know whether all have. */
 export function isUncertainSite(site: Site): boolean {
-  return Object.values(site.transactions).some(({ status }) => status === 'uncertain')
+  return hasStatus(site, 'uncertain')
 }
 
 /** Whether the site has a pre-committed transaction that it has not yet decided. */
 export function isCommittable(site: Site): boolean {
-  return Object.values(site.transactions).some(({ status }) => status === 'committable')
+  return hasStatus(site, 'committable')
 }
 
 /** Whether the site has reached `decision` on any transaction. */
 export function siteHasDecided(site: Site, decision: Decision): boolean {
-  return Object.values(site.transactions).some(({ status }) => status === decision)
+  return hasStatus(site, decision)
+}
+
+function hasStatus({ transactions }: Site, wanted: TransactionState['status']): boolean {
+  return Object.values(transactions).some(({ status }) => status === wanted)
 }

@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /**
@@ -30,7 +30,7 @@ export const viewstampedReplicationBugs = {
     violates: 'linearizability',
     rules: { recognizesRetries: () => true },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of viewstamped replication. */
 export type ViewstampedReplicationBug = keyof typeof viewstampedReplicationBugs

@@ -1,4 +1,5 @@
 import { withBug } from '../../problems/planted-bug.ts'
+import { mapValues } from '../../simulator/data/collections.ts'
 import { formatValue } from '../../simulator/data/format.ts'
 import { type Bytes, megabytes } from '../../simulator/kernel/bytes.ts'
 import { type Micros, seconds } from '../../simulator/kernel/time.ts'
@@ -191,18 +192,7 @@ const checkOptions = is.options<HdfsOptions>({
   blockSize: is.integer(),
   packetSize: is.integer(),
   checkpointEdits: is.integer(),
-  heartbeat: is.time(),
-  recheck: is.time(),
-  timeout: is.time(),
-  softLimit: is.time(),
-  hardLimit: is.time(),
-  safeModeExtension: is.time(),
-  copyTimeout: is.time(),
-  failoverAfter: is.time(),
-  rollEvery: is.time(),
-  checkpointEvery: is.time(),
-  reportEvery: is.time(),
-  scanEvery: is.time(),
+  ...(mapValues({ ...defaultsInHeartbeats }, () => is.time()) as is.Shape<HdfsTimes>),
   bug: is.anything,
 })
 

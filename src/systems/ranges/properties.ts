@@ -40,13 +40,10 @@ export const eachKeyHasOneRange = alwaysWithMemory(
       seen[id] = version
       const others = (ranges[version] ??= [])
       const sameRange = others.find((other) => other.id === id)
-      if (sameRange !== undefined) {
-        if (sameRange.start === start && sameRange.end === end) continue
-        return `at version ${version} ${storeId} has ${formatRange({ id, start, end })}, and ${sameRange.by} ${formatRange(sameRange)}`
-      }
-      const overlapping = others.find((other) => spansOverlap(other, { start, end }))
-      if (overlapping !== undefined)
-        return `at version ${version} ${storeId} has ${formatRange({ id, start, end })}, and ${overlapping.by} ${formatRange(overlapping)}`
+      if (sameRange?.start === start && sameRange.end === end) continue
+      const conflict = sameRange ?? others.find((other) => spansOverlap(other, { start, end }))
+      if (conflict !== undefined)
+        return `at version ${version} ${storeId} has ${formatRange({ id, start, end })}, and ${conflict.by} ${formatRange(conflict)}`
       others.push({ id, start, end, by: storeId })
     }
     return true

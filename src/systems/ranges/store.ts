@@ -1,3 +1,4 @@
+import { listSameKindNodes } from '../../problems/node-lists.ts'
 import type { LogResponse } from '../../problems/replicated-log.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
 import { seedInitialSnapshot } from '../../protocols/raft/commitment.ts'
@@ -266,7 +267,7 @@ function requestMerge(source: Range, needsRelay: boolean, ctx: Ctx): void {
   ctx.broadcast(
     // Asks the range `into` to absorb `source` by committing the merge.
     { type: 'takeOver', into, version, source: clone(source), ...(needsRelay && { needsRelay }) },
-    ctx.nodes.filter((node) => node === ctx.self || ctx.peers.includes(node)),
+    listSameKindNodes(ctx),
   )
 }
 

@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutant } from '../../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /**
@@ -12,7 +12,7 @@ export const recoveryBugs = {
     violates: 'nobody is an orphan',
     rules: { logsFirst: () => false },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of recovery. */
 export type RecoveryBug = keyof typeof recoveryBugs

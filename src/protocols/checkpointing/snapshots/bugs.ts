@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutant } from '../../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** Planted bugs of Chandy–Lamport snapshots, keyed by the `bug` option of `chandyLamport`. */
@@ -16,7 +16,7 @@ export const snapshotBugs = {
     violates: 'snapshots are consistent',
     rules: { recordsChannels: () => false },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of snapshots. */
 export type SnapshotBug = keyof typeof snapshotBugs

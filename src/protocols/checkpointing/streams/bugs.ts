@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutant } from '../../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /**
@@ -19,7 +19,7 @@ export const streamBugs = {
     violates: 'output is exactly once',
     rules: { isLate: (recordCheckpoint, taskCheckpoint) => recordCheckpoint < taskCheckpoint },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 /** The names of the planted bugs of streams. */
 export type StreamBug = keyof typeof streamBugs

@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutant } from '../../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** Planted Multi-Paxos bugs, keyed by the `bug` option of `multiPaxos`. */
@@ -17,6 +17,6 @@ export const multiPaxosBugs = {
     violates: 'every operation returns',
     rules: { mayKeepLeading: () => true },
   },
-} as const satisfies Readonly<Record<string, Mutant<Rules>>>
+} as const satisfies Mutants<Rules>
 
 export const selectRules = createRuleSelector(rules, multiPaxosBugs, 'multiPaxos({ bug })')

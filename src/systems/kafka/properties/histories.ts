@@ -59,8 +59,7 @@ export const atomicTransactions = createHistoryProperty('atomic transactions', (
   const firstPollByRecord = new Map<string, number>()
   for (const [index, { polls }] of operations.entries())
     for (const received of polls.flat())
-      if (!firstPollByRecord.has(describeRecord(received)))
-        firstPollByRecord.set(describeRecord(received), index)
+      getOrCreate(firstPollByRecord, describeRecord(received), () => index)
   const sendCounts = countBy(
     operations.flatMap(({ sends }) => sends),
     describeRecord,
