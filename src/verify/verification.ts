@@ -7,6 +7,7 @@ import type { VerifyProgress } from './progress.ts'
 import { deadlock } from './states/checked-model.ts'
 import type { Reductions } from './states/transition-system.ts'
 import { type ExhaustedBound, hasUnexpectedViolation } from './termination.ts'
+import { takeWarnings } from './warnings.ts'
 
 /**
  * The result of model checking a scenario, whose properties are listed in `holds` (must hold),
@@ -64,6 +65,11 @@ export interface Verification extends VerifyProgress {
    * counts are those of the last search.
    */
   readonly repeated?: string
+  /**
+   * Why a pass may mean less than it seems, such as a property that no state exercised; absent if
+   * there is no such reason.
+   */
+  readonly warnings?: readonly string[]
   /** @deprecated Always absent: a verdict rests on no assumptions. */
   readonly assumptions?: readonly string[]
 }
@@ -129,9 +135,11 @@ export function createVerification(
     if (expectedViolations.length > 0) return 'shown'
     return isComplete ? 'verified' : 'undecided'
   }
+  const verdict = decideAll()
+  const warnings = takeWarnings(scenario)
   return {
     ...progress,
-    verdict: decideAll(),
+    verdict,
     verdicts: Object.fromEntries(properties.map((name, index) => [name, verdicts[index]!])),
     properties,
     exhausted,
@@ -145,6 +153,7 @@ export function createVerification(
     handlerRuns,
     collision: (states * states) / 2 / 4_294_967_296 / 4_294_967_296,
     seed,
+    ...(warnings.length > 0 && (verdict === 'verified' || verdict === 'shown') && { warnings }),
   }
 }
 

@@ -294,7 +294,7 @@ function confirmCounterexamples(
     return repeatWithout({ reduction: 'layout', reason }, scenario, options)
   }
   throw new UsageError(
-    `Expected the counterexample to '${property}' of '${scenario.title}' (${message}, after ${depth} steps) to replay in the simulator, but the same steps have another result there; handlers and properties must depend only on their arguments, and not on module variables or on the identity of objects in messages.`,
+    `Expected the counterexample to '${property}' of '${scenario.title}' (${message}, after ${depth} steps) to replay in the simulator, but the same steps have another result there; handlers and properties must depend only on their arguments, and not on module variables, the identity of objects in messages, or the numbers from ctx.invoke, which verify counts per node.`,
   )
 }
 

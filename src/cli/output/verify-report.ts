@@ -58,6 +58,7 @@ export function formatVerification(
   lines.push(colorize('dim', `  ${formatSearchStats(verification, took)}`))
   lines.push(colorize('dim', `  ${formatReductionsHint(verification)}`))
   if (verification.repeated !== undefined) lines.push(`  ${verification.repeated}`)
+  for (const warning of verification.warnings ?? []) lines.push(colorize('yellow', `  ${warning}`))
   for (const violation of violations) {
     const isExplained = explanation?.violation.property === violation.property
     const isExpected = expectsViolation(scenario, violation.property)

@@ -58,11 +58,19 @@ export function guardMemory<Memory>(
   }
 }
 
-/** Wraps a view of a state, to record whether it is ever defined. One with a typo never is. */
+/**
+ * Wraps a view of a state, to record whether it is ever defined. One with a typo never is.
+ * The view throws a UsageError if its first value is an iterator.
+ */
 export function watchView<State, View>(view: (state: State) => View) {
   is.callback()(view, 'the view of a property')
   const watched: typeof view & { hasValue?: boolean } = (state) => {
     const value = view(state)
+    if (!watched.hasValue)
+      is.ensure(
+        !(Object(value).next instanceof Function && Symbol.iterator in Object(value)),
+        'Expected the view of a property to return data, got an iterator, which can be read only once; copy it, as in [...map.keys()].',
+      )
     watched.hasValue ||= value !== undefined
     return value
   }

@@ -1,16 +1,26 @@
 // Apart from the checkers that warn, so that a campaign does not have to load them.
 
+import { getOrCreate } from '../data/collections.ts'
 import { equal } from '../data/equal.ts'
 import { formatValue } from '../data/format.ts'
 import type { History } from './history.ts'
 import type { Property } from './property.ts'
 
-const assumptionWarnings = new WeakMap<Property, string[]>()
+type Assumption = 'initial values' | 'writes' | 'sessions' | 'checkable' | 'null result'
 
-/** Records a property's first assumption. `predicate` continues a sentence after its name. */
-export function warnOfAssumption(property: Property, predicate: string): void {
-  if (!assumptionWarnings.has(property))
-    assumptionWarnings.set(property, [`Warning: '${property.name}' ${predicate}`])
+/**
+ * Each assumption's warning, in a list that is emptied once it is printed. The key is a property's
+ * `monitor`, which a renamed copy of the property shares.
+ */
+const assumptionWarnings = new WeakMap<object, Partial<Record<Assumption, string[]>>>()
+
+/** Records the first warning of each kind. `predicate` continues a sentence after the name. */
+export function warnOfAssumption(
+  { name, monitor }: Property,
+  kind: Assumption,
+  predicate: string,
+): void {
+  getOrCreate(assumptionWarnings, monitor, () => ({}))[kind] ??= [`Warning: '${name}' ${predicate}`]
 }
 
 /**
@@ -32,12 +42,15 @@ export function warnOfAlteredWrites(property: Property, history: History): void 
       )
         warnOfAssumption(
           property,
+          'writes',
           `may miss a lost write, because the output ${formatValue(output)} omits or alters the step ${formatValue(step)}. Return every step, as ['w', key, value] or ['send', log, [offset, value]].`,
         )
     })
 }
 
-/** Returns a warning, once, for each of these properties that has made an assumption. */
+/** Returns a warning, once, for each assumption that these properties have made. */
 export function takeAssumptionWarnings(properties: readonly Property[]): string[] {
-  return properties.flatMap((property) => assumptionWarnings.get(property)?.splice(0) ?? [])
+  return properties.flatMap(({ monitor }) =>
+    Object.values(assumptionWarnings.get(monitor) ?? {}).flatMap((warnings) => warnings.splice(0)),
+  )
 }

@@ -1,4 +1,6 @@
-import type { History } from './history.ts'
+import { UsageError } from '../kernel/errors.ts'
+import { warnOfAssumption } from './assumption-warnings.ts'
+import { getClientName, type History } from './history.ts'
 import { type Property, undecided } from './property.ts'
 
 /** The result of checking a whole history. */
@@ -17,32 +19,77 @@ export interface HistoryCheckResult {
   readonly messages: readonly string[]
   /** Whether the check ran out of its budget before a verdict. */
   readonly isUndecided?: boolean
+  /** Why the history is outside what the check supports, and how to fix that. */
+  readonly uncheckableReason?: string | false
 }
 
 /**
  * Turns a check of the client history into a property. The check must be fast, since it has no step
  * limit. `isCutShort` is true if the run stopped before the scenario's end.
+ * @param hasSessions Whether the check compares the successive operations of a process.
  */
 export function createHistoryProperty(
   name: string,
   check: (history: History, isCutShort?: boolean) => HistoryCheckResult,
+  hasSessions = false,
 ): Property {
   const toViolation = ({ verdict, messages, isUndecided }: HistoryCheckResult) =>
     verdict === 'invalid' ? messages.join('\n') : isUndecided ? undecided : null
-  return {
+  const countChecked = (history: History, { verdict }: HistoryCheckResult) =>
+    verdict === 'unknown' ? 0 : history.filter(({ outcome }) => outcome === 'ok').length
+  // A client may start a new session after a timeout, as Jepsen's do, so this is only a warning.
+  const checkWithSessions: typeof check = (history, isCutShort) => {
+    const result = check(history, isCutShort)
+    if (
+      hasSessions &&
+      result.verdict !== 'invalid' &&
+      history.some(({ process }) => process.includes('#'))
+    ) {
+      const { verdict, messages } = check(
+        history.map((operation) => ({ ...operation, process: getClientName(operation.process) })),
+        isCutShort,
+      )
+      if (verdict === 'invalid')
+        warnOfAssumption(
+          property,
+          'sessions',
+          `holds only if a client starts a new session after an indeterminate operation; call ctx.fail for a read or poll that timed out. Otherwise: ${messages.join(' ')}`,
+        )
+    }
+    return result
+  }
+  const usage = { isExercised: false }
+  const property: Property = {
     name,
     type: 'history',
     // The node kinds whose state changes it observes: none.
     kinds: [],
     // The model checker's form of the property: `judge` returns a violation message or `null`.
-    rule: { type: 'history', judge: (history) => toViolation(check(history)) },
+    rule: {
+      type: 'history',
+      usage,
+      judge(history) {
+        const result = checkWithSessions(history)
+        if (result.uncheckableReason)
+          throw new UsageError(
+            `Expected a history that can be checked for '${name}' under model checking, got one that cannot: ${result.uncheckableReason}`,
+          )
+        usage.isExercised ||= countChecked(history, result) > 0
+        return toViolation(result)
+      },
+    },
     monitor() {
       let checkedOperationCount = 0
       return {
         ended({ history, isCutShort }) {
-          const result = check(history, isCutShort)
-          if (result.verdict !== 'unknown')
-            checkedOperationCount = history.filter(({ outcome }) => outcome === 'ok').length
+          const result = checkWithSessions(history, isCutShort)
+          if (result.uncheckableReason)
+            warnOfAssumption(
+              property,
+              'checkable',
+              `could not check a run, and may miss a lost update: ${result.uncheckableReason}`,
+            )
+          checkedOperationCount = countChecked(history, result)
           return toViolation(result)
         },
         // The number of completed operations that were checked; 0 marks the run as vacuous.
@@ -50,4 +97,5 @@ export function createHistoryProperty(
       }
     },
   }
+  return property
 }

@@ -10,14 +10,18 @@ import type { Property } from './property.ts'
  */
 export function intactLogs(options: LogOptions = {}): Property {
   checkLogOptions(options, 'intactLogs()')
-  const property: Property = createHistoryProperty('intact logs', (history, isCutShort) => {
-    const { verdict, anomalies } = checkLogs(
-      history,
-      // A run that stopped early skipped the final reads of each log, which `drained` promises.
-      isCutShort ? { ...options, drained: false } : options,
-    )
-    warnOfAlteredWrites(property, history)
-    return { verdict, messages: formatAnomalies(anomalies.filter(({ forbidden }) => forbidden)) }
-  })
+  const property: Property = createHistoryProperty(
+    'intact logs',
+    (history, isCutShort) => {
+      const { verdict, anomalies } = checkLogs(
+        history,
+        // A run that stopped early skipped the final reads of each log, which `drained` promises.
+        isCutShort ? { ...options, drained: false } : options,
+      )
+      warnOfAlteredWrites(property, history)
+      return { verdict, messages: formatAnomalies(anomalies.filter(({ forbidden }) => forbidden)) }
+    },
+    true,
+  )
   return property
 }

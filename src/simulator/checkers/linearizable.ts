@@ -41,6 +41,7 @@ export function linearizable<State, Input, Output>(
       return 'not linearizable; the history is too long to explain within the step limit'
     return describeViolation(result.violation, model)
   }
+  const usage = { isExercised: false }
   return {
     name: 'linearizability',
     type: 'history',
@@ -49,7 +50,9 @@ export function linearizable<State, Input, Output>(
     // The model checker's form of the property: `judge` checks one history.
     rule: {
       type: 'history',
+      usage,
       judge(history) {
+        usage.isExercised ||= countCheckedOperations(history as History<Input, Output>, model) > 0
         const message = check(history)
         return typeof message === 'string' ? explain(history) : message
       },

@@ -13,8 +13,12 @@ import type { Property } from './property.ts'
  */
 export function orderedSequential(options: OrderedSequentialOptions = {}): Property {
   checkOrderedSequentialOptions(options, 'orderedSequential()')
-  return createHistoryProperty('ordered sequential consistency', (history) => {
-    const { verdict, examples } = checkOrderedSequential(history, options)
-    return { verdict, messages: examples }
-  })
+  return createHistoryProperty(
+    'ordered sequential consistency',
+    (history) => {
+      const { verdict, examples } = checkOrderedSequential(history, options)
+      return { verdict, messages: examples }
+    },
+    true,
+  )
 }

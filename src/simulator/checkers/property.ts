@@ -129,7 +129,10 @@ export type WatchedNodes = readonly (NodeView & NodeKind<unknown>)[]
  * - `progress`: a predicate on all nodes that says whether anything is pending. Nothing may stay
  *   pending forever, even if crashed nodes never restart.
  */
-export type Rule =
+export type Rule = {
+  /** @internal For a rule whose checks can be vacuous: whether one has not been. */
+  readonly usage?: { isExercised: boolean } | undefined
+} & (
   | {
       readonly type: 'state'
       readonly mustStay?: true
@@ -152,6 +155,7 @@ export type Rule =
     }
   | { readonly type: 'note' }
   | { readonly type: 'progress'; begin(nodes: WatchedNodes): () => Answer }
+)
 
 /** A predicate on each group of parts (see `parts/groups.ts`) in the nodes' current state. */
 export interface GroupPredicate {
@@ -231,11 +235,14 @@ export function createMemoryProperty<Memory extends object>(
   kinds: readonly string[],
   definition: MemoryRule<Memory>,
 ): Property {
+  const usage = { isExercised: false }
   const observer: typeof definition.observer = (nodes) => {
     const observe = definition.observer(nodes)
     return (memory, state, node) => {
       const result = observe(memory, state, node)
-      return result === null ? null : requireAnswer(result, name)
+      if (result === null) return null
+      usage.isExercised = true
+      return requireAnswer(result, name)
     }
   }
   return {
@@ -243,7 +250,7 @@ export function createMemoryProperty<Memory extends object>(
     type: 'always',
     kinds,
     // The observer only ever receives its own memory.
-    rule: { type: 'memory', ...({ ...definition, observer } as unknown as MemoryRule) },
+    rule: { type: 'memory', usage, ...({ ...definition, observer } as unknown as MemoryRule) },
     monitor: (nodes) => new MemoryMonitor(name, definition, nodes),
   }
 }

@@ -1,11 +1,15 @@
-import { UsageError } from '../kernel/errors.ts'
 import * as is from '../options/checks.ts'
 import { warnOfAlteredWrites, warnOfAssumption } from './assumption-warnings.ts'
 import type { History } from './history.ts'
 import { createHistoryProperty } from './history-property.ts'
-import { type IsolationOptions, isolationChecks } from './isolation/check.ts'
+import {
+  findSufficientRequirement,
+  type IsolationOptions,
+  isolationChecks,
+} from './isolation/check.ts'
 import { type ConsistencyModel, parseConsistencyModel } from './isolation/consistency-model.ts'
 import { assumedValuesPrefix } from './isolation/findings.ts'
+import { PROCESS } from './isolation/graph/dependency-graph.ts'
 import { checkListAppend } from './isolation/lists/list-append.ts'
 import {
   checkReadWriteRegister,
@@ -27,8 +31,8 @@ const checkers = { 'list-append': checkListAppend, 'rw-register': checkReadWrite
  * A history property: the transactions show no anomaly that the level forbids (Adya 1999; Kingsbury
  * & Alvaro 2020). The property is named after its level.
  *
- * A run in which no transactions conflict counts as vacuous. Under model checking, written values
- * must be unique, so that every history can be checked.
+ * A run in which no transactions conflict counts as vacuous. Written values must be unique: a run
+ * that repeats one gets a warning, and the model checker refuses it.
  *
  * @example
  * serializable('list-append', { level: 'snapshot-isolation' })
@@ -43,32 +47,33 @@ export function serializable(
     rawOptions,
     'serializable()',
   )
-  parseConsistencyModel(level)
+  const { order } = findSufficientRequirement(parseConsistencyModel(level))
   const check = (history: History) => {
     const result = checkers[kind](history, { ...options, level })
     const start = result.reason.indexOf(assumedValuesPrefix)
-    if (start >= 0) warnOfAssumption(property, `holds in a run.${result.reason.slice(start)}`)
+    if (start >= 0)
+      warnOfAssumption(property, 'initial values', `holds in a run.${result.reason.slice(start)}`)
     warnOfAlteredWrites(property, history)
     return result
   }
-  const createProperty = (isModelChecked: boolean) =>
-    createHistoryProperty(level, (history) => {
+  // The check uses only the real-time order of operations, which the model checker preserves.
+  const property: Property = createHistoryProperty(
+    level,
+    (history) => {
       const { verdict, judged, complete, reason, anomalies } = check(history)
-      if (isModelChecked && !judged)
-        throw new UsageError(
-          `Expected a history that can be checked for '${level}' under model checking, got one that cannot: ${reason} Make clients write unique values.`,
-        )
       const worst = anomalies.find(({ forbidden }) => forbidden)
       return {
         verdict,
         messages: worst ? [reason, worst.explanation] : [reason],
         isUndecided: verdict === 'unknown' && history.length > 0 && !complete,
+        uncheckableReason: !judged && `${reason} Make clients write unique values.`,
       }
-    })
-  const property: Property = {
-    ...createProperty(false),
-    // The check uses only the real-time order of operations, which the model checker preserves.
-    rule: createProperty(true).rule!,
+    },
+    // Real-time order includes session order, whatever the processes are called.
+    order === PROCESS,
+  )
+  return {
+    ...property,
     // Returns the data for a diagram of the anomalies.
     depict(history) {
       const { anomalies } = check(history)
@@ -84,5 +89,4 @@ export function serializable(
       return { linearizations: [], cycles }
     },
   }
-  return property
 }

@@ -86,14 +86,19 @@ export function traceProperty<
     `Expected traceProperty('${name}', …) to have onOutput, onSend or atEnd, got none.`,
   )
   const createMemory = guardMemory(name, options.memory, onOutput, onSend)
-  const toMessage = (answer: Answer | null) =>
-    answer === null ? null : toViolationMessage(requireAnswer(answer, name))
+  const usage = { isExercised: false }
+  const toMessage = (answer: Answer | null) => {
+    if (answer === null) return null
+    usage.isExercised = true
+    return toViolationMessage(requireAnswer(answer, name))
+  }
   const toOutputMessage = (answer: Answer | null, { node, value }: Output) => {
     const message = toMessage(answer)
     return message === '' ? `${node} output ${formatMessage(value)}` : message
   }
   const rule: Rule = {
     type: 'outputs',
+    usage,
     memory: createMemory,
     ...(onOutput && {
       onOutput: (memory, output) => toOutputMessage(onOutput(memory, output), output),

@@ -6,7 +6,7 @@ let command: BuiltCommand
 /** Two nodes that send each other an increment when their timers fire. */
 function counting(parts: string, more = ''): string {
   return `
-import { always, cluster, eventually, defineNode, ms, scenario, seconds } from 'lightcone'
+import { allEqual, always, cluster, eventually, defineNode, ms, scenario, seconds } from 'lightcone'
 const counter = defineNode<{ value: number }, { type: 'tell' }, Record<never, never>, 'tell'>('counter', {
   initial: () => ({ value: 0 }),
   boot: (_state, ctx) => ctx.after(ms(10), 'tell'),
@@ -44,6 +44,9 @@ beforeAll(() => {
     'scenarios/counters/without-bounds.ts': counting('holds: [below(1000)]'),
     'odd/copy.ts': `import base from '../scenarios/counters/stay-low.ts'
 export default { ...base, verfy: {} }`,
+    'odd/vacuous.ts': counting(
+      "holds: [always('same', counter, allEqual((state) => state.valeu))], verify: { timeouts: 2 }",
+    ),
     'odd/broken.ts': counting('holds: [below(2)], verify: { timeouts: 2 }'),
     'odd/endless.ts': counting('holds: [below(100000)], verify: {}'),
     'odd/telling.ts': announcingScenario(100000),
@@ -364,6 +367,12 @@ describe('lightcone verify', () => {
     const { err, code } = await command.run(['verify', 'odd/copy.ts', 'counters/without-bounds'])
     expect(err).toContain("unknown key 'verfy'")
     expect(err).toContain('1 of 2 scenarios are skipped')
+    expect(code).toBe(0)
+  })
+
+  it('warns of a property that holds vacuously', async () => {
+    const { out, code } = await command.run(['verify', 'odd/vacuous.ts'])
+    expect(out).toContain("not exercised: the view of 'same' (always undefined)")
     expect(code).toBe(0)
   })
 

@@ -72,3 +72,19 @@ it('verify lists the properties that it checked, even if there are none', () => 
   expect(verify(createScenario())).toMatchObject({ verdict: 'verified', properties: [] })
   expect(verify(createScenario(always('safe', counter, () => true))).properties).toEqual(['safe'])
 })
+
+it('a view that is an iterator is refused', () => {
+  const store = defineNode('store', { initial: () => ({ entries: new Map([['x', 1]]) }) })
+  const run = (view) =>
+    simulate(
+      scenario({
+        title: 'keys',
+        nodes: { n1: store() },
+        until: 1000,
+        holds: [alwaysStep('keys stay', store, view, () => true)],
+      }),
+      { seed: 1 },
+    )
+  expect(() => run(({ entries }) => entries.keys())).toThrow('got an iterator')
+  expect(run(({ entries }) => entries).verdict).toBe('passed')
+})

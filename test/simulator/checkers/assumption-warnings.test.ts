@@ -1,5 +1,13 @@
-import { intactLogs, serializable } from 'lightcone'
-import { expect, test } from 'vitest'
+import {
+  alwaysWithMemory,
+  defineNode,
+  intactLogs,
+  orderedSequential,
+  scenario,
+  serializable,
+  simulate,
+} from 'lightcone'
+import { describe, expect, test } from 'vitest'
 import { takeAssumptionWarnings } from '../../../src/simulator/checkers/assumption-warnings.ts'
 
 function listWarnings(property, f, value, output, outcome = 'ok') {
@@ -40,5 +48,104 @@ test('reordered steps and a filled placeholder cause no warning', () => {
   const [x, y] = ['x', 'y'].map((key) => ['w', key, 1])
   expect(check([x, y], [y, x])).toEqual([])
   expect(check([['w', 'x', null]], [x])).toEqual([])
-  expect(check([x, y], [x, x])).toEqual(warning)
+  expect(check([x, y], [x, x])).toEqual(expect.arrayContaining(warning))
+})
+
+/** Checks operations that do not overlap, each `[process, input, output]`; `null` is a timeout. */
+function checkInOrder(property, operations) {
+  const history = operations.map(([process, input, output], index) => ({
+    process,
+    input,
+    invoked: 2 * index,
+    ...(output === null
+      ? { outcome: 'indeterminate', returned: null }
+      : { outcome: 'ok', output, returned: 2 * index + 1 }),
+  }))
+  expect(property.monitor([]).ended({ at: 0, history, notes: new Map() })).toBeNull()
+  return takeAssumptionWarnings([property])
+}
+
+const txn = (...value) => ({ f: 'txn', value })
+
+describe('a client whose read times out', () => {
+  const read = { f: 'read', key: 'x' }
+  const poll = { f: 'poll', value: [['poll']] }
+  const polled = (offset) => [['poll', { log: [[offset, offset]] }]]
+  const send = (value) => [
+    'w',
+    { f: 'send', value: [['send', 'log', value]] },
+    [['send', 'log', [value, value]]],
+  ]
+  const readList = txn(['r', 'x', null])
+  const histories = {
+    orderedSequential: (isCorrect) => [
+      ['w', { f: 'write', key: 'x', value: 1 }, { zxid: 1 }],
+      ['c', read, { zxid: 1, value: 1 }],
+      ['c', read, null],
+      ['c#1', read, isCorrect ? { zxid: 1, value: 1 } : { zxid: 0, value: null }],
+    ],
+    intactLogs: (isCorrect) => [
+      ...[0, 1, 2].map(send),
+      ['other', poll, [['poll', { log: [0, 1, 2].map((offset) => [offset, offset]) }]]],
+      ['c', poll, polled(0)],
+      ['c', poll, null],
+      ['c#1', poll, polled(isCorrect ? 1 : 2)],
+    ],
+    serializable: (isCorrect) => [
+      ['w', txn(['append', 'x', 1]), [['append', 'x', 1]]],
+      ['c', readList, [['r', 'x', [1]]]],
+      ['c', readList, null],
+      ['c#1', readList, [['r', 'x', isCorrect ? [1] : []]]],
+    ],
+  }
+
+  test.for([
+    ['orderedSequential', () => orderedSequential()],
+    ['intactLogs', () => intactLogs()],
+    ['serializable', () => serializable('list-append', { level: 'strong-session-serializable' })],
+  ])('gets a warning from %s if it then loses its position', ([name, create]) => {
+    expect(checkInOrder(create(), histories[name](true))).toEqual([])
+    expect(checkInOrder(create(), histories[name](false))).toEqual([
+      expect.stringContaining('only if a client starts a new session'),
+    ])
+  })
+
+  test('may go back at a level without sessions', () => {
+    expect(checkInOrder(serializable('list-append'), histories.serializable(false))).toEqual([])
+  })
+})
+
+test('a lost update that writes one value twice gets a warning, also from a renamed copy', () => {
+  const increment = (process, from) => [
+    process,
+    txn(['r', 'x', null], ['w', 'x', from + 1]),
+    [
+      ['r', 'x', from],
+      ['w', 'x', from + 1],
+    ],
+  ]
+  const check = (second) =>
+    checkInOrder({ ...serializable('rw-register', { initial: 0 }), name: 'isolation' }, [
+      increment('a', 0),
+      increment('b', second),
+    ])
+  expect(check(1)).toEqual([])
+  expect(check(0)).toEqual([expect.stringContaining('could not check a run')])
+})
+
+test.for([
+  [true, []],
+  [null, [expect.stringContaining('returned null')]],
+])('alwaysWithMemory and an observer that returns %s', ([answer, expected]) => {
+  const node = defineNode('node', { initial: () => ({}) })
+  const holds = [
+    alwaysWithMemory(
+      'stable',
+      node,
+      () => ({}),
+      () => answer,
+    ),
+  ]
+  simulate(scenario({ title: 'memory', nodes: { n1: node() }, until: 1000, holds }), { seed: 1 })
+  expect(takeAssumptionWarnings(holds)).toEqual(expected)
 })

@@ -223,6 +223,7 @@ function liftRule(rule: Rule, type: Property['type'], scope: PropertyScope): Rul
     case 'memory':
       return {
         type: 'memory',
+        usage: rule.usage,
         memory: (): Record<string, object> => ({}),
         observer(nodes) {
           const groups = new PartGroups(scope, nodes)

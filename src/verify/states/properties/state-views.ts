@@ -58,6 +58,8 @@ class TrackingView {
   readonly id: string
   readonly index: number
   readonly kind: string
+  /** The model checker has no membership changes. */
+  readonly isThere = true
   private readonly owner: StateViews
   private isUp = false
   private currentState: unknown = null

@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { checkLinearizability } from '../../../../src/simulator/checkers/linearizability/check.ts'
+import { impossible } from '../../../../src/simulator/checkers/linearizability/model.ts'
 import { cases } from '../../../cases.ts'
 import { isLinearizableByDefinition, isLinearizationOf } from './by-definition.ts'
 import { histories, subjects } from './random-histories.ts'
@@ -43,4 +44,23 @@ describe.each(subjects)('$name', (subject) => {
       { numRuns: cases(200) },
     )
   })
+})
+
+test('refuses a model that mutates its state, unless no operations overlap', () => {
+  const model = {
+    name: 'list',
+    initial: () => ({ items: [] }),
+    step: (state, input, output) =>
+      state.items.push(input) === output ? { ...state } : impossible,
+  }
+  const check = (firstReturned) =>
+    checkLinearizability(
+      [
+        { process: 'a', input: 'x', outcome: 'ok', output: 1, invoked: 0, returned: firstReturned },
+        { process: 'b', input: 'y', outcome: 'ok', output: 2, invoked: 2, returned: 3 },
+      ],
+      model,
+    ).verdict
+  expect(check(1)).toBe('linearizable')
+  expect(() => check(4)).toThrow('it mutated the one that it was given')
 })

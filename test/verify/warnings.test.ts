@@ -1,0 +1,96 @@
+import {
+  allEqual,
+  always,
+  alwaysStep,
+  cluster,
+  convergent,
+  defineNode,
+  eventuallyAlways,
+  linearizable,
+  registerModel,
+  scenario,
+  serializable,
+  traceProperty,
+  verify,
+} from 'lightcone'
+import { expect, test } from 'vitest'
+
+const replica = defineNode('replica', {
+  client: true,
+  initial: () => ({ id: null, values: new Set(), read: null }),
+  boot(state, ctx) {
+    state.id = ctx.self
+    state.read = ctx.invoke({ f: 'read' })
+    for (const node of ctx.nodes) ctx.send(node, { type: 'value', value: ctx.self })
+  },
+  on: {
+    value(state, { value }, ctx) {
+      state.values.add(value)
+      ctx.output({ type: 'added' })
+      if (ctx.options.completes && state.values.size === 2) ctx.complete(state.read, null)
+    },
+  },
+})
+
+function search(property, { completes = true, order = 'breadth' } = {}) {
+  const nodes = cluster(2, replica({ completes }))
+  const world = scenario({ title: 'replicas', nodes, until: 1e6, verify: {}, holds: [property] })
+  const { verdict, warnings = [] } = verify(world, { order })
+  return [verdict, ...warnings]
+}
+
+const outputs = (type) =>
+  traceProperty('outputs', {
+    memory: () => ({}),
+    onOutput: (_, { value }) => (value.type === type ? true : null),
+  })
+
+test.for(['breadth', 'depth'])('a property over outputs that never occur (%s)', (order) => {
+  expect(search(outputs('added'), { order })).toEqual(['verified'])
+  expect(search(outputs('add'), { order })).toEqual(['verified', "not exercised: 'outputs'"])
+})
+
+test('a history without a completed read, also after a search that had one', () => {
+  const property = linearizable(registerModel())
+  expect(search(property)).toEqual(['verified'])
+  expect(search(property, { completes: false })).toEqual([
+    'verified',
+    "not exercised: 'linearizability'",
+  ])
+})
+
+test('transactions that never run', () => {
+  const nodes = { n1: defineNode('idle', { initial: () => ({}) })() }
+  const { warnings } = verify(
+    scenario({
+      title: 'idle',
+      nodes,
+      until: 1e6,
+      verify: {},
+      holds: [serializable('list-append')],
+    }),
+  )
+  expect(warnings).toEqual(["not exercised: 'serializable'"])
+})
+
+test('a property with a memory that never compares two replicas', () => {
+  const create = (updates) => convergent('same', replica, { updates, state: () => 0 })
+  expect(search(create(({ values }) => values))).toEqual(['verified'])
+  expect(search(create(({ id }) => [id]))).toEqual(['verified', "not exercised: 'same'"])
+})
+
+test.for([
+  (view) => eventuallyAlways('view', replica, allEqual(view)),
+  (view) => alwaysStep('view', replica, view, () => true),
+])('a view that is always undefined (%#)', (create) => {
+  expect(search(create(({ values }) => values.size))).toEqual(['verified'])
+  expect(search(create(({ values }) => values.length))).toEqual([
+    'verified',
+    "not exercised: the view of 'view' (always undefined)",
+  ])
+})
+
+test('nodes are members, as in a run', () => {
+  const property = always('no member', replica, (_, nodes) => !nodes.some(({ isThere }) => isThere))
+  expect(search(property)).toEqual(['violated'])
+})
