@@ -120,6 +120,7 @@ export async function runInPool<Task, Progress, Result>(
     if (watchdog.stall === undefined) throw error
     throw new UsageError(`Expected the run to finish, but ${watchdog.stall.message}`)
   } finally {
+    signal?.removeEventListener('abort', onStop)
     watchdog.stop()
     port1.close()
   }
