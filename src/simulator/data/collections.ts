@@ -35,6 +35,22 @@ export function groupBy<Key, Item>(
   return groups
 }
 
+/** Groups consecutive items with the same key. It reads ahead only one item. */
+export function* groupAdjacent<Item>(
+  items: Iterable<Item>,
+  getKey: (item: Item) => unknown,
+): Generator<Item[]> {
+  let group: Item[] = []
+  for (const item of items) {
+    if (group.length > 0 && getKey(group[0]!) !== getKey(item)) {
+      yield group
+      group = []
+    }
+    group.push(item)
+  }
+  if (group.length > 0) yield group
+}
+
 /** Adds from left to right. */
 export function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0)

@@ -1,6 +1,6 @@
 import { countBy, sum } from '../data/collections.ts'
 import type { Micros } from '../kernel/time.ts'
-import { listCutPairs } from '../network/partition.ts'
+import { listCutPairs, type NodePair } from '../network/partition.ts'
 import type { Fault, TimedFault } from './fault.ts'
 import {
   type FaultGenerator,
@@ -112,8 +112,6 @@ export function countMinority(
   return sum(largest)
 }
 
-type Pair = readonly [from: string, to: string]
-
 /** Tracks which nodes are down while a schedule is scanned in time order. */
 class DownNodeTracker {
   /** When each stopped node recovers, in µs. */
@@ -124,7 +122,7 @@ class DownNodeTracker {
    * `restart`.
    */
   private readonly failingDisks = new Map<string, Micros>()
-  private linkCuts: { readonly pairs: readonly Pair[]; readonly until: Micros }[] = []
+  private linkCuts: { readonly pairs: readonly NodePair[]; readonly until: Micros }[] = []
   private readonly nodes: readonly string[]
   private readonly budget: Budget
   private readonly locate: Locate
@@ -174,7 +172,7 @@ class DownNodeTracker {
         return this.tryCutLinks(listCutPairs(fault.cut, this.nodes), until)
       case 'clog':
         return this.tryCutLinks(
-          fault.from.flatMap((from) => fault.to.map((to): Pair => [from, to])),
+          fault.from.flatMap((from) => fault.to.map((to): NodePair => [from, to])),
           until,
         )
       case 'heal':
@@ -262,7 +260,7 @@ class DownNodeTracker {
     return false
   }
 
-  private tryCutLinks(pairs: readonly Pair[], until: Micros): boolean {
+  private tryCutLinks(pairs: readonly NodePair[], until: Micros): boolean {
     if (!this.budget.countPartitions) return true
     this.linkCuts.push({ pairs, until })
     if (this.isWithinBudget()) return true

@@ -10,7 +10,7 @@ import { constant, getTypicalLatency, type Latency } from './latency.ts'
 import { checkLink, defaultLink, Link, linkShape } from './link.ts'
 import { LinkBehaviour, type LinkOptions } from './link-behaviour.ts'
 import { LinkDraws } from './link-draws.ts'
-import { listCutPairs, type PartitionShape } from './partition.ts'
+import { listCutPairs, type NodePair, type PartitionShape } from './partition.ts'
 import { type Location, type Topology, validateTopology } from './topology.ts'
 
 /** The network of a scenario, as plain data. All fields are optional. */
@@ -58,7 +58,7 @@ export class Network {
   private links: (Link | null)[] | null = null
   private readonly indexes = new Map<string, number>()
   private readonly partitions = new Map<number, PartitionShape>()
-  private readonly clogs = new Map<number, readonly [from: number, to: number][]>()
+  private readonly clogs = new Map<number, NodePair[]>()
   private readonly degradations = new Map<number, Degradation>()
   /**
    * The partitioned links, indexed by `from · nodeCount + to`; `null` while nothing is cut, so that
@@ -180,10 +180,7 @@ export class Network {
   }
 
   clog(id: number, from: readonly string[], to: readonly string[]): void {
-    const pairs = from.flatMap((a) =>
-      to.filter((b) => b !== a).map((b): [number, number] => [this.getIndex(a), this.getIndex(b)]),
-    )
-    this.clogs.set(id, pairs)
+    this.clogs.set(id, listCutPairs({ shape: 'oneWay', from, to }, this.nodes))
     this.rebuildClogged()
   }
 
@@ -239,23 +236,29 @@ export class Network {
   }
 
   private rebuildBlocked(): void {
-    this.blocked =
-      this.partitions.size === 0 ? null : new Uint8Array(this.nodes.length * this.nodes.length)
+    const shapes = [...this.partitions.values()]
+    this.blocked = this.markLinks(shapes.map((shape) => listCutPairs(shape, this.nodes)))
     this.isUniform = this.blocked === null && this.linkBehaviours === null
-    for (const shape of this.partitions.values())
-      for (const [a, b] of listCutPairs(shape, this.nodes)) {
-        const from = this.getIndex(a)
-        const to = this.getIndex(b)
-        if (!this.distances.areColocated(from, to)) this.blocked![from * this.nodes.length + to] = 1
-      }
   }
 
   private rebuildClogged(): void {
-    this.clogged =
-      this.clogs.size === 0 ? null : new Uint8Array(this.nodes.length * this.nodes.length)
-    for (const pairs of this.clogs.values())
-      for (const [from, to] of pairs)
-        if (!this.distances.areColocated(from, to)) this.clogged![from * this.nodes.length + to] = 1
+    this.clogged = this.markLinks([...this.clogs.values()])
+  }
+
+  /**
+   * Flags the links that the faults cut, except those within a machine. Returns null if there are
+   * no faults.
+   */
+  private markLinks(faults: readonly NodePair[][]): Uint8Array | null {
+    if (faults.length === 0) return null
+    const flags = new Uint8Array(this.nodeCount * this.nodeCount)
+    for (const pairs of faults)
+      for (const [a, b] of pairs) {
+        const from = this.getIndex(a)
+        const to = this.getIndex(b)
+        if (!this.distances.areColocated(from, to)) flags[from * this.nodeCount + to] = 1
+      }
+    return flags
   }
 
   private reconfigure(): void {
@@ -307,14 +310,7 @@ export class Network {
 
   /** Returns the link options for a distance, before per-link overrides. */
   private getBaseOptions(distance: Distance | null): LinkOptions {
-    const {
-      topology: _topology,
-      links: _links,
-      inFlight: _inFlight,
-      connections: _connections,
-      ...sharedOptions
-    } = this.options
-    const options = { ...defaultLink, ...withoutUndefined(sharedOptions) }
+    const options = { ...defaultLink, ...withoutUndefined(this.options) }
     return distance === null ? options : { ...options, latency: distance.latency }
   }
 }

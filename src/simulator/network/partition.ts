@@ -1,5 +1,8 @@
 import { UsageError } from '../kernel/errors.ts'
 
+/** The nodes at the ends of a directed link. */
+export type NodePair = readonly [from: string, to: string]
+
 /**
  * The links that a partition cuts, as plain data. Nodes that it does not name are unaffected.
  * - `groups`: cuts both directions between different groups.
@@ -21,16 +24,13 @@ export type PartitionShape =
   | { readonly shape: 'isolate'; readonly node: string }
 
 /** The directed pairs (from, to) that a shape cuts among the given nodes. */
-export function listCutPairs(
-  shape: PartitionShape,
-  nodes: readonly string[],
-): [from: string, to: string][] {
+export function listCutPairs(shape: PartitionShape, nodes: readonly string[]): NodePair[] {
   switch (shape.shape) {
     case 'groups':
       return pairsBetweenGroups(shape.groups)
     case 'oneWay':
       return shape.from.flatMap((from) =>
-        shape.to.filter((to) => to !== from).map((to): [string, string] => [from, to]),
+        shape.to.filter((to) => to !== from).map((to): NodePair => [from, to]),
       )
     case 'bridge':
       return pairsBetweenGroups(
@@ -105,8 +105,8 @@ function checkNoEmptyGroup(groups: readonly (readonly string[])[], description: 
     )
 }
 
-function pairsBetweenGroups(groups: readonly (readonly string[])[]): [string, string][] {
-  const pairs: [string, string][] = []
+function pairsBetweenGroups(groups: readonly (readonly string[])[]): NodePair[] {
+  const pairs: NodePair[] = []
   for (const sourceGroup of groups)
     for (const targetGroup of groups)
       if (sourceGroup !== targetGroup)
@@ -114,12 +114,12 @@ function pairsBetweenGroups(groups: readonly (readonly string[])[]): [string, st
   return pairs
 }
 
-function listRingCutPairs(ring: readonly string[]): [string, string][] {
+function listRingCutPairs(ring: readonly string[]): NodePair[] {
   const size = ring.length
   const majority = Math.floor(size / 2) + 1
   // How many neighbours a node reaches on each side, rounded up.
   const neighboursPerSide = Math.ceil((majority - 1) / 2)
-  const pairs: [string, string][] = []
+  const pairs: NodePair[] = []
   for (let i = 0; i < size; i++)
     for (let j = 0; j < size; j++) {
       const distance = Math.min((i - j + size) % size, (j - i + size) % size)

@@ -1,4 +1,4 @@
-import { mapToIndexes } from '../data/collections.ts'
+import { getOrCreate, mapToIndexes } from '../data/collections.ts'
 import type { Bytes } from '../kernel/bytes.ts'
 import { getNodeRegion, type Location, type Topology } from '../network/topology.ts'
 import * as is from '../options/checks.ts'
@@ -103,15 +103,15 @@ export function resolveLocations(
 ): Location[] {
   const locationByMachine = new Map<Machine, Location>()
   const regions = assignRackRegions(machines, topology)
-  return assignMachines(nodes, machines).map((machine) => {
-    const cached = locationByMachine.get(machine)
-    if (cached !== undefined) return cached
-    const { rack = null, site = regions.get(rack) ?? findMachineRegion(machine, nodes, topology) } =
-      machine.options
-    const location = Object.freeze({ machine: machine.name, rack, site })
-    locationByMachine.set(machine, location)
-    return location
-  })
+  return assignMachines(nodes, machines).map((machine) =>
+    getOrCreate(locationByMachine, machine, () => {
+      const {
+        rack = null,
+        site = regions.get(rack) ?? findMachineRegion(machine, nodes, topology),
+      } = machine.options
+      return Object.freeze({ machine: machine.name, rack, site })
+    }),
+  )
 }
 
 /**

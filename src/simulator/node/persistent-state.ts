@@ -13,7 +13,10 @@ type State = Record<string, unknown>
  * Returns the part of a node's state that survives a crash. `holding` describes the protocols
  * nested in the node, and its `shed` drops their volatile fields.
  */
-export function getPersistentState({ definition, options }: NodeSpec, state: State): State {
+export function getPersistentState(
+  { definition, options }: Pick<NodeSpec, 'definition' | 'options'>,
+  state: State,
+): State {
   const { holding } = definition
   return pickFields(
     holding === null ? state : holding.shed(state, options),

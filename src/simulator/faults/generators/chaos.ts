@@ -16,7 +16,7 @@ import { faultTraits, getDuration } from '../traits.ts'
 import { clockSkews } from './clock-skews.ts'
 import { clogs } from './clogs.ts'
 import { crashes } from './crashes.ts'
-import { type DegradationKind, degradationKinds, degradations } from './degradations.ts'
+import { type DegradationKind, defaultDegradations, degradations } from './degradations.ts'
 import { diskFaults } from './disk-faults.ts'
 import type { FaultTiming } from './fault-windows.ts'
 import { intrusionKinds, intrusions } from './intrusions.ts'
@@ -181,8 +181,6 @@ interface SeedProfile {
   /** The targets of node faults. Network faults may affect any link. */
   readonly targetNodes: Targets
 }
-
-const defaultDegradations = degradationKinds.filter((kind) => kind !== 'silentCorruption')
 
 function createGenerator(
   kind: ChaosFault,

@@ -25,6 +25,8 @@ export const degradationKinds = [
 /** One of {@link degradationKinds}. */
 export type DegradationKind = (typeof degradationKinds)[number]
 
+export const defaultDegradations = degradationKinds.filter((kind) => kind !== 'silentCorruption')
+
 /** Options for {@link degradations}. */
 export interface DegradationOptions extends Targets {
   /** Typical interval between bursts, in µs. */
@@ -59,7 +61,7 @@ const checkOptions = is.options<DegradationOptions>(
 export function degradations(options: DegradationOptions): FaultGenerator {
   checkOptions(options, 'degradations()')
   const latency = options.latency ?? [ms(5), ms(500)]
-  const kinds = options.changes ?? degradationKinds.filter((kind) => kind !== 'silentCorruption')
+  const kinds = options.changes ?? defaultDegradations
   return {
     name: 'degradations',
     kinds: ['degrade'],

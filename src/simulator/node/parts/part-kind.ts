@@ -1,10 +1,9 @@
 import { getOrCreate } from '../../data/collections.ts'
 import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import { pickFields } from '../../storage/snapshot.ts'
 import type { AnyMessage, Context, Synced } from '../context.ts'
 import type { NodeDefinition, NodeSpec, PartDescriptor, PartInstance } from '../definition.ts'
-import { listModifiedPersistentFields } from '../persistent-state.ts'
+import { getPersistentState, listModifiedPersistentFields } from '../persistent-state.ts'
 import { type NodeInput, step } from '../step.ts'
 import {
   decodeTimerKey,
@@ -88,11 +87,8 @@ export class PartKind implements PartDescriptor, PartOwner {
 
   /** Returns an instance reduced to the fields that survive a crash. */
   kept(id: string, { state, given }: PartInstance, options: unknown): PartInstance {
-    const fields = this.definition.persistent(this.resolveOptions(id, given, options))
-    // `holding.shed` drops the volatile fields of protocols nested one level further down.
-    const withoutVolatile =
-      this.definition.holding?.shed(state, this.resolveOptions(id, given, options)) ?? state
-    return { state: pickFields(withoutVolatile, fields), ...(given !== undefined && { given }) }
+    const spec = { definition: this.definition, options: this.resolveOptions(id, given, options) }
+    return { state: getPersistentState(spec, state), ...(given !== undefined && { given }) }
   }
 
   /** Rebuilds an instance from its persisted fields after a crash. */

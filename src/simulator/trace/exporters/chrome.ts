@@ -1,3 +1,4 @@
+import { groupAdjacent } from '../../data/collections.ts'
 import { serialize } from '../../data/serialize.ts'
 import type { TraceEvent } from '../journal.ts'
 import { describeEvent, getEventName } from '../transcript.ts'
@@ -26,7 +27,7 @@ export function* chromeTrace(
    * The end of the last slice in ns. Hundreds of simultaneous events overflow their microsecond.
    */
   let end = 0
-  for (const instant of groupByInstant(events)) {
+  for (const instant of groupAdjacent(events, ({ at }) => at)) {
     const { placed, slotCount } = assignSlots(instant, lanes)
     const start = Math.max(end, instant[0]!.at * 1_000)
     const width = Math.max(2, Math.floor(1_000 / slotCount))
@@ -56,19 +57,6 @@ export function* chromeTrace(
 interface Slice {
   readonly tid: number
   readonly ts: number
-}
-
-/** Groups consecutive events that have the same time. */
-function* groupByInstant(events: Iterable<TraceEvent>): Generator<TraceEvent[]> {
-  let instant: TraceEvent[] = []
-  for (const event of events) {
-    if (instant.length > 0 && instant[0]!.at !== event.at) {
-      yield instant
-      instant = []
-    }
-    instant.push(event)
-  }
-  if (instant.length > 0) yield instant
 }
 
 /**
