@@ -9,6 +9,7 @@ import { didYouMean } from '../simulator/kernel/nearest.ts'
 import { formatTime } from '../simulator/kernel/time.ts'
 import { wakeUpTimer } from '../simulator/node/generator/generator-run.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
+import { planOf, type Seed } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../simulator/simulation/scenario/swarm.ts'
 import type { VerifyBounds } from '../simulator/simulation/scenario/verify-bounds.ts'
@@ -28,7 +29,7 @@ export function requireBounds({ verify: bounds, title }: Scenario): VerifyBounds
 }
 
 /** @throws UsageError if the scenario uses a feature that the model checker cannot explore. */
-export function requireSearchable(scenario: Scenario, bounds: VerifyBounds): void {
+function requireSearchable(scenario: Scenario, bounds: VerifyBounds): void {
   requireClockSupport(scenario, bounds)
   requireConnectionSupport(scenario, bounds)
   requireKnownTimers(scenario, bounds)
@@ -147,4 +148,15 @@ function requireRule(property: Property, title: string): void {
     throw new UsageError(
       `Expected the properties of '${title}' to be made by always, alwaysStep, alwaysWithMemory, eventually, sometimes, traceProperty, linearizable or serializable when it is verified, but '${name}' keeps private state that the model checker cannot track; leave it out, or write it with alwaysWithMemory.`,
     )
+}
+
+/** Resolves the bounds, seed and operations. The returned scenario has the effective bounds. */
+export function prepareSearch(original: Scenario, givenSeed: Seed, overrides?: VerifyBounds) {
+  const scenario = selectCheckedVariant(original)
+  const bounds = { ...requireBounds(scenario), ...overrides }
+  requireSearchable(scenario, bounds)
+  // Draw the clients' operations from the seed. An empty `swarm` keeps the seed from drawing
+  // scenario parameters.
+  const { seed, operations } = planOf({ ...scenario, swarm: {} }, givenSeed)
+  return { scenario: { ...scenario, verify: bounds }, bounds, seed, operations }
 }

@@ -2,7 +2,7 @@ import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import type { VerifyBounds } from '../simulator/simulation/scenario/verify-bounds.ts'
 import { blockedBy, StepGraph } from './liveness/step-graph.ts'
 import { type Fingerprint, FingerprintSet } from './order/fingerprints.ts'
-import { GrowingInts } from './order/growing-ints.ts'
+import { GrowingInts, sumBytes } from './order/growing-ints.ts'
 import type { Order } from './order/order.ts'
 import type { VerifyProgress } from './progress.ts'
 import { CheckedModel, deadlock } from './states/checked-model.ts'
@@ -104,7 +104,7 @@ export class Search implements SuccessorVisitor {
   /** Memory use in bytes, partly estimated. */
   get bytes(): number {
     const { model, visited, parents, order, graph } = this
-    return model.bytes + visited.bytes + parents.bytes + order.bytes + (graph?.bytes ?? 0)
+    return sumBytes([model, visited, parents, order, graph])
   }
 
   /** The number of handler executions. */

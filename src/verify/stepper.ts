@@ -1,7 +1,7 @@
-import { planOf, type Seed } from '../simulator/simulation/scenario/plan.ts'
+import type { Seed } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { describeStateChanges } from '../simulator/trace/state-changes.ts'
-import { requireBounds, requireSearchable, selectCheckedVariant } from './requirements.ts'
+import { prepareSearch } from './requirements.ts'
 import type { NextState, SuccessorVisitor } from './states/next-state.ts'
 import type { StepViolation } from './states/nodes/local-state.ts'
 import { compileStateProperties, type StateProperty } from './states/properties/state-properties.ts'
@@ -37,14 +37,11 @@ export class Stepper implements SuccessorVisitor {
   /** @throws UsageError if the scenario cannot be model-checked. */
   constructor(original: Scenario, seed: Seed = 1) {
     // The checked variant is the scenario rebuilt with its `verify.parameters`, if any.
-    const scenario = selectCheckedVariant(original)
-    const bounds = requireBounds(scenario)
-    requireSearchable(scenario, bounds)
+    const { scenario, bounds, operations } = prepareSearch(original, seed)
     // The properties that must hold, and those expected to fail.
     const properties = [...scenario.holds, ...scenario.violates]
     // Draw the clients' operations from the seed. `swarm: {}` turns off the per-seed variation of
     // parameters.
-    const { operations } = planOf({ ...scenario, swarm: {} }, seed)
     // `layout: false` keeps states apart that differ only in key order or aliasing.
     this.system = new TransitionSystem(scenario, bounds, operations, properties, { layout: false })
     this.invariants = compileStateProperties(properties, this.system.configurations)

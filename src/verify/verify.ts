@@ -1,6 +1,5 @@
 import { equal } from '../simulator/data/equal.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
-import { planOf } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { Audit, type UnsoundReduction } from './audit/audit.ts'
 import type { Gap } from './audit/calls.ts'
@@ -10,7 +9,7 @@ import { findLivenessViolations } from './liveness/liveness-counterexamples.ts'
 import type { OrderName } from './order/order-names.ts'
 import { createOrder } from './order/orders.ts'
 import type { VerifyProgress } from './progress.ts'
-import { requireBounds, requireSearchable, selectCheckedVariant } from './requirements.ts'
+import { prepareSearch, selectCheckedVariant } from './requirements.ts'
 import { Search } from './search.ts'
 import { LevelCoordinator } from './shards/level-coordinator.ts'
 import { Shard } from './shards/shard.ts'
@@ -117,7 +116,11 @@ export function createShardedSearch(original: Scenario, options: SearchOptions):
     throw new UsageError(
       `Expected a single-threaded search, because '${original.title}' has a liveness property; use one worker.`,
     )
-  const { scenario, bounds, seed, operations } = prepareSearch(original, options)
+  const { scenario, bounds, seed, operations } = prepareSearch(
+    original,
+    options.seed ?? 1,
+    options.bounds,
+  )
   const shard = new Shard(scenario, bounds, operations, options.reductions)
   const levels = new LevelCoordinator(scenario, bounds, shard)
   shard.visit = attachObservers(shard.system, options)
@@ -180,7 +183,11 @@ function searchExactly(
 
 function verifyInOrder(order: OrderName, original: Scenario, options: SearchOptions): Verification {
   const { walks = defaultWalks, reductions = {} } = options
-  const { scenario, bounds, seed, operations } = prepareSearch(original, options)
+  const { scenario, bounds, seed, operations } = prepareSearch(
+    original,
+    options.seed ?? 1,
+    options.bounds,
+  )
   const search = new Search(scenario, bounds, operations, reductions, (self) =>
     createOrder(order, self, bounds.depth, { seed, count: walks }),
   )
@@ -296,17 +303,6 @@ function confirmCounterexamples(
   throw new UsageError(
     `Expected the counterexample to '${property}' of '${scenario.title}' (${message}, after ${depth} steps) to replay in the simulator, but the same steps have another result there; handlers and properties must depend only on their arguments, and not on module variables, the identity of objects in messages, or the numbers from ctx.invoke, which verify counts per node.`,
   )
-}
-
-/** Resolves the bounds, seed and operations. The returned scenario has the effective bounds. */
-function prepareSearch(original: Scenario, options: VerifyOptions) {
-  const scenario = selectCheckedVariant(original)
-  const bounds = { ...requireBounds(scenario), ...options.bounds }
-  requireSearchable(scenario, bounds)
-  // Draw the clients' operations from the seed. An empty `swarm` keeps the seed from drawing
-  // scenario parameters.
-  const { seed, operations } = planOf({ ...scenario, swarm: {} }, options.seed ?? 1)
-  return { scenario: { ...scenario, verify: bounds }, bounds, seed, operations }
 }
 
 /**

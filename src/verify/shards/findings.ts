@@ -1,4 +1,4 @@
-import { type CandidateFinding, isBefore, type KnownFindings } from './protocol.ts'
+import { type CandidateFinding, isBefore } from './protocol.ts'
 import type { VisitedSet } from './visited.ts'
 
 /**
@@ -14,99 +14,47 @@ interface FindingLocation {
 }
 
 /**
- * The findings of one shard (one thread's part of the search) at the current depth. Per property it
- * keeps the one with the least fingerprint, so that the result does not depend on the order of
- * expansion.
+ * The violations, or the reached targets, of one shard (one thread's part of the search) at the
+ * current depth. Per property it keeps the finding with the least fingerprint, so that the result
+ * does not depend on the order of expansion.
  */
 export class LevelFindings {
   /** By property. */
-  violations = new Map<string, CandidateFinding>()
-  /** By `sometimes` property. */
-  reached = new Map<string, CandidateFinding>()
-  /** The properties that any shard violated or reached at earlier depths. */
-  private violatedEarlier: ReadonlySet<string> = new Set()
-  private reachedEarlier: ReadonlySet<string> = new Set()
-
-  setKnown({ violated, reached }: KnownFindings): void {
-    this.violatedEarlier = new Set(violated)
-    this.reachedEarlier = new Set(reached)
-  }
+  readonly candidates = new Map<string, CandidateFinding>()
+  /** The properties for which any shard had a finding at an earlier depth. */
+  earlier: ReadonlySet<string> = new Set()
 
   /** Loads the findings of this depth from a checkpoint. */
-  restore(violations: readonly CandidateFinding[], reached: readonly CandidateFinding[]): void {
-    for (const candidate of violations) keepBest(this.violations, candidate)
-    for (const candidate of reached) keepBest(this.reached, candidate)
+  restore(candidates: readonly CandidateFinding[]): void {
+    for (const candidate of candidates) keepBest(this.candidates, candidate)
   }
 
-  startNextLevel(): void {
-    this.violations = new Map()
-    this.reached = new Map()
+  /** Whether a finding at this location could be the reported one. */
+  mayReport(property: string, { keyHigh, keyLow }: FindingLocation): boolean {
+    const { earlier, candidates } = this
+    // Fast path: usually there are no findings at all.
+    if (earlier.size === 0 && candidates.size === 0) return true
+    if (earlier.has(property)) return false
+    const best = candidates.get(property)
+    return (
+      best === undefined || keyHigh < best.high || (keyHigh === best.high && keyLow <= best.low)
+    )
   }
 
-  wasViolated(property: string): boolean {
-    return this.violatedEarlier.has(property)
-  }
-
-  wasReached(target: string): boolean {
-    return this.reachedEarlier.has(target)
-  }
-
-  /** Whether a violation at this location could be the reported one. */
-  mayReportViolation(property: string, location: FindingLocation): boolean {
-    return mayBeReported(this.violatedEarlier, this.violations, property, location)
-  }
-
-  /** Whether reaching a target at this location could be the reported finding. */
-  mayReportReached(target: string, location: FindingLocation): boolean {
-    return mayBeReported(this.reachedEarlier, this.reached, target, location)
-  }
-
-  recordViolation(
-    property: string,
-    location: FindingLocation,
-    message: string,
-    stack?: string,
-  ): void {
-    if (!this.violatedEarlier.has(property))
-      keepBest(
-        this.violations,
-        createCandidate(property, location, message || `${property} does not hold`, stack),
-      )
-  }
-
-  recordReached(target: string, location: FindingLocation): void {
-    keepBest(this.reached, createCandidate(target, location, ''))
-  }
-}
-
-function mayBeReported(
-  reported: ReadonlySet<string>,
-  candidates: ReadonlyMap<string, CandidateFinding>,
-  property: string,
-  { keyHigh, keyLow }: FindingLocation,
-): boolean {
-  // Fast path: usually there are no findings at all.
-  if (reported.size === 0 && candidates.size === 0) return true
-  if (reported.has(property)) return false
-  const best = candidates.get(property)
-  return best === undefined || keyHigh < best.high || (keyHigh === best.high && keyLow <= best.low)
-}
-
-function createCandidate(
-  property: string,
-  { keyHigh, keyLow, parent, parentHigh, parentLow }: FindingLocation,
-  message: string,
-  stack?: string,
-): CandidateFinding {
-  return {
-    property,
-    message,
-    parent,
-    parentHigh,
-    parentLow,
-    high: keyHigh,
-    low: keyLow,
-    ...(stack !== undefined && { stack }),
+  /** Only violations have a message; an empty one is replaced by a default. */
+  record(property: string, location: FindingLocation, message?: string, stack?: string): void {
+    if (this.earlier.has(property)) return
+    const { keyHigh, keyLow, parent, parentHigh, parentLow } = location
+    keepBest(this.candidates, {
+      property,
+      message: message === undefined ? '' : message || `${property} does not hold`,
+      parent,
+      parentHigh,
+      parentLow,
+      high: keyHigh,
+      low: keyLow,
+      ...(stack !== undefined && { stack }),
+    })
   }
 }
 

@@ -62,8 +62,8 @@ export interface SavedLevels {
  * do not depend on the number of shards.
  */
 export class LevelCoordinator {
-  readonly violations: Finding[] = []
-  readonly reached: Finding[] = []
+  violations: Finding[] = []
+  reached: Finding[] = []
   /** The number of transitions examined, including those into initial states. */
   generated = 0
   /** How many of those are self-loops; `null` if unknown. */
@@ -93,7 +93,7 @@ export class LevelCoordinator {
   /** Whether all states at that depth have been found. */
   private isLevelDone = false
   /** The number of states at each depth. */
-  private readonly levelSizes: number[] = []
+  private levelSizes: number[] = []
   private isPaused = false
   /** Whether the search was resumed from a checkpoint, or audited for one. */
   private hasCheckpoint = false
@@ -227,12 +227,9 @@ export class LevelCoordinator {
   save(): SavedLevels {
     const { generated, unchanged, states, queued, ends, handlerRuns, depth, level, isLevelDone } =
       this
-    const violations = [...this.violations]
-    const reached = [...this.reached]
-    const levels = [...this.levelSizes]
     return {
-      violations,
-      reached,
+      violations: [...this.violations],
+      reached: [...this.reached],
       generated,
       unchanged,
       states,
@@ -242,7 +239,7 @@ export class LevelCoordinator {
       depth,
       level,
       isLevelDone,
-      levels,
+      levels: [...this.levelSizes],
       // A new audit has exported nothing yet, and so exports all layouts.
       layouts: new Audit(this.firstShard.model).exportLayouts(),
       gaps: [...this.gaps],
@@ -255,8 +252,8 @@ export class LevelCoordinator {
    * one snapshot or one per thread.
    */
   restore(saved: SavedLevels, parts: readonly SearchSnapshot[]): void {
-    this.violations.splice(0, this.violations.length, ...saved.violations)
-    this.reached.splice(0, this.reached.length, ...saved.reached)
+    this.violations = [...saved.violations]
+    this.reached = [...saved.reached]
     const {
       generated,
       unchanged = null,
@@ -268,7 +265,7 @@ export class LevelCoordinator {
       level,
       isLevelDone,
     } = saved
-    this.levelSizes.splice(0, this.levelSizes.length, ...saved.levels)
+    this.levelSizes = [...saved.levels]
     this.restoredCounts = { generated, unchanged, ends, handlerRuns }
     Object.assign(this, this.restoredCounts, { states, queued, depth })
     this.level = level

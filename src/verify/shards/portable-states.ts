@@ -197,41 +197,39 @@ export class IdImporter {
   private readonly tables: readonly IdTable[]
   private readonly slots: Int32Array
   /** Per table, maps the sender's ids to local ids. */
-  private readonly localIds: Int32Array[]
+  private readonly localIds: readonly GrowingInts[]
 
   constructor(system: TransitionSystem) {
     this.tables = listTables(system)
     this.slots = mapSlotsToTables(system)
-    this.localIds = this.tables.map(() => new Int32Array(1024))
+    this.localIds = this.tables.map(() => new GrowingInts(1024))
   }
 
   importDefinitions(definitions: Definitions): void {
     for (const [table, { numbers, values }] of definitions.entries())
       for (const [index, senderId] of numbers.entries()) {
         const localIds = this.localIds[table]!
-        if (senderId >= localIds.length) {
-          this.localIds[table] = new Int32Array(2 * senderId)
-          this.localIds[table].set(localIds)
-        }
-        this.localIds[table]![senderId] = this.tables[table]!.id(values[index], this)
+        localIds.grow(senderId + 1)
+        localIds.items[senderId] = this.tables[table]!.id(values[index], this)
       }
   }
 
   /** Translates a local state id. */
   local(senderId: number): number {
-    return this.localIds[localsTable]![senderId]!
+    return this.localIds[localsTable]!.items[senderId]!
   }
 
   /** Translates a message id. */
   envelope(senderId: number): number {
-    return this.localIds[envelopesTable]![senderId]!
+    return this.localIds[envelopesTable]!.items[senderId]!
   }
 
   /** Translates frontier records in place, and hands them to a frontier. */
   importRecords(records: Int32Array, into: Frontier): void {
     const stride = frontierHeaderLength + this.slots.length
     for (const [slot, table] of this.slots.entries())
-      if (table >= 0) translate(records, frontierHeaderLength + slot, stride, this.localIds[table]!)
+      if (table >= 0)
+        translate(records, frontierHeaderLength + slot, stride, this.localIds[table]!.items)
     into.adopt(records)
   }
 }

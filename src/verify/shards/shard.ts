@@ -14,7 +14,7 @@ import {
   successorVectorOffset,
 } from '../states/successor-batch.ts'
 import type { Reductions, SearchReductions, TransitionSystem } from '../states/transition-system.ts'
-import { LevelFindings, SearchPosition } from './findings.ts'
+import { SearchPosition } from './findings.ts'
 import { type WorkBatch, WorkSharing } from './portable-states.ts'
 import type {
   CandidateFinding,
@@ -61,7 +61,6 @@ export class Shard implements SuccessorVisitor {
   /** The outstanding coverage goals that a handler reaches by calling `ctx.note`. */
   private unreachedLabels: readonly string[]
   private readonly workSharing: WorkSharing
-  private readonly findings = new LevelFindings()
   private readonly position: SearchPosition
   private readonly checker: StateChecker
   private generated = 0
@@ -88,7 +87,7 @@ export class Shard implements SuccessorVisitor {
     this.audit = new Audit(this.model)
     this.unreachedLabels = this.model.labels
     this.position = new SearchPosition(this.visited)
-    this.checker = new StateChecker(this.model, this.findings, this.position)
+    this.checker = new StateChecker(this.model, this.position)
     const { symmetry, within } = this.model
     this.lookahead = new Lookahead(this.system, symmetry)
     // Only a successor's vector shows whether it is within the user's constraint. In a synchronous
@@ -112,7 +111,8 @@ export class Shard implements SuccessorVisitor {
     const { visited, current, next } = this
     const { waiting, violations, reached } = importSnapshots(parts, visited)
     this.setKnown(known)
-    this.findings.restore(violations, reached)
+    this.checker.violations.restore(violations)
+    this.checker.reached.restore(reached)
     importQueues(waiting, this.system, { current, next }, visited)
     this.waiting = current.size
   }
@@ -163,8 +163,8 @@ export class Shard implements SuccessorVisitor {
       ends: this.ends,
       bytes: this.bytes,
       handlerRuns: this.system.local.runner.runs,
-      violations: [...this.findings.violations.values()],
-      reached: [...this.findings.reached.values()],
+      violations: [...this.checker.violations.candidates.values()],
+      reached: [...this.checker.reached.candidates.values()],
       part: part
         ? exportQueue(this.system, this.reader.unreadRecords, this.next.records, this.visited)
         : null,
@@ -224,7 +224,7 @@ export class Shard implements SuccessorVisitor {
     else this.unchanged++
     if (system.violations.length > 0)
       for (const { property, message, stack } of system.violations)
-        this.findings.recordViolation(property, position, message, stack)
+        this.checker.violations.record(property, position, message, stack)
     if (this.unreachedLabels.length > 0) this.checkLabels(keyHigh, keyLow)
     const knownId = visited.find(keyHigh, keyLow)
     if (knownId < 0) this.addNewState(next, parent < 0 ? -1 : system.action.node)
@@ -269,7 +269,8 @@ export class Shard implements SuccessorVisitor {
 
   private startLevel(startLevel: LevelStart): void {
     this.setKnown(startLevel)
-    this.findings.startNextLevel()
+    this.checker.violations.candidates.clear()
+    this.checker.reached.candidates.clear()
     this.current = this.next
     this.next = new Frontier(this.spareChunks)
     this.waiting = this.current.size
@@ -278,9 +279,10 @@ export class Shard implements SuccessorVisitor {
   }
 
   private setKnown(known: KnownFindings): void {
-    this.findings.setKnown(known)
+    this.checker.violations.earlier = new Set(known.violated)
+    this.checker.reached.earlier = new Set(known.reached)
     this.prunes = this.sleep ?? known.levelSize >= prunedLevelSizeMin
-    this.unreachedLabels = this.unreachedLabels.filter((label) => !this.findings.wasReached(label))
+    this.unreachedLabels = this.unreachedLabels.filter((label) => !known.reached.includes(label))
   }
 
   /**
@@ -390,20 +392,20 @@ export class Shard implements SuccessorVisitor {
 
   private handleTerminal(): void {
     this.ends++
-    if (this.findings.wasViolated(deadlock)) return
+    if (this.checker.violations.earlier.has(deadlock)) return
     const { chunk, start, length, index } = this.reader
     const message = this.model.checkDeadlock(chunk, start, length)
     if (message === null) return
     this.position.moveToState(index)
-    this.findings.recordViolation(deadlock, this.position, message)
+    this.checker.violations.record(deadlock, this.position, message)
   }
 
   private checkLabels(high: number, low: number): void {
     for (const label of this.unreachedLabels)
-      if (!this.findings.reached.has(label) && this.system.local.notedLabels.has(label)) {
+      if (!this.checker.reached.candidates.has(label) && this.system.local.notedLabels.has(label)) {
         this.position.keyHigh = high
         this.position.keyLow = low
-        this.findings.recordReached(label, this.position)
+        this.checker.reached.record(label, this.position)
       }
   }
 }

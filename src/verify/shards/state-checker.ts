@@ -6,18 +6,19 @@ import {
   successorStride,
   successorVectorOffset,
 } from '../states/successor-batch.ts'
-import type { LevelFindings, SearchPosition } from './findings.ts'
+import { LevelFindings, type SearchPosition } from './findings.ts'
 
 /** Checks invariants and `sometimes` targets on new states, and records the findings. */
 export class StateChecker {
+  readonly violations = new LevelFindings()
+  /** The `sometimes` targets that were reached. */
+  readonly reached = new LevelFindings()
   private readonly model: CheckedModel
-  private readonly findings: LevelFindings
   /** The state being checked and its parent, with which a finding is recorded. */
   private readonly position: SearchPosition
 
-  constructor(model: CheckedModel, findings: LevelFindings, position: SearchPosition) {
+  constructor(model: CheckedModel, position: SearchPosition) {
     this.model = model
-    this.findings = findings
     this.position = position
   }
 
@@ -27,45 +28,42 @@ export class StateChecker {
    * user's `within` constraint.
    */
   checkState(vectors: Int32Array, changedNode: number, offset: number): boolean {
-    const { model, findings, position } = this
+    const { model, violations, reached, position } = this
     for (const property of model.invariants) {
-      if (!findings.mayReportViolation(property.name, position)) continue
+      if (!violations.mayReport(property.name, position)) continue
       const message = property.check(vectors, changedNode, offset)
-      if (message !== null) findings.recordViolation(property.name, position, message)
+      if (message !== null) violations.record(property.name, position, message)
     }
     const { within } = model
     if (within !== null && within.check(vectors, changedNode, offset) !== null) return false
     for (const target of model.reachTargets)
-      if (
-        findings.mayReportReached(target.name, position) &&
-        target.check(vectors, -1, offset) === null
-      )
-        findings.recordReached(target.name, position)
+      if (reached.mayReport(target.name, position) && target.check(vectors, -1, offset) === null)
+        reached.record(target.name, position)
     return true
   }
 
   /** Checks a batch of new states, whose vectors are in `vectors`. */
   checkBatch(batch: SuccessorBatch, vectors: Int32Array): void {
-    const { model, findings, position } = this
+    const { model, violations, reached, position } = this
     const { items, end } = batch
     for (const property of model.invariants) {
       for (let row = 0; ; row += successorStride) {
         row = property.findUncached(batch, row, vectors)
         if (row >= end) break
         position.moveToSuccessor(items[row + successorIdOffset]!)
-        if (!findings.mayReportViolation(property.name, position)) continue
+        if (!violations.mayReport(property.name, position)) continue
         const offset = items[row + successorVectorOffset]!
         const message = property.check(vectors, items[row + successorNodeOffset]!, offset)
-        if (message !== null) findings.recordViolation(property.name, position, message)
+        if (message !== null) violations.record(property.name, position, message)
       }
     }
     for (const target of model.reachTargets) {
-      if (findings.wasReached(target.name)) continue
+      if (reached.earlier.has(target.name)) continue
       for (let row = 0; row < end; row += successorStride) {
         position.moveToSuccessor(items[row + successorIdOffset]!)
-        if (!findings.mayReportReached(target.name, position)) continue
+        if (!reached.mayReport(target.name, position)) continue
         if (target.check(vectors, -1, items[row + successorVectorOffset]!) === null)
-          findings.recordReached(target.name, position)
+          reached.record(target.name, position)
       }
     }
   }

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { always, sometimes } from 'lightcone'
 import { expect, it } from 'vitest'
 import { Frontier } from '../../../src/verify/order/frontier.ts'
-import { LevelFindings, SearchPosition } from '../../../src/verify/shards/findings.ts'
+import { SearchPosition } from '../../../src/verify/shards/findings.ts'
 import { StateChecker } from '../../../src/verify/shards/state-checker.ts'
 import { VisitedSet } from '../../../src/verify/shards/visited.ts'
 import { CheckedModel } from '../../../src/verify/states/checked-model.ts'
@@ -47,23 +47,23 @@ it('checking states in a batch gives the same findings as checking them one by o
       const next = new Frontier()
       next.addAll(batch, reader.chunk, system.length)
       lookahead.applySteps(next.lastChunk)
-      const [alone, together] = [new LevelFindings(), new LevelFindings()]
       const position = new SearchPosition(visited)
       const { items, end } = batch
-      const one = new StateChecker(model, alone, position)
+      const alone = new StateChecker(model, position)
       for (let at = 0; at < end; at += successorStride) {
         position.moveToSuccessor(items[at + successorIdOffset]!)
         expect(
-          one.checkState(
+          alone.checkState(
             next.lastChunk,
             items[at + successorNodeOffset]!,
             items[at + successorVectorOffset]!,
           ),
         ).toBe(true)
       }
-      new StateChecker(model, together, position).checkBatch(batch, next.lastChunk)
-      expect([...together.violations]).toEqual([...alone.violations])
-      expect([...together.reached]).toEqual([...alone.reached])
+      const together = new StateChecker(model, position)
+      together.checkBatch(batch, next.lastChunk)
+      expect([...together.violations.candidates]).toEqual([...alone.violations.candidates])
+      expect([...together.reached.candidates]).toEqual([...alone.reached.candidates])
     }),
   )
 })
