@@ -147,9 +147,10 @@ export class Incarnation implements Owner {
   /**
    * Makes the test fail with a usage error, even if the caller catches the returned error.
    * @param action What the node did, in the past tense.
+   * @param origin Where it did so.
    */
-  refuse(action: string, advice: string): UsageError {
-    const frames = listUserAndPackageFrames(captureStack())
+  refuse(action: string, advice: string, origin = captureStack()): UsageError {
+    const frames = listUserAndPackageFrames(origin)
     // For `vi.waitFor` and `expect.poll`, name the line that called them.
     const location = formatFrame(
       frames.find((frame) => !/node_modules[\\/]@?vitest[\\/]/.test(frame)),

@@ -34,6 +34,8 @@ export class RunState {
   isOver = false
   /** Whether it ended while work that the body did not await was still running. */
   hasDroppedWork = false
+  /** The Unix time in ms at which `vi.setSystemTime` has stopped all wall clocks. */
+  frozenTime: number | undefined
   /** Printed once per test, since the output of most runs is discarded. */
   readonly warnings = new Set<string>()
   /** How often code of a run that is over has woken living code of this one. */

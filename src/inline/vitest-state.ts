@@ -50,8 +50,12 @@ export function mayHaveLoadedUserModules(): boolean {
 
 /** Replaces vitest's default timeout of 5 s for the tests that this file declares from now on. */
 export function replaceDefaultTimeout(testTimeout: number): void {
-  if (getWorker()?.config?.testTimeout === 5_000)
-    Reflect.get(globalThis, '__vitest_index__')?.vi.setConfig({ testTimeout })
+  if (getWorker()?.config?.testTimeout === 5_000) findVitestUtils()?.setConfig({ testTimeout })
+}
+
+/** Returns `vi`; `undefined` outside vitest. */
+export function findVitestUtils() {
+  return Reflect.get(globalThis, '__vitest_index__')?.vi
 }
 
 const callCounts = new WeakMap<Task, Map<string, number>>()

@@ -33,7 +33,7 @@ function countRead(node: Incarnation): void {
 /** Reads the node's wall clock, in Unix ms. */
 function readWallClock(node: Incarnation): number {
   countRead(node)
-  return startUnixMs + Math.floor(node.instance.localNow / 1_000)
+  return node.run.frozenTime ?? startUnixMs + Math.floor(node.instance.localNow / 1_000)
 }
 
 function readUptime(node: Incarnation): Micros {

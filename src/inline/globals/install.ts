@@ -4,6 +4,7 @@ import { wrapHttp } from '../sockets/http.ts'
 import { wrapNet } from '../sockets/net.ts'
 import { wrapAssertions } from './assertions.ts'
 import { wrapClocks } from './clocks.ts'
+import { wrapFakeTimers } from './fake-timers.ts'
 import { wrapIdentity } from './identity.ts'
 import { wrapOutput } from './output.ts'
 import { wrapProcessListeners } from './process-listeners.ts'
@@ -19,6 +20,7 @@ import { wrapVmContexts } from './vm-contexts.ts'
 export function installGlobals(): void {
   wrapTimers()
   wrapClocks()
+  wrapFakeTimers()
   wrapRandomness()
   wrapIdentity()
   wrapVmContexts()

@@ -1,0 +1,58 @@
+// vitest's fake timers inside `simulated()`. Those installed outside it are overridden by the
+// virtual timers, so advancing or counting them would silently do nothing. Those that a node
+// installs take the timers from the simulator. They also corrupt the process: between runs, and
+// between the events of an explanation, the determinism guard restores the globals that it found,
+// and vitest's next uninstall then deletes `Date` and `setTimeout`. So a node may keep fake timers
+// only until its next `await`, and `vi.setSystemTime` changes the run instead of a global.
+
+import { runOutsideNodes } from '../ownership.ts'
+import { captureStack } from '../stack-frames.ts'
+import { findVitestUtils } from '../vitest-state.ts'
+import { wrapFunctions } from './wrappers.ts'
+
+const advice = 'Time is already virtual: use await sim.sleep(…) or sim.inject(clockJump(…)).'
+
+let isInstalledByNode = false
+
+export function wrapFakeTimers(): void {
+  const vi = findVitestUtils()
+  if (vi === undefined) return
+  for (const name in vi)
+    if (/^(advanceTimers|run.*Timers|getTimerCount)/.test(name))
+      wrapFunctions(vi, 'vi.', {
+        [name](node, [time]: unknown[], callOriginal) {
+          // Advancing by 0 is an idiom for running pending callbacks.
+          if (isInstalledByNode || time === 0) return callOriginal()
+          throw node.refuse(`called vi.${name}`, advice)
+        },
+      })
+  wrapFunctions(vi, 'vi.', {
+    // Helpers such as `vi.waitFor` advance the timers if they are fake.
+    isFakeTimers: () => isInstalledByNode,
+    useFakeTimers(node, _, callOriginal) {
+      const origin = captureStack()
+      const refuse = () => node.refuse('called vi.useFakeTimers', advice, origin)
+      if (!isInstalledByNode && runOutsideNodes(vi.isFakeTimers)) throw refuse()
+      isInstalledByNode = true
+      Promise.resolve().then(() => {
+        if (!isInstalledByNode) return
+        vi.useRealTimers()
+        refuse()
+      })
+      return callOriginal()
+    },
+    useRealTimers({ run }, _, callOriginal) {
+      if (isInstalledByNode) callOriginal()
+      isInstalledByNode = false
+      run.frozenTime = undefined
+      return vi
+    },
+    setSystemTime(node, [time]: [number], callOriginal) {
+      if (isInstalledByNode) return callOriginal()
+      if (runOutsideNodes(vi.isFakeTimers)) throw node.refuse('called vi.setSystemTime', advice)
+      node.run.frozenTime = +new Date(time)
+      node.run.warnings.add(`vi.setSystemTime stops Date on all nodes. ${advice}`)
+      return vi
+    },
+  })
+}
