@@ -81,7 +81,7 @@ const table = [
 ]
 
 const testFile = `
-import { crashes, defineNode, scriptedScenario, ms, noCrash, planOf, faultTrigger, linearizable, registerModel, restart, simulate } from 'lightcone'
+import { crashes, defineNode, scriptedScenario, ms, noCrash, percentile, scenario, planOf, faultTrigger, linearizable, registerModel, restart, simulate } from 'lightcone'
 import { check } from 'lightcone/fast-check'
 import { lab } from 'lightcone/course'
 import { simulated } from 'lightcone/inline'
@@ -166,6 +166,10 @@ it('a correct script', () =>
 for (const [title, text] of [['a cut run', '{'], ['a correct run', '{}']])
   it(title, () =>
     check({ ...passes, holds: [], nodes: { a: withBoot(() => void JSON.parse(text)) }, faults: [] }, { runs: 1, assert: () => true }))
+const measuring = { a: withBoot((_, ctx) => ctx.measure('latency', 500)) }
+const slow = scenario({ title: 'Slow', nodes: measuring, until: 1, holds: [percentile('fast', 'latency', 99, { below: 50 })] })
+it('a distribution in one run', () => expect(simulate(slow, { seed: 1 })).toUphold())
+it('a named property of one run', () => expect(simulate(slow, { seed: 1 })).toUphold('no-crash'))
 it('full', () => expect(second).toUphold({ seeds: 1, full: true }))
 it('inline (a+b)', () =>
   simulated({ seeds: 5, faults: [crashes({ every: ms(50), downFor: [ms(5), ms(10)] })] }, async (sim) => {
@@ -290,17 +294,21 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['a late console.assert', 'console.assert failed'],
     ['a done callback', 'no done callback'],
     ['a cut run', 'a handler threw'],
+    ['a distribution in one run', "cannot check 'fast'"],
   ])('warn of %s', ([test, text]) => {
     expect(failures[0]).toMatch(new RegExp(`> ${test}\\n.*${text}`))
     expect(findPrinted(test)).toBeUndefined()
   })
 
-  it.for(['a correct receive loop', 'a correct script', 'a correct run', 'a delivered message'])(
-    'are silent on %s',
-    (test) => {
-      expect(failures.join()).not.toContain(`> ${test}`)
-    },
-  )
+  it.for([
+    'a correct receive loop',
+    'a correct script',
+    'a correct run',
+    'a delivered message',
+    'a named property of one run',
+  ])('are silent on %s', (test) => {
+    expect(failures.join()).not.toContain(`> ${test}`)
+  })
 
   it('warn of a misspelt key in a copy of a scenario', () => {
     expect(failures[0]).toContain("unknown key 'untill', which is ignored. Did you mean 'until'?")

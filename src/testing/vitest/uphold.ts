@@ -121,6 +121,9 @@ function checkRun(
     'toUphold() got seeds or a saved failure for a single run. Pass the scenario instead: expect(scenario).toUphold(…).',
   )
   const checked = property === null ? scenario : withOnlyProperty(scenario, property)
+  // A run is one sample, which may lie outside a bound that the distribution meets.
+  for (const { name, judge } of checked.holds)
+    if (judge) console.warn(`One run cannot check '${name}'. Write expect(scenario).toUphold().`)
   const wasChecked =
     property === null ||
     (run.verdict === 'passed' && [...scenario.holds, ...scenario.violates].includes(property))
