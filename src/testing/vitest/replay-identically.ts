@@ -1,6 +1,8 @@
 import type { MatcherState } from 'vitest'
 import { differenceOf } from '../../explore/diff.ts'
 import { parseToken } from '../../explore/replay/token.ts'
+import { traceProperty } from '../../simulator/checkers/trace-property.ts'
+import { ValueHash } from '../../simulator/data/value-hash.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import {
   type Plan,
@@ -9,6 +11,7 @@ import {
   type Seed,
 } from '../../simulator/simulation/scenario/plan.ts'
 import { isScenario, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import { Simulation, type SimulationOptions } from '../../simulator/simulation/simulation.ts'
 import { resolveProperty, withOnlyProperty } from '../property-under-test.ts'
@@ -44,14 +47,12 @@ export function toReplayIdentically(this: MatcherState, received: unknown): Matc
       [mode, simulate(scenario, { ...options, ...modeOptions }).hash] as const,
   )
   const mismatches = hashes.filter(([, other]) => other !== hash)
-  // The plain hash covers neither the contents of messages nor the states.
-  const hashContents = () => simulate(scenario, { ...options, deepHash: 'exact' }).hash
-  const contentsHash = hashContents()
-  if (mismatches.length === 0 && hashContents() !== contentsHash)
+  const contentsHash = hashContents(scenario, options)
+  if (mismatches.length === 0 && hashContents(scenario, options) !== contentsHash)
     return toMatcherResult(this, toReplayIdentically, {
       isMet: this.isNot,
       text: () =>
-        'Expected the same run again, but its messages or final states differ. Does a variable outlive a run?',
+        'Expected the same run again, but its messages, outputs, history or final states differ. Does a variable outlive a run?',
     })
   return toMatcherResult(this, toReplayIdentically, {
     isMet: this.isNot ? mismatches.length > 0 : mismatches.length === 0,
@@ -66,6 +67,23 @@ export function toReplayIdentically(this: MatcherState, received: unknown): Matc
             describeDivergence(scenario, options),
           ].join('\n'),
   })
+}
+
+/** The plain hash covers no contents, and the deep hash only messages and final states. */
+function hashContents(scenario: Scenario, options: SimulationOptions): number {
+  let outputs: unknown[] = []
+  const collector = traceProperty('replayed outputs', {
+    // The check of isolation may repeat the run.
+    memory: () => (outputs = []),
+    onOutput: (_, output) => outputs.push(output) > 0,
+  })
+  // The properties may depend on the plan's parameters, and a violation ends the run.
+  const variant = selectVariant(scenario, options.plan!)
+  const { hash, history } = simulate(
+    { ...variant, holds: [...variant.holds, collector] },
+    { ...options, deepHash: 'exact' },
+  )
+  return new ValueHash(true).hash([hash, history, outputs])
 }
 
 interface ReferenceRun {

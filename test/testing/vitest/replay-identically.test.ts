@@ -5,6 +5,7 @@ import { failureFormat } from '../../../src/explore/replay/failure-record.ts'
 import { encodeToken } from '../../../src/explore/replay/token.ts'
 import { Random } from '../../../src/simulator/kernel/random.ts'
 import { ms } from '../../../src/simulator/kernel/time.ts'
+import type { Context } from '../../../src/simulator/node/context.ts'
 import { cluster, defineNode } from '../../../src/simulator/node/define-node.ts'
 import { scenario } from '../../../src/simulator/simulation/scenario/define-scenario.ts'
 import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
@@ -52,6 +53,29 @@ it('state that leaks between runs is detected, with the first divergence', () =>
   )
   expect(text).toMatch(/After \d shared events?, a different time: .*wake/)
   expect({ scenario: leaking, seed: 1 }).not.toReplayIdentically()
+})
+
+type Emit = (ctx: Context, id: unknown) => void
+
+it.for<[string, Emit]>([
+  ['an output', (ctx, id) => ctx.output({ type: 'id', id })],
+  ['a map in an output', (ctx, id) => ctx.output({ type: 'ids', ids: new Map([[id, 1]]) })],
+  ["an operation's input", (ctx, id) => ctx.invoke({ f: 'write', value: id })],
+  ["an operation's output", (ctx, id) => ctx.complete(ctx.invoke({ f: 'read' }), id)],
+])('state that leaks only into %s is detected', ([, emit]) => {
+  const createRun = (getId: () => unknown) => {
+    const node = defineNode('node', { initial: () => ({}), boot: (_, ctx) => emit(ctx, getId()) })
+    const build = ({ count }: { count: number }) => ({
+      title: 'Ids',
+      nodes: cluster(count, node()),
+      until: 1,
+      swarm: { count: [2, 3] },
+    })
+    return { scenario: scenario({ count: 1 }, build), seed: 1 }
+  }
+  expect(createRun(() => calls++)).not.toReplayIdentically()
+  expect(createRun(() => 1)).toReplayIdentically()
+  expect(createRun(() => new Error('refused'))).toReplayIdentically()
 })
 
 it('a saved failure replays identically until the code changes', { tags: 'slow' }, () => {
