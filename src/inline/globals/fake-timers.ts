@@ -10,7 +10,7 @@ import { captureStack } from '../stack-frames.ts'
 import { findVitestUtils } from '../vitest-state.ts'
 import { wrapFunctions } from './wrappers.ts'
 
-const advice = 'Time is already virtual: use await sim.sleep(…) or sim.inject(clockJump(…)).'
+const advice = 'Remove the call: time is already virtual. Use sim.sleep, or inject a clockJump.'
 
 let isInstalledByNode = false
 
