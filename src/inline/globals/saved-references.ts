@@ -37,7 +37,7 @@ const bridgeName = '__lightconeSavedReferences'
  */
 function reportCall(name: string, argumentCount: number): false {
   // `new Date(time)` reads no clock.
-  if ((name !== 'Date' || argumentCount === 0) && !isCalledByHookTimeout())
+  if ((name !== 'Date' || argumentCount === 0) && !isCalledByVitest())
     (getCurrentOwner() as Incarnation | null)?.refuse(
       `called the real ${name}`,
       `The code saved that function when it was loaded. ${importOrderAdvice}`,
@@ -45,11 +45,14 @@ function reportCall(name: string, argumentCount: number): false {
   return false
 }
 
-/** vitest measures how long an `onTestFinished` hook takes. */
-function isCalledByHookTimeout(): boolean {
+/**
+ * vitest measures how long an `onTestFinished` hook takes. The `Date` of `vi.setSystemTime` reads
+ * the real clock too, and discards the result.
+ */
+function isCalledByVitest(): boolean {
   if (getCurrentOwner() === null) return false
   const [caller = ''] = listUserAndPackageFrames(captureStack()).filter((it) => /[\\/]/.test(it))
-  return /@vitest[\\/]runner/.test(caller)
+  return /@vitest[\\/]runner|MockDate/.test(caller)
 }
 
 /** Sets a breakpoint on one of the `originals`, and returns a function that removes it. */

@@ -25,7 +25,7 @@ const refusals: readonly Case[] = [
 const passes: readonly Case[] = [
   ['after the refusals', '', sleep],
   ['under fake timers that it never advances', fake, sleep],
-  ['under a fake date', 'vi.setSystemTime(0)', sleep],
+  ['under a fake date', 'vi.setSystemTime(0)', 'expect(new Date().getUTCFullYear()).toBe(2025)'],
   [
     'if it replaces a fake date',
     'vi.setSystemTime(0)',
