@@ -12,7 +12,8 @@ import { wrapFunctions } from './wrappers.ts'
 
 const advice = 'Remove the call: time is already virtual. Use sim.sleep, or inject a clockJump.'
 
-let isInstalledByNode = false
+/** Whether the fake timers are local to the running code, which installed them. */
+let isLocal = false
 
 export function wrapFakeTimers(): void {
   const vi = findVitestUtils()
@@ -22,33 +23,33 @@ export function wrapFakeTimers(): void {
       wrapFunctions(vi, 'vi.', {
         [name](node, [time]: unknown[], callOriginal) {
           // Advancing by 0 is an idiom for running pending callbacks.
-          if (isInstalledByNode || time === 0) return callOriginal()
+          if (isLocal || time === 0) return callOriginal()
           throw node.refuse(`called vi.${name}`, advice)
         },
       })
   wrapFunctions(vi, 'vi.', {
     // Helpers such as `vi.waitFor` advance the timers if they are fake.
-    isFakeTimers: () => isInstalledByNode,
+    isFakeTimers: () => isLocal,
     useFakeTimers(node, _, callOriginal) {
       const origin = captureStack()
       const refuse = () => node.refuse('called vi.useFakeTimers', advice, origin)
-      if (!isInstalledByNode && runOutsideNodes(vi.isFakeTimers)) throw refuse()
-      isInstalledByNode = true
+      if (!isLocal && runOutsideNodes(vi.isFakeTimers)) throw refuse()
+      isLocal = true
       Promise.resolve().then(() => {
-        if (!isInstalledByNode) return
+        if (!isLocal) return
         vi.useRealTimers()
         refuse()
       })
       return callOriginal()
     },
     useRealTimers({ run }, _, callOriginal) {
-      if (isInstalledByNode) callOriginal()
-      isInstalledByNode = false
+      if (isLocal) callOriginal()
+      isLocal = false
       run.frozenTime = undefined
       return vi
     },
     setSystemTime(node, [time]: [number], callOriginal) {
-      if (isInstalledByNode) return callOriginal()
+      if (isLocal) return callOriginal()
       if (runOutsideNodes(vi.isFakeTimers)) throw node.refuse('called vi.setSystemTime', advice)
       node.run.frozenTime = +new Date(time)
       node.run.warnings.add(`vi.setSystemTime stops Date on all nodes. ${advice}`)
