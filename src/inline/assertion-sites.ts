@@ -21,10 +21,10 @@ const commentOrLiteral =
 
 /** `expect(true).toBe(false)` and `assert(false)` are meant not to be reached. */
 const matcher =
-  /(?<!\((true|false|\d+)(, *_+)?\))\.to(\.[\w.]+\(|[\w.]*\.(true|false|ok|null|undefined|empty|exist)\b|(Be|Equal|StrictEqual|Have|Match|Contain|Throw|Satisfy)([A-Z]\w*)?\()/
+  /(?<!\((true|false|\d+)(, *_+)?\))\.to(\.[\w.]+\(|(\.\w+)*\.(true|false|ok|null|undefined|empty|exist)\b|(Be|Equal|StrictEqual|Have|Match|Contain|Throw|Satisfy)([A-Z]\w*)?\()/
 
 const branch =
-  /\b(if|else|catch|switch)\s*(\{|(await |throw |return )?\S*$)|\.catch\(|\.then\([^{]*,|\(['"]error|(&&|\?(?!\.)|\|\||onError)[^;\n]*$/
+  /\b(if|else|catch|switch)\s*(\{|(await |throw |return )?\S*$)|(\.catch|\?\.)\(|\.then\([^{]*,|\(['"]error|(&&|\?(?!\.)|\|\||onError)[^;\n]*$/
 
 /** An object that a helper returns, whose methods a test need not all use. */
 const fixture = /return \{|=> \(\{/
@@ -35,7 +35,9 @@ const isAssertion = (value: unknown) =>
 
 /** Whether a function appears to call `expect` or `assert`, also under vitest's names for imports. */
 export const mayAssert = (task: unknown): boolean =>
-  /\b(expect|assert)\)?\(|\.(ok|match|(not|deep|strict)\w*Equal|equal)\(/.test(String(task))
+  /\b(expect|assert)\)?\(|(assert|default)\.match\(|\.(ok|(not|deep|strict)\w*Equal|equal)\(/.test(
+    String(task),
+  )
 
 const restoreImportNames = (code: string) =>
   code.replace(/(__vi\w+\.)default/g, '$1assert').replace(/\(0, ?__vi\w+\.(\w+)\)|__vi\w+\./g, '$1')
@@ -69,13 +71,17 @@ export function listAssertionSites(body: object): AssertionSite[] {
       if (match.startsWith('.') && !/(\)|not|resolves|rejects)\s*$/.test(code.slice(0, index)))
         continue
       // The position of the call itself, which is reached after its arguments have been awaited.
-      const offset = index + match.search(/^if|\w*\(?$/)
+      // Reading a property such as `.to.be.ok` is no call, and V8 moves its breakpoint to the next
+      // statement, which may be in a `catch`. So `expect` stands for it, unless its argument waits.
+      const subject = code.slice(0, index).search(/expect(?![\s\S]*(expect|await))/)
+      const offset =
+        /^\..*\w$/.test(match) && subject >= 0 ? subject : index + match.search(/^if|\w*\(?$/)
       const lines = source.slice(0, offset).split('\n')
       const lineNumber = start.lineNumber + lines.length - 1
       const columnNumber = lines.at(-1)!.length + (lines.length > 1 ? 0 : firstColumn)
       const context = removeClosedBrackets(code.slice(0, index))
       // A deadline, which a correct test clears.
-      if (context.includes('setTimeout(') && words.has('clearTimeout')) continue
+      if (/[=(:]\s*setTimeout\(/.test(context) && words.has('clearTimeout')) continue
       sites.push({
         location: { scriptId, lineNumber, columnNumber },
         text:

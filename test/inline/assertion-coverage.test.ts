@@ -42,6 +42,11 @@ const bodiesThatEndEarly: [string, Body, string][] = [
     'toBe(false)',
   ],
   ['a property', (sim) => sendTo(sim, (sent) => expect(sent).to.be.ok), '.to.be.ok'],
+  [
+    'a property of an awaited value',
+    (sim) => sim.node('a', async () => expect(await delay(1000, 0)).to.be.ok),
+    '.to.be.ok',
+  ],
   ['after ?.', (sim) => sendTo(sim, (sent) => [sent?.valueOf(), assert(sent)]), 'assert(sent)'],
   ['assert', (sim) => sendTo(sim, (sent) => assert(sent)), 'assert(sent)'],
   ['a named import', (sim) => sendTo(sim, (sent) => strictEqual(sent, 1)), 'strictEqual(sent, 1)'],
@@ -138,6 +143,27 @@ describe('a check that no run reaches', () => {
 
   it('is not reported in a deadline that is cleared', () => {
     const body = (value: number) => clearTimeout(setTimeout(() => expect(value).toBe(1), 10))
+    expect(report(body)).toEqual([])
+  })
+
+  it('is reported in a timer that is not the one that is cleared', () => {
+    const body = (value: number) => {
+      setTimeout(() => expect(value).toBe(0), 10).unref()
+      clearTimeout(undefined)
+    }
+    expect(() => report(body)).toThrow('expect(value).toBe(0)')
+  })
+
+  it('is not reported for a property in a try block, an optional call, or a field named like a chain', () => {
+    const body = (value: number) => {
+      try {
+        expect(value + 1).to.be.ok
+      } catch (error) {
+        return error
+      }
+      Object(value).onDrop?.((dropped) => expect(dropped).toBe(1))
+      return () => Object(value).totals.ok
+    }
     expect(report(body)).toEqual([])
   })
 

@@ -1,7 +1,6 @@
 import type { NodeKind } from '../node/context.ts'
 import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import { guardMemory, validateProperty } from './arguments.ts'
-import { warnOfAssumption } from './assumption-warnings.ts'
 import { type Answer, createMemoryProperty, type NodeView, type Property } from './property.ts'
 
 /**
@@ -20,19 +19,9 @@ export function alwaysWithMemory<State, Memory extends object>(
 ): Property {
   refuseExtraArgument('alwaysWithMemory', 4, arguments)
   validateProperty('alwaysWithMemory', name, kind, { memory, observer: observe })
-  const property: Property = createMemoryProperty(name, [kind.kind], {
+  return createMemoryProperty(name, [kind.kind], {
     memory: guardMemory(name, memory, observe),
     // The observer receives only nodes of this kind.
-    observer: () => (remembered, state, node) => {
-      const answer = observe(remembered as Memory, state as State, node as NodeView<State>)
-      if (answer === null)
-        warnOfAssumption(
-          property,
-          'null result',
-          'returned null, which skips the check; return true or false.',
-        )
-      return answer
-    },
+    observer: () => observe as (memory: Memory, state: unknown, node: NodeView) => Answer,
   })
-  return property
 }

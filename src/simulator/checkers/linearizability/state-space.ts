@@ -5,8 +5,6 @@ import { impossible, type Model } from './model.ts'
 import { OPTIONAL, OVERWRITES, type Timeline } from './timeline.ts'
 import { ValueInterner } from './value-interner.ts'
 
-const mutationChecksMax = 16
-
 /**
  * Interns the states that a model reaches on one timeline (the operations on one object), and
  * computes transitions between their ids.
@@ -105,7 +103,6 @@ export class StateSpace<State, Input, Output> {
     const { input, output, outcome } = this.timeline.operations[operation]!
     const before = this.states[state]!
     const after = this.model.step(before, input, outcome === 'indeterminate' ? undefined : output)
-    this.refuseMutation(state)
     if (after === before) return state
     if (after !== impossible) return this.internState(after)
     if ((this.timeline.kinds[operation]! & OVERWRITES) !== 0) {
@@ -115,25 +112,6 @@ export class StateSpace<State, Input, Output> {
       )
     }
     return -1
-  }
-
-  /**
-   * Checks the first steps of a model with structured states. Mutation is harmless unless
-   * operations overlap, because only then may the search return to an earlier state.
-   */
-  private refuseMutation(state: number): void {
-    const { transitionCache, timeline, model } = this
-    if (
-      transitionCache !== undefined &&
-      transitionCache.size < mutationChecksMax &&
-      this.internState(this.get(state)) !== state &&
-      timeline.operations.some(
-        ({ returned }, i, all) => (returned ?? Infinity) > (all[i + 1]?.invoked ?? Infinity),
-      )
-    )
-      throw new UsageError(
-        `Expected the step of the model ${model.name} to return a new state, as in { ...state, [key]: value }, but it mutated the one that it was given.`,
-      )
   }
 
   private internState(state: State): number {

@@ -13,19 +13,14 @@ export function fingerprintUpdates(
   describeSource: () => string,
 ): string {
   if (updates instanceof Set) return fingerprintUpdates([...updates], false, describeSource)
-  if (!Array.isArray(updates)) return fingerprint(normalize(updates), describeSource)
-  if (isVector) return fingerprint(normalize({ ...updates }), describeSource)
+  if (!Array.isArray(updates)) return fingerprint(omitZeros(updates), describeSource)
+  if (isVector) return fingerprint(omitZeros({ ...updates }), describeSource)
   const names = updates.map((update) => fingerprint(update, describeSource)).sort()
   return names.filter((name, index) => name !== names[index - 1]).join()
 }
 
-/**
- * In a version vector, an entry of 0 equals an absent one, and the order of entries is irrelevant.
- * So is the order in a nested list of ids. A nested list with numbers may be a vector, and keeps it.
- */
-function normalize(vector: unknown): unknown {
-  if (Array.isArray(vector) && !vector.some((item) => typeof item === 'number'))
-    return vector.map((id) => fingerprint(id)).sort()
+/** In a version vector, an entry of 0 equals an absent one, and the order of entries is irrelevant. */
+function omitZeros(vector: unknown): unknown {
   const isMap = vector instanceof Map
   if (!isMap && !(isObject(vector) && classify(vector) === 'record')) return vector
   const entries = isMap
@@ -33,7 +28,7 @@ function normalize(vector: unknown): unknown {
     : Object.entries(vector)
   return Object.fromEntries(
     entries.flatMap(([origin, count]) =>
-      count === 0 || count === 0n ? [] : [[origin, normalize(count)]],
+      count === 0 || count === 0n ? [] : [[origin, omitZeros(count)]],
     ),
   )
 }

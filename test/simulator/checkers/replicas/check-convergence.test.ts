@@ -52,11 +52,3 @@ it('[1, 0] and [0, 1] are different version vectors, or may be', () => {
   expect(checkReads(...reads, merged('ab'), merged('ba')).verdict).toBe('invalid')
   expect(checkReads(...reads, { updates: [0], state: 'a' }).verdict).toBe('invalid')
 })
-
-it('ignores the order of nested lists of ids, but not of nested vectors', () => {
-  const compare = (first, second) =>
-    checkReads({ updates: { adds: first }, state: 1 }, { updates: { adds: second }, state: 2 })
-      .verdict
-  expect(compare(['a', 'b'], ['b', 'a'])).toBe('invalid')
-  expect(compare([1, 0], [0, 1])).not.toBe('invalid')
-})
