@@ -1,3 +1,4 @@
+import { takeAssumptionWarnings } from '../simulator/checkers/assumption-warnings.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import type { Gap } from './audit/calls.ts'
@@ -7,7 +8,7 @@ import type { VerifyProgress } from './progress.ts'
 import { deadlock } from './states/checked-model.ts'
 import type { Reductions } from './states/transition-system.ts'
 import { type ExhaustedBound, hasUnexpectedViolation } from './termination.ts'
-import { takeWarnings } from './warnings.ts'
+import { listVacuityWarnings } from './warnings.ts'
 
 /**
  * The result of model checking a scenario, whose properties are listed in `holds` (must hold),
@@ -83,6 +84,8 @@ interface SearchOutcome {
   readonly reached: readonly { readonly property: string; readonly depth: number }[]
   readonly ends: number
   readonly handlerRuns: number
+  /** Of a search that may span several threads. */
+  readonly vacuityWarnings?: readonly string[]
 }
 
 /** Computes the verdict and assembles the result. */
@@ -136,7 +139,10 @@ export function createVerification(
     return isComplete ? 'verified' : 'undecided'
   }
   const verdict = decideAll()
-  const warnings = takeWarnings(scenario)
+  const warnings = [
+    ...(outcome.vacuityWarnings ?? listVacuityWarnings(scenario)),
+    ...takeAssumptionWarnings(scenario.holds),
+  ]
   return {
     ...progress,
     verdict,

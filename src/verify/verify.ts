@@ -17,6 +17,7 @@ import type { SearchReductions, TransitionSystem } from './states/transition-sys
 import { createVerification, restsOnAllStates, type Verification } from './verification.ts'
 import { checkVerifyOptions, type VerifyOptions } from './verify-options.ts'
 import { decodeState } from './visited-state.ts'
+import { resetWarnings } from './warnings.ts'
 
 interface SearchOptions extends VerifyOptions {
   readonly reductions?: SearchReductions
@@ -58,6 +59,7 @@ export function verify(scenario: Scenario, options: VerifyOptions = {}): Verific
  */
 export function runSearch(scenario: Scenario, options: SearchOptions): Verification {
   const { order = 'breadth' } = options
+  resetWarnings(scenario)
   return isShardable(order, scenario)
     ? verifyByLevels(scenario, options)
     : verifyInOrder(order, scenario, options)

@@ -1,22 +1,29 @@
-import { takeAssumptionWarnings } from '../simulator/checkers/assumption-warnings.ts'
-import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+// What a search's properties record about their own checks, in the thread that runs them.
 
-/**
- * Lists the properties that a search checked only vacuously, or under an assumption, and resets
- * them for the next search. In a parallel search, this thread's share of the states stands for all.
- */
-export function takeWarnings({ holds }: Scenario): string[] {
-  const warnings = holds.flatMap(({ name, rule, watchedView }) =>
-    watchedView?.hasValue === false
-      ? `not exercised: the view of '${name}' (always undefined)`
-      : rule?.usage?.isExercised === false
-        ? `not exercised: '${name}'`
-        : [],
-  )
-  // Separately, since properties may share these.
-  for (const { rule, watchedView } of holds) {
+import { resetAssumptions } from '../simulator/checkers/assumption-warnings.ts'
+import { listOriginals } from '../simulator/checkers/parts/part-properties.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { selectCheckedVariant } from './requirements.ts'
+
+/** Forgets what earlier searches and runs have recorded. */
+export function resetWarnings(scenario: Scenario): void {
+  const { holds } = selectCheckedVariant(scenario)
+  resetAssumptions(holds)
+  for (const { rule, watchedView } of holds.flatMap(listOriginals)) {
     delete watchedView?.hasValue
     if (rule?.usage) rule.usage.isExercised = false
   }
-  return [...warnings, ...takeAssumptionWarnings(holds)]
+}
+
+/** Returns a warning for each property that has been checked only vacuously. */
+export function listVacuityWarnings({ holds }: Scenario): string[] {
+  return holds
+    .flatMap(listOriginals)
+    .flatMap(({ name, rule, watchedView }) =>
+      watchedView?.hasValue === false
+        ? `not exercised: the view of '${name}' (always undefined)`
+        : rule?.usage?.isExercised === false
+          ? `not exercised: '${name}'`
+          : [],
+    )
 }

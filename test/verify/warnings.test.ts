@@ -10,6 +10,7 @@ import {
   registerModel,
   scenario,
   serializable,
+  simulate,
   traceProperty,
   verify,
 } from 'lightcone'
@@ -93,4 +94,12 @@ test.for([
 test('nodes are members, as in a run', () => {
   const property = always('no member', replica, (_, nodes) => !nodes.some(({ isThere }) => isThere))
   expect(search(property)).toEqual(['violated'])
+})
+
+test('warnings do not depend on earlier runs and searches', () => {
+  const holds = [outputs('added')]
+  const create = (nodes) => scenario({ title: 'shared', nodes, until: 1e6, verify: {}, holds })
+  simulate(create(cluster(2, replica({}))), { seed: 1 })
+  const idle = create({ n1: defineNode('idle', { initial: () => ({}) })() })
+  for (const _ of [1, 2]) expect(verify(idle).warnings).toEqual(["not exercised: 'outputs'"])
 })

@@ -8,6 +8,7 @@ import type { SearchSnapshot } from '../../verify/shards/search-snapshot.ts'
 import type { Verification } from '../../verify/verification.ts'
 import { createShardedSearch, type ShardedSearch } from '../../verify/verify.ts'
 import type { VerifyOptions } from '../../verify/verify-options.ts'
+import { resetWarnings } from '../../verify/warnings.ts'
 import { isParallelFaster } from './parallelism-policy.ts'
 import { type ShardLink, sharedMemory } from './shard-link.ts'
 
@@ -63,6 +64,7 @@ export class ParallelModelChecker {
 
   constructor(scenario: Scenario, options: ShardedOptions) {
     this.options = options
+    resetWarnings(scenario)
     this.search = createShardedSearch(scenario, options)
   }
 

@@ -136,9 +136,7 @@ export default defineScenarioWorker(
               budget,
               isInterrupted: isStopped,
             })
-      // A resumed search has not seen what exercised a property before the checkpoint.
-      const { warnings: _warnings, ...resumed } = verification
-      return { verification: resume === null ? verification : resumed, explanation, took, isSaved }
+      return { verification, explanation, took, isSaved }
     }
     const isSingleThreaded = links.length === 0 && checkpoint === null && resume === null
     if (isSingleThreaded || !isShardable(order, scenario)) {

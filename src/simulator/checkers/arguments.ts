@@ -68,7 +68,7 @@ export function watchView<State, View>(view: (state: State) => View) {
     const value = view(state)
     if (!watched.hasValue)
       is.ensure(
-        !(Object(value).next instanceof Function && Symbol.iterator in Object(value)),
+        !isObject(value) || Object(value)[Symbol.iterator]?.() !== value,
         'Expected the view of a property to return data, got an iterator, which can be read only once; copy it, as in [...map.keys()].',
       )
     watched.hasValue ||= value !== undefined

@@ -4,9 +4,10 @@ import { getOrCreate } from '../data/collections.ts'
 import { equal } from '../data/equal.ts'
 import { formatValue } from '../data/format.ts'
 import type { History } from './history.ts'
+import { listOriginals } from './parts/part-properties.ts'
 import type { Property } from './property.ts'
 
-type Assumption = 'initial values' | 'writes' | 'sessions' | 'checkable' | 'null result'
+type Assumption = 'initial values' | 'writes' | 'sessions' | 'checkable' | 'immutable states'
 
 /**
  * Each assumption's warning, in a list that is emptied once it is printed. The key is a property's
@@ -29,16 +30,18 @@ export function warnOfAssumption(
  */
 export function warnOfAlteredWrites(property: Property, history: History): void {
   for (const { input, output, outcome } of history as History<{ value?: string[] }, string[]>)
-    input.value?.forEach?.((step) => {
+    input.value?.forEach?.((step, index) => {
+      const { 0: f, 1: key, 2: value } = step
+      const isEcho = (echo?: string) =>
+        equal([f, key, value], [echo?.[0], echo?.[1], f === 'send' ? echo?.[2]?.[1] : echo?.[2]])
       if (
         outcome === 'ok' &&
         output !== undefined &&
-        /^(w|append|send)$/.test(step[0]!) &&
+        /^(w|append|send)$/.test(f!) &&
         // `null` is a placeholder for a value that the server chooses.
-        step[2] != null &&
-        !output?.some?.((echo) =>
-          equal(step, [echo?.[0], echo?.[1], step[0] === 'send' ? echo?.[2]?.[1] : echo?.[2]]),
-        )
+        value != null &&
+        !isEcho(output?.[index]) &&
+        !output?.some?.(isEcho)
       )
         warnOfAssumption(
           property,
@@ -50,7 +53,13 @@ export function warnOfAlteredWrites(property: Property, history: History): void 
 
 /** Returns a warning, once, for each assumption that these properties have made. */
 export function takeAssumptionWarnings(properties: readonly Property[]): string[] {
-  return properties.flatMap(({ monitor }) =>
-    Object.values(assumptionWarnings.get(monitor) ?? {}).flatMap((warnings) => warnings.splice(0)),
-  )
+  return properties
+    .flatMap(listOriginals)
+    .flatMap(({ monitor }) => Object.values(assumptionWarnings.get(monitor) ?? {}))
+    .flatMap((warnings) => warnings.splice(0))
+}
+
+/** Forgets the assumptions of these properties, so that they warn again. */
+export function resetAssumptions(properties: readonly Property[]): void {
+  for (const { monitor } of properties.flatMap(listOriginals)) assumptionWarnings.delete(monitor)
 }

@@ -53,7 +53,7 @@ export function createHistoryProperty(
         warnOfAssumption(
           property,
           'sessions',
-          `holds only if a client starts a new session after an indeterminate operation; call ctx.fail for a read or poll that timed out. Otherwise: ${messages.join(' ')}`,
+          `holds only if a client starts a new session after an indeterminate operation, as after a crash; call ctx.fail for a read or poll that only timed out. Otherwise: ${messages.join(' ')}`,
         )
     }
     return result
@@ -72,7 +72,7 @@ export function createHistoryProperty(
         const result = checkWithSessions(history)
         if (result.uncheckableReason)
           throw new UsageError(
-            `Expected a history that can be checked for '${name}' under model checking, got one that cannot: ${result.uncheckableReason}`,
+            `Expected a history that can be checked for '${name}' under model checking, got one that cannot: ${result.uncheckableReason} Make clients write unique values.`,
           )
         usage.isExercised ||= countChecked(history, result) > 0
         return toViolation(result)

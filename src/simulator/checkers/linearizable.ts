@@ -1,9 +1,16 @@
 import * as is from '../options/checks.ts'
+import { warnOfAssumption } from './assumption-warnings.ts'
 import type { History, Operation } from './history.ts'
 import type { DrawnLinearization, HistoryPicture } from './history-diagram.ts'
 import { checkBudget, checkLinearizability, checkModel } from './linearizability/check.ts'
 import { describeOperation, describeState, describeViolation } from './linearizability/format.ts'
-import { countCheckedOperations, type Key, type Model } from './linearizability/model.ts'
+import {
+  countCheckedOperations,
+  type Key,
+  type Model,
+  mutatingModels,
+  mutationAdvice,
+} from './linearizability/model.ts'
 import { type Property, undecided } from './property.ts'
 
 interface LinearizableOptions {
@@ -30,6 +37,8 @@ export function linearizable<State, Input, Output>(
   const check = (history: History) => {
     const typedHistory = history as History<Input, Output>
     const { verdict } = checkLinearizability(typedHistory, model, { ...options, explain: false })
+    if (mutatingModels.has(model))
+      warnOfAssumption(property, 'immutable states', `may be wrong, because ${mutationAdvice}`)
     if (verdict === 'unknown') return undecided
     return verdict === 'linearizable' ? null : 'not linearizable'
   }
@@ -42,7 +51,7 @@ export function linearizable<State, Input, Output>(
     return describeViolation(result.violation, model)
   }
   const usage = { isExercised: false }
-  return {
+  const property: Property = {
     name: 'linearizability',
     type: 'history',
     // The node kinds whose state changes it observes: none.
@@ -75,6 +84,7 @@ export function linearizable<State, Input, Output>(
       }
     },
   }
+  return property
 }
 
 /**

@@ -66,7 +66,7 @@ export function serializable(
         verdict,
         messages: worst ? [reason, worst.explanation] : [reason],
         isUndecided: verdict === 'unknown' && history.length > 0 && !complete,
-        uncheckableReason: !judged && `${reason} Make clients write unique values.`,
+        uncheckableReason: !judged && reason,
       }
     },
     // Real-time order includes session order, whatever the processes are called.

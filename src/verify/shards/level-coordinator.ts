@@ -83,6 +83,9 @@ export class LevelCoordinator {
   unsound: UnsoundReduction | null = null
   /** The cases that the search or its audit did not cover. */
   readonly gaps = new Set<Gap>()
+  /** The properties that no shard has exercised, as of the last audit. */
+  vacuityWarnings: readonly string[] = []
+  private isResumed = false
   /** The most states that a shard expands per round. It does not affect the results. */
   statesPerRound = 1024
 
@@ -174,8 +177,10 @@ export class LevelCoordinator {
   /** @param mayResume Whether a checkpoint may follow; see `RoundScheduler.audit`. */
   private *audit(mayResume: boolean): Coordination<void> {
     this.hasCheckpoint ||= mayResume
-    const { unsound, gaps } = yield* this.scheduler.audit(mayResume)
+    const { unsound, gaps, vacuityWarnings } = yield* this.scheduler.audit(mayResume)
     this.unsound ??= unsound
+    // What exercised a property may lie before the checkpoint.
+    if (!this.isResumed) this.vacuityWarnings = vacuityWarnings
     for (const gap of gaps) this.addGap(gap)
   }
 
@@ -271,6 +276,7 @@ export class LevelCoordinator {
     this.level = level
     this.isLevelDone = isLevelDone
     this.hasCheckpoint = true
+    this.isResumed = true
     for (const gap of saved.gaps ?? []) this.addGap(gap)
     if (saved.isAudited) this.firstShard.audit.resume(saved.layouts!)
     else this.gaps.add('resumed')

@@ -97,7 +97,11 @@ export interface ShardReply {
   /** The queued states, if the command's `part` was set. */
   readonly part: QueueSnapshot | null
   /** After an audit: its result, and the layouts not yet sent to the other shards. */
-  readonly audit: (AuditResult & { readonly layouts: LayoutBatch }) | null
+  readonly audit: (ShardAudit & { readonly layouts: LayoutBatch }) | null
+}
+
+export interface ShardAudit extends AuditResult {
+  readonly vacuityWarnings: readonly string[]
 }
 
 /**

@@ -1,5 +1,5 @@
-import type { AuditResult, LayoutBatch } from '../audit/audit.ts'
-import type { Coordination, ShardCommand, ShardReply } from './protocol.ts'
+import type { LayoutBatch } from '../audit/audit.ts'
+import type { Coordination, ShardAudit, ShardCommand, ShardReply } from './protocol.ts'
 import {
   allocatedCountIndex,
   createTable,
@@ -72,7 +72,7 @@ export class RoundScheduler {
    * @param mayResume The search is unfinished. Its later steps may read the order of keys, so a
    *   checkpoint needs all orders, even if no step has read them so far.
    */
-  *audit(mayResume: boolean): Coordination<AuditResult> {
+  *audit(mayResume: boolean): Coordination<ShardAudit> {
     // No layouts of node states (`locals`) or messages (`envelopes`): it only carries the flag.
     const request: LayoutBatch = { locals: [], envelopes: [], needsOrders: mayResume }
     for (let batches: readonly LayoutBatch[] = []; ; ) {
@@ -87,7 +87,13 @@ export class RoundScheduler {
           locals.length + envelopes.length + memories.length === 0 && !needsOrders,
       )
       if (unsound !== null || isSettled || this.shardCount === 1)
-        return { unsound, gaps: audits.flatMap(({ gaps }) => gaps) }
+        return {
+          unsound,
+          gaps: audits.flatMap(({ gaps }) => gaps),
+          vacuityWarnings: audits
+            .map(({ vacuityWarnings }) => vacuityWarnings)
+            .reduce((common, each) => common.filter((warning) => each.includes(warning))),
+        }
     }
   }
 

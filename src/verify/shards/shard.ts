@@ -14,6 +14,7 @@ import {
   successorVectorOffset,
 } from '../states/successor-batch.ts'
 import type { Reductions, SearchReductions, TransitionSystem } from '../states/transition-system.ts'
+import { listVacuityWarnings } from '../warnings.ts'
 import { SearchPosition } from './findings.ts'
 import { type WorkBatch, WorkSharing } from './portable-states.ts'
 import type {
@@ -40,6 +41,7 @@ const prunedLevelSizeMin = 4096
  */
 export class Shard implements SuccessorVisitor {
   readonly model: CheckedModel
+  private readonly scenario: Scenario
   readonly system: TransitionSystem
   /** Checks afterwards that merging states was valid. */
   readonly audit: Audit
@@ -82,6 +84,7 @@ export class Shard implements SuccessorVisitor {
     operations: Readonly<Record<string, readonly unknown[]>>,
     reductions: SearchReductions = {},
   ) {
+    this.scenario = scenario
     this.model = new CheckedModel(scenario, bounds, operations, reductions)
     this.system = this.model.system
     this.audit = new Audit(this.model)
@@ -247,7 +250,12 @@ export class Shard implements SuccessorVisitor {
 
   private runAudit(batches: readonly LayoutBatch[]): ShardReply['audit'] {
     for (const batch of batches) this.audit.importLayouts(batch)
-    return { unsound: this.audit.run(), gaps: this.audit.gaps, layouts: this.audit.exportLayouts() }
+    return {
+      unsound: this.audit.run(),
+      gaps: this.audit.gaps,
+      layouts: this.audit.exportLayouts(),
+      vacuityWarnings: listVacuityWarnings(this.scenario),
+    }
   }
 
   private rehash(table: VisitedTable): void {

@@ -376,6 +376,29 @@ describe('lightcone verify', () => {
     expect(code).toBe(0)
   })
 
+  it('counts a property as exercised in any thread', { tags: 'slow' }, async () => {
+    command.write(
+      'odd/rare.ts',
+      `import { defineNode, scenario, traceProperty } from 'lightcone'
+const step = (bit) => (state, ctx) => {
+  if (state.length === 16) return
+  state.path = state.path * 2 + bit
+  if (++state.length < 16) ctx.after(1, bit ? 'one' : 'zero')
+  else if (state.path % 9001 === 1) ctx.output({ type: 'end', path: state.path })
+}
+const node = defineNode('node', {
+  initial: () => ({ length: 0, path: 0 }),
+  boot(_state, ctx) { ctx.after(1, 'zero'); ctx.after(1, 'one') },
+  timeout: { zero: step(0), one: step(1) },
+})
+const holds = [0, 1, 9002, 18003, 27004, 36005, 45006].map((path) =>
+  traceProperty('path ' + path, { memory: () => ({}), onOutput: (_, { value }) => value.path === path || null }))
+export default scenario({ title: 'Rare outputs', nodes: { n1: node() }, until: 1e6, verify: {}, holds })`,
+    )
+    const { out } = await command.run(['verify', 'odd/rare.ts', '--jobs', '2', '--json'])
+    expect(JSON.parse(out).warnings).toEqual(["not exercised: 'path 0'"])
+  })
+
   it('refuses a scenario without bounds, and mistyped bounds', async () => {
     const bare = await command.run(['verify', 'counters/without-bounds'])
     expect(bare.err).toMatch(/to declare bounds for verification, such as verify: \{ crashes: 1/)

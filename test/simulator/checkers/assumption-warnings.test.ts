@@ -1,11 +1,10 @@
 import {
-  alwaysWithMemory,
   defineNode,
   intactLogs,
+  linearizable,
   orderedSequential,
   scenario,
   serializable,
-  simulate,
 } from 'lightcone'
 import { describe, expect, test } from 'vitest'
 import { takeAssumptionWarnings } from '../../../src/simulator/checkers/assumption-warnings.ts'
@@ -133,19 +132,21 @@ test('a lost update that writes one value twice gets a warning, also from a rena
   expect(check(0)).toEqual([expect.stringContaining('could not check a run')])
 })
 
-test.for([
-  [true, []],
-  [null, [expect.stringContaining('returned null')]],
-])('alwaysWithMemory and an observer that returns %s', ([answer, expected]) => {
-  const node = defineNode('node', { initial: () => ({}) })
-  const holds = [
-    alwaysWithMemory(
-      'stable',
-      node,
-      () => ({}),
-      () => answer,
-    ),
-  ]
-  simulate(scenario({ title: 'memory', nodes: { n1: node() }, until: 1000, holds }), { seed: 1 })
-  expect(takeAssumptionWarnings(holds)).toEqual(expected)
+test('a step may have further elements', () => {
+  const step = ['send', 'log', 'a', { acks: 'all' }]
+  expect(listWarnings(intactLogs(), 'send', [step], [['send', 'log', [0, 'a']]])).toEqual([])
+})
+
+test('a model that mutates its state gets a warning, also beside a property of the same name', () => {
+  const create = (step) => linearizable({ name: 'list', initial: () => ({ items: [] }), step })
+  const check = (step) => {
+    const nodes = { n1: defineNode('node', { initial: () => ({}) })() }
+    const holds = [create((state) => state), create(step)]
+    const [combined] = scenario({ title: 'two models', nodes, until: 1000, holds }).holds
+    return checkInOrder(combined, [['c', 'x', 1]])
+  }
+  expect(check(({ items }, input) => ({ items: [...items, input] }))).toEqual([])
+  expect(check(({ items }, input) => items.push(input) && { items })).toEqual([
+    expect.stringContaining('mutates its state'),
+  ])
 })

@@ -119,6 +119,12 @@ export interface Model<State, Input, Output> {
   describeState?(state: State): string
 }
 
+/** The models whose `step` has been seen to mutate a state, which makes a verdict unreliable. */
+export const mutatingModels = new WeakSet<object>()
+
+export const mutationAdvice =
+  "the model's step mutates its state; return a new one, as in { ...state, [key]: value }."
+
 /** Counts the completed operations, or returns 0 if the model could have rejected none of them. */
 export function countCheckedOperations<Input, Output>(
   history: readonly Operation<Input, Output>[],

@@ -1,9 +1,11 @@
 import { getOrCreate } from '../../data/collections.ts'
 import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import { impossible, type Model } from './model.ts'
+import { impossible, type Model, mutatingModels } from './model.ts'
 import { OPTIONAL, OVERWRITES, type Timeline } from './timeline.ts'
 import { ValueInterner } from './value-interner.ts'
+
+const mutationChecksMax = 16
 
 /**
  * Interns the states that a model reaches on one timeline (the operations on one object), and
@@ -103,6 +105,10 @@ export class StateSpace<State, Input, Output> {
     const { input, output, outcome } = this.timeline.operations[operation]!
     const before = this.states[state]!
     const after = this.model.step(before, input, outcome === 'indeterminate' ? undefined : output)
+    // Only the first steps are checked, and only for structured states.
+    const stepCount = this.transitionCache?.size ?? Infinity
+    if (stepCount < mutationChecksMax && this.internState(before) !== state)
+      mutatingModels.add(this.model)
     if (after === before) return state
     if (after !== impossible) return this.internState(after)
     if ((this.timeline.kinds[operation]! & OVERWRITES) !== 0) {

@@ -102,7 +102,7 @@ export function bindProperties(
   specs: PropertyScope['specs'],
 ): Property[] {
   const byName = new Map<string, Set<Property>>()
-  for (const property of properties.flatMap((given) => originals.get(given) ?? given))
+  for (const property of properties.flatMap(listOriginals))
     byName.set(property.name, (byName.get(property.name) ?? new Set()).add(property))
   return [...byName.values()].map((namesakes) => {
     const lifted = [...namesakes].map((property) => liftToParts(property, specs))
@@ -133,7 +133,12 @@ export function bindAddedProperties(
 
 /** Whether `bindProperties` has made this property from several of one name. */
 export function isCombined(property: Property): boolean {
-  return (originals.get(property)?.length ?? 1) > 1
+  return listOriginals(property).length > 1
+}
+
+/** The properties from which `bindProperties` has made this one, or else itself. */
+export function listOriginals(property: Property): readonly Property[] {
+  return originals.get(property) ?? [property]
 }
 
 /**

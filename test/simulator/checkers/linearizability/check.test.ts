@@ -46,21 +46,19 @@ describe.each(subjects)('$name', (subject) => {
   })
 })
 
-test('refuses a model that mutates its state, unless no operations overlap', () => {
+test('the explanation of a violation says if the model mutates its state', () => {
   const model = {
     name: 'list',
     initial: () => ({ items: [] }),
-    step: (state, input, output) =>
-      state.items.push(input) === output ? { ...state } : impossible,
+    step: (state, input, output) => (state.items.push(input) === output ? state : impossible),
   }
-  const check = (firstReturned) =>
-    checkLinearizability(
-      [
-        { process: 'a', input: 'x', outcome: 'ok', output: 1, invoked: 0, returned: firstReturned },
-        { process: 'b', input: 'y', outcome: 'ok', output: 2, invoked: 2, returned: 3 },
-      ],
-      model,
-    ).verdict
-  expect(check(1)).toBe('linearizable')
-  expect(() => check(4)).toThrow('it mutated the one that it was given')
+  const { violation } = checkLinearizability(
+    [
+      { process: 'a', input: 'x', outcome: 'ok', output: 2, invoked: 0, returned: 2 },
+      { process: 'b', input: 'y', outcome: 'ok', output: 1, invoked: 1, returned: 3 },
+      { process: 'a', input: 'z', outcome: 'ok', output: 3, invoked: 4, returned: 5 },
+    ],
+    model,
+  )
+  expect(violation.explanation).toContain('mutates its state')
 })
