@@ -62,7 +62,7 @@ export function createPlanForPath(
     seed,
     ...(parameters && { parameters }),
     ...(initial.length > 0 && {
-      initial: Object.fromEntries(initial) as NonNullable<Plan['initial']>,
+      initial: Object.fromEntries(initial),
     }),
     faults: script.faults,
     conditions: [],

@@ -69,7 +69,7 @@ function hasPrivateFields(prototype: object | null): boolean {
   const type: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value
   if (typeof type === 'function' && privateAccess.test(Function.prototype.toString.call(type)))
     return true
-  return hasPrivateFields(Object.getPrototypeOf(prototype) as object | null)
+  return hasPrivateFields(Object.getPrototypeOf(prototype))
 }
 
 /** The built-in type that an object is or extends: `Uint8Array` for a `Buffer`. */
@@ -125,10 +125,10 @@ export function createEmpty(value: object, kind: Kind): object {
   if (prototype === Object.prototype) return {}
   const empty =
     kind === 'array' ? [] : kind === 'map' ? new Map() : kind === 'set' ? new Set() : null
-  if (empty === null) return Object.create(prototype) as object
+  if (empty === null) return Object.create(prototype)
   return Object.getPrototypeOf(empty) === prototype
     ? empty
-    : (Object.setPrototypeOf(empty, prototype) as object)
+    : Object.setPrototypeOf(empty, prototype)
 }
 
 /** The values that an object holds directly. A map's keys and values alternate. */

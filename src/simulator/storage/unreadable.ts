@@ -23,7 +23,7 @@ export function guardLostMembers(
   throwLostMember: (member: string) => never,
 ): object {
   const guard = {}
-  for (let owner: object = source; !isRoot(owner); owner = Object.getPrototypeOf(owner) as object)
+  for (let owner: object = source; !isRoot(owner); owner = Object.getPrototypeOf(owner))
     for (const name of Object.getOwnPropertyNames(owner)) {
       if (name in guard || Object.hasOwn(fields, name)) continue
       Object.defineProperty(guard, name, {
@@ -38,7 +38,7 @@ export function guardLostMembers(
         },
       })
     }
-  return Object.setPrototypeOf(fields, guard) as object
+  return Object.setPrototypeOf(fields, guard)
 }
 
 function isRoot(prototype: object): boolean {

@@ -113,13 +113,7 @@ export class LevelCoordinator {
   private readonly firstShard: Shard
   private readonly scheduler: RoundScheduler
   /** The findings in the shards' latest replies. */
-  private candidates: {
-    readonly violations: readonly CandidateFinding[]
-    readonly reached: readonly CandidateFinding[]
-  } = {
-    violations: [],
-    reached: [],
-  }
+  private candidates: Pick<ShardReply, 'violations' | 'reached'> = { violations: [], reached: [] }
 
   /** @param firstShard the shard on this thread */
   constructor(scenario: Scenario, bounds: VerifyBounds, firstShard: Shard) {
@@ -272,9 +266,7 @@ export class LevelCoordinator {
     } = saved
     this.levelSizes = [...saved.levels]
     this.restoredCounts = { generated, unchanged, ends, handlerRuns }
-    Object.assign(this, this.restoredCounts, { states, queued, depth })
-    this.level = level
-    this.isLevelDone = isLevelDone
+    Object.assign(this, this.restoredCounts, { states, queued, depth, level, isLevelDone })
     this.hasCheckpoint = true
     this.isResumed = true
     for (const gap of saved.gaps ?? []) this.addGap(gap)

@@ -186,7 +186,7 @@ function addSharedHandlers(on: Map<string, Handler>, part: PartKind): void {
       if (isPreviousShared || !isRecognized) previous?.(state, message, ctx)
       if (isRecognized) runWithTaskQueue(ctx, () => part.hear(state, message, ctx))
     }
-    on.set(type, shareAmongParts(registerWrapper(handler, route as Handler), recognizes))
+    on.set(type, shareAmongParts(registerWrapper(handler, route), recognizes))
   }
 }
 

@@ -113,7 +113,7 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
   private readonly id: string
   private readonly instance: PartInstance
   private readonly parentState: unknown
-  private readonly parentContext: Context
+  private readonly parentContext: Context & RoutedConnect & SameKindCheck
 
   constructor(
     owner: PartOwner,
@@ -130,7 +130,7 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
     this.options = options
     this.caller = caller
     this.parentState = parentState
-    this.parentContext = parentContext
+    this.parentContext = parentContext as typeof this.parentContext
   }
 
   get self(): NodeId {
@@ -210,7 +210,7 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
   /** The notices are the messages that each side receives when the connection ends. */
   connect(to: NodeId, localNotice = disconnected, remoteNotice = disconnected): Connection {
     const remote = this.runsSameProtocol(to) ? this.wrap(remoteNotice) : remoteNotice
-    return (this.parentContext as RoutedConnect).connect(to, this.wrap(localNotice), remote)
+    return this.parentContext.connect(to, this.wrap(localNotice), remote)
   }
 
   close(connection: Connection): void {
@@ -290,15 +290,15 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
   }
 
   isSameKind(node: NodeId): boolean {
-    return (this.parentContext as Context & SameKindCheck).isSameKind(node)
+    return this.parentContext.isSameKind(node)
   }
 
   isDeclaredWithSameKind(node: NodeId): boolean {
-    return (this.parentContext as Context & SameKindCheck).isDeclaredWithSameKind(node)
+    return this.parentContext.isDeclaredWithSameKind(node)
   }
 
   listSameKindDeclarations(): (readonly [NodeId, NodeSpec])[] {
-    return (this.parentContext as Context & SameKindCheck).listSameKindDeclarations()
+    return this.parentContext.listSameKindDeclarations()
   }
 
   /** Names the instance in files and outputs. */

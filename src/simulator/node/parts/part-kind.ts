@@ -21,20 +21,24 @@ export interface ParentState {
 }
 
 /** The parent's type-erased callbacks for a nested protocol. */
-export interface ParentHandlers {
+interface ParentHandlers {
   /** Computes an instance's options. `given` is the argument that it was created with. */
   readonly options: (options: unknown, id: string, given: unknown) => unknown
   /**
    * Called when the protocol replies to a request from the parent. `about` is the correlation value
    * that came with the request.
    */
-  readonly answered:
-    | ((state: unknown, reply: AnyMessage, ctx: Context, about: unknown, id: string) => void)
-    | null
+  readonly answered?: (
+    state: unknown,
+    reply: AnyMessage,
+    ctx: Context,
+    about: unknown,
+    id: string,
+  ) => void
   /** Called after each event that the protocol handles. */
-  readonly changed: ((state: unknown, part: unknown, ctx: Context, id: string) => void) | null
+  readonly changed?: (state: unknown, part: unknown, ctx: Context, id: string) => void
   /** Called when a message arrives for an unknown instance. */
-  readonly missing: ((state: unknown, id: string, ctx: Context) => void) | null
+  readonly missing?: (state: unknown, id: string, ctx: Context) => void
 }
 
 /**
@@ -191,7 +195,7 @@ export class PartKind implements PartDescriptor, PartOwner {
     correlation: unknown,
   ): void {
     const { answered } = this.handlers
-    if (answered !== null)
+    if (answered !== undefined)
       getTaskQueue(ctx, this.name).push(() => answered(parentState, reply, ctx, correlation, id))
   }
 

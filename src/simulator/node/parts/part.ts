@@ -3,7 +3,7 @@ import * as is from '../../options/checks.ts'
 import type { AnyMessage, Context } from '../context.ts'
 import type { NodeFactory, NodeSpec } from '../definition.ts'
 import { withAsker } from './part-context.ts'
-import { type ParentHandlers, PartKind } from './part-kind.ts'
+import { PartKind } from './part-kind.ts'
 import { getTaskQueue } from './task-queue.ts'
 
 /** The context of any node, whatever its message and timer types. */
@@ -215,12 +215,8 @@ function createPartKind(
     throw new UsageError(
       `Expected ${functionName}('${name}', node) with a node made by defineNode, as parts have handlers, got the program '${kind}'.`,
     )
-  const defaults = { options: () => ({}), answered: null, changed: null, missing: null }
   const createSpec = node as unknown as (options: unknown) => NodeSpec
-  return new PartKind(name, definition, createSpec, initial, {
-    ...defaults,
-    ...handlers,
-  } as ParentHandlers)
+  return new PartKind(name, definition, createSpec, initial, { options: () => ({}), ...handlers })
 }
 
 function sendRequest(
