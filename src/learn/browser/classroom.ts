@@ -1,6 +1,11 @@
 import { computed, signal } from '@preact/signals'
-import type { SiteContents } from '../exercises/site-parts.ts'
+import {
+  getExerciseChunkName,
+  type SiteContents,
+  type SiteExercise,
+} from '../exercises/site-parts.ts'
 import { AttemptRunner } from './attempt-runner.ts'
+import { loadChunk } from './chunk-loader.ts'
 import { Lesson } from './lesson.ts'
 import { ProgressStore } from './progress-store.ts'
 
@@ -43,9 +48,9 @@ export class Classroom {
     this.loadError.value = null
     document.title = exercise ? `${exercise.title} – ${this.contents.title}` : this.contents.title
     try {
-      const lesson = exercise ? await Lesson.load(name, this.store, this.attemptRunner) : null
+      const chunk = exercise && (await loadChunk<SiteExercise>(getExerciseChunkName(name)))
       if (decodeURIComponent(location.hash.slice(1)) !== name) return
-      this.lesson.value = lesson
+      this.lesson.value = chunk ? new Lesson(name, chunk, this.store, this.attemptRunner) : null
       scrollTo(0, 0)
     } catch (error) {
       this.loadError.value = (error as Error).message

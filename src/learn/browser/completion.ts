@@ -10,7 +10,8 @@ import { hoverTooltip } from '@codemirror/view'
 import { type Remote, wrap } from 'comlink'
 import type { SiteContents, SiteName, SiteNames } from '../exercises/site-parts.ts'
 import { loadChunk } from './chunk-loader.ts'
-import type { TypeService } from './types-worker.ts'
+import type { TypedFile } from './typed-file.ts'
+import type { OpenFile } from './types-worker.ts'
 import TypesWorker from './types-worker.ts?worker&inline'
 
 let cachedSupport: Promise<Extension> | undefined
@@ -28,12 +29,11 @@ async function loadTypeScriptSupport(): Promise<Extension> {
     loadChunk<string>('typescript'),
     loadChunk<Readonly<Record<string, string>>>('types'),
   ])
-  const types = wrap<TypeService>(new TypesWorker())
-  await types.open(compiler, files)
+  const types = await wrap<OpenFile>(new TypesWorker())(compiler, files)
   return [
     autocompletion({ override: [(context) => complete(types, context)] }),
     linter(async ({ state }) =>
-      (await types.problems(state.doc.toString())).map((problem) => ({
+      (await types.getDiagnostics(state.doc.toString())).map((problem) => ({
         ...problem,
         severity: 'warning',
       })),
@@ -53,16 +53,17 @@ async function loadTypeScriptSupport(): Promise<Extension> {
 }
 
 async function complete(
-  types: Remote<TypeService>,
+  types: Remote<TypedFile>,
   context: CompletionContext,
 ): Promise<CompletionResult | null> {
   const word = context.matchBefore(/\w+|\./)
   if (word === null && !context.explicit) return null
   const text = context.state.doc.toString()
-  const options = (await types.offers(text, context.pos)).map(
+  const options = (await types.getCompletions(text, context.pos)).map(
     (completion): Completion => ({
       ...completion,
-      info: async () => createTooltip(await types.about(text, context.pos, completion.label)),
+      info: async () =>
+        createTooltip(await types.describeCompletion(text, context.pos, completion.label)),
     }),
   )
   return {

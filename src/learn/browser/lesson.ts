@@ -1,8 +1,7 @@
 import { computed, signal } from '@preact/signals'
-import { getExerciseChunkName, type SiteExercise } from '../exercises/site-parts.ts'
+import type { SiteExercise } from '../exercises/site-parts.ts'
 import type { Attempt } from './attempt.ts'
 import type { AttemptRunner } from './attempt-runner.ts'
-import { loadChunk } from './chunk-loader.ts'
 import type { ProgressStore } from './progress-store.ts'
 
 /** State of the open exercise. */
@@ -18,7 +17,7 @@ export class Lesson {
   private readonly store: ProgressStore
   private readonly attemptRunner: AttemptRunner
 
-  private constructor(
+  constructor(
     name: string,
     exercise: SiteExercise,
     store: ProgressStore,
@@ -31,19 +30,6 @@ export class Lesson {
     this.text = signal(store.getAnswer(name) ?? exercise.start)
     this.isDone = computed(() => store.progress.value.done.includes(name))
     this.hintsRevealed = computed(() => store.progress.value.hints[name] ?? 0)
-  }
-
-  static async load(
-    name: string,
-    store: ProgressStore,
-    attemptRunner: AttemptRunner,
-  ): Promise<Lesson> {
-    return new Lesson(
-      name,
-      await loadChunk<SiteExercise>(getExerciseChunkName(name)),
-      store,
-      attemptRunner,
-    )
   }
 
   setText(text: string): void {

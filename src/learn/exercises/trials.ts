@@ -10,11 +10,7 @@ import type { Grading } from './exercise.ts'
 export interface TrialResults {
   readonly runs: number
   /** The shortest failing run: its inputs (`plan`), violated property and number of events. */
-  readonly failing: {
-    readonly plan: Plan
-    readonly property: string
-    readonly events: number
-  } | null
+  readonly failing: { readonly plan: Plan; readonly property: string } | null
   readonly failures: number
   /**
    * The names of safety properties that were never exercised and coverage goals that were never
@@ -73,9 +69,7 @@ export function runTrials(
   const required = [...scenario.holds, ...scenario.reaches].map(({ name }) => name)
   return {
     runs: batch.seeds,
-    failing: shortest
-      ? { plan: shortest.plan, property: failures[0]!.violation.property, events: shortest.events }
-      : null,
+    failing: shortest ? { plan: shortest.plan, property: failures[0]!.violation.property } : null,
     failures: batch.failed,
     missed: required.filter((name) => !exercisedNames.has(name)),
   }
