@@ -36,7 +36,7 @@ const work: Work = {
 }
 const rows: Row[] = []
 const shrunk: ShrunkPlan[] = []
-const line = new ProgressLine(process.stderr)
+const line = new ProgressLine()
 process.once('SIGINT', () => Atomics.store(new Int32Array(stop), 0, 1))
 const worker = new Worker(new URL('./bugs/scoring.ts', import.meta.url), { workerData: work })
 worker.on('message', (message: WorkerMessage) => {

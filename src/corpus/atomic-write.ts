@@ -15,10 +15,11 @@ const MAX_WRITE_BYTES = 1 << 28
  */
 export function writeFileAtomically(
   path: string,
-  chunks: Iterable<Uint8Array>,
+  content: string | Iterable<Uint8Array>,
   description: string,
   tempPath = getTempPath(path),
 ): void {
+  const chunks = typeof content === 'string' ? [Buffer.from(content)] : content
   let written = 0
   try {
     const file = openSync(tempPath, 'w')

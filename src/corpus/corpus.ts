@@ -127,7 +127,7 @@ export function saveFailure(
   // Use a UUID: threads share a process ID, and so can containers on one volume.
   const tempPath = `${path}.${randomUUID()}.unfinished`
   try {
-    writeFileAtomically(path, [Buffer.from(formatFailureJson(failure))], 'a failure', tempPath)
+    writeFileAtomically(path, formatFailureJson(failure), 'a failure', tempPath)
   } catch (error) {
     // Windows refuses to replace a file that another writer has just saved and still has open.
     if (isFile(path)) return { path, isNew: false }

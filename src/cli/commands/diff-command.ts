@@ -27,7 +27,7 @@ export async function diffCommand(
   options: DiffCommandOptions,
 ): Promise<ExitCode> {
   const loaded = await loadSingleScenario(name)
-  const { scenario, file } = loaded
+  const { file } = loaded
   const parseComparedRun = async (argument: string): Promise<ComparedRun> => {
     const failure = parseSavedFailure(argument) ?? (await recordGuidedRun(loaded, argument))
     return failure ? { failure } : { seed: argument }
@@ -40,7 +40,6 @@ export async function diffCommand(
   }
   const result = await runInlineOrInWorker<DiffTask, never, DiffResult>('diff-worker', task, {
     stall: parseTime(options.stall) / 1000,
-    nodes: Object.keys(scenario.nodes),
   })
   console.log(
     options.json

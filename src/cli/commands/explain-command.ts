@@ -19,17 +19,14 @@ import { noCrash } from '../../simulator/simulation/properties/property-checker.
 import { planOf } from '../../simulator/simulation/scenario/plan.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { getSeedArgs } from '../options/parameters.ts'
-import { selectRun } from '../options/run-selection.ts'
+import { type RunSelectionOptions, selectRun } from '../options/run-selection.ts'
 import { wrapIndented } from '../output/columns.ts'
 import { console } from '../output/console.ts'
 import { describeShrunkSeed } from '../output/explained-run.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 import { requireReportName, writeReport } from '../pages/html-report.ts'
 
-interface ExplainCommandOptions {
-  readonly seed?: string
-  /** Scenario parameters, each as `name=value`. */
-  readonly param?: readonly string[]
+interface ExplainCommandOptions extends RunSelectionOptions {
   readonly property?: string
   /** Other failing seeds, comma-separated. */
   readonly also?: string
@@ -40,8 +37,6 @@ interface ExplainCommandOptions {
   /** Print the full explanation without truncating it. */
   readonly full: boolean
   readonly report?: string
-  /** Watchdog timeout for one handler, such as `10s`. */
-  readonly stall: string
   /** The corpus directory, or false to disable saving. */
   readonly corpus: string | false
 }
@@ -57,7 +52,7 @@ export async function explainCommand(
 ): Promise<ExitCode> {
   const budget = options.budget === undefined ? undefined : parseTime(options.budget)
   requireReportName(options.report)
-  const { scenario, file, seed, failure } = await selectRun(name, args, options)
+  const { scenario, file, seed, failure, stall } = await selectRun(name, args, options)
   const interrupt = new AbortController()
   process.once('SIGINT', () => interrupt.abort())
   const progressLine = new ProgressLine()
@@ -74,7 +69,7 @@ export async function explainCommand(
     'explain-worker',
     task,
     {
-      stall: parseTime(options.stall) / 1000,
+      stall,
       nodes: Object.keys(scenario.nodes),
       signal: interrupt.signal,
       onProgress: ({ size: { faults, operations, nodes, pins }, trials, isAnalysing }) =>
@@ -137,7 +132,6 @@ export async function explainCommand(
   }
   if (options.report !== undefined) {
     const task = { file, plan, property, explanation, commands: [command] }
-    const stall = parseTime(options.stall) / 1000
     console.log(await writeReport(task, options.report, { scenario, stall }))
   }
   return exitCodes.violated

@@ -164,8 +164,7 @@ function writeOutputFiles(
   { csv, junit, gradescope }: GradeCommandOptions,
   elapsedMs: number,
 ): void {
-  const write = (path: string, text: string) =>
-    writeFileAtomically(path, [Buffer.from(text)], 'the grades')
+  const write = (path: string, text: string) => writeFileAtomically(path, text, 'the grades')
   if (csv !== undefined) write(csv, formatGradesAsCsv(students))
   if (junit !== undefined) write(junit, formatGradesAsJunit(students, elapsedMs))
   if (gradescope !== undefined) write(gradescope, formatGradesForGradescope(students[0]!))

@@ -5,13 +5,13 @@ import { formatExportMessage } from '../../runner/reports/run-export.ts'
 import { runInlineOrInWorker } from '../../runner/threads/main-thread.ts'
 import type { NodeSnapshot, ReplayResult, ReplayTask } from '../../runner/workers/replay-worker.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import { formatTime, parseTime } from '../../simulator/kernel/time.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
 import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { parseExportTarget } from '../options/export-target.ts'
 import { getSeedArgs } from '../options/parameters.ts'
-import { type ReplayTarget, selectRun } from '../options/run-selection.ts'
+import { type ReplayTarget, type RunSelectionOptions, selectRun } from '../options/run-selection.ts'
 import { colorize } from '../output/colors.ts'
 import { console } from '../output/console.ts'
 import {
@@ -23,18 +23,13 @@ import {
 import { requireReportName, writeReport } from '../pages/html-report.ts'
 import { parseWhatIf, runWhatIf, type WhatIfOptions } from './what-if-command.ts'
 
-interface ReplayCommandOptions extends WhatIfOptions {
-  readonly seed?: string
-  /** Scenario parameters, each as `name=value`. */
-  readonly param?: readonly string[]
+interface ReplayCommandOptions extends RunSelectionOptions, WhatIfOptions {
   /** Where to stop: a time, an event number or an event's description. */
   readonly until?: string
   readonly expectPass?: true
   readonly export?: string
   readonly format?: string
   readonly report?: string
-  /** Watchdog timeout for one handler, such as `10s`. */
-  readonly stall: string
 }
 
 /**
@@ -73,7 +68,7 @@ async function replay(
     throw new UsageError(
       `Expected --without and --inject by themselves, got --${conflicting} besides; replay the token that they print.`,
     )
-  const target = await resolveReplayTarget(name, args, options)
+  const target = await selectRun(name, args, options)
   if (change !== null) return await runWhatIf(target, change)
   const run = await executeReplay(target, { until, exportTo, transcript: true })
   const { file, scenario, failure, seed } = target
@@ -124,8 +119,8 @@ async function expectPass(
     throw new UsageError(
       'Expected --expect-pass by itself, because it checks the whole, unmodified run.',
     )
-  const target = await resolveReplayTarget(name, args, options)
-  const run = await executeReplay(target, { until: null, exportTo: null, transcript: false })
+  const target = await selectRun(name, args, options)
+  const run = await executeReplay(target, {})
   console.log(
     [
       ...run.violations.flatMap((violation) => describeViolation(violation)),
@@ -136,22 +131,14 @@ async function expectPass(
   return run.verdict === 'passed' ? exitCodes.ok : exitCodes.bisectSkip
 }
 
-async function resolveReplayTarget(
-  name: string,
-  args: readonly string[],
-  options: ReplayCommandOptions,
-): Promise<ReplayTarget> {
-  return { ...(await selectRun(name, args, options)), stall: parseTime(options.stall) / 1000 }
-}
-
 function executeReplay(
-  { file, scenario, seed, failure, stall }: ReplayTarget,
+  { file, seed, failure, stall }: ReplayTarget,
   rest: Pick<ReplayTask, 'until' | 'exportTo' | 'transcript'>,
 ): Promise<ReplayResult> {
   return runInlineOrInWorker<ReplayTask, string, ReplayResult>(
     'replay-worker',
     { file, seed, failure, ...rest },
-    { stall, nodes: Object.keys(scenario.nodes), onProgress: (lines) => console.log(lines) },
+    { stall, onProgress: (lines) => console.log(lines) },
   )
 }
 
@@ -170,7 +157,6 @@ async function writeReplayReport(
     file,
     plan,
     property: failure?.property ?? null,
-    explanation: null,
     commands: [formatCommand('replay', ...(seed === null ? [name] : getSeedArgs(file, seed)))],
   }
   console.log(`\n${await writeReport(task, report, { scenario, stall })}`)

@@ -18,6 +18,8 @@ export async function stepThrough(scenario: Scenario, seed: string): Promise<Exi
   printChoices(stepper)
   for await (const line of input) {
     const command = line.trim()
+    const index = /^\d+$/.test(command) ? Number(command) - 1 : -1
+    const choice = stepper.choices[index]
     if (command === 'q') break
     if (command === 's') {
       for (const [id, { up, state }] of Object.entries(stepper.states))
@@ -26,9 +28,8 @@ export async function stepThrough(scenario: Scenario, seed: string): Promise<Exi
     } else if (command === 'b') {
       if (stepper.back()) printChoices(stepper)
       else console.log('This is the beginning.')
-    } else if (/^\d+$/.test(command) && stepper.choices[Number(command) - 1] !== undefined) {
-      const choice = stepper.choices[Number(command) - 1]!
-      stepper.take(Number(command) - 1)
+    } else if (choice !== undefined) {
+      stepper.take(index)
       printEffects(choice)
       printChoices(stepper)
     } else console.log(`There is no '${command}' to choose here; ${help}.`)

@@ -2,7 +2,6 @@ import { writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { MetricOverview } from '../../explore/metric-summary.ts'
-import type { SeedRange } from '../../runner/campaign/generations.ts'
 import { LocalWorkers } from '../../runner/campaign/local-workers.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/parallel-campaign.ts'
 import { runScenarios } from '../../runner/campaign/scenario-runner.ts'
@@ -53,15 +52,7 @@ interface SweepCommandOptions {
 export async function sweepCommand(name: string, options: SweepCommandOptions): Promise<ExitCode> {
   const seeds = parseSeeds(options.seeds)
   const workers = new LocalWorkers(parseOptionalJobs(options.jobs), seeds)
-  return await runSweep(name, options, seeds, workers).finally(() => workers.end())
-}
 
-async function runSweep(
-  name: string,
-  options: SweepCommandOptions,
-  seeds: SeedRange,
-  workers: LocalWorkers,
-): Promise<ExitCode> {
   const statistic = parseName(
     options.figure,
     STATISTICS,
@@ -84,29 +75,34 @@ async function runSweep(
   const progressLine = new ProgressLine()
   const points: SweepPoint[] = []
   const failures: string[] = []
-  for await (const outcome of runScenarios(variants, {
-    workers,
-    seeds,
-    stall: parseTime(options.stall) / 1000,
-    // Seeds only, without runs in which a search picks the faults.
-    strategy: 'random',
-    // Do not stop early when coverage saturates.
-    untilQuiet: null,
-    checkDeterminism: false,
-    signal: interrupted,
-    progress: (_, file) =>
-      progressLine.show(
-        () => `${points.length} of ${variants.length} done: ${formatParameters(file.parameters!)}`,
-      ),
-  })) {
-    const point = {
-      parameters: outcome.file.parameters!,
-      measures: summarizeMetrics(outcome.batch),
+  try {
+    for await (const outcome of runScenarios(variants, {
+      workers,
+      seeds,
+      stall: parseTime(options.stall) / 1000,
+      // Seeds only, without runs in which a search picks the faults.
+      strategy: 'random',
+      // Do not stop early when coverage saturates.
+      untilQuiet: null,
+      checkDeterminism: false,
+      signal: interrupted,
+      progress: (_, file) =>
+        progressLine.show(
+          () =>
+            `${points.length} of ${variants.length} done: ${formatParameters(file.parameters!)}`,
+        ),
+    })) {
+      const point = {
+        parameters: outcome.file.parameters!,
+        measures: summarizeMetrics(outcome.batch),
+      }
+      failures.push(...describeFailure(outcome))
+      if (!outcome.complete && outcome.runError === null) continue
+      points.push(point)
+      if (options.json) writeJsonLine({ type: 'point', ...point })
     }
-    failures.push(...describeFailure(outcome))
-    if (!outcome.complete && outcome.runError === null) continue
-    points.push(point)
-    if (options.json) writeJsonLine({ type: 'point', ...point })
+  } finally {
+    await workers.end()
   }
   progressLine.clear()
   const metricNames = selectMetrics(points, options.measure, loaded)

@@ -108,11 +108,7 @@ export async function verifyCommand(
     }
     const task = {
       file,
-      seed,
-      order,
-      walks,
-      bounds,
-      reductions,
+      search: { seed, order, walks, bounds, reductions },
       forceParallel: options.jobs !== undefined,
       time: options.time === undefined ? null : parseTime(options.time) / 1000,
       budget: options.budget === undefined ? undefined : parseTime(options.budget),

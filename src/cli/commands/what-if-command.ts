@@ -56,17 +56,14 @@ function hasTime(text: string): boolean {
  * (`difference.parting`).
  */
 export async function runWhatIf(
-  { file, scenario, seed, failure, stall }: ReplayTarget,
+  { file, seed, failure, stall }: ReplayTarget,
   change: WhatIf,
 ): Promise<ExitCode> {
   const task: WhatIfTask = { file, seed, failure, change }
   const result = await runInlineOrInWorker<WhatIfTask, never, WhatIfResult>(
     'what-if-worker',
     task,
-    {
-      stall,
-      nodes: Object.keys(scenario.nodes),
-    },
+    { stall },
   )
   const { previousViolations, run, script, dueFaults, difference, token } = result
   const violated = run.violations.map(({ property }) => property)

@@ -15,6 +15,7 @@ import {
   loadSingleScenario,
 } from '../../runner/loader/scenario-loader.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import { parseTime } from '../../simulator/kernel/time.ts'
 import { applyParamOptions } from './parameters.ts'
 import { warnOfAmbiguousName } from './scenario-arguments.ts'
 import { requireSeed } from './seeds.ts'
@@ -39,17 +40,21 @@ export function parseSavedFailure(argument: string): FailureRecord | null {
 }
 
 /** The run to replay or explain: a scenario's seed, or a saved failure. */
-interface SelectedRun extends LoadedScenario {
+export interface ReplayTarget extends LoadedScenario {
   /** `null` for a saved failure. */
   readonly seed: string | null
   /** `null` for a seed, unless that is the label of a guided run. */
   readonly failure: FailureRecord | null
-}
-
-/** The run to replay and its watchdog timeout. */
-export interface ReplayTarget extends SelectedRun {
   /** Watchdog timeout for one handler, in wall-clock ms. */
   readonly stall: number
+}
+
+export interface RunSelectionOptions {
+  readonly seed?: string
+  /** Scenario parameters, each as `name=value`. */
+  readonly param?: readonly string[]
+  /** Watchdog timeout for one handler, such as `10s`. */
+  readonly stall: string
 }
 
 /**
@@ -60,8 +65,10 @@ export interface ReplayTarget extends SelectedRun {
 export async function selectRun(
   name: string,
   args: readonly string[],
-  { seed, param = [] }: { readonly seed?: string; readonly param?: readonly string[] },
-): Promise<SelectedRun> {
+  options: RunSelectionOptions,
+): Promise<ReplayTarget> {
+  const { seed, param = [] } = options
+  const stall = parseTime(options.stall) / 1000
   const failure = parseSavedFailure(name)
   if (failure === null) {
     const requiredSeed = requireSeed(seed)
@@ -71,7 +78,12 @@ export async function selectRun(
       )
     warnOfAmbiguousName(name)
     const loaded = applyParamOptions(await loadSingleScenario(name), param)
-    return { ...loaded, seed: requiredSeed, failure: await recordGuidedRun(loaded, requiredSeed) }
+    return {
+      ...loaded,
+      seed: requiredSeed,
+      failure: await recordGuidedRun(loaded, requiredSeed),
+      stall,
+    }
   }
   if (seed !== undefined)
     throw new UsageError(
@@ -81,7 +93,7 @@ export async function selectRun(
     throw new UsageError(
       'Expected a saved failure or --param, got both; a saved failure contains its parameters.',
     )
-  return { ...(await findFailureScenario(failure, args)), seed: null, failure }
+  return { ...(await findFailureScenario(failure, args)), seed: null, failure, stall }
 }
 
 /**

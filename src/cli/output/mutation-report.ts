@@ -3,7 +3,7 @@ import type { Mutant } from '../../runner/mutation/instrumentation.ts'
 import { MutantLocator } from '../../runner/mutation/mutant-locations.ts'
 import { REMOVED } from '../../runner/mutation/mutation-operators.ts'
 import type { MutantResult } from '../../runner/mutation/trial.ts'
-import { mapValues } from '../../simulator/data/collections.ts'
+import { getOrCreate, mapValues } from '../../simulator/data/collections.ts'
 import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { colorize } from './colors.ts'
 
@@ -93,7 +93,7 @@ function formatUncovered(tested: readonly TestedMutant[]): string[] {
   const lines = new Map<string, Set<string>>()
   for (const { location } of tested) {
     const [, file = location, line = ''] = /^(.*):(\d+)$/.exec(location) ?? []
-    lines.set(file, (lines.get(file) ?? new Set()).add(line))
+    getOrCreate(lines, file, () => new Set()).add(line)
   }
   const files = [...lines].map(([file, numbers]) => `  ${file}:${[...numbers].join(', ')}`)
   return [colorize('bold', 'No coverage:'), ...files, '']

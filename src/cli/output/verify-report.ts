@@ -53,10 +53,10 @@ export function formatVerification(
   const { verdict, violations } = verification
   const lines = [
     `${formatMark(STATUS_BY_VERDICT[verdict])} ${file.name}  ${formatVerdict(scenario, verification)}`,
+    ...formatPropertyVerdicts(verification),
+    colorize('dim', `  ${formatSearchStats(verification, took)}`),
+    colorize('dim', `  ${formatReductionsHint(verification)}`),
   ]
-  lines.push(...formatPropertyVerdicts(verification))
-  lines.push(colorize('dim', `  ${formatSearchStats(verification, took)}`))
-  lines.push(colorize('dim', `  ${formatReductionsHint(verification)}`))
   if (verification.repeated !== undefined) lines.push(`  ${verification.repeated}`)
   for (const warning of verification.warnings ?? []) lines.push(colorize('yellow', `  ${warning}`))
   for (const violation of violations) {

@@ -57,6 +57,6 @@ export async function writeAttemptReport(
       '',
     ].join('\n'),
   )
-  const task = { file: { name, path }, plan, property, explanation: null, commands: [] }
+  const task = { file: { name, path }, plan, property, commands: [] }
   return await writeReport(task, reportPath, { scenario: { nodes: {} }, stall: 10_000 })
 }

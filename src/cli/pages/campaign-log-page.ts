@@ -38,7 +38,7 @@ export function writeLogReport(
 ): string {
   writeFileAtomically(
     target,
-    [Buffer.from(renderSweepHtml('What has been tried', createLogCharts(entries), summary))],
+    renderSweepHtml('What has been tried', createLogCharts(entries), summary),
     'the report',
   )
   return `HTML report: ${pathToFileURL(resolve(target))}`

@@ -8,7 +8,6 @@ import type { Workspace } from './workspace.ts'
 
 /** A course of exercises, as read from its folder. */
 export interface CourseFolder {
-  readonly path: string
   readonly title: string
   /** The introduction before the first topic. */
   readonly about: string
@@ -46,7 +45,6 @@ export function readCourse(folderPath: string): CourseFolder {
       `Expected ${formatPath(indexPath)} to list exercises, such as '- [A lost message](messages/a-lost-message)' below a '## Topic', got none.`,
     )
   return {
-    path,
     title: /^# (.+)$/m.exec(first)?.[1] ?? 'A course',
     about: first.replace(/^# .+$/m, '').trim(),
     topics,

@@ -11,7 +11,11 @@ import {
 import { join, resolve } from 'node:path'
 import { version } from '../../corpus/version.ts'
 import { extractLicenceNotices } from '../../runner/loader/licence-notices.ts'
-import { findViewerAsset, readProtocolViews } from '../../runner/reports/page-assets.ts'
+import {
+  findViewerAsset,
+  readProtocolViews,
+  readViewerAsset,
+} from '../../runner/reports/page-assets.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { escapeMarkup } from '../../simulator/kernel/markup.ts'
 import {
@@ -62,8 +66,6 @@ export async function writeSite(
       write('typescript', types.compiler)
       write('types', types.files)
     }
-    const readViewerAsset = (name: string) =>
-      readFileSync(findViewerAsset(`viewer/${name}`), 'utf8')
     // The chunk with the trace viewer.
     write('studio', {
       script: readViewerAsset('page.js'),

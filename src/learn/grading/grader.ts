@@ -96,8 +96,9 @@ export class Grader {
    */
   async getParts(exercise: ExerciseFolder, only?: string): Promise<LabParts> {
     const { name, judgePath, isLab } = exercise
-    if (isLab && !this.parts.has(judgePath)) this.parts.set(judgePath, this.readParts(exercise))
-    const parts = (await this.parts.get(judgePath)) ?? []
+    const parts = isLab
+      ? await getOrCreate(this.parts, judgePath, () => this.readParts(exercise))
+      : []
     if (only === undefined) return parts
     const selected = parts.filter((part) => part.name === only)
     if (selected.length > 0) return selected

@@ -106,7 +106,7 @@ export class Workspace {
 
   private save(): void {
     const text = `${JSON.stringify(this.progress, null, 2)}\n`
-    writeFileAtomically(join(this.path, PROGRESS_FILE), [Buffer.from(text)], 'your progress')
+    writeFileAtomically(join(this.path, PROGRESS_FILE), text, 'your progress')
   }
 }
 

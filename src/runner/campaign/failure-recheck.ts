@@ -36,16 +36,7 @@ export async function checkReproducible(
   const isSame = (run: RunSummary) => run.hash === hash && findViolation(run)?.at === at
   const inlineRun = await runFreshCopy(file, explicitPlan)
   if (inlineRun !== null && isSame(inlineRun)) return null
-  const task: ReplayTask = {
-    file,
-    seed,
-    failure: null,
-    explicitPlan,
-    until: null,
-    exportTo: null,
-    // The worker need not send the text listing of events that `replay` prints.
-    transcript: false,
-  }
+  const task: ReplayTask = { file, seed, failure: null, explicitPlan }
   const runIsolated = () =>
     runInWorker<ReplayTask, string, ReplayResult>('replay-worker', task, {
       stall,

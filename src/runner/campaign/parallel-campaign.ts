@@ -60,8 +60,8 @@ export interface ScenarioOutcome extends LoadedScenario {
   /** The error of the lowest seed that had one. Later seeds are discarded. */
   readonly runError: RunErrorReport | null
   /** A property that took most of a run's time. */
-  readonly slowProperty?: string | null
-  readonly warnings?: readonly string[]
+  readonly slowProperty: string | null
+  readonly warnings: readonly string[]
   /** False if the campaign stopped before it ran all seeds or saturated its coverage. */
   readonly complete: boolean
   /** Estimates how much coverage further seeds would add; `null` unless requested. */
@@ -226,12 +226,12 @@ export class ParallelCampaign {
 
   /** @param requestedSeeds the number of seeds at which the campaign is complete */
   async outcome(requestedSeeds: number): Promise<ScenarioOutcome> {
-    const { loaded, novelty, runError } = this
+    const { loaded, novelty, runError, slowProperty, warnings = [] } = this
     return {
       ...loaded,
       batch: mergeBatches(emptyBatch(loaded.scenario), ...this.partialSums),
-      ...(this.slowProperty !== null && { slowProperty: this.slowProperty }),
-      ...(this.warnings && { warnings: this.warnings }),
+      slowProperty,
+      warnings,
       runError: runError === null ? null : await describeRunError(runError, loaded, this.options),
       complete: this.isSaturated || this.seeds >= requestedSeeds,
       novelty,

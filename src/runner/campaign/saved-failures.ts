@@ -18,7 +18,7 @@ import type { ScenarioOutcome } from './parallel-campaign.ts'
 
 /** Replays a scenario's saved failures. `stall` is the watchdog timeout in wall-clock ms. */
 export async function replaySavedFailures(
-  { file, scenario }: LoadedScenario,
+  { file }: LoadedScenario,
   saved: readonly SavedFailure[],
   stall: number,
 ): Promise<SavedOutcome[]> {
@@ -30,11 +30,7 @@ export async function replaySavedFailures(
       const results = await runInlineOrInWorker<CorpusTask, SavedOutcome, readonly SavedOutcome[]>(
         'corpus-worker',
         { file, saved: remaining },
-        {
-          stall,
-          nodes: Object.keys(scenario.nodes),
-          onProgress: (outcome) => completed.push(outcome),
-        },
+        { stall, onProgress: (outcome) => completed.push(outcome) },
       )
       outcomes.push(...results)
     } catch (error) {

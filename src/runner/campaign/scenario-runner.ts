@@ -1,4 +1,5 @@
 import { dirname } from 'node:path'
+import { groupAdjacent } from '../../simulator/data/collections.ts'
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
 import { Dispatcher, type Workers } from './dispatcher.ts'
 import {
@@ -115,7 +116,8 @@ export async function* runFolders(
   options: RunOptions,
 ): AsyncGenerator<ScenarioOutcome> {
   const { workers, seeds } = options
-  const folders = groupByFolder(scenarios)
+  // Only the top-level folder counts, so `raft/` and `raft/bugs/` form one group.
+  const folders = [...groupAdjacent(scenarios, ({ file }) => dirname(file.name).split('/')[0])]
   const splitByFolder =
     workers.jobs > 1 &&
     countSeeds(seeds) <= MAX_SEEDS_FOR_FOLDER_MODE &&
@@ -141,16 +143,4 @@ export async function* runFolders(
   } finally {
     finished.abort()
   }
-}
-
-/** Groups consecutive scenarios by top-level folder, so `raft/` and `raft/bugs/` form one group. */
-function groupByFolder(scenarios: readonly LoadedScenario[]): LoadedScenario[][] {
-  const getTopFolder = ({ file }: LoadedScenario) => dirname(file.name).split('/')[0]
-  const folders: LoadedScenario[][] = []
-  for (const loaded of scenarios) {
-    const last = folders.at(-1)
-    if (last !== undefined && getTopFolder(last[0]!) === getTopFolder(loaded)) last.push(loaded)
-    else folders.push([loaded])
-  }
-  return folders
 }

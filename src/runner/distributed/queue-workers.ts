@@ -4,6 +4,7 @@ import { formatCommand } from '../../corpus/shell-command.ts'
 import { type Failure, firstFailures } from '../../explore/batch.ts'
 import { formatRunName } from '../../explore/guided/run-name.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import type { Workers } from '../campaign/dispatcher.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
@@ -195,9 +196,7 @@ export class QueueWorkers implements Workers {
     if (message.type === 'alive') {
       const { worker, threads } = message
       if (!this.workers.has(worker)) {
-        session.warn(
-          `Worker ${worker} joins with ${threads} ${threads === 1 ? 'thread' : 'threads'}.`,
-        )
+        session.warn(`Worker ${worker} joins with ${pluralize(threads, 'thread')}.`)
         this.threads += threads
       }
       this.workers.set(worker, { threads, lastHeartbeatAt: this.now })

@@ -53,51 +53,44 @@ export interface HistoryCheckOptions {
   readonly assume?: string
 }
 
-interface ModelEntry extends Vocabulary {
-  readonly createModel: (
-    initial: unknown,
-    failures: 'ignored' | 'observed',
-  ) => Model<never, never, never>
-}
-
 /**
- * Creates an entry, erasing the model's types. Operations come from a file and are validated
- * against `functions`, the allowed operation names, before the model sees them.
+ * A model with its types erased. Operations come from a file and are validated against the
+ * vocabulary before the model sees them.
  */
-function defineModelEntry<State, Input, Output>(
-  functions: readonly string[],
-  createModel: (initial: unknown, failures: 'ignored' | 'observed') => Model<State, Input, Output>,
-): ModelEntry {
-  return { functions, createModel: createModel as unknown as ModelEntry['createModel'] }
+interface ModelEntry extends Vocabulary {
+  /** @param options The option `initial`, if it was given. */
+  createModel(options: object, failures: 'ignored' | 'observed'): Model<unknown, unknown, unknown>
 }
 
 const initialOption = (initial: unknown) => (initial === undefined ? {} : { initial })
 
 const models: Readonly<Record<string, ModelEntry>> = {
-  register: defineModelEntry(['read', 'write'], (initial) => register(initialOption(initial))),
+  register: { functions: ['read', 'write'], createModel: (options) => register(options) },
   'cas-register': {
-    ...defineModelEntry(['read', 'write', 'cas'], (initial, failures) =>
-      casRegister({ ...initialOption(initial), failures }),
-    ),
+    functions: ['read', 'write', 'cas'],
+    createModel: (options, failures) => casRegister({ ...options, failures }),
     argumentRules: { cas: ['[from, to]', (value) => Array.isArray(value) && value.length === 2] },
   },
-  'key-value': defineModelEntry(['read', 'write', 'append'], (initial) =>
-    keyValue(initialOption(initial) as object),
-  ),
+  'key-value': {
+    functions: ['read', 'write', 'append'],
+    createModel: (options) => keyValue(options),
+  },
   'multi-register': {
-    ...defineModelEntry(['txn'], (initial) => multiRegister(initialOption(initial) as object)),
+    functions: ['txn'],
+    createModel: (options) => multiRegister(options),
     microOperations: ['r', 'w'],
     argumentRules: {
       txn: ['a list of ["r", key, value] and ["w", key, value]', isTransaction],
     },
   },
   counter: {
-    ...defineModelEntry(['read', 'add'], (initial) => counter(initialOption(initial) as object)),
+    functions: ['read', 'add'],
+    createModel: (options) => counter(options),
     argumentRules: { add: ['a number', Number.isFinite] },
   },
-  queue: defineModelEntry(['enqueue', 'dequeue'], (_, failures) => queue({ failures })),
-  set: defineModelEntry(['add', 'remove', 'contains', 'read'], () => set()),
-  mutex: defineModelEntry(['acquire', 'release'], (_, failures) => mutex({ failures })),
+  queue: { functions: ['enqueue', 'dequeue'], createModel: (_, failures) => queue({ failures }) },
+  set: { functions: ['add', 'remove', 'contains', 'read'], createModel: () => set() },
+  mutex: { functions: ['acquire', 'release'], createModel: (_, failures) => mutex({ failures }) },
 }
 
 interface IsolationEntry extends Vocabulary {
@@ -209,7 +202,7 @@ export function createHistoryChecker(checkOptions: HistoryCheckOptions): History
     throw new UsageError(
       `Expected no --initial with --model ${name}, which starts empty; put the operations that fill it at the start of the history.`,
     )
-  const model = createModel(parseInitial(initial), failures)
+  const model = createModel(initialOption(parseInitial(initial)), failures)
   const assumption =
     initial === undefined && !startsEmpty
       ? `\nThis assumes the initial value ${formatValue(model.initial())}; --initial sets another.`
@@ -221,7 +214,7 @@ export function createHistoryChecker(checkOptions: HistoryCheckOptions): History
       return checkLinearizable(operations, model, assumption, hooks)
     return checkEachKey(operations, hooks, (transactions, keyHooks) => ({
       ...checkLinearizable(transactions, model, assumption, keyHooks),
-      isVacuous: countCheckedOperations(transactions as History<never, never>, model) === 0,
+      isVacuous: countCheckedOperations(transactions, model) === 0,
     }))
   }
 }
@@ -246,7 +239,7 @@ function createContractChecker(
 /** @param assumption added to the explanation if one operation alone contradicts the model */
 function checkLinearizable(
   history: ParsedHistory,
-  model: Model<never, never, never>,
+  model: Model<unknown, unknown, unknown>,
   assumption: string,
   { stop, onEarlyVerdict }: CheckerHooks,
 ): HistoryVerdict {
@@ -255,7 +248,7 @@ function checkLinearizable(
     explanation: 'The history is not linearizable; a larger --budget may find the cause.',
     details: {},
   }
-  const result = checkLinearizability(history as History<never, never>, model, {
+  const result = checkLinearizability(history, model, {
     budget: Number.MAX_SAFE_INTEGER,
     stop,
     onViolation: () => onEarlyVerdict(unexplained),
@@ -263,7 +256,7 @@ function checkLinearizable(
   const { steps } = result
   switch (result.verdict) {
     case 'linearizable':
-      if (countCheckedOperations(history as History<never, never>, model) > 0)
+      if (countCheckedOperations(history, model) > 0)
         return { verdict: 'valid', explanation: 'The history is linearizable.', details: { steps } }
       return {
         verdict: 'unknown',

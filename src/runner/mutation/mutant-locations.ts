@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { findPosition } from '../../compiler/source-map.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { SourceMapper } from '../loader/source-locations.ts'
 import type { Mutant } from './instrumentation.ts'
@@ -10,7 +11,7 @@ export class MutantLocator {
 
   locate({ path, start }: Mutant): string {
     const text = getOrCreate(this.texts, path, () => readFileSync(path, 'utf8'))
-    const before = text.slice(0, start).split('\n')
-    return this.sourceMapper.formatLocation(path, before.length - 1, before.at(-1)!.length)
+    const { line, column } = findPosition(text, start)
+    return this.sourceMapper.formatLocation(path, line - 1, column - 1)
   }
 }

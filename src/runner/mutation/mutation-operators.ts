@@ -119,7 +119,7 @@ function isEqualityOperator(operator: string): boolean {
 
 /** Replaces `Math.max(a, b)` by one argument, swaps `every` and `some`, and removes `filter`. */
 function mutateCall(node: SyntaxNode, getText: (part: unknown) => string): string[] {
-  const callee = node.callee as SyntaxNode
+  const { callee } = node
   const args = node.arguments as readonly SyntaxNode[]
   if (callee.type !== 'MemberExpression' || callee.computed === true) return []
   const name = getIdentifierName(callee.property)
@@ -130,11 +130,9 @@ function mutateCall(node: SyntaxNode, getText: (part: unknown) => string): strin
   if (name === 'filter') return [getText(callee.object)]
   const mutated = name === 'every' ? 'some' : name === 'some' ? 'every' : null
   if (mutated === null) return []
-  const { end } = callee.property as SyntaxNode
+  const { start, end } = callee.property
   const rest = getText({ start: end, end: node.end })
-  return [
-    `${getText({ start: node.start, end: (callee.property as SyntaxNode).start })}${mutated}${rest}`,
-  ]
+  return [`${getText({ start: node.start, end: start })}${mutated}${rest}`]
 }
 
 /**
@@ -171,15 +169,14 @@ function isHandlerBody({ parent, field, parentPath }: SyntaxPath): boolean {
 }
 
 /** `ctx.note(…)` only annotates the trace, so it is not mutated. */
-function isNoteCall(node: unknown): boolean {
-  const callee = (node as SyntaxNode).callee
+function isNoteCall({ callee }: SyntaxNode): boolean {
   return isSyntaxNode(callee) && getIdentifierName(callee.property) === 'note'
 }
 
 /** Returns true for an `if` whose body has only `ctx.note(…)` calls. */
 export function isNoteOnlyIf({ type, consequent, alternate }: SyntaxNode): boolean {
   if (type !== 'IfStatement' || alternate) return false
-  const { type: form, expression, body } = consequent as SyntaxNode
+  const { type: form, expression, body } = consequent
   const expressions =
     form === 'BlockStatement'
       ? (body as readonly SyntaxNode[]).map((item) => item.expression)
@@ -187,8 +184,7 @@ export function isNoteOnlyIf({ type, consequent, alternate }: SyntaxNode): boole
   return expressions.every((item) => isSyntaxNode(item) && isNoteCall(item))
 }
 
-function isStringExpression(node: unknown): boolean {
-  const { type, value, left, right } = node as SyntaxNode
+function isStringExpression({ type, value, left, right }: SyntaxNode): boolean {
   if (type === 'BinaryExpression') return isStringExpression(left) || isStringExpression(right)
   return type === 'TemplateLiteral' || (type === 'Literal' && typeof value === 'string')
 }

@@ -1,7 +1,13 @@
 import { parseSync } from 'rolldown/utils'
 
-/** A loosely typed syntax tree node (ESTree with TypeScript extensions). */
-export interface SyntaxNode {
+/**
+ * A loosely typed syntax tree node (ESTree with TypeScript extensions). `type` determines which
+ * fields are present.
+ */
+export interface SyntaxNode
+  extends Readonly<
+    Record<'callee' | 'property' | 'left' | 'right' | 'consequent' | 'expression', SyntaxNode>
+  > {
   readonly type: string
   readonly start: number
   readonly end: number

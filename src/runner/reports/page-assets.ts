@@ -22,5 +22,9 @@ export function findViewerAsset(name: `${'classroom' | 'viewer'}/${string}`): st
  * Returns the viewer's protocol-specific visualizations, each with the node kinds that it draws.
  */
 export function readProtocolViews(): readonly ProtocolScript[] {
-  return JSON.parse(readFileSync(findViewerAsset('viewer/views.json'), 'utf8')) as ProtocolScript[]
+  return JSON.parse(readViewerAsset('views.json'))
+}
+
+export function readViewerAsset(name: string): string {
+  return readFileSync(findViewerAsset(`viewer/${name}`), 'utf8')
 }

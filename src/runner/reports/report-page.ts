@@ -1,11 +1,10 @@
-import { readFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import { version } from '../../corpus/version.ts'
 import type { Recording } from '../../explore/recording/recording.ts'
 import type { ReportOrigin } from '../../explore/recording/report-origin.ts'
 import { serialize } from '../../simulator/data/serialize.ts'
 import { escapeMarkup } from '../../simulator/kernel/markup.ts'
-import { findViewerAsset, readProtocolViews } from './page-assets.ts'
+import { readProtocolViews, readViewerAsset } from './page-assets.ts'
 
 interface ReportExtras {
   /** The run of the shrunk failure, if it differs from the main recording. */
@@ -73,10 +72,6 @@ ${views.map(({ script }) => `<script>${escapeScript(script)}</script>\n`).join('
 
 function compress(recording: Recording): string {
   return gzipSync(serialize(recording)).toString('base64')
-}
-
-function readViewerAsset(name: string): string {
-  return readFileSync(findViewerAsset(`viewer/${name}`), 'utf8')
 }
 
 /** Escapes `<` so that JSON can be embedded in a script element. */

@@ -31,7 +31,6 @@ export async function exportRun(
     until: stopPoint,
     exportTo,
     // The worker need not send the text listing of events that `replay` prints.
-    transcript: false,
   }
   const run = await runInWorker<ReplayTask, never, ReplayResult>('replay-worker', task, {
     stall,

@@ -21,7 +21,7 @@ export interface RenderTask {
   /** The only property to check, or `null` for all. */
   readonly property: string | null
   /** The failure's explanation. If `null` and the run fails, one is computed within the budget. */
-  readonly explanation: Explanation | null
+  readonly explanation?: Explanation
   /** Shell commands that reproduce the run, to show in the report. */
   readonly commands: readonly string[]
 }

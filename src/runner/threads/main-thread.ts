@@ -37,7 +37,7 @@ export function runWithTimeout<Result>(work: () => Result): { readonly answer: R
   timeoutContext.work = work
   const options = { timeout: MAIN_THREAD_TIMEOUT_MS, displayErrors: false }
   try {
-    return { answer: runInContext('work()', timeoutContext, options) as Result }
+    return { answer: runInContext('work()', timeoutContext, options) }
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error
     // The timeout skipped `finally` blocks, so the simulator's traps are still on the globals.
@@ -67,10 +67,12 @@ const scenariosAlreadyRun = new WeakSet<Scenario>()
 export async function runInlineOrInWorker<Task extends ScenarioTask, Progress, Result>(
   module: keyof typeof workerModules,
   task: Task,
-  options: ThreadOptions<Progress>,
+  options: Omit<ThreadOptions<Progress>, 'nodes'>,
 ): Promise<Result> {
   const inlineResult = await tryRunInline<Task, Progress, Result>(module, task, options.onProgress)
-  return inlineResult === null ? await runInWorker(module, task, options) : inlineResult.answer
+  if (inlineResult !== null) return inlineResult.answer
+  const { nodes } = await loadScenario(task.file)
+  return await runInWorker(module, task, { ...options, nodes: Object.keys(nodes) })
 }
 
 /**

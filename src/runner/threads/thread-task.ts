@@ -76,7 +76,7 @@ export function defineScenarioWorker<Task extends ScenarioTask, Result>(
 /** Yields the messages that are queued on a port. */
 export function* drainMessages<Progress>(port: MessagePort): Generator<Progress> {
   for (let progress = receiveMessageOnPort(port); progress; progress = receiveMessageOnPort(port))
-    yield progress.message as Progress
+    yield progress.message
 }
 
 /**

@@ -100,12 +100,40 @@ export function writeCheckpoint(
 
 /** @throws UsageError if the file is not a checkpoint. */
 export function readCheckpointHeader(path: string): CheckpointHeader {
-  return new CheckpointReader(path).readHeader()
+  return withCheckpoint(path, (header) => header)
 }
 
 /** @throws UsageError if the file is not a checkpoint or is corrupt. */
 export function readCheckpoint(path: string): SearchState {
-  return new CheckpointReader(path).readState()
+  const createCorruptionError = (reason: string) =>
+    new UsageError(
+      `Expected the checkpoint '${path}' as it was written, but ${reason}; start again without --resume.`,
+    )
+  return withCheckpoint(path, (layout, headerBytes, file) => {
+    const digest = createHash('sha256').update(headerBytes)
+    const size = layout.values + sumBy(layout.arrays, (length) => 4 * length)
+    if (fstatSync(file).size !== headerBytes.length + size + DIGEST_BYTES)
+      throw createCorruptionError('it is truncated')
+    let offset = headerBytes.length
+    const readNextBytes = (length: number) => {
+      const bytes = new Uint8Array(length)
+      readAll(file, bytes, offset)
+      offset += length
+      return bytes
+    }
+    const bytes = readNextBytes(layout.values)
+    digest.update(bytes)
+    const arrays = layout.arrays.map((length) => {
+      const part = readNextBytes(4 * length)
+      digest.update(part)
+      return new Int32Array(part.buffer)
+    })
+    if (!digest.digest().equals(readNextBytes(DIGEST_BYTES)))
+      throw createCorruptionError('its checksum does not match')
+    const { levels, parts } = deserialize(bytes) as SerializedValues
+    const arrayAt = ({ array }: ArrayRef) => arrays[array]!
+    return { levels, parts: parts.map((part) => mapArrays(part, arrayAt)) }
+  })
 }
 
 /** @throws UsageError naming the differing field if the checkpoint belongs to another search. */
@@ -129,55 +157,21 @@ export function requireSameSearch(
       )
 }
 
-class CheckpointReader {
-  private readonly path: string
-
-  constructor(path: string) {
-    this.path = path
-    if (!existsSync(path))
-      throw new UsageError(
-        `Expected --resume to name a checkpoint, got '${path}', which is not there.`,
-      )
-    if (isFolder(path))
-      throw new UsageError(
-        `Expected --resume to name a checkpoint, got '${path}', which is a folder.`,
-      )
-  }
-
-  readHeader(): CheckpointHeader {
-    return this.open((file) => this.parseHeader(file).header)
-  }
-
-  readState(): SearchState {
-    return this.open((file) => {
-      const { header: layout, text } = this.parseHeader(file)
-      const digest = createHash('sha256').update(text)
-      const size = layout.values + sumBy(layout.arrays, (length) => 4 * length)
-      if (fstatSync(file).size !== text.length + size + DIGEST_BYTES)
-        throw this.corruptionError('it is truncated')
-      let offset = text.length
-      const readNextBytes = (length: number) => {
-        const bytes = new Uint8Array(length)
-        readAll(file, bytes, offset)
-        offset += length
-        return bytes
-      }
-      const bytes = readNextBytes(layout.values)
-      digest.update(bytes)
-      const arrays = layout.arrays.map((length) => {
-        const part = readNextBytes(4 * length)
-        digest.update(part)
-        return new Int32Array(part.buffer)
-      })
-      if (!digest.digest().equals(readNextBytes(DIGEST_BYTES)))
-        throw this.corruptionError('its checksum does not match')
-      const { levels, parts } = deserialize(bytes) as SerializedValues
-      const arrayAt = ({ array }: ArrayRef) => arrays[array]!
-      return { levels, parts: parts.map((part) => mapArrays(part, arrayAt)) }
-    })
-  }
-
-  private parseHeader(file: number) {
+/** Opens a checkpoint and checks its header, and closes the file after `read`. */
+function withCheckpoint<Result>(
+  path: string,
+  read: (header: CheckpointHeader & Layout, headerBytes: Buffer, file: number) => Result,
+): Result {
+  if (!existsSync(path))
+    throw new UsageError(
+      `Expected --resume to name a checkpoint, got '${path}', which is not there.`,
+    )
+  if (isFolder(path))
+    throw new UsageError(
+      `Expected --resume to name a checkpoint, got '${path}', which is a folder.`,
+    )
+  const file = openSync(path, 'r')
+  try {
     const start = Buffer.alloc(Math.min(MAX_HEADER_BYTES, fstatSync(file).size))
     readAll(file, start, 0)
     const end = start.indexOf('\n')
@@ -185,28 +179,15 @@ class CheckpointReader {
     const header = fromJson<CheckpointHeader & Layout>(text.toString())
     if (header?.format !== format)
       throw new UsageError(
-        `Expected '${this.path}' to be a checkpoint that --checkpoint has written, got another file.`,
+        `Expected '${path}' to be a checkpoint that --checkpoint has written, got another file.`,
       )
     if (header.version !== layoutVersion || header.endianness !== endianness())
       throw new UsageError(
-        `Expected the checkpoint '${this.path}' to be of layout ${layoutVersion} (${endianness()}), got ${header.version} (${header.endianness}); it can be resumed by the version and on a machine of the kind that wrote it.`,
+        `Expected the checkpoint '${path}' to be of layout ${layoutVersion} (${endianness()}), got ${header.version} (${header.endianness}); it can be resumed by the version and on a machine of the kind that wrote it.`,
       )
-    return { header, text }
-  }
-
-  private corruptionError(reason: string): UsageError {
-    return new UsageError(
-      `Expected the checkpoint '${this.path}' as it was written, but ${reason}; start again without --resume.`,
-    )
-  }
-
-  private open<Result>(read: (file: number) => Result): Result {
-    const file = openSync(this.path, 'r')
-    try {
-      return read(file)
-    } finally {
-      closeSync(file)
-    }
+    return read(header, text, file)
+  } finally {
+    closeSync(file)
   }
 }
 

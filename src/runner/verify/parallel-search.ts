@@ -20,7 +20,12 @@ export interface SearchState {
   readonly parts: readonly SearchSnapshot[]
 }
 
-interface ShardedOptions extends Pick<VerifyOptions, 'seed' | 'bounds' | 'reductions'> {
+/** The options of a search that can be sent to another thread. */
+export type SearchSettings = Required<
+  Pick<VerifyOptions, 'seed' | 'order' | 'walks' | 'bounds' | 'reductions'>
+>
+
+interface ShardedOptions extends SearchSettings {
   /** Progress counters read by the watchdog. */
   readonly vitals: Int32Array
   /** Connections to the worker threads, which `startWorkers` starts on demand. */

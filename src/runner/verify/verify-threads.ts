@@ -47,14 +47,14 @@ export async function runModelChecker(
   const channels = Array.from({ length: jobs - 1 }, () => new MessageChannel())
   const kill = new AbortController()
   const options = { stall, nodes, kill: kill.signal }
-  const { file, seed, bounds, reductions } = task
+  const { file, search } = task
   let fail: (error: unknown) => void
   const failure = new Promise<never>((_, reject) => {
     fail = reject
   })
   const startWorkers = () => {
     for (const { port2: link } of channels) {
-      const shard: ShardTask = { file, seed, bounds, reductions, link }
+      const shard: ShardTask = { file, search, link }
       runInWorker<ShardTask, never, never>('verify-shard-worker', shard, {
         ...options,
         transfer: [link],

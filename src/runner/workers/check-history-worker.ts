@@ -47,9 +47,10 @@ export default defineWorker(
       const onEarlyVerdict = (result: HistoryVerdict) => {
         if (reportsEarly) port.postMessage({ ...result, operations })
       }
-      return {
-        ...withFileContext(path, () => checker(history, { stop, onEarlyVerdict })),
-        operations,
+      try {
+        return { ...checker(history, { stop, onEarlyVerdict }), operations }
+      } catch (error) {
+        throw error instanceof UsageError ? prefixWithPath(path, error) : error
       }
     }
     const parsed = await readHistoryFile(task)
@@ -98,15 +99,6 @@ async function* receiveChunks(port: MessagePort): AsyncGenerator<Uint8Array> {
     const chunk = chunks.shift()
     if (chunk === null) return port.close()
     if (chunk !== undefined) yield chunk
-  }
-}
-
-/** Prefixes the message of any `UsageError` thrown by `read` with the file name. */
-function withFileContext<Result>(path: string, read: () => Result): Result {
-  try {
-    return read()
-  } catch (error) {
-    throw error instanceof UsageError ? prefixWithPath(path, error) : error
   }
 }
 

@@ -1,10 +1,8 @@
 import type { SavedFailure } from '../../corpus/corpus.ts'
 import { replaySaved } from '../../corpus/replay-saved.ts'
-import type { ScenarioFile } from '../loader/scenario-files.ts'
-import { defineScenarioWorker, type ThreadTask } from '../threads/thread-task.ts'
+import { defineScenarioWorker, type ScenarioTask, type ThreadTask } from '../threads/thread-task.ts'
 
-export interface CorpusTask {
-  readonly file: ScenarioFile
+export interface CorpusTask extends ScenarioTask {
   readonly saved: readonly SavedFailure[]
 }
 

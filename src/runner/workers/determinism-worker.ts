@@ -5,12 +5,9 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { Simulation, type SimulationOptions } from '../../simulator/simulation/simulation.ts'
 import type { Journal, TraceEvent } from '../../simulator/trace/journal.ts'
 import { describeStateChanges } from '../../simulator/trace/state-changes.ts'
-import type { ScenarioFile } from '../loader/scenario-files.ts'
-import { loadScenario } from '../loader/scenario-loader.ts'
-import { defineWorker, type ThreadTask } from '../threads/thread-task.ts'
+import { defineScenarioWorker, type ScenarioTask, type ThreadTask } from '../threads/thread-task.ts'
 
-export interface DifferenceTask {
-  readonly file: ScenarioFile
+export interface DifferenceTask extends ScenarioTask {
   readonly plan: Plan
 }
 
@@ -19,12 +16,8 @@ export interface DifferenceTask {
  * module-level state such as a cache is empty only in the first run. The `vitals` option receives
  * the watchdog's progress counters.
  */
-export default defineWorker(
-  async ({ file, plan, vitals }: DifferenceTask & ThreadTask): Promise<string> =>
-    describeNondeterminism(await loadScenario(file), {
-      plan,
-      vitals,
-    }),
+export default defineScenarioWorker((scenario, { plan, vitals }: DifferenceTask & ThreadTask) =>
+  describeNondeterminism(scenario, { plan, vitals }),
 )
 
 /**

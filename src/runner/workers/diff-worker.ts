@@ -11,15 +11,13 @@ import { planOf } from '../../simulator/simulation/scenario/plan.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
-import type { ScenarioFile } from '../loader/scenario-files.ts'
 import type { RunSummary } from '../threads/run-summary.ts'
-import { defineScenarioWorker, type ThreadTask } from '../threads/thread-task.ts'
+import { defineScenarioWorker, type ScenarioTask, type ThreadTask } from '../threads/thread-task.ts'
 
 /** A run to compare, identified by a seed or a saved failure. */
 export type ComparedRun = { readonly seed: string } | { readonly failure: FailureRecord }
 
-export interface DiffTask {
-  readonly file: ScenarioFile
+export interface DiffTask extends ScenarioTask {
   readonly a: ComparedRun
   readonly b: ComparedRun
   /** Number of transcript lines to show before and after the divergence. */

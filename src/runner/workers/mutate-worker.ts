@@ -89,8 +89,8 @@ class MutantRunner {
     const tally = { seeds: 0, events: 0, games: 0, eventsOfGames: 0 }
     const attempt = (trial: Trial): FailedTrial | null => {
       this.mutantSwitch.reached.fill(0)
-      const outcome = this.runTrial(trial, vitals)
-      if (outcome.reason !== null) return { ...trial, reason: outcome.reason }
+      const { reason, ...outcome } = this.runTrial(trial, vitals)
+      if (reason !== null) return { ...trial, reason }
       if (trial.type === 'seed') {
         tally.seeds++
         tally.events += outcome.events
@@ -98,14 +98,7 @@ class MutantRunner {
         tally.games++
         tally.eventsOfGames += outcome.events
       }
-      const { hash, events, reachedNames } = outcome
-      baselineRuns.push({
-        ...trial,
-        hash,
-        events,
-        reachedProperties: reachedNames,
-        reached: this.mutantSwitch.reached.slice(),
-      })
+      baselineRuns.push({ ...trial, ...outcome, reached: this.mutantSwitch.reached.slice() })
       return null
     }
     this.mutantSwitch.activeMutant = 0
@@ -140,7 +133,7 @@ class MutantRunner {
       }
       if (reason !== null) return { type: 'killed', failure: { ...trial, reason } }
       if (outcome.hash !== hash) differed = true
-      for (const name of outcome.reachedNames) reachedKeys.add(`${trial.scenario} ${name}`)
+      for (const name of outcome.reachedProperties) reachedKeys.add(`${trial.scenario} ${name}`)
     }
     const missing = expectedProperties.find(
       ({ scenario, name }) => !reachedKeys.has(`${scenario} ${name}`),
@@ -161,7 +154,7 @@ class MutantRunner {
           vitals,
         })
         return failingRun === null
-          ? { events, hash: `${events}`, reachedNames: [], reason: null }
+          ? { events, hash: `${events}`, reachedProperties: [], reason: null }
           : summarizeRun(scenario, failingRun)
       }
       const plan = planOf(scenario, number)
@@ -178,7 +171,7 @@ class MutantRunner {
     } catch (error) {
       // The run cannot continue: for example, virtual time does not advance or a node sends to an
       // unknown node.
-      return { events: 0, hash: '', reachedNames: [], reason: getErrorMessage(error) }
+      return { events: 0, hash: '', reachedProperties: [], reason: getErrorMessage(error) }
     }
   }
 }
@@ -187,7 +180,7 @@ interface TrialOutcome {
   readonly events: number
   readonly hash: string
   /** The violated properties and the `sometimes` properties that the run reached. */
-  readonly reachedNames: readonly string[]
+  readonly reachedProperties: readonly string[]
   /** The violated property or error that fails the trial; `null` if it passes. */
   readonly reason: string | null
 }
@@ -198,9 +191,9 @@ function summarizeRun(scenario: Scenario, run: Run): TrialOutcome {
   const reason =
     unexpected?.property ?? (verdict === 'undecided' ? 'it is not decided within its limits' : null)
   const reached = properties.filter(({ type, exercised }) => type === 'sometimes' && exercised > 0)
-  const reachedNames = [
+  const reachedProperties = [
     ...violations.map(({ property }) => property),
     ...reached.map(({ name }) => name),
   ]
-  return { events, hash, reachedNames, reason }
+  return { events, hash, reachedProperties, reason }
 }

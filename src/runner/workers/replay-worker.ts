@@ -7,27 +7,25 @@ import { deserialize, serialize } from '../../simulator/data/serialize.ts'
 import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
 import { Simulation } from '../../simulator/simulation/simulation.ts'
 import { formatTranscript } from '../../simulator/trace/transcript.ts'
-import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { type ExportTarget, writeExport } from '../reports/export-file.ts'
 import { type RunSummary, toRunSummary } from '../threads/run-summary.ts'
-import { defineScenarioWorker, type ThreadTask } from '../threads/thread-task.ts'
+import { defineScenarioWorker, type ScenarioTask, type ThreadTask } from '../threads/thread-task.ts'
 
 /** Names a run of a scenario. */
-export interface RunTask {
-  readonly file: ScenarioFile
+export interface RunReference extends ScenarioTask {
   readonly seed: string | null
   /** A saved failure to run instead of a seed. */
   readonly failure: FailureRecord | null
 }
 
-export interface ReplayTask extends RunTask {
+export interface ReplayTask extends RunReference {
   /** The run's inputs, if they are not the seed's, as when a guided search found them. */
   readonly explicitPlan?: Plan
   /** Stop at this point and report the node states. */
-  readonly until: Breakpoint | null
-  readonly exportTo: ExportTarget | null
+  readonly until?: Breakpoint | null
+  readonly exportTo?: ExportTarget | null
   /** Whether to post the transcript, the text listing of the run's events, to the parent thread. */
-  readonly transcript: boolean
+  readonly transcript?: boolean
 }
 
 /** The result of a replay, apart from its transcript. */
@@ -58,7 +56,7 @@ const LINES_PER_MESSAGE = 1_000
 /** Runs a seed or saved failure and posts its transcript in batches of lines. */
 export default defineScenarioWorker(
   async (scenario, task: ReplayTask & ThreadTask): Promise<ReplayResult> => {
-    const { seed, failure, until, exportTo, vitals, port } = task
+    const { seed, failure, until = null, exportTo = null, vitals, port } = task
     const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
     const plan = failure?.plan ?? task.explicitPlan ?? planOf(scenario, seed!)
     // The `vitals` option receives the watchdog's progress counters.

@@ -4,13 +4,11 @@ import { planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import { countSeeds, type SeedRange } from '../campaign/generations.ts'
-import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { loadFreshScenario, loadScenario } from '../loader/scenario-loader.ts'
 import { runAndRenderReport } from '../reports/run-page.ts'
-import { defineWorker, type ThreadTask } from '../threads/thread-task.ts'
+import { defineWorker, type ScenarioTask, type ThreadTask } from '../threads/thread-task.ts'
 
-export interface UiTask {
-  readonly file: ScenarioFile
+export interface UiTask extends ScenarioTask {
   readonly seeds: SeedRange
   /** The seed currently shown. It stays selected as long as it fails. */
   readonly shownSeed: number | null
@@ -39,7 +37,6 @@ export default defineWorker(async (task: UiTask & ThreadTask): Promise<UiResult>
       file,
       plan: failing?.plan ?? planOf(scenario, seed),
       property: null,
-      explanation: null,
       commands,
     },
     { vitals, isServed: true },

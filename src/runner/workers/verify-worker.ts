@@ -3,30 +3,23 @@ import type { Explanation } from '../../explore/explain/explain.ts'
 import { activities, runAsActivity } from '../../simulator/kernel/activity.ts'
 import { getErrorMessage } from '../../simulator/kernel/errors.ts'
 import { expectsViolation } from '../../simulator/simulation/scenario/scenario.ts'
-import type { VerifyBounds } from '../../simulator/simulation/scenario/verify-bounds.ts'
-import type { OrderName } from '../../verify/order/order-names.ts'
 import type { VerifyProgress } from '../../verify/progress.ts'
-import type { Reductions } from '../../verify/states/transition-system.ts'
 import type { Verification } from '../../verify/verification.ts'
 import { isShardable, verify } from '../../verify/verify.ts'
-import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { explainWithinBudget } from '../reports/budgeted-explanation.ts'
-import { defineScenarioWorker, type ThreadTask } from '../threads/thread-task.ts'
+import { defineScenarioWorker, type ScenarioTask, type ThreadTask } from '../threads/thread-task.ts'
 import { watchdogLayout } from '../threads/watchdog.ts'
 import { readCheckpoint, type SearchIdentity, writeCheckpoint } from '../verify/checkpoint-file.ts'
 import { SearchAbandonedError, willExceedLimit } from '../verify/main-thread-attempt.ts'
-import { ParallelModelChecker, type SearchState } from '../verify/parallel-search.ts'
+import {
+  ParallelModelChecker,
+  type SearchSettings,
+  type SearchState,
+} from '../verify/parallel-search.ts'
 import { ShardLink } from '../verify/shard-link.ts'
 
-export interface VerifyTask {
-  readonly file: ScenarioFile
-  readonly seed: string
-  readonly order: OrderName
-  /** The number of random walks, if the order is `random`. */
-  readonly walks: number
-  /** Overrides for the scenario's bounds. */
-  readonly bounds: VerifyBounds
-  readonly reductions: Reductions
+export interface VerifyTask extends ScenarioTask {
+  readonly search: SearchSettings
   /** Search time limit, in wall-clock ms; `null` for none. */
   readonly time: number | null
   /** A limit for explaining a counterexample, in µs of real time, instead of the default. */
@@ -65,25 +58,12 @@ export interface VerifyResult {
  */
 export default defineScenarioWorker(
   (scenario, task: VerifyTask & ThreadTask): VerifyResult | Promise<VerifyResult> => {
-    const {
-      seed,
-      order,
-      walks,
-      bounds,
-      reductions,
-      time,
-      budget,
-      links,
-      forceParallel,
-      checkpoint,
-      resume,
-      vitals,
-      port,
-    } = task
+    const { search, time, budget, links, forceParallel, checkpoint, resume, vitals, port } = task
     const startTime = Date.now()
     let lastReportTime = startTime
     const isStopped = () => Atomics.load(vitals, watchdogLayout.stopOffset) === 1
-    const hooks = {
+    const options = {
+      ...search,
       // The counters that the watchdog reads.
       vitals,
       stop: () =>
@@ -139,15 +119,10 @@ export default defineScenarioWorker(
       return { verification, explanation, took, isSaved }
     }
     const isSingleThreaded = links.length === 0 && checkpoint === null && resume === null
-    if (isSingleThreaded || !isShardable(order, scenario)) {
-      const options = { seed, order, walks, bounds, reductions, ...hooks }
+    if (isSingleThreaded || !isShardable(search.order, scenario))
       return conclude(runAsActivity(activities.events, () => verify(scenario, options)))
-    }
     const sharded = new ParallelModelChecker(scenario, {
-      seed,
-      bounds,
-      reductions,
-      ...hooks,
+      ...options,
       links: links.map((link) => new ShardLink(link)),
       forceParallel,
       startWorkers: () => port.postMessage('share' satisfies VerifyMessage),

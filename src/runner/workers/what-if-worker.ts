@@ -9,9 +9,9 @@ import { planOf } from '../../simulator/simulation/scenario/plan.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import { type RunSummary, toRunSummary } from '../threads/run-summary.ts'
 import { defineScenarioWorker, type ThreadTask } from '../threads/thread-task.ts'
-import type { RunTask } from './replay-worker.ts'
+import type { RunReference } from './replay-worker.ts'
 
-export interface WhatIfTask extends RunTask {
+export interface WhatIfTask extends RunReference {
   /** What to remove from, or add to, the plan (the run's inputs). */
   readonly change: WhatIf
 }

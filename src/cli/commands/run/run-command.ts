@@ -1,9 +1,9 @@
 import { parseStrategy } from '../../../explore/guided/strategy-names.ts'
-import { countSeeds, type SeedRange } from '../../../runner/campaign/generations.ts'
+import { countSeeds } from '../../../runner/campaign/generations.ts'
 import { LocalWorkers } from '../../../runner/campaign/local-workers.ts'
 import { runFolders } from '../../../runner/campaign/scenario-runner.ts'
 import type { LoadedScenario } from '../../../runner/loader/scenario-loader.ts'
-import { sumBy } from '../../../simulator/data/collections.ts'
+import { groupAdjacent, sumBy } from '../../../simulator/data/collections.ts'
 import { parseTime } from '../../../simulator/kernel/time.ts'
 import type { ExitCode } from '../../exit-codes.ts'
 import { parseOptionalJobs } from '../../options/jobs.ts'
@@ -63,16 +63,11 @@ const runAll: RunMode = async ({ scenarios, seeds, getSeeds, session, settings }
   const runs = sumBy(scenarios, (loaded) => countSeeds(getSeeds(loaded)))
   const progress = session.createProgressReporter({ runs })
   // Adjacent scenarios with the same seeds run together, so that they share the threads.
-  const groups: { readonly seeds: SeedRange; readonly members: LoadedScenario[] }[] = []
-  for (const loaded of scenarios) {
-    const range = getSeeds(loaded)
-    if (groups.at(-1)?.seeds.last !== range.last) groups.push({ seeds: range, members: [] })
-    groups.at(-1)!.members.push(loaded)
-  }
+  const groups = [...groupAdjacent(scenarios, (loaded) => getSeeds(loaded).last)]
   async function* runGroups() {
     for (const group of groups)
       if (group === groups[0] || !settings.signal.aborted)
-        yield* runFolders(group.members, { ...settings, workers, seeds: group.seeds, progress })
+        yield* runFolders(group, { ...settings, workers, seeds: getSeeds(group[0]!), progress })
   }
   return session.conclude(runGroups(), { ...settings, seeds })
 }

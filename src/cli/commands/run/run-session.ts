@@ -193,7 +193,7 @@ export class RunSession {
       outcomes.push(outcome)
       if (outcome.slowProperty)
         this.warn(describeSlowProperty(outcome.file.name, outcome.slowProperty))
-      for (const warning of outcome.warnings ?? []) this.warn(`${outcome.file.name}: ${warning}`)
+      for (const warning of outcome.warnings) this.warn(`${outcome.file.name}: ${warning}`)
       if (options.json) printJson(outcome, replayed)
     }
     this.progressLine.clear()
@@ -270,7 +270,7 @@ export class RunSession {
         ...(until !== undefined && { until }),
       }
       const commands = guidedPlan ? [] : [formatCommand('replay', ...getSeedArgs(file, seed))]
-      const task = { file, plan, property: null, explanation: null, commands }
+      const task = { file, plan, property: null, commands }
       messages.page = await writeReport(task, options.report, { scenario, stall })
     }
     if (exportTo !== null) messages.exported = await exportRun({ ...shown, until, stall }, exportTo)
@@ -285,7 +285,7 @@ export class RunSession {
     if (junit === null) return
     const xml = formatJunit(results, Date.now() - this.startTime)
     if (junit.path === null) process.stdout.write(xml)
-    else writeFileAtomically(junit.path, [Buffer.from(xml)], 'the JUnit report')
+    else writeFileAtomically(junit.path, xml, 'the JUnit report')
   }
 }
 
