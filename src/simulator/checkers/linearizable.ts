@@ -8,7 +8,7 @@ import {
   countCheckedOperations,
   type Key,
   type Model,
-  mutatingModels,
+  mutatingSteps,
   mutationAdvice,
 } from './linearizability/model.ts'
 import { type Property, undecided } from './property.ts'
@@ -37,7 +37,7 @@ export function linearizable<State, Input, Output>(
   const check = (history: History) => {
     const typedHistory = history as History<Input, Output>
     const { verdict } = checkLinearizability(typedHistory, model, { ...options, explain: false })
-    if (mutatingModels.has(model))
+    if (mutatingSteps.has(model.step))
       warnOfAssumption(property, 'immutable states', `may be wrong, because ${mutationAdvice}`)
     if (verdict === 'unknown') return undecided
     return verdict === 'linearizable' ? null : 'not linearizable'

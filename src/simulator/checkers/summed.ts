@@ -107,10 +107,11 @@ function requireInteger(amount: number, name: string): void {
     throw new UsageError(`Expected summed(…) to be given whole numbers, got ${amount} as ${name}.`)
 }
 
-/** A number, a `Map` or a `Set` has no fields, and so would add nothing. */
+/** A number, `true`, a `Map` or a `Set` has no fields, and so would add nothing. */
 function requireRecord(contribution: unknown): void {
   if (
     typeof contribution === 'number' ||
+    contribution === true ||
     contribution instanceof Map ||
     contribution instanceof Set
   )

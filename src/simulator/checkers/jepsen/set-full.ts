@@ -44,15 +44,17 @@ export function checkSetFull(
   for (const [operationIndex, { input, outcome, returned }] of history.entries()) {
     if (input.f === 'read' && outcome === 'ok') getReads(input).push(operationIndex)
     if (input.f !== 'add') continue
-    const known = outcome === 'ok' ? { operationIndex, returnPosition: returned! } : undefined
     const { value } = input
-    elements.set(toElementId(input, value), {
+    // A retry adds the value again; the earliest acknowledgement counts.
+    const element = getOrCreate(elements, toElementId(input, value), () => ({
       value,
       reads: getReads(input),
-      known,
+      known: undefined,
       lastPresent: NEVER,
       lastAbsent: NEVER,
-    })
+    }))
+    if (outcome === 'ok' && returned! < (element.known?.returnPosition ?? Infinity))
+      element.known = { operationIndex, returnPosition: returned! }
   }
   const duplicated = new Set<unknown>()
   const initialIds = new Set(initial?.map((value) => fingerprint(value)))

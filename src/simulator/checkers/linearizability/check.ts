@@ -4,6 +4,7 @@ import type { History, Operation } from '../history.ts'
 import { type Decision, decide } from './decision.ts'
 import type { Violation } from './format.ts'
 import type { Key, Model } from './model.ts'
+import { dropStaleHints } from './model-copies.ts'
 import type { Limits } from './search.ts'
 import { checkKeys, splitIntoTimelines, type Timeline } from './timeline.ts'
 import { explainViolation } from './violation.ts'
@@ -107,6 +108,7 @@ export function checkLinearizability<State, Input, Output>(
 ): Linearizability<State, Input, Output> {
   checkModel(model, 'the model of checkLinearizability(…)')
   checkOptions(options, 'checkLinearizability()')
+  model = dropStaleHints(model)
   const { budget = DEFAULT_BUDGET, stop, explain = true, witness = false } = options
   // One timeline per independent object: its operations, in invocation order.
   const timelines = splitIntoTimelines(fillEmptyOutputs(history, model), model)

@@ -1,7 +1,7 @@
 import { formatValue } from '../../data/format.ts'
 import { formatTime } from '../../kernel/time.ts'
 import type { History, Operation } from '../history.ts'
-import { type Key, type Model, mutatingModels, mutationAdvice } from './model.ts'
+import { type Key, type Model, mutatingSteps, mutationAdvice } from './model.ts'
 
 /** Why a history is not linearizable. */
 export interface Violation<State, Input, Output> {
@@ -83,7 +83,7 @@ export function describeViolation<State, Input, Output>(
       ? 'The smallest part of the history that fails:'
       : 'A part of the history that fails (perhaps not the smallest):',
     ...formatRows(minimal, model),
-    ...(mutatingModels.has(model) ? [`This may be wrong, because ${mutationAdvice}`] : []),
+    ...(mutatingSteps.has(model.step) ? [`This may be wrong, because ${mutationAdvice}`] : []),
   ].join('\n')
 }
 

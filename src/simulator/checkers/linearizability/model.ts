@@ -32,7 +32,8 @@ export type Settled<Input, Output> =
 /**
  * The sequential specification that a concurrent history is checked against (Herlihy & Wing 1990,
  * §2). Only `name`, `initial` and `step` are required. Most other members are optimization hints;
- * an incorrect hint gives an incorrect verdict.
+ * an incorrect hint gives an incorrect verdict. A copy of a built-in model with another `step` or
+ * `initial` loses the hints that depend on them, but keeps `key`.
  *
  * States are immutable, and are compared with `identity`.
  *
@@ -119,8 +120,8 @@ export interface Model<State, Input, Output> {
   describeState?(state: State): string
 }
 
-/** The models whose `step` has been seen to mutate a state, which makes a verdict unreliable. */
-export const mutatingModels = new WeakSet<object>()
+/** The models' `step` functions that have been seen to mutate a state, which makes a verdict unreliable. */
+export const mutatingSteps = new WeakSet<object>()
 
 export const mutationAdvice =
   "the model's step mutates its state; return a new one, as in { ...state, [key]: value }."

@@ -1,7 +1,7 @@
 import { getOrCreate } from '../../data/collections.ts'
 import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import { impossible, type Model, mutatingModels } from './model.ts'
+import { impossible, type Model, mutatingSteps } from './model.ts'
 import { OPTIONAL, OVERWRITES, type Timeline } from './timeline.ts'
 import { ValueInterner } from './value-interner.ts'
 
@@ -108,7 +108,7 @@ export class StateSpace<State, Input, Output> {
     // Only the first steps are checked, and only for structured states.
     const stepCount = this.transitionCache?.size ?? Infinity
     if (stepCount < mutationChecksMax && this.internState(before) !== state)
-      mutatingModels.add(this.model)
+      mutatingSteps.add(this.model.step)
     if (after === before) return state
     if (after !== impossible) return this.internState(after)
     if ((this.timeline.kinds[operation]! & OVERWRITES) !== 0) {

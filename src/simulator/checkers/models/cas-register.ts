@@ -3,6 +3,7 @@ import { formatValue } from '../../data/format.ts'
 import * as is from '../../options/checks.ts'
 import { invalidValue } from '../../options/messages.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
+import { markAsBuiltIn } from '../linearizability/model-copies.ts'
 import { isReadOperation } from './operation-names.ts'
 import { type RegisterInput, type RegisterOptions, register } from './register.ts'
 
@@ -36,7 +37,7 @@ export function casRegister(
   })(options, 'casRegisterModel()')
   const { failures, ...registerOptions } = options
   const plain = register(registerOptions)
-  return {
+  return markAsBuiltIn({
     ...(plain as Model<unknown, CasRegisterInput, unknown>),
     name: 'cas-register',
     step(value, input, output) {
@@ -68,5 +69,5 @@ export function casRegister(
       const [from, to] = input.value
       return `cas ${formatValue(from)} → ${formatValue(to)}${output === false ? ', refused' : ''}`
     },
-  }
+  })
 }

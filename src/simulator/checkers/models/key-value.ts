@@ -3,6 +3,7 @@ import { formatValue } from '../../data/format.ts'
 import * as is from '../../options/checks.ts'
 import type { Operation } from '../history.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
+import { markAsBuiltIn } from '../linearizability/model-copies.ts'
 import { isReadOperation } from './operation-names.ts'
 
 /**
@@ -42,7 +43,7 @@ export function keyValue(
     ),
   })(options, 'keyValueModel()')
   const { initial = [] } = options
-  return {
+  return markAsBuiltIn({
     name: 'key-value',
     initial: () => initial,
     step(value, input, output) {
@@ -61,7 +62,7 @@ export function keyValue(
       input.f === 'read'
         ? `read → ${output === undefined ? '?' : formatValue(output)}`
         : `${input.f} ${formatValue(input.value)}`,
-  }
+  })
 }
 
 function appendTo(value: KeyValueState, addition: unknown): KeyValueState {

@@ -23,7 +23,8 @@ export function isReadOperation(
       `Expected the argument of an update to be named value, got ${formatValue(input)}.`,
     )
   if (f === read || updates.includes(f)) return f === read
-  if (!updateName.test(f)) {
+  // Only a queue is read by removing from it.
+  if (!updateName.test(f) && (f !== 'remove' || read !== 'read')) {
     if (value === undefined || value === null) return readName.test(f)
     if (output !== undefined) return true
   }
@@ -32,6 +33,7 @@ export function isReadOperation(
   )
 }
 
-const updateName = /^((in|de)c(r|rement)?|del(ete)?|clear|reset|set|put|push|insert|update)$/
+const updateName =
+  /^((in|de)c(r|rement)?|del(ete)?|clear|erase|evict|(re|un)?set|put|push|insert|update)$/
 const readName =
   /^(get|load|lookup|fetch|find|query|select|peek|poll|pop|shift|take|receive|consume)$/

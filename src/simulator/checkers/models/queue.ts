@@ -3,6 +3,7 @@ import { formatValue } from '../../data/format.ts'
 import * as is from '../../options/checks.ts'
 import type { Operation } from '../history.ts'
 import { impossible, type Model } from '../linearizability/model.ts'
+import { markAsBuiltIn } from '../linearizability/model-copies.ts'
 import { ValueInterner } from '../linearizability/value-interner.ts'
 import { withDrainOrder } from './drain-order.ts'
 import { isReadOperation } from './operation-names.ts'
@@ -24,7 +25,7 @@ type QueueModel<State> = Model<State, QueueInput, QueueOutput>
 export function queue(options: QueueOptions = {}): QueueModel<readonly unknown[]> {
   is.options<QueueOptions>({ failures: is.oneOf(['ignored', 'observed']) })(options, 'queueModel()')
   const areFailuresObserved = options.failures === 'observed'
-  return {
+  return markAsBuiltIn({
     name: 'queue',
     initial: () => [],
     step(queued, input, output) {
@@ -52,7 +53,7 @@ export function queue(options: QueueOptions = {}): QueueModel<readonly unknown[]
         : output === null
           ? 'dequeue → empty'
           : `dequeue → ${output === undefined ? '?' : formatValue(output)}`,
-  }
+  })
 }
 
 /**

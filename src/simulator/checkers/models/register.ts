@@ -2,6 +2,7 @@ import { equal } from '../../data/equal.ts'
 import { formatValue } from '../../data/format.ts'
 import * as is from '../../options/checks.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
+import { markAsBuiltIn } from '../linearizability/model-copies.ts'
 import { isReadOperation } from './operation-names.ts'
 
 /**
@@ -32,7 +33,7 @@ export function register(
 ): Model<unknown, RegisterInput, RegisterOutput> {
   is.options<RegisterOptions>({ initial: is.anything })(options, 'registerModel()')
   const { initial = null } = options
-  return {
+  return markAsBuiltIn({
     name: 'register',
     initial: () => initial,
     step(value, input, output) {
@@ -51,5 +52,5 @@ export function register(
       input.f === 'write'
         ? `write ${formatValue(input.value)}`
         : `read → ${output === undefined ? '?' : formatValue(output)}`,
-  }
+  })
 }

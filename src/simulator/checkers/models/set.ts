@@ -3,6 +3,7 @@ import { fingerprint } from '../../data/fingerprint.ts'
 import { formatValue } from '../../data/format.ts'
 import type { Operation } from '../history.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
+import { markAsBuiltIn } from '../linearizability/model-copies.ts'
 import { ValueInterner } from '../linearizability/value-interner.ts'
 import { isReadOperation } from './operation-names.ts'
 
@@ -16,7 +17,7 @@ export type SetInput =
  * the set, or null if that is unknown. `read` returns the elements in any order. From `read` and
  * `contains`, null means that nothing was found.
  */
-type SetOutput = boolean | readonly unknown[] | null
+type SetOutput = boolean | readonly unknown[] | ReadonlySet<unknown> | null
 
 /** The sorted elements, each as canonical JSON prefixed by its set's key. */
 export type SetState = readonly string[]
@@ -28,14 +29,14 @@ type SetModel<State> = Model<State, SetInput, SetOutput>
  * 2015, §3), unless the history reads a whole set.
  */
 export function set(): SetModel<SetState> {
-  return {
+  return markAsBuiltIn<SetState, SetInput, SetOutput>({
     name: 'set',
     initial: () => [],
     step(elements, input, output) {
       if (input.f === 'read') {
         if (output === undefined) return elements
-        const found = output ?? []
-        if (!Array.isArray(found)) return impossible
+        const found = listElements(output)
+        if (found === null) return impossible
         const members = elements.filter((element) => element.startsWith(encodeSetPrefix(input)))
         const read = [...new Set(found.map((value) => encodeSetPrefix(input) + fingerprint(value)))]
         return read.length === members.length && read.every((element) => members.includes(element))
@@ -65,7 +66,13 @@ export function set(): SetModel<SetState> {
           : ` → ${formatValue(output)}`
       return `${input.f}${input.f === 'read' ? '' : ` ${formatValue(input.value)}`}${returned}`
     },
-  }
+  })
+}
+
+/** The elements that a read returned; `null` if the output is no collection. */
+function listElements(output: SetOutput | undefined): unknown[] | null {
+  const found = output ?? []
+  return Array.isArray(found) || found instanceof Set ? [...found] : null
 }
 
 function encodeSetPrefix(input: SetInput): string {
@@ -100,7 +107,7 @@ function specialize(operations: readonly Operation<SetInput, SetOutput>[]): SetM
   const elementIds = new ValueInterner()
   const bits = new Map<SetInput, bigint>()
   const setMasks = new Map<string, bigint>()
-  const reads = new Map<string, Map<SetOutput, bigint>>()
+  const reads = new Map<string, Map<unknown, bigint | undefined>>()
   const assignBit = (set: string, value: unknown) => {
     const bit = 1n << BigInt(elementIds.intern(set + fingerprint(value)))
     setMasks.set(set, (setMasks.get(set) ?? 0n) | bit)
@@ -109,10 +116,10 @@ function specialize(operations: readonly Operation<SetInput, SetOutput>[]): SetM
   for (const { input, output } of operations) {
     const set = encodeSetPrefix(input)
     if (input.f !== 'read') bits.set(input, assignBit(set, input.value))
-    else if (Array.isArray(output)) {
+    else {
       getOrCreate(reads, set, () => new Map()).set(
         output,
-        output.reduce((mask: bigint, value) => mask | assignBit(set, value), 0n),
+        listElements(output)?.reduce((mask: bigint, value) => mask | assignBit(set, value), 0n),
       )
     }
   }
@@ -123,8 +130,7 @@ function specialize(operations: readonly Operation<SetInput, SetOutput>[]): SetM
       if (input.f === 'read') {
         if (output === undefined) return elements
         const set = encodeSetPrefix(input)
-        return (elements & (setMasks.get(set) ?? 0n)) ===
-          (output === null ? 0n : reads.get(set)?.get(output))
+        return (elements & (setMasks.get(set) ?? 0n)) === reads.get(set)?.get(output)
           ? elements
           : impossible
       }

@@ -62,3 +62,9 @@ it('elements of one set are not missing from another (independent keys)', () => 
   )
   expect(checkEvents([...events, ...read('1', '[7]'), ...read('2', '[]')]).verdict).toBe('invalid')
 })
+
+it.each(['info', 'fail'])('a retry that ends with %s does not undo an acknowledged add', (type) => {
+  const retry = ['2 invoke add 7', `2 ${type} add 7`]
+  expect(checkEvents([...added, ...retry, ...read('[]')]).verdict).toBe('invalid')
+  expect(checkEvents([...added, ...retry, ...read('[7]')]).verdict).toBe('valid')
+})

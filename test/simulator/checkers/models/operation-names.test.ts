@@ -61,3 +61,21 @@ it("a model's own key may be empty", () => {
     'linearizable',
   )
 })
+
+it('refuses a removal from a register, but reads a queue by it', () => {
+  for (const f of ['remove', 'unset', 'erase', 'evict'])
+    expect(() => check(registerModel, { f, key: 'x' })).toThrow('rename it')
+  expect(check(queueModel, { f: 'enqueue', value: 1 }, { f: 'remove', output: 1 })).toBe(
+    'linearizable',
+  )
+})
+
+it('reads a set as a Set', () => {
+  const read = (...elements) =>
+    check(setModel, { f: 'add', value: 1 }, { f: 'read', output: new Set(elements) })
+  expect([read(1), read(), read(1, 2)]).toEqual([
+    'linearizable',
+    'not-linearizable',
+    'not-linearizable',
+  ])
+})
