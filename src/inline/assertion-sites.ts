@@ -40,7 +40,9 @@ export const mayAssert = (task: unknown): boolean =>
   )
 
 const restoreImportNames = (code: string) =>
-  code.replace(/(__vi\w+\.)default/g, '$1assert').replace(/\(0, ?__vi\w+\.(\w+)\)|__vi\w+\./g, '$1')
+  code
+    .replace(/(__vi\w+\.)default(?=[).]?$|\)?\()/g, '$1assert')
+    .replace(/\(0, ?__vi\w+\.(\w+)\)|__vi\w+\./g, '$1')
 
 export function listAssertionSites(body: object): AssertionSite[] {
   const sites: AssertionSite[] = []

@@ -19,6 +19,7 @@ import { type Plan, planOf, validatePlan } from '../simulator/simulation/scenari
 import { selectVariant } from '../simulator/simulation/scenario/swarm.ts'
 import { listCopyWarnings } from '../simulator/simulation/scenario/validate-scenario.ts'
 import { type Run, Simulation, type SimulationOptions } from '../simulator/simulation/simulation.ts'
+import { warnOfSkippedDistributions } from '../testing/property-under-test.ts'
 import type { AssertionCoverage } from './assertion-coverage.ts'
 import { requireSameRun } from './determinism-check.ts'
 import type { FailureFiles } from './failure-files.ts'
@@ -98,6 +99,7 @@ export class InlineCampaign {
       if (campaign.batch.failed === 0) this.requireMeaningfulPass(campaign.batch, runs)
     }
     printOutput(output)
+    if (isSingleRun) warnOfSkippedDistributions(scenario)
     for (const warning of takeAssumptionWarnings(scenario.holds)) console.warn(warning)
     const { batch } = campaign
     const { fails } = this.options

@@ -5,10 +5,8 @@ import { clone } from '../simulator/data/clone.ts'
 import { describeUnreadable, findUnsupported } from '../simulator/data/validate.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import type { AnyMessage } from '../simulator/node/context.ts'
+import { contentsKey } from '../simulator/node/envelope.ts'
 import { shortJson } from '../simulator/trace/short-json.ts'
-
-/** The field of an envelope, which carries a value that has no `type` of its own. */
-const contentsKey = '$'
 
 /**
  * Copies a value, so that nodes share no memory through it.

@@ -72,3 +72,12 @@ export function getPropertyOutcome({ violations, verdict }: Run): PropertyOutcom
   if (violations.length > 0) return 'violated'
   return verdict === 'passed' ? 'upheld' : 'undecided'
 }
+
+/** One run is one sample, and plans that fast-check chooses are not a fair one. */
+export function warnOfSkippedDistributions({ holds }: Scenario): void {
+  for (const { name, judge } of holds)
+    if (judge)
+      console.warn(
+        `Warning: '${name}' is not checked, because it needs many seeds, as in expect(scenario).toUphold().`,
+      )
+}

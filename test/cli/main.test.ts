@@ -54,6 +54,7 @@ beforeAll(() => {
       "throw new Error('A file without a scenario was run.')\nexport const names = ['n1']\n",
     'mixed/page.ts': "import page from 'no-such-package'\nexport default page\n",
     'mixed/vitest.config.ts': 'export default { test: {} }\n',
+    'forwarded/index.ts': "export { default } from '../odd/throws.ts'\n",
     'broken/it-has-a-typo.ts': ticking('').replace('export default', 'export defualt'),
     'mistaken.ts': "import { raft } from 'lightcone/rafts'\nexport default raft()\n",
     "odd/a clock's.ts": ticking('', 'holds: [few(5)]'),
@@ -214,6 +215,11 @@ describe('a folder that also contains other files', () => {
     expect(err).toContain(
       'Skipped 4 files without a scenario: mixed/it-prints.test.ts, mixed/names.ts, mixed/page.ts, mixed/vitest.config.ts\n',
     )
+  })
+
+  it('runs a scenario that a file re-exports', async () => {
+    const { code, out } = await command.run(['run', 'forwarded', '--seeds', '1', '--no-corpus'])
+    expect([code, out]).toEqual([1, expect.stringContaining('the spring broke')])
   })
 
   it.each([

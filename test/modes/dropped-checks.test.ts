@@ -389,7 +389,7 @@ describe('a check that would read nothing', () => {
     expect(() => play(script)).toThrow(UsageError)
   })
 
-  it.for([new Map([['x', 1]]), new Set(['x'])])('is refused in summed (%#)', (collection) => {
+  it.for([new Map([['x', 1]]), new Set(['x']), true])('is refused in summed (%#)', (collection) => {
     const sum = always(
       'sum',
       kind,
@@ -447,4 +447,13 @@ it.for([0, 4096, 65_535])('a change to byte %i of a shared page is refused', (in
     },
   })
   expect(() => run(create({ nodes: cluster(2, pager()), holds: [] }))).toThrow('share no memory')
+})
+
+it('handlers that are methods of a class are refused', () => {
+  class Handlers {
+    add() {}
+  }
+  expect(() => defineNode('node', { initial: () => ({}), on: new Handlers() })).toThrow(
+    'a plain object of handlers',
+  )
 })

@@ -169,6 +169,9 @@ for (const [title, text] of [['a cut run', '{'], ['a correct run', '{}']])
 const measuring = { a: withBoot((_, ctx) => ctx.measure('latency', 500)) }
 const slow = scenario({ title: 'Slow', nodes: measuring, until: 1, holds: [percentile('fast', 'latency', 99, { below: 50 })] })
 it('a distribution in one run', () => expect(simulate(slow, { seed: 1 })).toUphold())
+it('a distribution in check', () => check({ ...passes, nodes: { ...passes.nodes, ...measuring }, holds: [...passes.holds, ...slow.holds] }, { runs: 1 }))
+it('a distribution in one inline run', () => simulated({ seed: 1, holds: slow.holds }, (sim) => void sim.node('a', measuring.a)))
+it('an undecided run', () => expect(simulate({ ...passes, events: 1 }, { seed: 1 })).toBeLinearizable(registerModel()))
 it('a named property of one run', () => expect(simulate(slow, { seed: 1 })).toUphold('no-crash'))
 it('full', () => expect(second).toUphold({ seeds: 1, full: true }))
 it('inline (a+b)', () =>
@@ -294,7 +297,10 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['a late console.assert', 'console.assert failed'],
     ['a done callback', 'no done callback'],
     ['a cut run', 'a handler threw'],
-    ['a distribution in one run', "cannot check 'fast'"],
+    ['a distribution in one run', "'fast' is not checked"],
+    ['a distribution in check', "'fast' is not checked"],
+    ['a distribution in one inline run', "'fast' is not checked"],
+    ['an undecided run', 'is undecided, which may have cut'],
   ])('warn of %s', ([test, text]) => {
     expect(failures[0]).toMatch(new RegExp(`> ${test}\\n.*${text}`))
     expect(findPrinted(test)).toBeUndefined()

@@ -133,7 +133,9 @@ function isTest(path: string, text: string): boolean {
 }
 
 function hasDefaultExport(text: string): boolean {
-  return /\bexport\s+default\b|\bas\s+default\b|\bmodule\.exports\b/.test(text)
+  return /\bexport\s+default\b|\bas\s+default\b|[{,]\s*default\s*[,}]|\bmodule\.exports\b/.test(
+    text,
+  )
 }
 
 async function importDefault({ path }: ScenarioFile, loader = sharedLoader): Promise<unknown> {

@@ -1,3 +1,4 @@
+import { classify } from '../data/kind.ts'
 import * as is from '../options/checks.ts'
 import { formatValue, invalid, locate } from '../options/messages.ts'
 import type { AnyMessage } from './context.ts'
@@ -13,7 +14,13 @@ const fields = is.satisfying<unknown>(
   "a list of fields, such as ['term', 'log']",
   (value) => Array.isArray(value) && value.every((field) => typeof field === 'string'),
 )
-const handlers = is.record(is.callback())
+const handlers: is.Check<unknown> = (input, where) => {
+  is.ensure(
+    !is.isObject(input) || classify(input) === 'record' || Object.keys(input).length > 0,
+    `Expected ${where} to be a plain object of handlers, got an instance of a class, whose methods are not used.`,
+  )
+  return is.record(is.callback())(input, where)
+}
 
 const commonShape = {
   initial: is.satisfying('a function, such as () => ({ … })', isFunction),

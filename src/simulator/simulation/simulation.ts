@@ -355,6 +355,7 @@ export class Simulation {
       withDeterminismGuard(() => runAsActivity(activities.finalChecks, () => this.computeResult())),
       this.scenario,
     )
+    if (this.injected.length > 0) runsWithInjectedFaults.add(this.result)
     return this.result
   }
 
@@ -523,6 +524,9 @@ export function rememberScenario(run: Run, scenario: Scenario): Run {
   scenarios.set(run, scenario)
   return run
 }
+
+/** The runs with faults from `Simulation.inject`, which their plans do not reproduce. */
+export const runsWithInjectedFaults = new WeakSet<Run>()
 
 /** Returns a run's scenario; `undefined` for a copy of a run, such as one from another thread. */
 export function findScenario(run: Run): Scenario | undefined {

@@ -28,6 +28,7 @@ import {
   describeMissingProperties,
   findUnexpectedViolation,
   resolveProperty,
+  warnOfSkippedDistributions,
   withOnlyProperty,
 } from '../property-under-test.ts'
 import type { ReplayedPlan } from '../saved-plans.ts'
@@ -167,6 +168,7 @@ function concludePassing(context: CheckContext, { seed, numRuns }: PlanResults):
     throw explainViolation(context, plan, summary) ?? new Error(summary)
   }
   // fast-check's plans are not a fair sample, so they decide nothing about all runs together.
+  warnOfSkippedDistributions(scenario)
   const holds = scenario.holds.filter(({ judge }) => judge === undefined)
   const perRun = { ...scenario, holds, violates: [], reaches: [] }
   const unmet = listUnmetExpectations(perRun, campaign.batch, 'some')

@@ -16,7 +16,7 @@ import {
   withOnlyProperty,
 } from '../property-under-test.ts'
 import { type MatcherResult, toMatcherResult } from './expectation.ts'
-import { getReplayableScenario, isRun } from './received.ts'
+import { getScenario, isRun } from './received.ts'
 import { type ExplainedOptions, explainInTest, toUphold } from './uphold.ts'
 
 const checkOptions = is.options<ExplainedOptions>(explanationChecks)
@@ -38,8 +38,10 @@ export function toBeLinearizable<State, Input, Output>(
     return toUphold.call(this, received, options)
   const source = isRun(received) && findScenario(received)
   const other = source && findUnexpectedViolation(source, received)
-  if (other && verdict === 'linearizable')
-    console.warn(`Warning: the run violates '${other}', which may have cut its history short.`)
+  if (source && verdict === 'linearizable' && (other || received.verdict === 'undecided'))
+    console.warn(
+      `Warning: the run ${other ? `violates '${other}'` : 'is undecided'}, which may have cut its history short.`,
+    )
   const isMet = verdict === (this.isNot ? 'not-linearizable' : 'linearizable')
   const text = (): string => {
     if (verdict === 'unknown')
@@ -49,7 +51,7 @@ export function toBeLinearizable<State, Input, Output>(
     // Rerun its inputs (`plan`) with linearizability as the only property, so it can be shrunk.
     if (isRun(received)) {
       const property = linearizable(model)
-      const original = getReplayableScenario(received)
+      const original = getScenario(received)
       const scenario = withOnlyProperty(original, property)
       const { plan } = received
       const { name } = property

@@ -5,6 +5,7 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import {
   findScenario,
   type Run,
+  runsWithInjectedFaults,
   type SimulationOptions,
 } from '../../simulator/simulation/simulation.ts'
 
@@ -21,28 +22,26 @@ export function isRun(value: unknown): value is Run {
   )
 }
 
-/**
- * Returns the scenario needed to repeat a run.
- * @throws UsageError for a copy of a run, or a run with manually injected faults.
- */
-export function getReplayableScenario(run: Run): Scenario {
+/** @throws UsageError for a copy of a run. */
+export function getScenario(run: Run): Scenario {
   const scenario = findScenario(run)
   if (scenario === undefined)
     throw new UsageError(
       'Expected a run as simulate(…) returned it, got a copy of one, which is not linked to its scenario.',
     )
-  if (run.trace?.injected)
-    throw new UsageError(
-      'Expected a run that its plan can reproduce, got one with manually injected faults.',
-    )
   return scenario
 }
 
-/** The options that repeat a run, including its early end if it was cut short. */
-export function getReplayOptions(
-  { plan, verdict, endedAt }: Run,
-  { until }: Scenario,
-): SimulationOptions {
+/**
+ * The options that repeat a run, including its early end if it was cut short.
+ * @throws UsageError for a run with manually injected faults.
+ */
+export function getReplayOptions(run: Run, { until }: Scenario): SimulationOptions {
+  if (runsWithInjectedFaults.has(run))
+    throw new UsageError(
+      'Expected a run that its plan can reproduce, got one with manually injected faults; list the faults or the property in the scenario.',
+    )
+  const { plan, verdict, endedAt } = run
   const endedEarly = verdict === 'undecided' && endedAt < until
   return { plan, ...(endedEarly && { until: endedAt }) }
 }

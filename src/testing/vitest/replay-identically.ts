@@ -16,7 +16,7 @@ import { simulate } from '../../simulator/simulation/simulate.ts'
 import { Simulation, type SimulationOptions } from '../../simulator/simulation/simulation.ts'
 import { resolveProperty, withOnlyProperty } from '../property-under-test.ts'
 import { type MatcherResult, toMatcherResult } from './expectation.ts'
-import { getReplayableScenario, getReplayOptions, isRun } from './received.ts'
+import { getReplayOptions, getScenario, isRun } from './received.ts'
 
 /**
  * A run to repeat: a scenario with a seed, a plan (a run's inputs) or a token (a failure encoded as
@@ -96,7 +96,7 @@ interface ReferenceRun {
 
 function getReferenceRun(received: unknown): ReferenceRun {
   if (isRun(received)) {
-    const scenario = getReplayableScenario(received)
+    const scenario = getScenario(received)
     return {
       scenario,
       options: getReplayOptions(received, scenario),

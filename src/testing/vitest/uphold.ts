@@ -9,6 +9,8 @@ import * as is from '../../simulator/options/checks.ts'
 import { isScenario, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
+import { runsWithInjectedFaults } from '../../simulator/simulation/simulation.ts'
+import { formatMessageSuffix } from '../../simulator/trace/violation-text.ts'
 import { explainFailure, type FailingPlan } from '../explained-failure.ts'
 import {
   checkSeeds,
@@ -20,13 +22,14 @@ import {
   declaresProperty,
   findUnexpectedViolation,
   resolveProperty,
+  warnOfSkippedDistributions,
   withOnlyProperty,
 } from '../property-under-test.ts'
 import { formatUndecided, replaySavedFailure } from '../saved-plans.ts'
 import { locateScenario } from '../scenario-file.ts'
 import { type ScenarioTest, testScenario } from '../scenario-test.ts'
 import { type Expectation, getPalette, type MatcherResult, toMatcherResult } from './expectation.ts'
-import { getReplayableScenario, getReplayOptions, isRun } from './received.ts'
+import { getReplayOptions, getScenario, isRun } from './received.ts'
 
 /** How a failure is explained. */
 export interface ExplainedOptions extends ReportOptions {
@@ -84,7 +87,7 @@ export function toUphold(
     throw new UsageError(
       'Expected a run or a scenario, as in expect(scenario).toUphold() or expect(simulate(scenario, { seed: 1 })).toUphold().',
     )
-  const scenario = isRun(received) ? getReplayableScenario(received) : received
+  const scenario = isRun(received) ? getScenario(received) : received
   const property = namesProperty ? resolveProperty(scenario, propertyOrName!) : null
   const { token, replay } = options
   is.ensure(
@@ -110,7 +113,7 @@ function checkRun(
   property: Property | null,
   options: UpholdOptions,
 ): Expectation {
-  const scenario = getReplayableScenario(run)
+  const scenario = getScenario(run)
   // Only statistical (distribution) properties have a `judge`.
   if (property?.judge !== undefined)
     throw new UsageError(
@@ -121,12 +124,13 @@ function checkRun(
     'toUphold() got seeds or a saved failure for a single run. Pass the scenario instead: expect(scenario).toUphold(…).',
   )
   const checked = property === null ? scenario : withOnlyProperty(scenario, property)
-  // A run is one sample, which may lie outside a bound that the distribution meets.
-  for (const { name, judge } of checked.holds)
-    if (judge) console.warn(`One run cannot check '${name}'. Write expect(scenario).toUphold().`)
+  warnOfSkippedDistributions(checked)
+  const isInjected = runsWithInjectedFaults.has(run)
   const wasChecked =
     property === null ||
-    (run.verdict === 'passed' && [...scenario.holds, ...scenario.violates].includes(property))
+    ([...scenario.holds, ...scenario.violates].includes(property) &&
+      (run.verdict === 'passed' ||
+        (isInjected && findUnexpectedViolation(checked, run) === property.name)))
   // Another property's violation may have ended the run early, so repeat it with only this
   // property.
   const checkedRun = wasChecked ? run : simulate(checked, getReplayOptions(run, scenario))
@@ -144,6 +148,8 @@ function checkRun(
       : violated === undefined,
     text: () => {
       if (violated === undefined) return `Expected the run not to uphold ${subject}, but it does.`
+      if (isInjected)
+        return `After the injected faults, '${violated}' does not hold${formatMessageSuffix(run.violations.find((it) => it.property === violated)!)}`
       const isDeclared = property === null || declaresProperty(scenario, property)
       const failing = { scenario: checked, plan: run.plan, property: violated, isDeclared }
       return explainInTest(state, options, failing)

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { afterAll, describe, expect, it } from 'vitest'
 import '../../../src/testing/vitest.ts'
+import { crash } from '../../../'
 import { readCorpus } from '../../../src/corpus/corpus.ts'
 import { parseToken } from '../../../src/explore/replay/token.ts'
 import { always } from '../../../src/simulator/checkers/always.ts'
@@ -12,6 +13,7 @@ import { ms, seconds } from '../../../src/simulator/kernel/time.ts'
 import { cluster, defineNode } from '../../../src/simulator/node/define-node.ts'
 import { scenario } from '../../../src/simulator/simulation/scenario/define-scenario.ts'
 import { simulate } from '../../../src/simulator/simulation/simulate.ts'
+import { Simulation } from '../../../src/simulator/simulation/simulation.ts'
 import lock, { client, lockIsHeld, mutualExclusion, persistentLock } from '../lock-server.ts'
 import { messageOf, withoutTokens } from './message-of.ts'
 
@@ -340,5 +342,39 @@ describe('a distribution', () => {
     expect(() => expect(run).toUphold(mean('near 100', 'value', { near: 100 }))).toThrow(
       "write expect(scenario).toUphold('near 100')",
     )
+  })
+})
+
+describe('a run with an injected fault', () => {
+  const node = defineNode('node', {
+    initial: () => ({ startedAt: 0 }),
+    boot(state, ctx) {
+      state.startedAt = ctx.now
+    },
+  })
+  const neverRestarts = always('never restarts', node, ([state]) => !state?.startedAt)
+  const run = (holds) => {
+    const simulation = new Simulation(
+      scenario({ title: 'Restart', nodes: { n1: node() }, until: ms(50), holds }),
+      { seed: 1 },
+    )
+    simulation.runUntil(ms(10))
+    simulation.inject(crash('n1', { lasts: ms(5) }))
+    return simulation.run()
+  }
+
+  it('fails a property that it violated', () => {
+    for (const named of [[], [neverRestarts], ['never restarts']]) {
+      expect(() => expect(run([neverRestarts])).toUphold(...named)).toThrow(
+        "After the injected faults, 'never restarts' does not hold",
+      )
+      expect(run([neverRestarts])).not.toUphold(...named)
+    }
+  })
+
+  it('is not repeated without the fault for another property', () => {
+    const passing = run([always('true', node, () => true)])
+    expect(passing).toUphold()
+    expect(() => expect(passing).toUphold(neverRestarts)).toThrow('manually injected faults')
   })
 })

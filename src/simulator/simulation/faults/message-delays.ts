@@ -4,6 +4,7 @@ import type { Fault } from '../../faults/fault.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
+import { exposeContents } from '../../node/envelope.ts'
 import { evaluateFilter } from '../filter.ts'
 import { type EventList, entryKinds } from '../loop/event-list.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
@@ -181,7 +182,9 @@ function findPredicate(
 
 function evaluate(predicate: MessagePredicate, message: IndexedMessage['message']): boolean {
   try {
-    return evaluateFilter('where', () => predicate(message as Parameters<MessagePredicate>[0]))
+    return evaluateFilter('where', () =>
+      predicate(exposeContents(message) as Parameters<MessagePredicate>[0]),
+    )
   } catch (error) {
     throw new UsageError(
       `delayMessages({ where }) threw ${String(error)} for a message of type '${message.type}'. Add { type } to choose the type first.`,

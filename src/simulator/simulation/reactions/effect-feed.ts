@@ -7,12 +7,14 @@
  * depends on state that a crash could still lose. The feed schedules no events and adds nothing to
  * the trace hash.
  */
+
 import { clone } from '../../data/clone.ts'
 import type { Bytes } from '../../kernel/bytes.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { AnyMessage, NodeId } from '../../node/context.ts'
 import type { NodeSpec } from '../../node/definition.ts'
 import type { AnyRecord, Output, Send, SendWithOrigin } from '../../node/effects.ts'
+import { exposeContents } from '../../node/envelope.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { getRunningPart } from '../../node/parts/task-queue.ts'
 import { getMessageSize } from '../../node/sizes.ts'
@@ -158,6 +160,7 @@ class LazySizeSend implements SendWithOrigin {
   readonly call: number
   readonly part: string
   private readonly spec: NodeSpec
+  private readonly sent: AnyRecord
 
   constructor(
     sender: NodeInstance,
@@ -171,13 +174,14 @@ class LazySizeSend implements SendWithOrigin {
     this.to = to
     this.at = at
     this.incarnation = sender.incarnation
-    this.message = message
+    this.message = exposeContents(message)
+    this.sent = message
     this.call = call
     this.part = part
     this.spec = sender.spec
   }
 
   get bytes(): Bytes {
-    return getMessageSize(this.spec, this.message)
+    return getMessageSize(this.spec, this.sent)
   }
 }
