@@ -40,8 +40,6 @@ export class Stepper implements SuccessorVisitor {
     const { scenario, bounds, operations } = prepareSearch(original, seed)
     // The properties that must hold, and those expected to fail.
     const properties = [...scenario.holds, ...scenario.violates]
-    // Draw the clients' operations from the seed. `swarm: {}` turns off the per-seed variation of
-    // parameters.
     // `layout: false` keeps states apart that differ only in key order or aliasing.
     this.system = new TransitionSystem(scenario, bounds, operations, properties, { layout: false })
     this.invariants = compileStateProperties(properties, this.system.configurations)

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { at, delayMessages, ms, traceProperty } from 'lightcone'
 import { simulated } from 'lightcone/inline'
 import { expect, test } from 'vitest'
@@ -28,3 +29,23 @@ test.for([
   )
   expect([...sent, ...delayed]).toEqual([`${type} 3 3`, 3])
 })
+
+test.for([Buffer.from('ab'), new Date(0), new Map([[1, 2]]), { term: 3 }])(
+  'an envelope is compared and printed as such (%#)',
+  async (value) => {
+    const seen = []
+    const onSend = (_, { message }) =>
+      seen.push(
+        isDeepStrictEqual(message, { type: 'message', $: value }) && JSON.stringify(message),
+      ) > 0
+    await simulated(
+      { seed: 1, holds: [traceProperty('sends', { memory: () => ({}), onSend })] },
+      async (sim) => {
+        sim.node('a', (node) => node.onMessage(() => {}))
+        sim.send('a', value)
+        await sim.sleep(ms(100))
+      },
+    )
+    expect(seen[0]).toBe(JSON.stringify({ type: 'message', $: value }))
+  },
+)

@@ -30,9 +30,16 @@ export function wrapFakeTimers(): void {
   wrapFunctions(vi, 'vi.', {
     // Helpers such as `vi.waitFor` advance the timers if they are fake.
     isFakeTimers: () => isLocal,
+    getMockedSystemTime: ({ run: { frozenTime } }, _, callOriginal) =>
+      frozenTime === undefined ? callOriginal() : new Date(frozenTime),
     useFakeTimers(node, _, callOriginal) {
       const origin = captureStack()
-      const refuse = () => node.refuse('called vi.useFakeTimers', advice, origin)
+      const refuse = () =>
+        node.refuse(
+          'called vi.useFakeTimers',
+          `${advice} Or call vi.useRealTimers before the next await, in a finally block.`,
+          origin,
+        )
       if (!isLocal && runOutsideNodes(vi.isFakeTimers)) throw refuse()
       isLocal = true
       Promise.resolve().then(() => {

@@ -9,7 +9,7 @@ import type { Grading } from './exercise.ts'
 /** Aggregate results of running a scenario with many seeds. */
 export interface TrialResults {
   readonly runs: number
-  /** The shortest failing run: its inputs (`plan`), violated property and number of events. */
+  /** The shortest failing run: its inputs (`plan`) and violated property. */
   readonly failing: { readonly plan: Plan; readonly property: string } | null
   readonly failures: number
   /**

@@ -133,7 +133,7 @@ function isTest(path: string, text: string): boolean {
 }
 
 function hasDefaultExport(text: string): boolean {
-  return /\bexport\s+default\b|\bas\s+default\b|[{,]\s*default\s*[,}]|\bmodule\.exports\b/.test(
+  return /\bexport\s+default\b|\bas\s+default\b|\bexport\s*\{[^}]*\bdefault\s*[,}]|\bmodule\.exports\b/.test(
     text,
   )
 }

@@ -30,7 +30,6 @@ export async function exportRun(
     ...(guidedPlan && { explicitPlan: guidedPlan }),
     until: stopPoint,
     exportTo,
-    // The worker need not send the text listing of events that `replay` prints.
   }
   const run = await runInWorker<ReplayTask, never, ReplayResult>('replay-worker', task, {
     stall,

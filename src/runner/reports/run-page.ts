@@ -20,7 +20,7 @@ export interface RenderTask {
   readonly plan: Plan
   /** The only property to check, or `null` for all. */
   readonly property: string | null
-  /** The failure's explanation. If `null` and the run fails, one is computed within the budget. */
+  /** The failure's explanation. If absent and the run fails, one is computed within the budget. */
   readonly explanation?: Explanation
   /** Shell commands that reproduce the run, to show in the report. */
   readonly commands: readonly string[]

@@ -6,10 +6,10 @@ import { parseToken } from '../../explore/replay/token.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import * as is from '../../simulator/options/checks.ts'
+import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
 import { isScenario, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
-import type { Run } from '../../simulator/simulation/simulation.ts'
-import { runsWithInjectedFaults } from '../../simulator/simulation/simulation.ts'
+import { type Run, runsWithInjectedFaults } from '../../simulator/simulation/simulation.ts'
 import { formatMessageSuffix } from '../../simulator/trace/violation-text.ts'
 import { explainFailure, type FailingPlan } from '../explained-failure.ts'
 import {
@@ -128,7 +128,7 @@ function checkRun(
   const isInjected = runsWithInjectedFaults.has(run)
   const wasChecked =
     property === null ||
-    ([...scenario.holds, ...scenario.violates].includes(property) &&
+    ([noCrash, ...scenario.holds, ...scenario.violates].includes(property) &&
       (run.verdict === 'passed' ||
         (isInjected && findUnexpectedViolation(checked, run) === property.name)))
   // Another property's violation may have ended the run early, so repeat it with only this

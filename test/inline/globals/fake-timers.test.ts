@@ -29,7 +29,7 @@ const passes: readonly Case[] = [
   [
     'if it replaces a fake date',
     'vi.setSystemTime(0)',
-    'vi.setSystemTime(7); expect([Date.now(), +new Date()]).toEqual([7, 7])',
+    'vi.setSystemTime(7); expect([Date.now(), +new Date(), +vi.getMockedSystemTime()]).toEqual([7, 7, 7])',
   ],
   ['if it advances by 0', fake, `vi.advanceTimersByTime(0); ${sleep}`],
   ['if it asks for real timers', fake, `vi.useRealTimers(); ${sleep}`],

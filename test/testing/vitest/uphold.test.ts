@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { afterAll, describe, expect, it } from 'vitest'
 import '../../../src/testing/vitest.ts'
-import { crash } from '../../../'
 import { readCorpus } from '../../../src/corpus/corpus.ts'
 import { parseToken } from '../../../src/explore/replay/token.ts'
+import { crash } from '../../../src/index.ts'
 import { always } from '../../../src/simulator/checkers/always.ts'
 import { mean } from '../../../src/simulator/checkers/distribution.ts'
 import { ms, seconds } from '../../../src/simulator/kernel/time.ts'
@@ -375,6 +375,7 @@ describe('a run with an injected fault', () => {
   it('is not repeated without the fault for another property', () => {
     const passing = run([always('true', node, () => true)])
     expect(passing).toUphold()
+    expect(passing).toUphold('no-crash')
     expect(() => expect(passing).toUphold(neverRestarts)).toThrow('manually injected faults')
   })
 })

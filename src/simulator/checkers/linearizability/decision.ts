@@ -1,6 +1,7 @@
 import { mapToIndexes } from '../../data/collections.ts'
 import type { Operation } from '../history.ts'
-import type { Model } from './model.ts'
+import { type Impossible, impossible, type Model } from './model.ts'
+import { originalModels } from './model-copies.ts'
 import { type Limits, LinearizationSearch } from './search.ts'
 import type { Timeline } from './timeline.ts'
 import { decideByZones } from './zones.ts'
@@ -33,6 +34,39 @@ export function decide<State, Input, Output>(
   model: Model<State, Input, Output>,
   limits: Limits,
 ): Decision {
+  const direct = decideWithoutSearch(timeline, model)
+  if (direct !== undefined) return direct
+  // The order that a built-in model finds often suits a copy of it too.
+  const base = originalModels.get(model) as typeof model | undefined
+  const guess = base && decideWithoutSearch(timeline, base)
+  if (guess?.verdict === 'linearizable' && isLegalOrder(guess.order(), timeline, model))
+    return guess
+  return decideBySearch<unknown, Input, Output>(
+    timeline,
+    model.fit?.(timeline.operations) ?? model,
+    limits,
+  )
+}
+
+function isLegalOrder<State, Input, Output>(
+  order: readonly number[],
+  { operations }: Timeline<Input, Output>,
+  model: Model<State, Input, Output>,
+): boolean {
+  let state: State | Impossible = model.initial()
+  for (const index of order) {
+    const { input, output, outcome } = operations[index]!
+    state = model.step(state, input, outcome === 'ok' ? output : undefined)
+    if (state === impossible) return false
+  }
+  // Failed operations are in a timeline only if the model has `mayFail`, which the search applies.
+  return operations.every(({ outcome }) => outcome !== 'failed')
+}
+
+function decideWithoutSearch<State, Input, Output>(
+  timeline: Timeline<Input, Output>,
+  model: Model<State, Input, Output>,
+): Decision | undefined {
   const zones = decideByZones(timeline, model)
   if (zones?.linearizable === true) return { verdict: 'linearizable', order: zones.order }
   if (zones?.linearizable === false)
@@ -42,12 +76,7 @@ export function decide<State, Input, Output>(
     const { order } = modelResult
     return { verdict: 'linearizable', order: () => toIndices(order(), timeline) }
   }
-  if (modelResult?.linearizable === false) return { verdict: 'not-linearizable', reached: 0 }
-  return decideBySearch<unknown, Input, Output>(
-    timeline,
-    model.fit?.(timeline.operations) ?? model,
-    limits,
-  )
+  return modelResult && { verdict: 'not-linearizable', reached: 0 }
 }
 
 function decideBySearch<State, Input, Output>(

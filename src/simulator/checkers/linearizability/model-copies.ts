@@ -11,17 +11,35 @@ type AnyModel = Model<unknown, never, never>
 export function markAsBuiltIn<State, Input, Output>(
   model: Model<State, Input, Output>,
 ): Model<State, Input, Output> {
+  const { step, isObservation } = model
+  // A built-in model refuses unknown operations here, which a copy's own `step` may implement.
+  if (isObservation)
+    model.isObservation = function (input, output) {
+      try {
+        return isObservation(input, output)
+      } catch (error) {
+        if ((this?.step ?? step) === step) throw error
+        return output !== undefined
+      }
+    }
   return Object.assign(model, { [original]: { ...model } })
 }
 
-/** Removes the inherited hints that the changes to a built-in model may have made wrong. */
-export function dropStaleHints<Given extends object>(model: Given): Given {
-  const { [original]: base, ...copy } = model as AnyModel & { [original]?: AnyModel }
+/** The original of each result of `dropStaleHints` that differs from it. */
+export const originalModels = new WeakMap<object, AnyModel>()
+
+/** Hides the inherited hints that the changes to a built-in model may have made wrong. */
+export function dropStaleHints<State, Input, Output>(
+  model: Model<State, Input, Output>,
+): typeof model {
+  const base = (model as { [original]?: AnyModel })[original]
   if (base === undefined) return model
-  const isStepChanged = copy.step !== base.step || copy.mayFail !== base.mayFail
-  if (!isStepChanged && copy.initial === base.initial) return model
+  const isStepChanged = model.step !== base.step || model.mayFail !== base.mayFail
+  if (!isStepChanged && model.initial === base.initial) return model
+  const copy = Object.create(model)
   const hints = isStepChanged ? (['access', 'isRead', 'overwrites'] as const) : []
   for (const hint of [...hints, 'settle', 'fit'] as const)
-    if (copy[hint] === base[hint]) delete copy[hint]
-  return copy as Given
+    if (model[hint] === base[hint]) Object.defineProperty(copy, hint, { value: undefined })
+  originalModels.set(copy, base)
+  return copy
 }

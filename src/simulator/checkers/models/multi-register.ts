@@ -4,6 +4,7 @@ import { getField } from '../../data/kind.ts'
 import * as is from '../../options/checks.ts'
 import { invalidValue } from '../../options/messages.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
+import { markAsBuiltIn } from '../linearizability/model-copies.ts'
 import { isReadOperation } from './operation-names.ts'
 
 /** Reads or writes one register. A read has the value `null` in the input. */
@@ -41,7 +42,7 @@ export function multiRegister(
     'multiRegisterModel()',
   )
   const initial: Registers = { ...options.initial }
-  return {
+  return markAsBuiltIn({
     name: 'multi-register',
     initial: () => initial,
     step(registers, input, output) {
@@ -79,5 +80,5 @@ export function multiRegister(
             : `${key} = ${output === undefined ? '?' : formatValue(output && value)}`,
         )
         .join(', '),
-  }
+  })
 }

@@ -1,5 +1,6 @@
 import * as is from '../../options/checks.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
+import { markAsBuiltIn } from '../linearizability/model-copies.ts'
 
 /** Acquires or releases the lock `key`. If `owner` is given, only the holder can release it. */
 export interface MutexInput {
@@ -28,7 +29,7 @@ export function mutex(options: MutexOptions = {}): Model<MutexState, MutexInput,
   is.options<MutexOptions>({ failures: is.oneOf(['ignored', 'observed']) })(options, 'mutexModel()')
   const mayRelease = (holder: MutexState, owner: string | undefined) =>
     holder !== false && (holder === true || owner === undefined || owner === holder)
-  return {
+  return markAsBuiltIn({
     name: 'mutex',
     initial: () => false,
     step(holder, { f, owner }, output) {
@@ -47,5 +48,5 @@ export function mutex(options: MutexOptions = {}): Model<MutexState, MutexInput,
       `${f}${owner === undefined ? '' : ` by ${owner}`}${output === false ? ', refused' : ''}`,
     describeState: (holder) =>
       holder === false ? 'free' : holder === true ? 'held' : `held by ${holder}`,
-  }
+  })
 }

@@ -14,10 +14,10 @@ export type SetInput =
 
 /**
  * `contains` returns whether the element is present. `add` and `remove` return whether they changed
- * the set, or null if that is unknown. `read` returns the elements in any order. From `read` and
+ * the set, or null if that is unknown. `read` returns the elements in any order, in an array or a Set. From `read` and
  * `contains`, null means that nothing was found.
  */
-type SetOutput = boolean | readonly unknown[] | ReadonlySet<unknown> | null
+type SetOutput = boolean | readonly unknown[] | null
 
 /** The sorted elements, each as canonical JSON prefixed by its set's key. */
 export type SetState = readonly string[]
@@ -71,7 +71,7 @@ export function set(): SetModel<SetState> {
 
 /** The elements that a read returned; `null` if the output is no collection. */
 function listElements(output: SetOutput | undefined): unknown[] | null {
-  const found = output ?? []
+  const found: unknown = output ?? []
   return Array.isArray(found) || found instanceof Set ? [...found] : null
 }
 

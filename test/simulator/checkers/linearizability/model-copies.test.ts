@@ -1,6 +1,8 @@
+import fc from 'fast-check'
 import {
   casRegisterModel,
   checkLinearizability,
+  counterModel,
   impossible,
   keyValueModel,
   queueModel,
@@ -8,6 +10,8 @@ import {
   setModel,
 } from 'lightcone'
 import { expect, test } from 'vitest'
+import { cases } from '../../../cases.ts'
+import { histories, subjects } from './random-histories.ts'
 
 /** Checks operations that do not overlap, each `[f, value, output]`. */
 const isLinearizable = (model, ...operations) =>
@@ -52,4 +56,65 @@ test('a model that was changed in place uses its own step', () => {
   const model = queueModel()
   model.step = () => impossible
   expect(isLinearizable(model, ['enqueue', 1], ['dequeue', undefined, 1])).toBe(false)
+})
+
+test('a copy may add operations that its original refuses or takes for reads', () => {
+  const extend = (base, f, next) => ({
+    ...base,
+    step: (state, input, output) => (input.f === f ? next : base.step(state, input, output)),
+  })
+  const register = extend(registerModel(), 'remove', null)
+  const removal = [['write', 1], ['remove']]
+  expect(isLinearizable(register, ...removal, ['read', undefined, null])).toBe(true)
+  expect(isLinearizable(register, ...removal, ['read', undefined, 1])).toBe(false)
+  expect(
+    isLinearizable(
+      extend(counterModel(), 'write', 0),
+      ['add', 1],
+      ['write', 0],
+      ['read', undefined, 0],
+    ),
+  ).toBe(true)
+})
+
+test('a copy may inherit its members', () => {
+  const model = Object.assign(Object.create(queueModel()), { step: () => impossible })
+  expect(isLinearizable(model, ['enqueue', 1], ['dequeue', undefined, 1])).toBe(false)
+})
+
+test.for(subjects)('a copy of $name with the same behaviour has the same verdicts', (subject) => {
+  const { model } = subject
+  const copy = { ...model, step: (...step) => model.step(...step) }
+  const check = (history, each) => checkLinearizability(history, each, { explain: false }).verdict
+  fc.assert(
+    fc.property(
+      histories(subject, { most: 7, lies: true }),
+      (history) => check(history, copy) === check(history, model),
+    ),
+    { numRuns: cases(100) },
+  )
+})
+
+test('a copy that accepts the order of its original needs no search', () => {
+  const base = queueModel()
+  const values = Array.from({ length: 30 }, (_, index) => index)
+  const history = [
+    ...values.map((value) => ({
+      process: `p${value}`,
+      input: { f: 'enqueue', value },
+      outcome: 'ok',
+      invoked: value,
+      returned: 30 + value,
+    })),
+    ...values.map((index) => ({
+      process: 'c',
+      input: { f: 'dequeue' },
+      outcome: 'ok',
+      output: 29 - index,
+      invoked: 60 + 2 * index,
+      returned: 61 + 2 * index,
+    })),
+  ]
+  const copy = { ...base, step: (...step) => base.step(...step) }
+  expect(checkLinearizability(history, copy, { budget: 1000 }).verdict).toBe('linearizable')
 })
