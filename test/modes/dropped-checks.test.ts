@@ -457,3 +457,52 @@ it('handlers that are methods of a class are refused', () => {
     'a plain object of handlers',
   )
 })
+
+describe('an unchanged object in the view of alwaysStep', () => {
+  const acceptor = defineNode('acceptor', {
+    initial: () => ({ ballot: { round: 1 }, value: null, log: [{ term: 1 }] }),
+    boot: (_state, ctx) => ctx.after(5, 'accept'),
+    timeout: {
+      accept(state) {
+        state.value = 'x'
+        state.log.push({ term: 1 })
+      },
+    },
+  })
+
+  it.for([
+    ['violated', 'violated', (old, next) => old.ballot !== next.ballot || old.value === next.value],
+    ['passed', 'verified', (old, next) => old.ballot === next.ballot],
+    ['violated', 'violated', (old, next) => old.log === next.log],
+  ])('is the same object before and after (%#)', ([inRun, inSearch, predicate]) => {
+    const model = create({
+      nodes: { n1: acceptor() },
+      holds: [alwaysStep('step', acceptor, (state) => state, predicate)],
+    })
+    expect([run(model).verdict, verify(model).verdict]).toEqual([inRun, inSearch])
+  })
+})
+
+describe("a script's prohibition", () => {
+  const runWith = (pattern) =>
+    run(
+      scriptedScenario({
+        title: 'Prohibition',
+        node: kind(),
+        peers: ['n2'],
+        *script(ctx) {
+          ctx.forbid(pattern)
+          yield* ctx.sleep(100_000)
+        },
+      }),
+    )
+
+  it('may name the recipient in its pattern', () => {
+    expect(runWith({ type: 'add', to: 'n2' }).verdict).toBe('violated')
+    expect(runWith({ type: 'add', to: 'n3' }).verdict).toBe('passed')
+  })
+
+  it('may not take the send for the message', () => {
+    expect(() => runWith(({ type }) => type === 'add')).toThrow('send.message.type')
+  })
+})

@@ -1,4 +1,6 @@
-import { isFlatRecord, isObject } from '../data/kind.ts'
+import { mapValues } from '../data/collections.ts'
+import { identical } from '../data/equal.ts'
+import { type Fields, isFlatRecord, isObject } from '../data/kind.ts'
 import { RetainedValue } from '../data/retained-value.ts'
 import type { NodeKind } from '../node/context.ts'
 import { refuseExtraArgument } from '../options/extra-arguments.ts'
@@ -14,9 +16,11 @@ import {
 } from './property.ts'
 
 /**
- * A safety property of one node's state transitions. A crash counts as a transition.
+ * A safety property of one node's state transitions. A crash counts as a transition. A node that is
+ * removed and added again starts afresh, even with its disk.
  *
- * `view` selects what to compare, and is copied. The predicate returns an `Answer`: `true`, `false`
+ * `view` selects what to compare, and is copied; an unchanged object is `===` in both arguments,
+ * up to three records deep and not inside a changed list. The predicate returns an `Answer`: `true`, `false`
  * or a message that describes the violation.
  *
  * @example
@@ -29,15 +33,29 @@ export function alwaysStep<State, View>(
   predicate: (before: View, after: View, node: NodeView<State>) => Answer,
 ): Property {
   refuseExtraArgument('alwaysStep', 4, arguments)
+  validateProperty('alwaysStep', name, kind, { predicate })
   const watchedView = watchView(view)
+  const compare: typeof predicate = (before, after, node) =>
+    predicate(shareUnchanged(before, after) as View, after, node)
   return {
-    ...alwaysStepUncopied(name, kind, watchedView, predicate, (value, state) => {
+    ...alwaysStepUncopied(name, kind, watchedView, compare, (value, state) => {
       // A record of primitives that each call creates cannot be part of the state.
       const isSnapshot = !isObject(value) || (isFlatRecord(value) && view(state) !== value)
       return isSnapshot ? value : new RetainedValue(value)
     }),
     watchedView,
   }
+}
+
+/** Returns `before` with the objects of `after` wherever both hold the same data. */
+function shareUnchanged(before: unknown, after: unknown, depth = 3): unknown {
+  if (!isObject(before) || !isObject(after)) return before
+  if (identical(before, after)) return after
+  // Sharing the entries of a changed list would nearly double the cost of a property over a log.
+  if (depth === 0 || Object.getPrototypeOf(before) !== Object.prototype) return before
+  return mapValues(before as Fields, (value, key) =>
+    shareUnchanged(value, (after as Fields)[key], depth - 1),
+  )
 }
 
 /** A faster {@link alwaysStep}, for a view that contains nothing that a handler will mutate. */

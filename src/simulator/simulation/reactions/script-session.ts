@@ -3,6 +3,7 @@
 
 import { describeSend } from '../../checkers/trace-property.ts'
 import { equal } from '../../data/equal.ts'
+import type { Fields } from '../../data/kind.ts'
 import { findUnsupported } from '../../data/validate.ts'
 import type { Fault } from '../../faults/fault.ts'
 import { UsageError } from '../../kernel/errors.ts'
@@ -208,7 +209,10 @@ export class ScriptSession {
       (to === undefined || send.to === to) &&
       (typeof pattern === 'function'
         ? evaluateFilter("a script's pattern", () => pattern(send))
-        : Object.keys(pattern).every((field) => equal(send.message[field], pattern[field])))
+        : // In a pattern, `to` is the recipient unless the message has a field of that name.
+          Object.keys(pattern).every((field) =>
+            equal(({ to: send.to, ...send.message } as Fields)[field], pattern[field]),
+          ))
   }
 }
 
