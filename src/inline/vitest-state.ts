@@ -1,6 +1,7 @@
 // Reads vitest's worker state without importing vitest, so that other test runners work too.
 
 import { isBuiltin } from 'node:module'
+import { getOrCreate, increment } from '../simulator/data/collections.ts'
 
 /** The parts of a vitest file, suite or test that are used here. */
 interface Task {
@@ -75,10 +76,9 @@ export function nameCurrentCall(): {
   const names: string[] = []
   for (let task: Task | undefined = test; task !== undefined; task = task.suite)
     names.unshift(task.name)
-  const counts = callCounts.get(test) ?? new Map<string, number>()
+  const counts = getOrCreate(callCounts, test, () => new Map())
   const attempt = `${test.result?.retryCount} ${test.result?.repeatCount}`
-  const count = (counts.get(attempt) ?? 0) + 1
-  callCounts.set(test, counts.set(attempt, count))
+  const count = increment(counts, attempt)
   return {
     file: test.file.filepath,
     name: test.name,

@@ -40,16 +40,25 @@ export function describeMissingProperties(scenario: Scenario): string | null {
     : `'${scenario.title}' has no property, so its runs show only that no handler throws. List properties under holds, or say that this is enough with holds: [noCrash].`
 }
 
-/** Whether the scenario declares the property, so that the command line can check it too. */
-export function declaresProperty({ holds, violates }: Scenario, { name }: Property): boolean {
-  return [...holds, ...violates, noCrash].some((property) => property.name === name)
+/**
+ * Whether the scenario declares the property, so that the command line can check it too. `null`
+ * stands for all of its properties.
+ */
+export function declaresProperty(
+  { holds, violates }: Scenario,
+  property: Property | null,
+): boolean {
+  return (
+    property === null || [...holds, ...violates, noCrash].some(({ name }) => name === property.name)
+  )
 }
 
 /**
  * A copy of the scenario that checks only this property. A handler that throws still fails the run,
- * unless the scenario expects that.
+ * unless the scenario expects that. For `null`, it is the scenario itself.
  */
-export function withOnlyProperty(scenario: Scenario, property: Property): Scenario {
+export function withOnlyProperty(scenario: Scenario, property: Property | null): Scenario {
+  if (property === null) return scenario
   const crashes = scenario.violates.filter(
     ({ name }) => name === noCrash.name && name !== property.name,
   )

@@ -1,7 +1,7 @@
-import { createHash } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { hashText } from '../compiler/files.ts'
 import { projectFolder } from '../corpus/project.ts'
 import { version } from '../corpus/version.ts'
 import type { Explanation } from '../explore/explain/explain.ts'
@@ -43,5 +43,5 @@ export function linkToViewer(
 }
 
 export function digest(text: string): string {
-  return createHash('sha256').update(text).digest('hex').slice(0, 6)
+  return hashText(text).slice(0, 6)
 }

@@ -2,6 +2,7 @@
 // `Incarnation` is a simulated node from one start until its next crash.
 
 import nodeCrypto from 'node:crypto'
+import { formatUuid } from '../../runtime/crypto/uuid.ts'
 import type { Incarnation } from '../incarnation.ts'
 import { captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
 import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
@@ -20,13 +21,7 @@ function fill<Target extends Bytes>(node: Incarnation, target: Target, offset = 
   return target
 }
 
-/** Returns a version 4 UUID (RFC 9562, §5.4). */
-function randomUUID(node: Incarnation): string {
-  const bytes = fill(node, Buffer.alloc(16))
-  bytes[6] = (bytes[6]! & 0x0f) | 0x40
-  bytes[8] = (bytes[8]! & 0x3f) | 0x80
-  return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
-}
+const randomUUID = (node: Incarnation) => formatUuid(fill(node, Buffer.alloc(16)))
 
 /** More bytes than any key or id has. */
 const poolSizeMin = 1_024

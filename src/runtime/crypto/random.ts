@@ -3,6 +3,7 @@
 import { currentProcess } from '../emulated-process.ts'
 import { toBuffer } from '../sockets/packets.ts'
 import { createCodedError, createInvalidArgTypeError } from '../system-error.ts'
+import { formatUuid } from './uuid.ts'
 
 export function randomFillSync<Target extends ArrayBufferView | ArrayBuffer>(
   target: Target,
@@ -35,12 +36,7 @@ function toByteCount(name: string, count: unknown, width: number, max: number): 
 
 export const randomBytes = (size: number): Buffer => randomFillSync(Buffer.alloc(size))
 
-export function randomUUID(): string {
-  const bytes = randomBytes(16)
-  bytes[6] = (bytes[6]! & 0x0f) | 0x40
-  bytes[8] = (bytes[8]! & 0x3f) | 0x80
-  return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
-}
+export const randomUUID = (): string => formatUuid(randomBytes(16))
 
 export function randomInt(first: number, second?: number): number {
   const [min, max] = second === undefined ? [0, first] : [first, second]

@@ -39,3 +39,8 @@ export type History<Input = unknown, Output = unknown> = readonly Operation<Inpu
 export function getClientName(process: string): string {
   return process.replace(/#\d+$/, '')
 }
+
+/** Names an operation in a message, by its index in the history. */
+export function nameOperation(history: History, index: number): string {
+  return `operation ${index} (process ${history[index]!.process})`
+}

@@ -6,12 +6,14 @@ import { checkBudget, checkLinearizability, checkModel } from './linearizability
 import { describeOperation, describeState, describeViolation } from './linearizability/format.ts'
 import {
   countCheckedOperations,
-  type Key,
   type Model,
   mutatingSteps,
   mutationAdvice,
 } from './linearizability/model.ts'
 import { type Property, undecided } from './property.ts'
+
+/** A run's history is untyped. */
+type UntypedModel = Model<unknown, unknown, unknown>
 
 interface LinearizableOptions {
   /** The step limit (see `checkLinearizability`). A run that exceeds it is undecided. */
@@ -34,16 +36,19 @@ export function linearizable<State, Input, Output>(
 ): Property {
   checkModel(model, 'the model of linearizable(…)')
   is.options<LinearizableOptions>({ budget: checkBudget })(options, 'linearizable()')
+  return createProperty(model as UntypedModel, options)
+}
+
+function createProperty(model: UntypedModel, options: LinearizableOptions): Property {
   const check = (history: History) => {
-    const typedHistory = history as History<Input, Output>
-    const { verdict } = checkLinearizability(typedHistory, model, { ...options, explain: false })
+    const { verdict } = checkLinearizability(history, model, { ...options, explain: false })
     if (mutatingSteps.has(model.step))
       warnOfAssumption(property, 'immutable states', `may be wrong, because ${mutationAdvice}`)
     if (verdict === 'unknown') return undecided
     return verdict === 'linearizable' ? null : 'not linearizable'
   }
   const explain = (history: History) => {
-    const result = checkLinearizability(history as History<Input, Output>, model, {
+    const result = checkLinearizability(history, model, {
       budget: explanationBudget,
     })
     if (result.verdict !== 'not-linearizable' || !result.violation)
@@ -61,20 +66,20 @@ export function linearizable<State, Input, Output>(
       type: 'history',
       usage,
       judge(history) {
-        usage.isExercised ||= countCheckedOperations(history as History<Input, Output>, model) > 0
+        usage.isExercised ||= countCheckedOperations(history, model) > 0
         const message = check(history)
         return typeof message === 'string' ? explain(history) : message
       },
     },
     // Returns the data for a diagram of the history.
-    depict: (history) => createDiagram(history as History<Input, Output>, model),
+    depict: (history) => createDiagram(history, model),
     monitor() {
       let finalHistory: History = []
       let checkedOperationCount = 0
       return {
         ended({ history }) {
           finalHistory = history
-          checkedOperationCount = countCheckedOperations(history as History<Input, Output>, model)
+          checkedOperationCount = countCheckedOperations(history, model)
           return check(history)
         },
         // Builds the detailed violation message, on demand.
@@ -91,12 +96,9 @@ export function linearizable<State, Input, Output>(
  * Returns a linearization of each object or, for a violation, the longest partial linearization and
  * the operation that it cannot include (`stuck`).
  */
-function createDiagram<State, Input, Output>(
-  history: History<Input, Output>,
-  model: Model<State, Input, Output>,
-): HistoryPicture | null {
+function createDiagram(history: History, model: UntypedModel): HistoryPicture | null {
   const indexByInvocation = new Map(history.map(({ invoked }, index) => [invoked, index]))
-  const toDrawnOperation = (operation: Operation<Input, Output>) => ({
+  const toDrawnOperation = (operation: Operation) => ({
     // The operation's index in the history.
     place: indexByInvocation.get(operation.invoked)!,
     text: describeOperation(operation, model),
@@ -107,7 +109,7 @@ function createDiagram<State, Input, Output>(
   if (result.verdict === 'linearizable')
     for (const { key, operations } of result.linearizations ?? [])
       linearizations.push({
-        object: formatKey(key),
+        object: String(key ?? ''),
         operations: operations.map(toDrawnOperation),
         stuck: null,
       })
@@ -116,14 +118,10 @@ function createDiagram<State, Input, Output>(
     const states = [...new Set(partials.map(({ state }) => describeState(state, model)))]
     const operations = partials[0]!.operations.map(toDrawnOperation)
     linearizations.push({
-      object: formatKey(key),
+      object: String(key ?? ''),
       operations,
       stuck: { ...toDrawnOperation(stuck), states, minimal: minimal.map(toDrawnOperation) },
     })
   }
   return { linearizations, cycles: [] }
-}
-
-function formatKey(key: Key | null | undefined): string {
-  return key === undefined || key === null ? '' : String(key)
 }

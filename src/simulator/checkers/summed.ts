@@ -1,3 +1,4 @@
+import { increment } from '../data/collections.ts'
 import { formatValue } from '../data/format.ts'
 import { UsageError } from '../kernel/errors.ts'
 import { refuseExtraArgument } from '../options/extra-arguments.ts'
@@ -90,8 +91,7 @@ class Totals {
     for (const name of Object.keys(contribution)) {
       const amount = contribution[name]!
       requireInteger(amount, name)
-      const count = (contributorCounts.get(name) ?? 0) + sign
-      contributorCounts.set(name, count)
+      const count = increment(contributorCounts, name, sign)
       if (count > 0) sums[name] = (sums[name] ?? 0) + sign * amount
       else {
         delete sums[name]

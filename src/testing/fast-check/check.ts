@@ -123,14 +123,14 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
     property?.judge === undefined,
     `check() cannot decide the distribution '${property?.name}' run by run; write expect(scenario).toUphold('${property?.name}').`,
   )
-  const checked = property === null ? scenario : withOnlyProperty(scenario, property)
+  const checked = withOnlyProperty(scenario, property)
   const location = locateScenario(scenario, { file, test: findCallerFile() })
   const context: CheckContext = {
     scenario: checked,
     passes:
       typeof assert === 'function' ? toPredicate(assert) : (run) => isExpectedOutcome(checked, run),
     options: { ...options, runs },
-    isDeclared: property === null || declaresProperty(scenario, property),
+    isDeclared: declaresProperty(scenario, property),
     expectsViolations: scenario.violates.length > 0,
     campaign: new Campaign(checked),
     location,

@@ -75,15 +75,18 @@ export function fullOperationLists(
  * Lists of operations with a pause before each (`after`, in µs). `make` gets the operation's
  * number, from 1, so that it can produce unique values.
  */
-function timedOperations<Part, Operation extends { readonly after: Micros }>(
+function timedOperations<Part, Operation>(
   part: fc.Arbitrary<Part>,
   { maxLength = 10, pause = ms(200) }: OperationConstraints,
-  make: (part: Part, number: number, after: Micros) => Operation,
-): fc.Arbitrary<Operation[]> {
+  make: (part: Part, number: number) => Operation,
+) {
   const after = fc.nat({ max: Math.floor(pause / ms(1)) }).map((count) => ms(count))
-  return fc
-    .array(fc.tuple(after, part), { maxLength, size: 'max' })
-    .map((list) => list.map(([pauseBefore, value], index) => make(value, index + 1, pauseBefore)))
+  return fc.array(fc.tuple(after, part), { maxLength, size: 'max' }).map((list) =>
+    list.map(([pauseBefore, value], index) => ({
+      after: pauseBefore,
+      ...make(value, index + 1),
+    })),
+  )
 }
 
 function keyArbitrary({ keys = 2 }: KeyedOperationConstraints): fc.Arbitrary<string> {
@@ -103,7 +106,7 @@ export function keyValueOperations(
   return timedOperations(
     fc.tuple(f, keyArbitrary(constraints)),
     constraints,
-    ([kind, key], number, after) => {
+    ([kind, key], number) => {
       const value = `${client}.${number}`
       const input: KeyValueInput =
         kind === 'read'
@@ -111,7 +114,7 @@ export function keyValueOperations(
           : kind === 'append'
             ? { f: 'append', key, value }
             : { f: 'write', key, value: [value] }
-      return { after, input }
+      return { input }
     },
   )
 }
@@ -126,11 +129,11 @@ export function registerOperations(
   return timedOperations(
     fc.tuple(fc.boolean(), keyArbitrary(constraints)),
     constraints,
-    ([isWrite, key], number, after) => {
+    ([isWrite, key], number) => {
       const input: RegisterInput = isWrite
         ? { f: 'write', key, value: `${client}.${number}` }
         : { f: 'read', key }
-      return { after, input }
+      return { input }
     },
   )
 }
@@ -144,7 +147,7 @@ export function operations<Input>(
 ): fc.Arbitrary<{ readonly after: Micros; readonly input: Input }[]> {
   checkArbitrary(input, 'the input of operations()')
   checkUnkeyed(constraints, 'operations()')
-  return timedOperations(input, constraints, (value, _number, after) => ({ after, input: value }))
+  return timedOperations(input, constraints, (value) => ({ input: value }))
 }
 
 /** Operations for a `transactionClient`, each with a coordinator. */
@@ -157,8 +160,7 @@ export function transactionOperations<Input>(
   checkArbitrary(input, 'the input of transactionOperations()')
   checkUnkeyed(constraints, 'transactionOperations()')
   const part = fc.tuple(fc.constantFrom(...coordinators), input)
-  return timedOperations(part, constraints, ([coordinator, value], _number, after) => ({
-    after,
+  return timedOperations(part, constraints, ([coordinator, value]) => ({
     coordinator,
     input: value,
   }))

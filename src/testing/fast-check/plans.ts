@@ -1,5 +1,6 @@
 import * as fc from 'fast-check'
 import { formatScript } from '../../explore/explain/script.ts'
+import { fromKeys, mapValues } from '../../simulator/data/collections.ts'
 import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { isRecovery } from '../../simulator/faults/recovery.ts'
 import { parseName } from '../../simulator/kernel/nearest.ts'
@@ -51,13 +52,11 @@ const checkConstraints = is.options<PlanConstraints>({
 export function plans(scenario: Scenario, constraints: PlanConstraints = {}): fc.Arbitrary<Plan> {
   checkConstraints(constraints, 'plans()')
   const { swarm = {} } = scenario
-  const choices = Object.entries(swarm).map(
-    ([name, values]) => [name, fc.constantFrom(...values)] as const,
-  )
+  const choices = mapValues(swarm, (values) => fc.constantFrom(...values))
   const rawPlans =
-    choices.length === 0
+    Object.keys(choices).length === 0
       ? createPlans(scenario, constraints)
-      : fc.record(Object.fromEntries(choices), { noNullPrototype: true }).chain((parameters) => {
+      : fc.record(choices, { noNullPrototype: true }).chain((parameters) => {
           // A variant is the scenario rebuilt with particular values of its parameters.
           const variant = { ...selectVariant(scenario, { parameters }), swarm: {} }
           return createPlans(variant, constraints).map((plan) => ({ ...plan, parameters }))
@@ -83,15 +82,16 @@ function createPlans(scenario: Scenario, constraints: PlanConstraints): fc.Arbit
     ({ type }) => type === 'eventually',
   )
   const defaultOperations = isLiveness ? fullOperationLists : drawnOperations
-  const byClient = clients.map(
-    (id) => [id, constraints.operations?.[id] ?? defaultOperations(scenario, id)] as const,
+  const byClient = fromKeys(
+    clients,
+    (id) => constraints.operations?.[id] ?? defaultOperations(scenario, id),
   )
   const parts = {
     seed: seeds().map(String),
     faults: constraints.faults ?? drawnFaults(scenario),
     // The indexes of the scenario's conditional faults that are enabled.
     conditions: drawnConditions(scenario, conditions),
-    operations: fc.record(Object.fromEntries(byClient)),
+    operations: fc.record(byClient),
   }
   const { network } = constraints
   return network === undefined ? fc.record(parts) : fc.record({ ...parts, network })

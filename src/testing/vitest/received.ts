@@ -1,5 +1,6 @@
 // Helpers for the value that a matcher receives from `expect(…)`. A run's `plan` is its inputs.
 
+import { isObject } from '../../simulator/data/kind.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import {
@@ -11,10 +12,9 @@ import {
 
 /** Whether a value is what `simulate` returns. */
 export function isRun(value: unknown): value is Run {
-  const candidate = value as Partial<Run> | null
+  const candidate = value as Partial<Run>
   return (
-    typeof candidate === 'object' &&
-    candidate !== null &&
+    isObject(candidate) &&
     Array.isArray(candidate.violations) &&
     Array.isArray(candidate.properties) &&
     typeof candidate.hash === 'string' &&

@@ -123,7 +123,7 @@ function checkRun(
     (options.seeds ?? options.token ?? options.replay) === undefined,
     'toUphold() got seeds or a saved failure for a single run. Pass the scenario instead: expect(scenario).toUphold(…).',
   )
-  const checked = property === null ? scenario : withOnlyProperty(scenario, property)
+  const checked = withOnlyProperty(scenario, property)
   warnOfSkippedDistributions(checked)
   const isInjected = runsWithInjectedFaults.has(run)
   const wasChecked =
@@ -150,7 +150,7 @@ function checkRun(
       if (violated === undefined) return `Expected the run not to uphold ${subject}, but it does.`
       if (isInjected)
         return `After the injected faults, '${violated}' does not hold${formatMessageSuffix(run.violations.find((it) => it.property === violated)!)}`
-      const isDeclared = property === null || declaresProperty(scenario, property)
+      const isDeclared = declaresProperty(scenario, property)
       const failing = { scenario: checked, plan: run.plan, property: violated, isDeclared }
       return explainInTest(state, options, failing)
     },
@@ -199,9 +199,9 @@ function checkScenario(
   // An expected violation could cause any other, and guided runs would bias a distribution.
   const isGuided = first < last && scenario.violates.length === 0 && property?.judge === undefined
   const test: ScenarioTest = {
-    scenario: property === null ? scenario : withOnlyProperty(scenario, property),
+    scenario: withOnlyProperty(scenario, property),
     location: locateScenario(scenario, { file, test: state.testPath }),
-    isDeclared: property === null || declaresProperty(scenario, property),
+    isDeclared: declaresProperty(scenario, property),
     options,
   }
   const { verdict, violated, text } = testScenario(test, {

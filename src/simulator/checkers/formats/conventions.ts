@@ -16,19 +16,17 @@ const queries: ReadonlySet<string> = new Set([
 
 /** Functions whose invocation must have an argument. Their completion repeats it. */
 const functionsWithArgument: ReadonlySet<string> = new Set([
-  ...[
-    'write',
-    'put',
-    'set',
-    'cas',
-    'append',
-    'add',
-    'remove',
-    'contains',
-    'enqueue',
-    'enq',
-    'transfer',
-  ],
+  'write',
+  'put',
+  'set',
+  'cas',
+  'append',
+  'add',
+  'remove',
+  'contains',
+  'enqueue',
+  'enq',
+  'transfer',
 ])
 
 /** Functions that have neither an argument nor a result. */

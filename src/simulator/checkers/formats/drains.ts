@@ -31,28 +31,19 @@ export function expandDrains(
   operations: History<ParsedInput, unknown>,
   sources: readonly OperationSource[],
 ): History<ParsedInput, unknown> {
-  const events: { at: number; sequence: number; setPosition: (position: number) => void }[] = []
+  const events: { at: number; sequence: number; owner: object; field: string }[] = []
   const expanded = operations.flatMap((operation, index) => {
     const parts =
       sources[index]!.f === 'drain' ? splitIntoDequeues(operation, sources[index]!) : [operation]
     return parts.map((part, sequence) => {
-      const renumbered = { ...part }
-      events.push({
-        at: part.invoked,
-        sequence,
-        setPosition: (position) => Object.assign(renumbered, { invoked: position }),
-      })
-      if (part.returned !== null)
-        events.push({
-          at: part.returned,
-          sequence,
-          setPosition: (position) => Object.assign(renumbered, { returned: position }),
-        })
-      return renumbered
+      const owner = { ...part }
+      for (const field of ['invoked', 'returned'] as const)
+        if (part[field] !== null) events.push({ at: part[field], sequence, owner, field })
+      return owner
     })
   })
   events.sort((a, b) => a.at - b.at || a.sequence - b.sequence)
-  for (const [position, { setPosition }] of events.entries()) setPosition(position)
+  for (const [position, { owner, field }] of events.entries()) Reflect.set(owner, field, position)
   return expanded
 }
 

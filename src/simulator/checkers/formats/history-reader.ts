@@ -3,7 +3,7 @@ import * as is from '../../options/checks.ts'
 import type { History } from '../history.ts'
 import type { ParsedInput } from './drains.ts'
 import { EdnReader } from './edn.ts'
-import { createLineError, type FormReader } from './form.ts'
+import { createLineError, type Form, type FormReader } from './form.ts'
 import { JepsenLogReader } from './jepsen-log.ts'
 import { JsonReader } from './json.ts'
 import { OperationPairing } from './operation-pairing.ts'
@@ -68,7 +68,7 @@ export class HistoryReader {
   constructor(options: HistoryReaderOptions = {}) {
     checkOptions(options, 'readHistory()')
     this.pairing = new OperationPairing(options.keys, options.order)
-    this.reader = options.format === undefined ? null : createFormReader(options.format)
+    this.reader = options.format === undefined ? null : new formReaders[options.format]()
   }
 
   /**
@@ -77,14 +77,14 @@ export class HistoryReader {
    */
   push(text: string): void {
     if (this.reader !== null) {
-      this.consume(this.reader, text)
+      this.consume(this.reader.push(text))
       return
     }
     this.prefix += text
     const format = formatOf(this.prefix)
     if (format === null) return
-    this.reader = createFormReader(format)
-    this.consume(this.reader, this.prefix)
+    this.reader = new formReaders[format]()
+    this.consume(this.reader.push(this.prefix))
     this.prefix = ''
   }
 
@@ -101,27 +101,16 @@ export class HistoryReader {
             `expected a history as EDN, JSON or log lines, got "${this.prefix.trim()}".`,
           )
     }
-    for (const { value, line } of this.reader.finish()) this.pairing.add(value, line)
+    this.consume(this.reader.finish())
     return this.pairing.finish()
   }
 
-  private consume(reader: FormReader, text: string): void {
-    for (const { value, line } of reader.push(text)) this.pairing.add(value, line)
+  private consume(forms: readonly Form[]): void {
+    for (const { value, line } of forms) this.pairing.add(value, line)
   }
 }
 
-function createFormReader(format: HistoryFormat): FormReader {
-  switch (format) {
-    case 'edn':
-      return new EdnReader()
-    case 'json':
-      return new JsonReader()
-    case 'log':
-      return new JepsenLogReader()
-    default:
-      return format satisfies never
-  }
-}
+const formReaders = { edn: EdnReader, json: JsonReader, log: JepsenLogReader }
 
 /**
  * Parses a complete history.

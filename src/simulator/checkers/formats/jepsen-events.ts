@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../data/collections.ts'
 import { formatValue } from '../../data/format.ts'
 import { classify, isObject } from '../../data/kind.ts'
 import { findUnsupported } from '../../data/validate.ts'
@@ -61,14 +62,13 @@ export function* toJepsenEvents(history: History): Generator<JepsenEvent> {
   let processCount = 0
   for (const { operation, isCompletion } of events) {
     const { process: client, input } = operation
-    if (!processNumbers.has(client)) processNumbers.set(client, processCount++)
     const { argument, extraFields } = splitInput(input)
     const { type, value, ...output } = isCompletion
       ? describeCompletion(operation, argument)
       : ({ type: 'invoke', value: argument } as const)
     // The models treat a missing key as the key ''.
     const untimedEvent = {
-      process: processNumbers.get(client)!,
+      process: getOrCreate(processNumbers, client, () => processCount++),
       client,
       type,
       f: input.f,

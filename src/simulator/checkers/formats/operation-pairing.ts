@@ -1,4 +1,5 @@
 import { equal } from '../../data/equal.ts'
+import { type Fields, isObject } from '../../data/kind.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { History, Operation } from '../history.ts'
 import {
@@ -23,8 +24,6 @@ import {
 import { createLineError, quoteValue } from './form.ts'
 
 type CompletionType = 'ok' | 'fail' | 'info'
-
-type Fields = Readonly<Record<string, unknown>>
 
 /** Thrown when a history's timestamps contradict its line order. Carries both interpretations. */
 export class AmbiguousOrderError extends UsageError {
@@ -105,7 +104,7 @@ export class OperationPairing {
    * @throws UsageError with the line number.
    */
   add(event: unknown, line: number): void {
-    if (typeof event !== 'object' || event === null || Array.isArray(event)) {
+    if (!isObject(event) || Array.isArray(event)) {
       throw createLineError(
         line,
         `expected an operation, such as {"process": 0, "type": "invoke", "f": "read", "value": null}, got ${quoteValue(event)}.`,

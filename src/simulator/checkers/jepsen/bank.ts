@@ -1,3 +1,4 @@
+import { sumBy } from '../../data/collections.ts'
 import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { ParsedInput } from '../formats/drains.ts'
@@ -102,10 +103,7 @@ function toBalances(value: unknown): Balances {
 function sumBalances(balances: Balances): number {
   const values = Object.values(balances)
   if (values.length === 0) return Number.NaN
-  return values.reduce(
-    (sum: number, balance) => sum + (typeof balance === 'number' ? balance : Number.NaN),
-    0,
-  )
+  return sumBy(values, (balance) => (typeof balance === 'number' ? balance : Number.NaN))
 }
 
 function parseInitial(initial: unknown): Balances | number | undefined {

@@ -2,7 +2,7 @@ import { getOrCreate } from '../../data/collections.ts'
 import { fingerprint } from '../../data/fingerprint.ts'
 import { formatValue } from '../../data/format.ts'
 import type { ParsedInput } from '../formats/drains.ts'
-import type { History } from '../history.ts'
+import { type History, nameOperation } from '../history.ts'
 import type { HistoryVerdict } from '../history-property.ts'
 
 /** The history indices of one set's reads, in invocation order. */
@@ -102,27 +102,20 @@ export function checkSetFull(
     duplicated: [...duplicated],
   }
 
-  const describeOperation = (operation: number) =>
-    `operation ${operation} (process ${history[operation]!.process})`
   const describeMiss = ({ value, known, lastAbsent, reads }: Element) =>
-    `${formatValue(value)} was there when ${describeOperation(known!.operationIndex)} returned, but ${describeOperation(reads[lastAbsent]!)}, invoked later, did not read it.`
-  const errors = [
-    ...(lost.length > 0
-      ? [
-          `Permanently lost: ${lost.length} of ${elements.size} elements.`,
-          ...lost.slice(0, 3).map(describeMiss),
-        ]
-      : []),
-    ...(linearizable && stale.length > 0
-      ? [
-          `Missing for a while: ${stale.length} of ${elements.size} elements.`,
-          ...stale.slice(0, 3).map(describeMiss),
-        ]
-      : []),
-    ...(duplicated.size > 0
-      ? [`Duplicated within one read: ${formatValue([...duplicated].slice(0, 3))}.`]
-      : []),
-  ]
+    `${formatValue(value)} was there when ${nameOperation(history, known!.operationIndex)} returned, but ${nameOperation(history, reads[lastAbsent]!)}, invoked later, did not read it.`
+  const errors: string[] = []
+  const reportMisses = (heading: string, found: readonly Element[]) => {
+    if (found.length > 0)
+      errors.push(
+        `${heading}: ${found.length} of ${elements.size} elements.`,
+        ...found.slice(0, 3).map(describeMiss),
+      )
+  }
+  reportMisses('Permanently lost', lost)
+  if (linearizable) reportMisses('Missing for a while', stale)
+  if (duplicated.size > 0)
+    errors.push(`Duplicated within one read: ${formatValue([...duplicated].slice(0, 3))}.`)
   const neverAddedText = formatValue([...neverAdded.values()].slice(0, 3))
   if (neverAdded.size > 0 && initial !== undefined)
     errors.push(`Read, but never added: ${neverAddedText}.`)

@@ -1,6 +1,6 @@
-import { getOrCreate } from '../../data/collections.ts'
+import { getOrCreate, sortBy } from '../../data/collections.ts'
 import * as is from '../../options/checks.ts'
-import type { History } from '../history.ts'
+import { type History, nameOperation } from '../history.ts'
 import { formatIdentity } from '../isolation/transaction.ts'
 import { LOG_ANOMALIES, type LogAnomaly, type LogAnomalyName, LogFindings } from './anomalies.ts'
 import { Log } from './log.ts'
@@ -74,9 +74,6 @@ export function checkLogs(history: History, options: LogOptions = {}): LogResult
   return { verdict: hasPolledRecords ? 'valid' : 'unknown', anomalies }
 }
 
-const formatOperation = (history: History, index: number) =>
-  `operation ${index} (process ${history[index]!.process})`
-
 /**
  * Reconstructs the logs from all clients' observations, and reports inconsistencies and duplicates.
  */
@@ -108,7 +105,7 @@ function reconstructLogs(
     findings.add(
       'inconsistent-offsets',
       () =>
-        `${record.log} holds ${formatRecord(record)} as ${formatOperation(history, operationIndex)} observed, but others observed ${formatIdentity(other.id)}.`,
+        `${record.log} holds ${formatRecord(record)} as ${nameOperation(history, operationIndex)} observed, but others observed ${formatIdentity(other.id)}.`,
     )
   }
   for (const [operationIndex, { sends, polls }] of operations.entries()) {
@@ -152,8 +149,8 @@ function checkOrder(
     if (distance === 1) return
     const isSameOperation = before.operationIndex === operationIndex
     const verb = action === 'poll' ? 'got' : 'sent'
-    const current = `${formatOperation(history, operationIndex)} ${verb} ${formatRecord(record)} of ${record.log}`
-    const previous = `${formatRecord(before.record)}${isSameOperation ? '' : ` of ${formatOperation(history, before.operationIndex)}`}`
+    const current = `${nameOperation(history, operationIndex)} ${verb} ${formatRecord(record)} of ${record.log}`
+    const previous = `${formatRecord(before.record)}${isSameOperation ? '' : ` of ${nameOperation(history, before.operationIndex)}`}`
     if (distance < 1)
       findings.add(
         // The prefix `int-` (internal) marks an anomaly within one operation.
@@ -208,7 +205,7 @@ function checkDelivery(
           senderIndex: sender,
         } = logs.get(record.log)!.getValue(record.value)
         const describe = () =>
-          `${formatOperation(history, operationIndex)} got ${formatRecord(record)} of ${record.log}`
+          `${nameOperation(history, operationIndex)} got ${formatRecord(record)} of ${record.log}`
         if (sendCount === 0 && hasFailed)
           findings.add('G1a', () => `${describe()}, though its send had failed.`)
         else if (sendCount === 0)
@@ -221,7 +218,7 @@ function checkDelivery(
       const log = logs.get(record.log)!
       if (log.getValue(record.value).isPolled) continue
       const describe = () =>
-        `${formatOperation(history, operationIndex)} sent ${formatRecord(record)} to ${record.log}, and it was never polled`
+        `${nameOperation(history, operationIndex)} sent ${formatRecord(record)} to ${record.log}, and it was never polled`
       if (record.offset !== null && record.offset < log.highestPolled)
         findings.add(
           'lost-write',
@@ -234,12 +231,12 @@ function checkDelivery(
 
 /** Formats anomalies as messages, forbidden ones first. */
 export function formatAnomalies(anomalies: readonly LogAnomaly[]): string[] {
-  return [...anomalies]
-    .sort((a, b) => Number(b.forbidden) - Number(a.forbidden))
-    .flatMap(({ name, forbidden, count, examples }) => [
+  return sortBy(anomalies, ({ forbidden }) => (forbidden ? 0 : 1)).flatMap(
+    ({ name, forbidden, count, examples }) => [
       `${name}${forbidden ? '' : ', which is allowed'}: ${LOG_ANOMALIES[name]} (${count} ${count === 1 ? 'time' : 'times'}).`,
       ...(forbidden ? examples : []),
-    ])
+    ],
+  )
 }
 
 function formatRecord({ value, offset }: ObservedRecord): string {

@@ -1,4 +1,4 @@
-import { appendTo } from '../../data/collections.ts'
+import { appendTo, sortBy } from '../../data/collections.ts'
 import * as is from '../../options/checks.ts'
 import type { History } from '../history.ts'
 import { formatIdentity, type Identity, toIdentity } from '../isolation/transaction.ts'
@@ -71,9 +71,12 @@ function checkOrder(
   report: Report,
 ): void {
   const describeAt = (index: number) => describeOperation(history, operations, index)
-  const returns = operations
-    .flatMap(({ zxid }, operationIndex) => (zxid === null ? [] : [{ zxid, operationIndex }]))
-    .sort((a, b) => history[a.operationIndex]!.returned! - history[b.operationIndex]!.returned!)
+  const returns = sortBy(
+    operations.flatMap(({ zxid }, operationIndex) =>
+      zxid === null ? [] : [{ zxid, operationIndex }],
+    ),
+    ({ operationIndex }) => history[operationIndex]!.returned!,
+  )
   let next = 0
   /**
    * As of the current invocation: the highest zxid of any completed operation, and of any completed

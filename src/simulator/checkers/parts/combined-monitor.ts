@@ -1,5 +1,6 @@
 import { getOrCreate, sumBy } from '../../data/collections.ts'
 import type { Micros } from '../../kernel/time.ts'
+import type { Output, Send } from '../../node/effects.ts'
 import type { News } from '../../node/instance/dirty-tracker.ts'
 import {
   type Ending,
@@ -47,6 +48,9 @@ export class InnerMonitor {
 
 /** Fails if any of its inner monitors fails. Subclasses route the events of nodes to them. */
 export abstract class CombinedMonitor {
+  /** Set by a subclass only if an inner monitor may need it. */
+  onSend?: (send: Send) => string | null
+  onOutput?: (output: Output) => string | null
   protected readonly inner: InnerMonitor[] = []
   protected healedAt: Micros | null = null
   private violation: { readonly source: InnerMonitor; readonly message: string } | null = null

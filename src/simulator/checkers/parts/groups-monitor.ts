@@ -25,8 +25,6 @@ interface Source {
 
 /** Runs one monitor per group, and shows each the events that it would see of standalone nodes. */
 export class GroupsMonitor extends CombinedMonitor implements TraceMonitor {
-  onSend?: (send: Send) => string | null
-  onOutput?: (output: Output) => string | null
   private readonly property: Property
   private readonly scope: PropertyScope
   private readonly groups: PartGroups

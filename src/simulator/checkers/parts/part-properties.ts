@@ -1,7 +1,6 @@
-import { getOrCreate } from '../../data/collections.ts'
+import { getOrCreate, groupBy } from '../../data/collections.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeKind } from '../../node/context.ts'
-import type { Output, Send } from '../../node/effects.ts'
 import { invalid } from '../../options/messages.ts'
 import {
   type Answer,
@@ -35,9 +34,6 @@ function createConjunction(properties: readonly Property[]): RestrictedProperty 
 }
 
 class ConjunctionMonitor extends CombinedMonitor implements TraceMonitor {
-  onSend?: (send: Send) => string | null
-  onOutput?: (output: Output) => string | null
-
   constructor(properties: readonly Property[], nodes: WatchedNodes) {
     super()
     for (const property of properties) this.inner.push(new InnerMonitor(property, nodes))
@@ -101,13 +97,11 @@ export function bindProperties(
   properties: readonly Property[],
   specs: PropertyScope['specs'],
 ): Property[] {
-  const byName = new Map<string, Set<Property>>()
-  for (const property of properties.flatMap(listOriginals))
-    byName.set(property.name, (byName.get(property.name) ?? new Set()).add(property))
+  const byName = groupBy(new Set(properties.flatMap(listOriginals)), ({ name }) => name)
   return [...byName.values()].map((namesakes) => {
-    const lifted = [...namesakes].map((property) => liftToParts(property, specs))
+    const lifted = namesakes.map((property) => liftToParts(property, specs))
     const bound = lifted.length === 1 ? lifted[0]! : createConjunction(lifted)
-    if (!namesakes.has(bound)) originals.set(bound, [...namesakes])
+    if (!namesakes.includes(bound)) originals.set(bound, namesakes)
     boundSpecs.set(bound, specs)
     return bound
   })

@@ -1,6 +1,6 @@
 import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import type { History } from '../history.ts'
+import { type History, nameOperation } from '../history.ts'
 import type { HistoryVerdict } from '../history-property.ts'
 import { fingerprintState, fingerprintUpdates } from './replica-fingerprints.ts'
 
@@ -42,9 +42,9 @@ function compareReads(history: History, isVector: boolean): HistoryVerdict {
   const differences: string[] = []
   let compared = 0
   let different = 0
-  for (const [index, { input, outcome, output, process }] of history.entries()) {
+  for (const [index, { input, outcome, output }] of history.entries()) {
     if ((input as { readonly f?: unknown } | null)?.f !== 'read' || outcome !== 'ok') continue
-    const describeOperation = () => `operation ${index} (process ${process})`
+    const describeOperation = () => nameOperation(history, index)
     const read = output as
       | { readonly updates?: unknown; readonly state?: unknown }
       | null
@@ -65,7 +65,7 @@ function compareReads(history: History, isVector: boolean): HistoryVerdict {
     different++
     if (differences.length < examplesMax)
       differences.push(
-        `After the same updates, ${updates || 'none'}, operation ${first.index} (process ${history[first.index]!.process}) read ${first.state}, and ${describeOperation()} read ${state}.`,
+        `After the same updates, ${updates || 'none'}, ${nameOperation(history, first.index)} read ${first.state}, and ${describeOperation()} read ${state}.`,
       )
   }
   const details = { compared, different }

@@ -34,15 +34,12 @@ export class Transitions {
 
   add(transition: Transition): void {
     const { rows, sends } = this
-    const offset = rows.length
-    rows.length += rowLength
-    rows.grow(rows.length)
-    const { items } = rows
-    items[offset + nextStateOffset] = transition.next
-    items[offset + sendsStartOffset] = sends.length
+    // The order is that of the offsets.
+    rows.push(transition.next)
+    rows.push(sends.length)
     for (const envelope of transition.sends) sends.push(envelope)
-    items[offset + sendsEndOffset] = sends.length
-    items[offset + historyOffset] = transition.history
+    rows.push(sends.length)
+    rows.push(transition.history)
     this.size++
   }
 

@@ -3,6 +3,7 @@
 // waypoint is a `CONTINUATION`: it extends the dependency that entered the waypoint, and does not
 // count towards the length of a cycle.
 
+import { sortBy } from '../../../data/collections.ts'
 import type { History } from '../../history.ts'
 import type { Precedes } from './cycle-search.ts'
 import { CONTINUATION, type DependencyGraphBuilder, PROCESS, REALTIME } from './dependency-graph.ts'
@@ -25,12 +26,11 @@ export function addSessionOrder(graph: DependencyGraphBuilder, history: History)
 
 /** Adds the real-time order: a transaction that returned precedes all that were invoked later. */
 export function addRealTimeOrder(graph: DependencyGraphBuilder, history: History): void {
-  const returned: number[] = []
-  for (const [transaction, operation] of history.entries()) {
-    if (operation.outcome === 'ok') returned.push(transaction)
-  }
+  const committed = [...history.keys()].filter(
+    (transaction) => history[transaction]!.outcome === 'ok',
+  )
   const getReturnPosition = (transaction: number) => history[transaction]!.returned ?? Infinity
-  returned.sort((a, b) => getReturnPosition(a) - getReturnPosition(b))
+  const returned = sortBy(committed, getReturnPosition)
 
   let next = 0
   let latestWaypoint: number | undefined
