@@ -18,6 +18,9 @@ export function guardCondition(
   if (/\.(every|some|filter|find)\(\s*async\b/.test(String(condition)))
     throw refuse('tests items with an async function. It must be synchronous')
   if (types.isGeneratorFunction(condition)) throw refuse('is a generator. Remove the *')
+  // A block without a call, an assignment or a result has no effect.
+  if (/^\(\) => \{(?!.*(\(|return|throw|[^=!<>]=[^=]|\+\+|--)).*\}$/s.test(String(condition)))
+    state.warnings.add(`the function given to ${method} returns nothing. Remove its braces.`)
   return () => {
     const result = condition()
     if (isThenable(result)) throw refuse('returned a promise. It must be synchronous')

@@ -506,3 +506,27 @@ describe("a script's prohibition", () => {
     expect(() => runWith(({ type }) => type === 'add')).toThrow('send.message.type')
   })
 })
+
+it.for([
+  [['a', 'b'], 'passed', 'verified'],
+  [['b'], 'violated', 'violated'],
+])('alwaysStep may consume a view that it creates (%#)', ([last, inRun, inSearch]) => {
+  const group = defineNode('group', {
+    initial: () => ({ members: ['a'], ticks: 0 }),
+    boot: (_state, ctx) => ctx.after(5, 'tick'),
+    timeout: {
+      tick(state, ctx) {
+        if (++state.ticks < 3) ctx.after(5, 'tick')
+        else state.members = [...last]
+      },
+    },
+  })
+  const keepsMembers = alwaysStep(
+    'keeps members',
+    group,
+    ({ members }) => new Set(members),
+    (old, next) => [...old].every((member) => next.delete(member)),
+  )
+  const model = create({ nodes: { n1: group() }, holds: [keepsMembers], verify: {} })
+  expect([run(model).verdict, verify(model).verdict]).toEqual([inRun, inSearch])
+})

@@ -152,6 +152,15 @@ it('a late console.assert', () => simulated({ seeds: 2 }, async (sim) => {
   console.assert(Math.random() === firstDraw)
 }))
 it('a done callback', () => simulated({ seed: 1 }, (sim, done) => void setTimeout(() => done(), 1)))
+it('a check in braces', () => simulated({ seed: 1 }, async (sim) => {
+  const holders = new Set()
+  sim.always(() => { holders.size <= 1 })
+}))
+it('a correct observer', () => simulated({ seed: 1 }, async (sim) => {
+  let count = 0
+  sim.always(() => { count += 1 })
+  sim.always(() => { if (count < 0) throw count })
+}))
 it('an unawaited receive', () => simulated({ seed: 1 }, async (sim) => {
   void (async () => expect(await new Promise(sim.onMessage)).toBe(1))()
 }))
@@ -295,6 +304,7 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['an unreached check', 'no run reached'],
     ['an unawaited receive', 'was dropped'],
     ['a late console.assert', 'console.assert failed'],
+    ['a check in braces', 'Remove its braces'],
     ['a done callback', 'no done callback'],
     ['a cut run', 'a handler threw'],
     ['a distribution in one run', "'fast' is not checked"],
@@ -310,6 +320,7 @@ describe('the front ends', { tags: 'slow' }, () => {
     'a correct receive loop',
     'a correct script',
     'a correct run',
+    'a correct observer',
     'a delivered message',
     'a named property of one run',
   ])('are silent on %s', (test) => {

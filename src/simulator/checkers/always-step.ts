@@ -19,9 +19,9 @@ import {
  * A safety property of one node's state transitions. A crash counts as a transition. A node that is
  * removed and added again starts afresh, even with its disk.
  *
- * `view` selects what to compare, and is copied; an unchanged object is `===` in both arguments,
- * up to three records deep and not inside a changed list. The predicate returns an `Answer`: `true`, `false`
- * or a message that describes the violation.
+ * `view` selects what to compare, and is copied. An unchanged object of the state is `===` in both
+ * arguments, up to three records deep; compare the entries of lists by value. The predicate returns
+ * an `Answer`: `true`, `false` or a message that describes the violation.
  *
  * @example
  * alwaysStep('terms never decrease', server, ({ term }) => term, (old, next) => next >= old)
@@ -36,7 +36,11 @@ export function alwaysStep<State, View>(
   validateProperty('alwaysStep', name, kind, { predicate })
   const watchedView = watchView(view)
   const compare: typeof predicate = (before, after, node) =>
-    predicate(shareUnchanged(before, after) as View, after, node)
+    predicate(
+      shareUnchanged(before, after, isObject(after) && view(node.state)) as View,
+      after,
+      node,
+    )
   return {
     ...alwaysStepUncopied(name, kind, watchedView, compare, (value, state) => {
       // A record of primitives that each call creates cannot be part of the state.
@@ -47,14 +51,18 @@ export function alwaysStep<State, View>(
   }
 }
 
-/** Returns `before` with the objects of `after` wherever both hold the same data. */
-function shareUnchanged(before: unknown, after: unknown, depth = 3): unknown {
+/**
+ * Returns `before` with the state's own objects wherever they hold the same data.
+ * @param again A second view of the state. What it does not share with `after` is created by the
+ *   view, and the predicate may mutate it.
+ */
+function shareUnchanged(before: unknown, after: unknown, again: unknown, depth = 3): unknown {
   if (!isObject(before) || !isObject(after)) return before
-  if (identical(before, after)) return after
+  if (after === again && identical(before, after)) return after
   // Sharing the entries of a changed list would nearly double the cost of a property over a log.
   if (depth === 0 || Object.getPrototypeOf(before) !== Object.prototype) return before
   return mapValues(before as Fields, (value, key) =>
-    shareUnchanged(value, (after as Fields)[key], depth - 1),
+    shareUnchanged(value, (after as Fields)[key], Object(again)[key], depth - 1),
   )
 }
 
@@ -84,10 +92,10 @@ export function alwaysStepUncopied<State, View>(
           const after = view(node.state)
           const retained = views.get(node.id)
           const before = retained instanceof RetainedValue ? retained.read() : retained
-          const result = check(before as View, after, node)
+          // Before the check, which may consume a view, as by deleting from a Set.
           views.set(node.id, retain(after, node.state))
           checkCount++
-          return toViolationMessage(result)
+          return toViolationMessage(check(before as View, after, node))
         },
         // On a membership change. A node that joins (`isThere`) starts afresh, so it is not
         // compared with its old state.

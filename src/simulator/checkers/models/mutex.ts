@@ -9,7 +9,10 @@ export interface MutexInput {
   readonly owner?: string
 }
 
-/** `false` from an `acquire` means that the lock was held. Any other output means success. */
+/**
+ * `false` from an `acquire` means that the lock was held. A `release` that cannot succeed may return
+ * `false` too. Any other output means success.
+ */
 export type MutexOutput = boolean | null
 
 export interface MutexOptions {
@@ -33,7 +36,8 @@ export function mutex(options: MutexOptions = {}): Model<MutexState, MutexInput,
     name: 'mutex',
     initial: () => false,
     step(holder, { f, owner }, output) {
-      if (f === 'release') return mayRelease(holder, owner) ? false : impossible
+      if (f === 'release')
+        return mayRelease(holder, owner) ? false : output === false ? holder : impossible
       if (output === false) return holder === false ? impossible : holder
       return holder === false ? (owner ?? true) : impossible
     },

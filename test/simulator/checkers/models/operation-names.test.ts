@@ -3,6 +3,7 @@ import {
   checkLinearizability,
   counterModel,
   keyValueModel,
+  mutexModel,
   queueModel,
   registerModel,
   setModel,
@@ -78,4 +79,13 @@ it('reads a set as a Set', () => {
     'not-linearizable',
     'not-linearizable',
   ])
+})
+
+it('lets a lock refuse a release by another owner, and stay held', () => {
+  const held = [
+    { f: 'acquire', owner: 'a' },
+    { f: 'release', owner: 'b', output: false },
+  ]
+  expect(check(mutexModel, ...held)).toBe('linearizable')
+  expect(check(mutexModel, ...held, { f: 'acquire', owner: 'b' })).toBe('not-linearizable')
 })
