@@ -458,26 +458,36 @@ it('handlers that are methods of a class are refused', () => {
   )
 })
 
-describe('an unchanged object in the view of alwaysStep', () => {
+describe('an unchanged record in the view of alwaysStep', () => {
   const acceptor = defineNode('acceptor', {
-    initial: () => ({ ballot: { round: 1 }, value: null, log: [{ term: 1 }] }),
+    initial() {
+      const ballot = { round: 1 }
+      return { ballot, value: null, ballots: [ballot] }
+    },
     boot: (_state, ctx) => ctx.after(5, 'accept'),
     timeout: {
       accept(state) {
         state.value = 'x'
-        state.log.push({ term: 1 })
+        state.ballots.push({ round: 2 })
       },
     },
   })
+  const shallow = ({ ballot, value }) => ({ ballot, value })
 
   it.for([
-    ['violated', 'violated', (old, next) => old.ballot !== next.ballot || old.value === next.value],
-    ['passed', 'verified', (old, next) => old.ballot === next.ballot],
-    ['violated', 'violated', (old, next) => old.log === next.log],
-  ])('is the same object before and after (%#)', ([inRun, inSearch, predicate]) => {
+    [
+      'violated',
+      'violated',
+      shallow,
+      (old, next) => old.ballot !== next.ballot || old.value === next.value,
+    ],
+    ['passed', 'verified', shallow, (old, next) => old.ballot === next.ballot],
+    ['passed', 'verified', ({ ballot }) => ballot, (old, next) => old === next],
+    ['passed', 'verified', (state) => state, (old) => old.ballots.includes(old.ballot)],
+  ])('keeps its identity (%#)', ([inRun, inSearch, view, predicate]) => {
     const model = create({
       nodes: { n1: acceptor() },
-      holds: [alwaysStep('step', acceptor, (state) => state, predicate)],
+      holds: [alwaysStep('step', acceptor, view, predicate)],
     })
     expect([run(model).verdict, verify(model).verdict]).toEqual([inRun, inSearch])
   })
@@ -503,7 +513,9 @@ describe("a script's prohibition", () => {
   })
 
   it('may not take the send for the message', () => {
-    expect(() => runWith(({ type }) => type === 'add')).toThrow('send.message.type')
+    for (const pattern of [({ type }) => type === 'add', (sent) => sent.type === 'add'])
+      expect(() => runWith(pattern)).toThrow('send.message.type')
+    expect(runWith((sent) => (sent.type ?? sent.message.type) === 'add').verdict).toBe('violated')
   })
 })
 

@@ -19,8 +19,7 @@ import {
  * A safety property of one node's state transitions. A crash counts as a transition. A node that is
  * removed and added again starts afresh, even with its disk.
  *
- * `view` selects what to compare, and is copied. An unchanged object of the state is `===` in both
- * arguments, up to three records deep; compare the entries of lists by value. The predicate returns
+ * `view` selects what to compare, and is copied, so compare objects by value. The predicate returns
  * an `Answer`: `true`, `false` or a message that describes the violation.
  *
  * @example
@@ -36,11 +35,7 @@ export function alwaysStep<State, View>(
   validateProperty('alwaysStep', name, kind, { predicate })
   const watchedView = watchView(view)
   const compare: typeof predicate = (before, after, node) =>
-    predicate(
-      shareUnchanged(before, after, isObject(after) && view(node.state)) as View,
-      after,
-      node,
-    )
+    predicate(shareUnchanged(before, after, () => view(node.state)) as View, after, node)
   return {
     ...alwaysStepUncopied(name, kind, watchedView, compare, (value, state) => {
       // A record of primitives that each call creates cannot be part of the state.
@@ -52,18 +47,27 @@ export function alwaysStep<State, View>(
 }
 
 /**
- * Returns `before` with the state's own objects wherever they hold the same data.
- * @param again A second view of the state. What it does not share with `after` is created by the
- *   view, and the predicate may mutate it.
+ * Makes an unchanged flat record of the state, such as a ballot, `===` in both views, if it is the
+ * view or one of its fields. A view with deeper or repeated objects is left alone, since replacing
+ * one reference would separate it from the others.
+ * @param viewAgain What a second view does not share with `after` is not part of the state, and the
+ *   predicate may mutate it.
  */
-function shareUnchanged(before: unknown, after: unknown, again: unknown, depth = 3): unknown {
-  if (!isObject(before) || !isObject(after)) return before
-  if (after === again && identical(before, after)) return after
-  // Sharing the entries of a changed list would nearly double the cost of a property over a log.
-  if (depth === 0 || Object.getPrototypeOf(before) !== Object.prototype) return before
-  return mapValues(before as Fields, (value, key) =>
-    shareUnchanged(value, (after as Fields)[key], Object(again)[key], depth - 1),
+function shareUnchanged(before: unknown, after: unknown, viewAgain: () => unknown): unknown {
+  if (
+    before === after ||
+    !isObject(before) ||
+    !isObject(after) ||
+    Object.getPrototypeOf(before) !== Object.prototype
   )
+    return before
+  if (isFlatRecord(before))
+    return identical(before, after) && viewAgain() === after ? after : before
+  const objects = Object.values(before).filter(isObject)
+  if (!objects.every(isFlatRecord) || new Set(objects).size < objects.length) return before
+  const share = (value: unknown, key: string) =>
+    shareUnchanged(value, (after as Fields)[key], () => (viewAgain() as Fields)[key])
+  return { ...before, ...mapValues(before as Fields, share) }
 }
 
 /** A faster {@link alwaysStep}, for a view that contains nothing that a handler will mutate. */

@@ -12,13 +12,14 @@ export function markAsBuiltIn<State, Input, Output>(
   model: Model<State, Input, Output>,
 ): Model<State, Input, Output> {
   const { step, isObservation } = model
-  // A built-in model refuses unknown operations here, which a copy's own `step` may implement.
+  // A built-in model refuses a removal here, which a copy's own `step` may implement.
   if (isObservation)
     model.isObservation = function (input, output) {
       try {
         return isObservation(input, output)
       } catch (error) {
-        if ((this?.step ?? step) === step) throw error
+        const isRemoval = /^(remove|unset|erase|evict)$/.test(Object(input).f)
+        if (!isRemoval || (this?.step ?? step) === step) throw error
         return output !== undefined
       }
     }

@@ -55,7 +55,10 @@ export function set(): SetModel<SetState> {
       isReadOperation(input, output, 'read', ['add', 'remove', 'contains']) ||
       input.f === 'contains' ||
       (output ?? null) !== null,
-    key: (input) => (input.f === 'read' ? undefined : encodeElement(input)),
+    key: (input) =>
+      input.f === 'add' || input.f === 'remove' || input.f === 'contains'
+        ? encodeElement(input)
+        : undefined,
     isRead,
     // Specializes the model to one history, which speeds up the search.
     fit: specialize,

@@ -10,7 +10,6 @@
 
 import { clone } from '../../data/clone.ts'
 import type { Bytes } from '../../kernel/bytes.ts'
-import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { AnyMessage, NodeId } from '../../node/context.ts'
 import type { NodeSpec } from '../../node/definition.ts'
@@ -180,13 +179,6 @@ class LazySizeSend implements SendWithOrigin {
     this.call = call
     this.part = part
     this.spec = sender.spec
-  }
-
-  /** A condition on the type of a send, instead of its message, would never be true. */
-  get type(): never {
-    throw new UsageError(
-      'Expected a callback to read send.message.type, got send.type; write ({ message }) => ….',
-    )
   }
 
   get bytes(): Bytes {

@@ -3,7 +3,6 @@
 
 import { describeSend } from '../../checkers/trace-property.ts'
 import { equal } from '../../data/equal.ts'
-import type { Fields } from '../../data/kind.ts'
 import { findUnsupported } from '../../data/validate.ts'
 import type { Fault } from '../../faults/fault.ts'
 import { UsageError } from '../../kernel/errors.ts'
@@ -137,7 +136,12 @@ export class ScriptSession {
       receive: (pattern, options = {}) => this.track(this.receive(pattern, options)),
       sleep: (delay) => this.track(this.sleep(delay)),
       forbid: (pattern, options = {}) => {
-        const matches = this.createMatcher(pattern, options, {})
+        const matchesFields = this.createMatcher(pattern, options, {})
+        // `to` belongs in the options. In a pattern it would forbid nothing, unless messages have it.
+        const matches = (send: Send) =>
+          matchesFields(send) ||
+          (Object(pattern).to === send.to &&
+            matchesFields({ ...send, message: { to: send.to, ...send.message } }))
         const prohibition = { matches, rule: formatRule(options) }
         this.prohibitions.add(prohibition)
         return () => this.prohibitions.delete(prohibition)
@@ -203,16 +207,19 @@ export class ScriptSession {
     otherOptions: Readonly<Record<string, is.Check<unknown>>>,
   ): (send: Send) => boolean {
     checkPattern(pattern, "the pattern of a script's expect, receive or forbid")
+    is.ensure(
+      !/^(?!.*message)(\(?(\w+)\)? ?=>.*\b\2\.type\b|\(\{[^{}]*\btype\b)/s.test(
+        typeof pattern === 'function' ? String(pattern) : '',
+      ),
+      "Expected a script's pattern to read send.message.type, got send.type; write ({ message }) => ….",
+    )
     const shape = { to: is.node(this.scripted), because: is.string(), ...otherOptions }
     const { to } = is.options<PatternOptions>(shape)(options, "the options of a script's pattern")
     return (send) =>
       (to === undefined || send.to === to) &&
       (typeof pattern === 'function'
         ? evaluateFilter("a script's pattern", () => pattern(send))
-        : // In a pattern, `to` is the recipient unless the message has a field of that name.
-          Object.keys(pattern).every((field) =>
-            equal(({ to: send.to, ...send.message } as Fields)[field], pattern[field]),
-          ))
+        : Object.keys(pattern).every((field) => equal(send.message[field], pattern[field])))
   }
 }
 

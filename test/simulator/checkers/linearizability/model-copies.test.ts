@@ -71,7 +71,7 @@ test('a copy may add operations that its original refuses or takes for reads', (
     isLinearizable(
       extend(counterModel(), 'write', 0),
       ['add', 1],
-      ['write', 0],
+      ['write', 0, true],
       ['read', undefined, 0],
     ),
   ).toBe(true)
@@ -117,4 +117,25 @@ test('a copy that accepts the order of its original needs no search', () => {
   ]
   const copy = { ...base, step: (...step) => base.step(...step) }
   expect(checkLinearizability(history, copy, { budget: 1000 }).verdict).toBe('linearizable')
+})
+
+test('a copy still refuses an update under another name', () => {
+  const base = registerModel()
+  const copy = { ...base, step: (...step) => base.step(...step) }
+  expect(() => isLinearizable(copy, ['put', 1])).toThrow('rename it')
+})
+
+test('an operation that a copy adds to a set sees all elements', () => {
+  const base = setModel()
+  const step = (elements, input, output) =>
+    input.f !== 'size'
+      ? base.step(elements, input, output)
+      : output === elements.length
+        ? elements
+        : impossible
+  expect(
+    [0, 1].map((size) =>
+      isLinearizable({ ...base, step }, ['add', 'a'], ['size', undefined, size]),
+    ),
+  ).toEqual([false, true])
 })
