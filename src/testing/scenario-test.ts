@@ -78,7 +78,7 @@ export function testScenario(test: ScenarioTest, policy: TestPolicy): TestOutcom
     for (const name of listIdleCallbacks(result.batch)) warn(`not exercised: ${name}`)
     if (scenario.faults.some((source) => !('script' in source)) && !hasInjectedFault(result.batch))
       warn('no seed injected any of its faults')
-    listCopyWarnings(scenario).forEach(warn)
+    listCopyWarnings(scenario, policy.isOfOneProperty).forEach(warn)
     describeIgnoredMessages(scenario, result.batch.ignored).forEach(warn)
   }
   return {

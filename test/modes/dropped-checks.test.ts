@@ -513,7 +513,7 @@ describe("a script's prohibition", () => {
   })
 
   it('may not take the send for the message', () => {
-    for (const pattern of [({ type }) => type === 'add', (sent) => sent.type === 'add'])
+    for (const pattern of [({ type }) => type === 'add', (message) => message.type === 'add'])
       expect(() => runWith(pattern)).toThrow('send.message.type')
     expect(runWith((sent) => (sent.type ?? sent.message.type) === 'add').verdict).toBe('violated')
   })
@@ -541,4 +541,20 @@ it.for([
   )
   const model = create({ nodes: { n1: group() }, holds: [keepsMembers], verify: {} })
   expect([run(model).verdict, verify(model).verdict]).toEqual([inRun, inSearch])
+})
+
+it("a copy that drops a script's verdict gets a warning", () => {
+  const scripted = scriptedScenario({
+    title: 'Script',
+    node: kind(),
+    peers: ['n2'],
+    *script(ctx) {
+      yield* ctx.sleep(5)
+    },
+  })
+  expect(listCopyWarnings({ ...scripted, holds })).toEqual([
+    expect.stringContaining("script's result is ignored"),
+  ])
+  expect(listCopyWarnings({ ...scripted, holds }, true)).toEqual([])
+  expect(listCopyWarnings({ ...scripted, holds: [...scripted.holds, ...holds] })).toEqual([])
 })

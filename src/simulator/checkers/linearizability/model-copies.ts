@@ -1,6 +1,7 @@
 // A user may extend a built-in model by spreading it, as in `{ ...queueModel(), step }`. The copy
 // inherits hints that describe the original, and that would decide a history without its `step`.
 
+import { readName } from '../models/operation-names.ts'
 import type { Model } from './model.ts'
 
 /** The key under which a built-in model and its copies keep the original members. */
@@ -12,15 +13,17 @@ export function markAsBuiltIn<State, Input, Output>(
   model: Model<State, Input, Output>,
 ): Model<State, Input, Output> {
   const { step, isObservation } = model
-  // A built-in model refuses a removal here, which a copy's own `step` may implement.
+  // A built-in model refuses a removal or an ambiguous read here, which a copy's own `step` may implement.
   if (isObservation)
     model.isObservation = function (input, output) {
       try {
         return isObservation(input, output)
       } catch (error) {
-        const isRemoval = /^(remove|unset|erase|evict)$/.test(Object(input).f)
-        if (!isRemoval || (this?.step ?? step) === step) throw error
-        return output !== undefined
+        const { f } = Object(input)
+        const isRead = readName.test(f)
+        if (!(isRead || /^(remove|unset|erase|evict)$/.test(f)) || (this?.step ?? step) === step)
+          throw error
+        return isRead || output !== undefined
       }
     }
   return Object.assign(model, { [original]: { ...model } })

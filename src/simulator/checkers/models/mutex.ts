@@ -27,6 +27,8 @@ export interface MutexOptions {
 /** The lock's holder: `false` if it is free, `true` if the holder is anonymous. */
 export type MutexState = string | boolean
 
+const isRelease = (f: string) => f === 'release' || f === 'unlock'
+
 /** Mutual exclusion: a lock that is not re-entrant. */
 export function mutex(options: MutexOptions = {}): Model<MutexState, MutexInput, MutexOutput> {
   is.options<MutexOptions>({ failures: is.oneOf(['ignored', 'observed']) })(options, 'mutexModel()')
@@ -36,7 +38,7 @@ export function mutex(options: MutexOptions = {}): Model<MutexState, MutexInput,
     name: 'mutex',
     initial: () => false,
     step(holder, { f, owner }, output) {
-      if (f === 'release')
+      if (isRelease(f))
         return mayRelease(holder, owner) ? false : output === false ? holder : impossible
       if (output === false) return holder === false ? impossible : holder
       return holder === false ? (owner ?? true) : impossible
@@ -44,7 +46,7 @@ export function mutex(options: MutexOptions = {}): Model<MutexState, MutexInput,
     ...(options.failures === 'observed' && {
       // Whether an operation with the outcome `failed` could have failed in this state.
       mayFail: (holder, { f, owner }) =>
-        f === 'acquire' ? holder !== false : !mayRelease(holder, owner),
+        isRelease(f) ? !mayRelease(holder, owner) : holder !== false,
     }),
     key: (input) => input.key ?? '',
     isRead: (input, output) => input.f === 'acquire' && output === false,

@@ -23,8 +23,12 @@ export function isReadOperation(
       `Expected the argument of an update to be named value, got ${formatValue(input)}.`,
     )
   if (f === read || updates.includes(f)) return f === read
-  // Only a queue is read by removing from it.
-  if (!updateName.test(f) && (f !== 'remove' || read !== 'read')) {
+  // A queue is read by removing from it, and a set has reads of one element and of all.
+  const isAmbiguous =
+    read === 'dequeue'
+      ? f === 'peek'
+      : f === 'remove' || (updates.includes('contains') && value === undefined && readName.test(f))
+  if (!updateName.test(f) && !isAmbiguous) {
     if (value === undefined || value === null) return readName.test(f)
     if (output !== undefined) return true
   }
@@ -35,5 +39,5 @@ export function isReadOperation(
 
 const updateName =
   /^((in|de)c(r|rement)?|del(ete)?|clear|erase|evict|(re|un)?set|put|push|insert|update)$/
-const readName =
+export const readName =
   /^(get|load|lookup|fetch|find|query|select|peek|poll|pop|shift|take|receive|consume)$/

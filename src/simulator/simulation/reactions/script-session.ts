@@ -208,7 +208,7 @@ export class ScriptSession {
   ): (send: Send) => boolean {
     checkPattern(pattern, "the pattern of a script's expect, receive or forbid")
     is.ensure(
-      !/^(?!.*message)(\(?(\w+)\)? ?=>.*\b\2\.type\b|\(\{[^{}]*\btype\b)/s.test(
+      !/^(?!.*[.{,] ?message\b)(\(?(\w+)\)? ?=>.*\b\2\.type\b|\(\{[^{}]*\btype\b)/s.test(
         typeof pattern === 'function' ? String(pattern) : '',
       ),
       "Expected a script's pattern to read send.message.type, got send.type; write ({ message }) => ….",

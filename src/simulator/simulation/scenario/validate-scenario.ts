@@ -164,10 +164,19 @@ export function checkScenarioCopy(
 }
 
 /** Adds to `checkScenarioCopy` the warnings of faults, and what `scenario()` would refuse first. */
-export function listCopyWarnings(scenario: Scenario): string[] {
+export function listCopyWarnings(scenario: Scenario, isOfOneProperty = false): string[] {
   const warnings = checkScenarioCopy(scenario)
   for (const source of scenario.faults)
     if ('fault' in source) warnings.push(...listFaultWarnings(source.fault, scenario.nodes))
+  const { faults, holds, violates } = scenario
+  if (
+    !isOfOneProperty &&
+    faults.some((source) => 'script' in source) &&
+    ![...holds, ...violates].some(({ name }) => name === 'follows the script')
+  )
+    warnings.push(
+      "the script's result is ignored; keep 'follows the script', as in holds: [...scripted.holds, other]",
+    )
   const given = Object.entries(scenario).filter(([key, value]) => key in fields && value !== null)
   try {
     validateParts(Object.fromEntries(given))

@@ -89,3 +89,23 @@ it('lets a lock refuse a release by another owner, and stay held', () => {
   expect(check(mutexModel, ...held)).toBe('linearizable')
   expect(check(mutexModel, ...held, { f: 'acquire', owner: 'b' })).toBe('not-linearizable')
 })
+
+it('refuses a read that it would take for another, unless a copy implements it', () => {
+  const peek = [
+    { f: 'enqueue', value: 1 },
+    { f: 'peek', output: 1 },
+  ]
+  expect(() => check(queueModel, ...peek)).toThrow('rename it')
+  expect(() => check(setModel, { f: 'add', value: 1 }, { f: 'get' })).toThrow('rename it')
+  const base = queueModel()
+  const step = (queued, input, output) =>
+    input.f === 'peek' ? queued : base.step(queued, input, output)
+  expect(check(() => ({ ...base, step }), ...peek, { f: 'dequeue', output: 1 })).toBe(
+    'linearizable',
+  )
+})
+
+it('takes unlock for a release', () => {
+  expect(check(mutexModel, { f: 'lock' }, { f: 'unlock' }, { f: 'lock' })).toBe('linearizable')
+  expect(check(mutexModel, { f: 'lock' }, { f: 'lock' })).toBe('not-linearizable')
+})
