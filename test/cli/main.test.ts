@@ -55,6 +55,8 @@ beforeAll(() => {
     'mixed/page.ts': "import page from 'no-such-package'\nexport default page\n",
     'mixed/vitest.config.ts': 'export default { test: {} }\n',
     'forwarded/index.ts': "export { default } from '../odd/throws.ts'\n",
+    'copied/typo.ts':
+      "import base from '../odd/throws.ts'\nexport default { ...base, nodes: typo }\n",
     'broken/it-has-a-typo.ts': ticking('').replace('export default', 'export defualt'),
     'mistaken.ts': "import { raft } from 'lightcone/rafts'\nexport default raft()\n",
     "odd/a clock's.ts": ticking('', 'holds: [few(5)]'),
@@ -227,6 +229,7 @@ describe('a folder that also contains other files', () => {
     ['mixed/names.ts/x', "got 'mixed/names.ts/x', which does not exist"],
     ['mixed/it-prints.test.ts', 'npx vitest run mixed/it-prints.test.ts'],
     ['broken', 'In broken/it-has-a-typo.ts: '],
+    ['copied', 'typo is not defined'],
     ['mistaken.ts', "got 'lightcone/rafts'. Did you mean 'lightcone/raft'? (line:column 1:"],
   ])('still reports an error for %s', async (argument, message) => {
     const { code, err } = await command.run(['run', argument])

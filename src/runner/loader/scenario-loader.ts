@@ -96,8 +96,8 @@ function applyParameters(scenario: Scenario, { parameters }: ScenarioFile): Scen
 /**
  * Loads a file found in a folder. Returns `null` for tests and files without a scenario. A file
  * with neither a `scenario(` call nor a default export is not executed.
- * @throws UsageError if the file imports lightcone but fails to load, so that a broken scenario is
- *   not silently skipped.
+ * @throws UsageError if the file imports lightcone or exports a copy of a scenario but fails to
+ *   load, so that a broken scenario is not silently skipped.
  */
 export async function tryLoadScenario(file: ScenarioFile): Promise<Scenario | null> {
   const text = readSource(file)
@@ -107,7 +107,8 @@ export async function tryLoadScenario(file: ScenarioFile): Promise<Scenario | nu
     const exported = await importDefault(file)
     return isScenario(exported) ? exported : null
   } catch (error) {
-    if (/['"]lightcone(\/[\w-]+)?['"]/.test(text)) throw error
+    const isCopy = /export default \{\s*\.\.\..*\b(nodes|holds|violates|faults|until)\b/s.test(text)
+    if (isCopy || /['"]lightcone(\/[\w-]+)?['"]/.test(text)) throw error
     return null
   }
 }

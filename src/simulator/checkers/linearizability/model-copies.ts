@@ -19,8 +19,8 @@ export function markAsBuiltIn<State, Input, Output>(
       try {
         return isObservation(input, output)
       } catch (error) {
-        const { f } = Object(input)
-        const isRead = readName.test(f)
+        const { f, value } = Object(input)
+        const isRead = value === undefined && readName.test(f)
         if (!(isRead || /^(remove|unset|erase|evict)$/.test(f)) || (this?.step ?? step) === step)
           throw error
         return isRead || output !== undefined

@@ -95,7 +95,7 @@ function isOutputValid(
   output: SetOutput | undefined,
 ): boolean {
   if (output === undefined) return true
-  if (output === null) return f !== 'contains' || !isPresent
+  if (output === null) return f === 'add' || f === 'remove' || !isPresent
   return output === (f === 'add' ? !isPresent : isPresent)
 }
 

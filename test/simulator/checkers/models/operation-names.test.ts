@@ -109,3 +109,8 @@ it('takes unlock for a release', () => {
   expect(check(mutexModel, { f: 'lock' }, { f: 'unlock' }, { f: 'lock' })).toBe('linearizable')
   expect(check(mutexModel, { f: 'lock' }, { f: 'lock' })).toBe('not-linearizable')
 })
+
+it('finds a lost element by a test under another name that returns null', () => {
+  const has = (output) => check(setModel, { f: 'add', value: 1 }, { f: 'has', value: 1, output })
+  expect([has(true), has(null)]).toEqual(['linearizable', 'not-linearizable'])
+})
