@@ -72,12 +72,7 @@ export function listAssertionSites(body: object): AssertionSite[] {
       // Such as `message.to.includes(…)`.
       if (match.startsWith('.') && !/(\)|not|resolves|rejects)\s*$/.test(code.slice(0, index)))
         continue
-      // The position of the call itself, which is reached after its arguments have been awaited.
-      // Reading a property such as `.to.be.ok` is no call, and V8 moves its breakpoint to the next
-      // statement, which may be in a `catch`. So `expect` stands for it, unless its argument waits.
-      const subject = code.slice(0, index).search(/expect(?![\s\S]*(expect|await))/)
-      const offset =
-        /^\..*\w$/.test(match) && subject >= 0 ? subject : index + match.search(/^if|\w*\(?$/)
+      const offset = findBreakOffset(code, index, match)
       const lines = source.slice(0, offset).split('\n')
       const lineNumber = start.lineNumber + lines.length - 1
       const columnNumber = lines.at(-1)!.length + (lines.length > 1 ? 0 : firstColumn)
@@ -94,6 +89,17 @@ export function listAssertionSites(body: object): AssertionSite[] {
     }
   }
   return sites
+}
+
+/** The position of an assertion's call, which is reached after its arguments have been awaited. */
+function findBreakOffset(code: string, index: number, match: string): number {
+  // Reading a property such as `.to.be.ok` is no call, and V8 moves its breakpoint to the next
+  // statement, which may be in a `catch`. So `expect` stands for it, unless its argument waits.
+  if (/^\..*\w$/.test(match)) {
+    const subject = code.slice(0, index).search(/expect(?![\s\S]*(expect|await))/)
+    if (subject >= 0) return subject
+  }
+  return index + match.search(/^if|\w*\(?$/)
 }
 
 /** @param context The code before the assertion, without closed brackets and their contents. */

@@ -26,12 +26,12 @@ export interface HistoryCheckResult {
 /**
  * Turns a check of the client history into a property. The check must be fast, since it has no step
  * limit. `isCutShort` is true if the run stopped before the scenario's end.
- * @param hasSessions Whether the check compares the successive operations of a process.
+ * Set `hasSessions` if the check compares the successive operations of a process.
  */
 export function createHistoryProperty(
   name: string,
   check: (history: History, isCutShort?: boolean) => HistoryCheckResult,
-  hasSessions = false,
+  { hasSessions = false } = {},
 ): Property {
   const toViolation = ({ verdict, messages, isUndecided }: HistoryCheckResult) =>
     verdict === 'invalid' ? messages.join('\n') : isUndecided ? undecided : null

@@ -21,7 +21,7 @@ export function intactLogs(options: LogOptions = {}): Property {
       warnOfAlteredWrites(property, history)
       return { verdict, messages: formatAnomalies(anomalies.filter(({ forbidden }) => forbidden)) }
     },
-    true,
+    { hasSessions: true },
   )
   return property
 }

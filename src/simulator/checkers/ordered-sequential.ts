@@ -19,6 +19,6 @@ export function orderedSequential(options: OrderedSequentialOptions = {}): Prope
       const { verdict, examples } = checkOrderedSequential(history, options)
       return { verdict, messages: examples }
     },
-    true,
+    { hasSessions: true },
   )
 }

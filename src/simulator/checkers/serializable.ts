@@ -70,7 +70,7 @@ export function serializable(
       }
     },
     // Real-time order includes session order, whatever the processes are called.
-    order === PROCESS,
+    { hasSessions: order === PROCESS },
   )
   return {
     ...property,

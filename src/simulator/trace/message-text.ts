@@ -1,3 +1,4 @@
+import { contentsKey } from '../node/envelope.ts'
 import { formatTcpData, summarizeTcpData } from './packet-text.ts'
 import { shortJson } from './short-json.ts'
 
@@ -16,8 +17,8 @@ export function formatMessage(
   const bytes = findTcpData(message as object)
   if (bytes !== undefined) return `DATA ${formatTcpData(bytes, lengthMax)}`
   // An inline test sends a value without a `type` in an envelope.
-  if ('$' in payload && Object.keys(payload).length === 1)
-    return `${type === 'message' ? '' : `${type} `}${formatPayload(payload.$ as object, lengthMax)}`
+  if (contentsKey in payload && Object.keys(payload).length === 1)
+    return `${type === 'message' ? '' : `${type} `}${formatPayload(payload[contentsKey] as object, lengthMax)}`
   const { part, message: inner } = payload
   const isEnvelope =
     typeof inner === 'object' &&
