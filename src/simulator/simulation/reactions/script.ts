@@ -84,3 +84,6 @@ export type ScriptResult =
 
 /** The source label (`part`) of that output, which otherwise names a nested protocol. */
 export const scriptPart = '(script)'
+
+/** The name of the property that reports a script's result. */
+export const scriptPropertyName = 'follows the script'

@@ -10,7 +10,7 @@ import { checkNodeSpec } from '../../node/validate-definition.ts'
 import * as is from '../../options/checks.ts'
 import { scenario } from '../scenario/define-scenario.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { type Script, type ScriptResult, scriptPart } from './script.ts'
+import { type Script, type ScriptResult, scriptPart, scriptPropertyName } from './script.ts'
 
 /** The argument of {@link scriptedScenario}. */
 export interface ScriptedScenarioOptions {
@@ -113,7 +113,7 @@ export function scriptedScenario(options: ScriptedScenarioOptions): Scenario {
 }
 
 function createScriptProperty(): Property {
-  return traceProperty<{ hasEnded: boolean }, ScriptResult>('follows the script', {
+  return traceProperty<{ hasEnded: boolean }, ScriptResult>(scriptPropertyName, {
     memory: () => ({ hasEnded: false }),
     onOutput(memory, { part, value }) {
       // `part` labels an output's source; only the script's result matters here.

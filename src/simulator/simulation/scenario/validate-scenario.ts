@@ -12,6 +12,7 @@ import type { StorageLatencies } from '../../node/node-environment.ts'
 import { checkNodeSpec } from '../../node/validate-definition.ts'
 import * as is from '../../options/checks.ts'
 import { formatValue, invalid, invalidValue, locate } from '../../options/messages.ts'
+import { scriptPropertyName } from '../reactions/script.ts'
 import type { MeasureOptions, Scenario, ScenarioParts } from './scenario.ts'
 import { validatePlacement } from './validate-machines.ts'
 import { validateVerifyBounds } from './verify-bounds.ts'
@@ -172,10 +173,10 @@ export function listCopyWarnings(scenario: Scenario, isOfOneProperty = false): s
   if (
     !isOfOneProperty &&
     faults.some((source) => 'script' in source) &&
-    ![...holds, ...violates].some(({ name }) => name === 'follows the script')
+    ![...holds, ...violates].some(({ name }) => name === scriptPropertyName)
   )
     warnings.push(
-      "the script's result is ignored; keep 'follows the script', as in holds: [...scripted.holds, other]",
+      `the script's result is ignored; keep '${scriptPropertyName}', as in holds: [...scripted.holds, other]`,
     )
   const given = Object.entries(scenario).filter(([key, value]) => key in fields && value !== null)
   try {
