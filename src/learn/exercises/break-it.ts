@@ -45,7 +45,7 @@ export function breakIt(options: BreakItOptions): Exercise {
         return {
           passed: false,
           found: 'It withstands that: all properties hold. Here is the run:',
-          run: createDemoRun('world', scenario),
+          run: createDemoRun(scenario),
         }
       const { property } = violation
       // Students want to see their own faults at work, so shrink only long runs.

@@ -21,15 +21,15 @@ const maxLines = 40
 
 /**
  * The start of the run with seed 1, as a demonstration; it need not fail. Of a long run, only
- * significant events are shown. `world` is the scenario's name in the exercise.
+ * significant events are shown. The exercise must name the scenario `world`.
  */
-export function createDemoRun(world: string, scenario: Scenario): ShownRun {
+export function createDemoRun(scenario: Scenario): ShownRun {
   const { plan } = simulate(scenario, { seed: 1 })
   const all = listEvents(scenario, plan)
   const events = all.length <= maxLines ? all : all.filter(isSignificant)
   const { story, diagram } = formatTrace(events.slice(0, maxLines), scenario)
   if (events.length > maxLines) for (const lines of [story, diagram]) lines.push('…')
-  return { world, plan, property: null, story, diagram }
+  return { world: 'world', plan, property: null, story, diagram }
 }
 
 /** Runs up to this length are shown in full; longer ones show only their significant events. */

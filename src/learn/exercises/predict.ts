@@ -37,7 +37,7 @@ export function predict(options: PredictOptions): Exercise {
           wrong.length === 0
             ? 'That is what happens:'
             : `Not quite: ${wrong.join(', ')}. Here is the run:`,
-        run: createDemoRun('world', world),
+        run: createDemoRun(world),
       }
     },
   }
