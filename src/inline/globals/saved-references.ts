@@ -6,7 +6,7 @@
 import nodeCrypto from 'node:crypto'
 import type { Runtime } from 'node:inspector'
 import { type Incarnation, importOrderAdvice } from '../incarnation.ts'
-import { post, setBreakpoint } from '../inspector.ts'
+import { changeDemand, post, setBreakpoint } from '../inspector.ts'
 import { getCurrentOwner } from '../ownership.ts'
 import { captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
 import { mayHaveLoadedUserModules } from '../vitest-state.ts'
@@ -61,24 +61,29 @@ function watchOriginal(name: string): () => void {
     expression: `${bridgeName}.originals['${name}']`,
   })
   const argumentCount = name === 'Date' ? 'arguments.length' : 0
-  return setBreakpoint('setBreakpointOnFunctionCall', {
-    objectId: result.objectId,
-    condition: `${bridgeName}.reportCall('${name}', ${argumentCount})`,
-  })
+  const condition = `globalThis.${bridgeName}?.reportCall('${name}', ${argumentCount})`
+  return setBreakpoint('setBreakpointOnFunctionCall', { objectId: result.objectId, condition }, 0)
 }
 
+let removers: (() => void)[] = []
+
 /**
- * Runs `work`, failing the test if a node calls an original function. Setting the breakpoints
- * takes tens of milliseconds and deoptimizes running code, so this is used for single runs only.
+ * Runs `work`, failing the test if a node calls an original function. Evaluating a condition takes
+ * about 60 µs, so this is used for single runs only.
+ *
+ * To set a breakpoint on a native function, V8 walks the whole heap and discards all optimized
+ * code. So the breakpoints stay for the next test, inactive, which costs about 1 µs for each call.
  */
 export function detectSavedReferences<Result>(work: () => Result): Result {
   if (!isLoadedLate) return work()
   Reflect.set(globalThis, bridgeName, { originals, reportCall })
-  const removers = Object.keys(originals).map(watchOriginal)
+  if (!removers[0]) removers = Object.keys(originals).map(watchOriginal)
+  changeDemand(1)
   try {
     return work()
   } finally {
-    for (const remove of removers) remove()
+    // V8 activates all breakpoints or none, so an unreached assertion would slow all further runs.
+    if (changeDemand(-1) > 0) for (const remove of removers.splice(0)) remove()
     Reflect.deleteProperty(globalThis, bridgeName)
   }
 }
