@@ -16,6 +16,7 @@ import { checkSearches } from './modes/searches.ts'
 const numRuns = Number(process.env.LIGHTCONE_PROTOCOLS ?? cases(1_500, 100))
 
 it('a random protocol behaves the same in every simulation and model-checking mode', {
+  tags: 'slow',
   timeout: 0,
 }, () => {
   const outcomes: Record<string, number> = {}

@@ -70,11 +70,15 @@ const bodiesThatEndEarly: [string, Body, string][] = [
 ]
 
 describe('a check that no run reaches', () => {
-  it.for(bodiesThatEndEarly)('fails a test that has no other: %s', async ([, body, text]) => {
-    const { message } = await runTwice(body).catch((error) => error)
-    expect(message).toMatch(/^The test is incomplete: no run reached the check/)
-    expect(message).toContain(text)
-  })
+  it.for(bodiesThatEndEarly)(
+    'fails a test that has no other: %s',
+    { tags: 'slow' },
+    async ([, body, text]) => {
+      const { message } = await runTwice(body).catch((error) => error)
+      expect(message).toMatch(/^The test is incomplete: no run reached the check/)
+      expect(message).toContain(text)
+    },
+  )
 
   it.for(bodiesThatEndEarly)(
     'is reached once the test waits: %s',
