@@ -22,59 +22,40 @@ export interface FailingPlan {
   readonly at: Micros
 }
 
-export class ControlCheck {
-  readonly isLiveness: boolean
-  private readonly scenario: Scenario
-  private readonly original: FailingPlan
-  private readonly originalWords: readonly string[]
-  /** Whether the property checks consistency, which no prefix of a correct history violates. */
-  private readonly isPrefixClosed: boolean
+/** Creates the check for shrinking `original`, the plan in which `violation` occurred. */
+export function createControlCheck(
+  scenario: Scenario,
+  original: Plan,
+  violation: Violation,
   /** The network to use if a plan does not fix one. */
-  private readonly network: PinnedNetwork
-  private readonly controls: TrialRunner
+  fixedNetwork: PinnedNetwork,
+  /** The most events in one run. */
+  eventLimit: number,
+  vitals: Int32Array | undefined,
+) {
+  const { holds } = restrictToProperty(scenario, violation.property)
+  const isLiveness = holds.some(({ type }) => type === 'eventually')
+  const originalWords = listWords(violation)
+  /** Whether the property checks consistency, which no prefix of a correct history violates. */
+  const isPrefixClosed = holds.some(({ depict }) => depict !== undefined)
+  const controls = new TrialRunner(scenario, violation, vitals, eventLimit)
   /** Runs the scenario with faults that never heal. */
-  private readonly probes: TrialRunner
-
-  /** @param eventLimit The most events in one run. */
-  constructor(
-    scenario: Scenario,
-    plan: Plan,
-    violation: Violation,
-    network: PinnedNetwork,
-    eventLimit: number,
-    vitals: Int32Array | undefined,
-  ) {
-    const { holds } = restrictToProperty(scenario, violation.property)
-    this.isLiveness = holds.some(({ type }) => type === 'eventually')
-    this.scenario = scenario
-    this.original = { plan, at: violation.at }
-    this.originalWords = this.listWords(violation)
-    this.isPrefixClosed = holds.some(({ depict }) => depict !== undefined)
-    this.network = network
-    this.controls = new TrialRunner(scenario, violation, vitals, eventLimit)
-    this.probes = new TrialRunner({ ...scenario, healAt: null }, violation, vitals, eventLimit)
-  }
-
-  /** The cost of all runs so far, in events. */
-  get cost(): number {
-    return this.controls.cost + this.probes.cost
-  }
+  const probes = new TrialRunner({ ...scenario, healAt: null }, violation, vitals, eventLimit)
 
   /**
    * Whether the same failure occurs when all messages are lost, or all servers are down, from the
    * start or from halfway. Removing a server, or the end of a fault, may then cause it by itself.
    */
-  failsByOmission(): boolean {
-    if (this.isLiveness) return true
-    const { plan, at } = this.original
-    const isolation = this.isolateAll(plan)
-    const outage = this.listServers(plan).map((node): Fault => ({ type: 'crash', node }))
-    const control = this.withoutFaults(plan, plan)
+  function failsByOmission(): boolean {
+    if (isLiveness) return true
+    const isolation = isolateAll(original)
+    const outage = listServers(original).map((node): Fault => ({ type: 'crash', node }))
+    const control = withoutFaults(original, original)
     const failsAt = (faults: readonly Fault[], start: Micros) =>
-      this.probes.failsAt({ ...control, faults: faults.map((fault) => ({ at: start, fault })) })
+      probes.failsAt({ ...control, faults: faults.map((fault) => ({ at: start, fault })) })
     // A bug that needs no fault may be past its cause by halfway, and then recurs unchanged.
-    const isNew = (time: Micros | null) => time !== null && time !== this.controls.failsAt(control)
-    const halfway = Math.floor(at / 2)
+    const isNew = (time: Micros | null) => time !== null && time !== controls.failsAt(control)
+    const halfway = Math.floor(violation.at / 2)
     return (
       failsAt(isolation, 0) !== null ||
       isNew(failsAt(isolation, halfway)) ||
@@ -86,80 +67,76 @@ export class ControlCheck {
    * A property with several messages checks several things, and another message may be another
    * bug. Two messages count as different if they share no word after their common beginning.
    */
-  hasSameWording(violation: Violation): boolean {
-    const words = this.listWords(violation)
-    const start = words.findIndex((word, index) => word !== this.originalWords[index])
-    const rest = start < 0 ? [] : this.originalWords.slice(start)
+  function hasSameWording(violation: Violation): boolean {
+    const words = listWords(violation)
+    const start = words.findIndex((word, index) => word !== originalWords[index])
+    const rest = start < 0 ? [] : originalWords.slice(start)
     return rest.length === 0 || words.slice(start).some((word) => rest.includes(word))
   }
 
   /** Lists the words of a message, without data and node names. An error is identified by its place. */
-  private listWords({ message, origin }: Violation): string[] {
+  function listWords({ message, origin }: Violation): string[] {
     const text = origin === undefined ? message.replace(/"[^"]*"|[{[].*[}\]]/g, '') : ''
-    return text.split(/[^\w-]+/).filter((word) => /^\D+$/.test(word) && !this.scenario.nodes[word])
+    return text.split(/[^\w-]+/).filter((word) => /^\D+$/.test(word) && !scenario.nodes[word])
   }
 
   /** Whether `candidate` may replace `current`. */
-  allows(current: FailingPlan, { plan, at }: FailingPlan): boolean {
-    const original = this.original.plan
+  function allows(current: FailingPlan, { plan, at }: FailingPlan): boolean {
     // A property may presuppose a fault that the scenario prescribes, such as a member's departure.
     const removesPremise = () =>
-      this.countScripted(plan) < this.countScripted(current.plan) &&
-      this.failsByOmission() &&
-      this.controls.fails(this.withoutFaults(original, plan))
-    const removesServer = this.listServers(plan).length < this.listServers(current.plan).length
-    if (removesPremise() || (removesServer && this.namesRemovedNode(plan))) return false
+      countScripted(plan) < countScripted(current.plan) &&
+      failsByOmission() &&
+      controls.fails(withoutFaults(original, plan))
+    const removesServer = listServers(plan).length < listServers(current.plan).length
+    if (removesPremise() || (removesServer && namesRemovedNode(plan))) return false
     const isCutShort = at === plan.until
-    if (!isCutShort && this.hasSameWorkload(plan, original)) return true
+    if (!isCutShort && hasSameWorkload(plan, original)) return true
     // The control need only pass up to the violation.
-    const controlAt = this.controls.failsAt(this.withoutFaults(plan, plan))
+    const controlAt = controls.failsAt(withoutFaults(plan, plan))
     if (controlAt === null || controlAt > at) return true
     // If the original workload passes without faults, the removals are the cause.
-    if (!this.controls.fails(this.withoutFaults(original, plan))) return false
+    if (!controls.fails(withoutFaults(original, plan))) return false
     // The bug needs no fault. A server may go if the failure takes no notice.
-    if (removesServer && (at !== current.at || !this.hasSameMessage(plan, current.plan)))
-      return false
-    const isShorter = isCutShort && at < current.at && !this.isPrefixClosed
-    if (!isShorter && this.hasSameWorkload(plan, current.plan)) return true
-    const isCheckedAtEnd = at === (plan.until ?? this.scenario.until)
-    return !(isCheckedAtEnd || this.failsByOmission()) || !this.failsWithoutClients(plan)
+    if (removesServer && (at !== current.at || !hasSameMessage(plan, current.plan))) return false
+    const isShorter = isCutShort && at < current.at && !isPrefixClosed
+    if (!isShorter && hasSameWorkload(plan, current.plan)) return true
+    const isCheckedAtEnd = at === (plan.until ?? scenario.until)
+    return !(isCheckedAtEnd || failsByOmission()) || !failsWithoutClients(plan)
   }
 
   /** Corrected code gets further, and may then turn to a node that the failing run never needed. */
-  private namesRemovedNode(plan: Plan): boolean {
-    const { until: _, ...control } = this.withoutFaults(plan, plan)
-    const faults = this.isolateAll(plan).map((fault) => ({ at: 0, fault }))
-    return this.probes.namesRemovedNode({ ...control, faults })
+  function namesRemovedNode(plan: Plan): boolean {
+    const { until: _, ...control } = withoutFaults(plan, plan)
+    const faults = isolateAll(plan).map((fault) => ({ at: 0, fault }))
+    return probes.namesRemovedNode({ ...control, faults })
   }
 
   /** A thrown error is identified by its place, so its values may change. */
-  private hasSameMessage(...plans: Plan[]): boolean {
-    const [a, b] = plans.map((plan) => this.controls.run(plan)?.violations[0])
+  function hasSameMessage(...plans: Plan[]): boolean {
+    const [a, b] = plans.map((plan) => controls.run(plan)?.violations[0])
     return a?.origin !== undefined || a?.message === b?.message
   }
 
-  private countScripted({ faults }: Plan): number {
-    return faults.filter((timed) => this.scenario.faults.some((each) => equal(each, timed))).length
+  function countScripted({ faults }: Plan): number {
+    return faults.filter((timed) => scenario.faults.some((each) => equal(each, timed))).length
   }
 
-  private isolateAll(plan: Plan): Fault[] {
-    return this.listNodes(plan).map((node) => ({
+  function isolateAll(plan: Plan): Fault[] {
+    return listNodes(plan).map((node) => ({
       type: 'partition',
       cut: { shape: 'isolate', node },
     }))
   }
 
-  private failsWithoutClients(plan: Plan): boolean {
+  function failsWithoutClients(plan: Plan): boolean {
     const operations = mapValues(plan.operations, () => [])
-    const idle = { ...this.withoutFaults(plan, plan), operations }
+    const idle = { ...withoutFaults(plan, plan), operations }
     // Either may be impossible, for example if a property reads a client.
-    return [idle, { ...idle, nodes: this.listServers(plan) }].some((each) =>
-      this.controls.fails(each),
-    )
+    return [idle, { ...idle, nodes: listServers(plan) }].some((each) => controls.fails(each))
   }
 
   /** Returns the workload of one plan with the seed and the latency of another. */
-  private withoutFaults(
+  function withoutFaults(
     { operations, nodes, until }: Plan,
     { seed, parameters, network }: Plan,
   ): Plan {
@@ -171,19 +148,30 @@ export class ControlCheck {
       operations,
       ...(nodes && { nodes }),
       ...(until !== undefined && { until }),
-      network: { ...(network ?? this.network), pins: [] },
+      network: { ...(network ?? fixedNetwork), pins: [] },
     }
   }
 
-  private hasSameWorkload(a: Plan, b: Plan): boolean {
-    return equal([a.operations, this.listNodes(a)], [b.operations, this.listNodes(b)])
+  function hasSameWorkload(a: Plan, b: Plan): boolean {
+    return equal([a.operations, listNodes(a)], [b.operations, listNodes(b)])
   }
 
-  private listNodes({ nodes }: Plan): readonly string[] {
-    return nodes ?? Object.keys(this.scenario.nodes)
+  function listNodes({ nodes }: Plan): readonly string[] {
+    return nodes ?? Object.keys(scenario.nodes)
   }
 
-  private listServers(plan: Plan): string[] {
-    return this.listNodes(plan).filter((id) => !this.scenario.nodes[id]!.definition.client)
+  function listServers(plan: Plan): string[] {
+    return listNodes(plan).filter((id) => !scenario.nodes[id]!.definition.client)
+  }
+
+  return {
+    isLiveness,
+    /** The cost of all runs so far, in events. */
+    getCost: () => controls.cost + probes.cost,
+    failsByOmission,
+    hasSameWording,
+    allows,
   }
 }
+
+export type ControlCheck = ReturnType<typeof createControlCheck>

@@ -3,10 +3,10 @@ import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
-import { ControlCheck } from './control-check.ts'
+import { createControlCheck } from './control-check.ts'
 import { measurePlan, type PlanSize } from './plan-size.ts'
 import { ScenarioLimits } from './scenario-limits.ts'
-import { Shrinker } from './shrinker.ts'
+import { createShrinker } from './shrinker.ts'
 import { createRecurrenceError, TrialLog, TrialRunner } from './trial-runner.ts'
 
 /**
@@ -56,11 +56,11 @@ export class ShrinkSession {
   private readonly original: Plan
   private readonly options: ShrinkOptions
   private readonly trials: TrialRunner
-  private readonly control: ControlCheck
+  private readonly control
   private readonly trialLog = new TrialLog()
   private readonly measure: (plan: Plan) => PlanSize
-  private readonly createShrinker: (shouldStop: () => boolean) => Shrinker
-  private shrinker: Shrinker
+  private readonly startAttempt
+  private shrinker
 
   /** @throws UsageError when the plan does not violate the property. */
   constructor(scenario: Scenario, plan: Plan, property: string, options: ShrinkOptions) {
@@ -81,13 +81,13 @@ export class ShrinkSession {
     const network = limits.createNetwork(fixedLatencies[0]!)
     // Without its faults a run may be much busier, or may never settle.
     const eventLimit = 10 * initialRun.events + 10_000
-    this.control = new ControlCheck(scenario, plan, violation, network, eventLimit, vitals)
+    this.control = createControlCheck(scenario, plan, violation, network, eventLimit, vitals)
     // Only the count is retained, since the messages may be large.
     const messageCount = sent.length
     const failing = { plan, at: violation.at }
     this.measure = (each) => measurePlan(scenario, each, messageCount)
-    this.createShrinker = (shouldStop) =>
-      new Shrinker(
+    this.startAttempt = (shouldStop: () => boolean) =>
+      createShrinker(
         scenario,
         limits,
         failing,
@@ -98,7 +98,7 @@ export class ShrinkSession {
         shouldStop,
         (better) => options.progress?.(this.measure(better), this.trials.count),
       )
-    this.shrinker = this.createShrinker(() => true)
+    this.shrinker = this.startAttempt(() => true)
   }
 
   get trialCount(): number {
@@ -118,9 +118,9 @@ export class ShrinkSession {
   resume(budget = Infinity): void {
     const { trials, control, trialLog, options } = this
     const { stop = () => false } = options
-    if (this.isDone || trials.cost + control.cost >= budget) return
+    if (this.isDone || trials.cost + control.getCost() >= budget) return
     trialLog.rewind()
-    this.shrinker = this.createShrinker(() => trials.cost + control.cost >= budget || stop())
+    this.shrinker = this.startAttempt(() => trials.cost + control.getCost() >= budget || stop())
     this.shrinker.shrink()
     this.isDone = !this.shrinker.isStopped && !stop()
   }

@@ -4,7 +4,7 @@
 // individual messages or timers) until nothing more can go; removals under other seeds; and last
 // the rounding of the times that remain.
 //
-// Invariants: `plan` always shows the original failure and stays within the `ScenarioLimits`, and a
+// Invariants: `best` always shows the original failure and stays within the `ScenarioLimits`, and a
 // candidate is accepted only if it passes the `ControlCheck` (the removals alone do not cause the
 // failure). The passes are deterministic, so an interrupted search can resume from its `TrialLog`.
 
@@ -42,129 +42,105 @@ import {
 import { TimerRanges } from './timer-ranges.ts'
 import { restrictToProperty, type TrialLog, type TrialRunner } from './trial-runner.ts'
 
-/** One shrinking attempt. `plan` is the best result so far. */
-export class Shrinker {
-  plan: Plan
+/** Creates one shrinking attempt. Its `plan` is the best result so far. */
+export function createShrinker(
+  fullScenario: Scenario,
+  limits: ScenarioLimits,
+  original: FailingPlan,
+  fixedLatencies: readonly Micros[],
+  trials: TrialRunner,
+  control: ControlCheck,
+  trialLog: TrialLog,
+  shouldStop: () => boolean,
+  onImproved: (plan: Plan) => void,
+) {
   /** Whether the attempt was stopped before it finished. */
-  isStopped = false
-  private readonly scenario: Scenario
-  private readonly limits: ScenarioLimits
-  private readonly trials: TrialRunner
-  private readonly control: ControlCheck
-  private readonly trialLog: TrialLog
-  private readonly shouldStop: () => boolean
-  private readonly onImproved: (plan: Plan) => void
-  private readonly originalSeed: string
-  private readonly fixedLatencies: readonly Micros[]
-  /** When `plan` violates the property, in µs. */
-  private violationTime: Micros
+  let isStopped = false
   /** Faults are moved again only once some have been removed. */
-  private faultCountWhenMoved = 0
+  let faultCountWhenMoved = 0
   /** The kinds of entries that delta debugging has been through once. */
-  private readonly minimised = new Set<string>()
+  const minimised = new Set<string>()
+  const scenario = restrictToProperty(fullScenario, trials.property)
+  let best = original.plan
+  /** When `best` violates the property, in µs. */
+  let violationTime = original.at
 
-  constructor(
-    scenario: Scenario,
-    limits: ScenarioLimits,
-    { plan, at }: FailingPlan,
-    fixedLatencies: readonly Micros[],
-    trials: TrialRunner,
-    control: ControlCheck,
-    trialLog: TrialLog,
-    shouldStop: () => boolean,
-    onImproved: (plan: Plan) => void,
-  ) {
-    this.scenario = restrictToProperty(scenario, trials.property)
-    this.limits = limits
-    this.plan = plan
-    this.trials = trials
-    this.control = control
-    this.trialLog = trialLog
-    this.shouldStop = shouldStop
-    this.onImproved = onImproved
-    this.originalSeed = plan.seed
-    this.fixedLatencies = fixedLatencies
-    this.violationTime = at
-  }
-
-  shrink(): void {
-    this.shortenRun()
-    this.tryFixedLatency()
-    this.cutOutsideCausalPast()
+  function shrink(): void {
+    shortenRun()
+    tryFixedLatency()
+    cutOutsideCausalPast()
     do {
-      do this.removeEntries()
-      while (this.tryOtherSeeds())
-    } while (this.simplifyAndRemove())
+      do removeEntries()
+      while (tryOtherSeeds())
+    } while (simplifyAndRemove())
   }
 
   /** Removes the plan's own end time (`until`) if the violation occurs at the same time without it. */
-  dropRedundantEndTime(): void {
-    const { until, ...rest } = this.plan
-    const getViolationTime = (plan: Plan) => this.trials.run(plan)?.violations[0]?.at
-    if (until !== undefined && getViolationTime(rest) === getViolationTime(this.plan))
-      this.plan = rest
+  function dropRedundantEndTime(): void {
+    const { until, ...rest } = best
+    const getViolationTime = (plan: Plan) => trials.run(plan)?.violations[0]?.at
+    if (until !== undefined && getViolationTime(rest) === getViolationTime(best)) best = rest
   }
 
   /** Removes entries until none can go. */
-  private removeEntries(): void {
+  function removeEntries(): void {
     for (;;) {
-      const before = serialize(this.plan)
-      this.shortenRun()
-      this.replaceTriggers()
-      this.removeFaults()
-      this.moveFaultsEarlier()
-      this.removeOperations()
-      this.removeNodes()
-      if (!this.plan.network) this.pinNetwork()
-      this.removePins()
-      this.removeTimerPins()
-      if (this.stop() || serialize(this.plan) === before) return
+      const before = serialize(best)
+      shortenRun()
+      replaceTriggers()
+      removeFaults()
+      moveFaultsEarlier()
+      removeOperations()
+      removeNodes()
+      if (!best.network) pinNetwork()
+      removePins()
+      removeTimerPins()
+      if (stop() || serialize(best) === before) return
     }
   }
 
   /** Returns whether simpler values have made some entry unnecessary. */
-  private simplifyAndRemove(): boolean {
+  function simplifyAndRemove(): boolean {
     const countEntries = () => {
-      const { faults, operations, nodes, pins } = measurePlan(this.scenario, this.plan, 0)
+      const { faults, operations, nodes, pins } = measurePlan(scenario, best, 0)
       return faults + operations + nodes + pins
     }
     const before = countEntries()
-    this.simplifyValues()
-    this.removeEntries()
+    simplifyValues()
+    removeEntries()
     return countEntries() < before
   }
 
   /** Checked before each trial, except while replaying the trial log. */
-  private readonly stop = (): boolean => {
-    if (!this.trialLog.hasCachedResult) this.isStopped ||= this.shouldStop()
-    return this.isStopped
+  function stop(): boolean {
+    if (!trialLog.hasCachedResult) isStopped ||= shouldStop()
+    return isStopped
   }
 
   /** Adopts the plan if it still fails and passes the control check. */
-  private accept(plan: Plan): boolean {
-    if (equal(plan, this.plan)) return true
-    const at = this.stop() ? null : this.trialLog.replayOrCompute(() => this.check(plan))
+  function accept(plan: Plan): boolean {
+    if (equal(plan, best)) return true
+    const at = stop() ? null : trialLog.replayOrCompute(() => check(plan))
     if (at === null) return false
-    this.plan = plan
-    this.violationTime = at
+    best = plan
+    violationTime = at
     return true
   }
 
   /** Returns the time of a candidate's violation, or `null` if the candidate is unacceptable. */
-  private check(plan: Plan): Micros | null {
-    const [before, after] = [this.plan, plan].map((each) => this.listWorstCaseFaults(each))
-    if (extendsAnyFault(before!, after!) && this.mustEndFaults()) return null
-    const violation = this.trials.findViolation(plan)
-    if (violation === null || !this.control.hasSameWording(violation)) return null
+  function check(plan: Plan): Micros | null {
+    const [before, after] = [best, plan].map(listWorstCaseFaults)
+    if (extendsAnyFault(before!, after!) && mustEndFaults()) return null
+    const violation = trials.findViolation(plan)
+    if (violation === null || !control.hasSameWording(violation)) return null
     const { at } = violation
-    if (!this.control.allows({ plan: this.plan, at: this.violationTime }, { plan, at })) return null
-    this.onImproved(plan)
+    if (!control.allows({ plan: best, at: violationTime }, { plan, at })) return null
+    onImproved(plan)
     return at
   }
 
   /** Whether a longer fault could cause the failure by itself. `healAt` ends faults in time. */
-  private mustEndFaults(): boolean {
-    const { control, scenario } = this
+  function mustEndFaults(): boolean {
     return control.isLiveness ? scenario.healAt === null : control.failsByOmission()
   }
 
@@ -172,10 +148,10 @@ export class Shrinker {
    * Lists all faults, assuming the worst for conditional ones: they start at time 0 and their
    * recoveries never fire.
    */
-  private listWorstCaseFaults({ faults, conditions }: Plan): TimedFault[] {
+  function listWorstCaseFaults({ faults, conditions }: Plan): TimedFault[] {
     // `conditions` holds the indexes of the scenario's conditional faults that are enabled.
     const conditionalFaults = conditions.flatMap((index) => {
-      const source = this.scenario.faults[index]!
+      const source = scenario.faults[index]!
       return 'when' in source ? [source.fault] : []
     })
     const worst = conditionalFaults.map((fault) => ({
@@ -190,8 +166,8 @@ export class Shrinker {
    * the failure may need fewer entries or occur earlier. Removing all pins is tried first, because
    * they are the most numerous.
    */
-  private tryOtherSeeds(): boolean {
-    const { plan } = this
+  function tryOtherSeeds(): boolean {
+    const plan = best
     const { network } = plan
     // Candidates are built lazily, because there may be thousands of pins.
     const candidates: (() => Plan)[] = []
@@ -204,22 +180,22 @@ export class Shrinker {
         ...plan,
         network: { ...network!, pins: network!.pins.toSpliced(index, 1) },
       }))
-    for (const candidate of this.listEarlierPlans(2)) candidates.push(() => candidate)
-    if (candidates.length === 0 || this.stop() || !this.dependsOnSeed()) return false
-    const seedsMax = listDatabases(this.scenario).length > 0 ? slowSeedsMax : seedsPerRemovalMax
+    for (const candidate of listEarlierPlans(2)) candidates.push(() => candidate)
+    if (candidates.length === 0 || stop() || !dependsOnSeed()) return false
+    const seedsMax = listDatabases(scenario).length > 0 ? slowSeedsMax : seedsPerRemovalMax
     const attempts = Math.min(seedsMax, Math.ceil(seedAttemptsMax / candidates.length))
     for (let attempt = 1; attempt <= attempts; attempt++)
       for (const candidate of candidates) {
-        if (this.isStopped) return false
-        if (this.accept({ ...candidate(), seed: `${this.originalSeed}~${attempt}` })) return true
+        if (isStopped) return false
+        if (accept({ ...candidate(), seed: `${original.plan.seed}~${attempt}` })) return true
       }
     return false
   }
 
-  private dependsOnSeed(): boolean {
-    const { plan, trials } = this
-    if (this.stop()) return false
-    return this.trialLog.replayOrCompute(
+  function dependsOnSeed(): boolean {
+    const plan = best
+    if (stop()) return false
+    return trialLog.replayOrCompute(
       () => trials.run(plan)?.hash !== trials.run({ ...plan, seed: `${plan.seed}~` })?.hash,
     )
   }
@@ -228,9 +204,9 @@ export class Shrinker {
    * Tries a network with constant latency, since failures often do not depend on network
    * randomness.
    */
-  private tryFixedLatency(): boolean {
-    return this.fixedLatencies.some((latency) =>
-      this.accept({ ...this.plan, network: this.limits.createNetwork(latency) }),
+  function tryFixedLatency(): boolean {
+    return fixedLatencies.some((latency) =>
+      accept({ ...best, network: limits.createNetwork(latency) }),
     )
   }
 
@@ -238,55 +214,52 @@ export class Shrinker {
    * Removes what follows the violation. A property that is checked at the end, such as a history
    * property, may also fail at an earlier end, but a liveness property is then not evaluated.
    */
-  private shortenRun(): void {
-    if (this.control.isLiveness) return
-    const end = this.plan.until ?? this.scenario.until
-    if (this.violationTime < end) {
-      this.accept(cutAfterViolation(this.plan, this.violationTime, end))
+  function shortenRun(): void {
+    if (control.isLiveness) return
+    const end = best.until ?? scenario.until
+    if (violationTime < end) {
+      accept(cutAfterViolation(best, violationTime, end))
       return
     }
     for (;;) {
-      const { plan, scenario } = this
+      const plan = best
       const simpler = listSimplerTimes(plan.until ?? scenario.until).filter((time) => time > 0)
-      if (!simpler.some((until) => this.accept({ ...plan, until }))) return
+      if (!simpler.some((until) => accept({ ...plan, until }))) return
     }
   }
 
   /** Removes the operations and the faults of single nodes that cannot have led to the violation. */
-  private cutOutsideCausalPast(): void {
-    const { faults, operations } = measurePlan(this.scenario, this.plan, 0)
-    if (faults + operations <= fewEntriesMax || this.stop()) return
-    const run = this.trialLog.replayOrCompute(() =>
-      this.trials.run(this.plan, { recordSent: true }),
-    )
+  function cutOutsideCausalPast(): void {
+    const { faults, operations } = measurePlan(scenario, best, 0)
+    if (faults + operations <= fewEntriesMax || stop()) return
+    const run = trialLog.replayOrCompute(() => trials.run(best, { recordSent: true }))
     if (run === null) return
-    this.accept(cutUnusedOperations(this.plan, run))
+    accept(cutUnusedOperations(best, run))
     const isInPast = createCausalPastTest(run.sent!, run.violations[0]!)
     const isKept = ({ at, fault }: TimedFault) =>
       !('node' in fault) || isRecovery(fault) || isInPast(fault.node, at)
-    this.accept({ ...this.plan, faults: this.plan.faults.filter(isKept) })
+    accept({ ...best, faults: best.faults.filter(isKept) })
   }
 
   /**
    * Replaces fault triggers with the timed faults that they injected, so that each can be removed
    * or shortened separately.
    */
-  private replaceTriggers(): void {
-    const { plan, scenario } = this
+  function replaceTriggers(): void {
+    const plan = best
     const conditions = plan.conditions.filter((index) => !('trigger' in scenario.faults[index]!))
-    if (conditions.length === plan.conditions.length || this.stop()) return
-    const triggered = this.trialLog.replayOrCompute(() => this.trials.run(plan)?.triggered) ?? []
+    if (conditions.length === plan.conditions.length || stop()) return
+    const triggered = trialLog.replayOrCompute(() => trials.run(plan)?.triggered) ?? []
     // A timed fault precedes the other events of its instant, whereas a triggered one follows its
     // cause. One µs later, it does too.
     for (const shift of [1, 0]) {
       const timed = triggered.map(({ at, fault }) => ({ at: at + shift, fault }))
-      if (this.accept({ ...plan, conditions, faults: sortByTime([...plan.faults, ...timed]) }))
-        return
+      if (accept({ ...plan, conditions, faults: sortByTime([...plan.faults, ...timed]) })) return
     }
   }
 
-  private removeFaults(): void {
-    const { plan } = this
+  function removeFaults(): void {
+    const plan = best
     const timed = plan.faults.map((fault) => ({ fault }))
     const conditional = plan.conditions.map((condition) => ({ condition }))
     type Part = { fault: TimedFault } | { condition: number }
@@ -298,184 +271,190 @@ export class Shrinker {
     const groupings = faultGroupings.map(
       (getGroup) => (part: Part) => ('fault' in part ? getGroup(part.fault) : 'conditional'),
     )
-    this.minimiseEntries<Part>('faults', [...timed, ...conditional], withFaults, groupings)
+    minimiseEntries<Part>('faults', [...timed, ...conditional], withFaults, groupings)
   }
 
   /** Earlier faults give shorter traces. */
-  private moveFaultsEarlier(): void {
-    const { faults } = this.plan
-    if (faults.length === this.faultCountWhenMoved || faults.length > fewEntriesMax) return
-    this.faultCountWhenMoved = faults.length
+  function moveFaultsEarlier(): void {
+    const { faults } = best
+    if (faults.length === faultCountWhenMoved || faults.length > fewEntriesMax) return
+    faultCountWhenMoved = faults.length
     while (
-      getFirstFaultTime(this.plan) >= lateFaultThreshold &&
-      this.listEarlierPlans(earlierPlanCount).some((plan) => this.accept(plan))
+      getFirstFaultTime(best) >= lateFaultThreshold &&
+      listEarlierPlans(earlierPlanCount).some(accept)
     );
   }
 
   /** Returns up to `count` plans with earlier faults; none if the scenario fixes a fault's time. */
-  private listEarlierPlans(count: number): Plan[] {
-    const { plan, limits } = this
+  function listEarlierPlans(count: number): Plan[] {
+    const plan = best
     return plan.faults.some((timed) => limits.isScripted(timed))
       ? []
       : listEarlierVariants(plan, count)
   }
 
-  private removeOperations(): void {
-    const { plan } = this
+  function removeOperations(): void {
+    const plan = best
     const all = listScriptEntries(plan).operation
     const withOperations = (parts: typeof all) => ({
       ...plan,
       operations: groupOperations(Object.keys(plan.operations), parts),
     })
-    this.minimiseEntries('operations', all, withOperations, [({ node }) => node])
+    minimiseEntries('operations', all, withOperations, [({ node }) => node])
   }
 
-  private removeNodes(): void {
-    const { plan } = this
-    const nodes = plan.nodes ?? Object.keys(this.scenario.nodes)
+  function removeNodes(): void {
+    const plan = best
+    const nodes = plan.nodes ?? Object.keys(scenario.nodes)
     // A driver is the node that runs the body of an inline test, which refers to all the others.
-    if (nodes.some((id) => this.scenario.nodes[id]!.definition.isDriver)) return
-    const keepsServers =
-      !this.stop() && this.trialLog.replayOrCompute(() => this.control.failsByOmission())
-    const isNeeded = (id: string) => keepsServers && !this.scenario.nodes[id]!.definition.client
+    if (nodes.some((id) => scenario.nodes[id]!.definition.isDriver)) return
+    const keepsServers = !stop() && trialLog.replayOrCompute(() => control.failsByOmission())
+    const isNeeded = (id: string) => keepsServers && !scenario.nodes[id]!.definition.client
     const withNodes = (subset: readonly string[]) => {
       const kept = new Set(subset)
       return { ...plan, nodes: nodes.filter((id) => isNeeded(id) || kept.has(id)) }
     }
     const others = nodes.filter((id) => !isNeeded(id))
-    this.minimiseEntries('nodes', others, withNodes)
+    minimiseEntries('nodes', others, withNodes)
   }
 
   /**
    * Replaces network randomness with one pin (a fixed outcome and arrival time) per message, so
    * that irrelevant pins can then be removed.
    */
-  private pinNetwork(): void {
-    if (this.tryFixedLatency() || this.isStopped) return
-    const sent = this.trialLog.replayOrCompute(
-      () => this.trials.run(this.plan, { recordSent: true })?.sent,
-    )
+  function pinNetwork(): void {
+    if (tryFixedLatency() || isStopped) return
+    const sent = trialLog.replayOrCompute(() => trials.run(best, { recordSent: true })?.sent)
     if (sent === undefined) return
-    this.accept({
-      ...this.plan,
-      network: this.limits.createNetwork(this.limits.computeMedianLatency(sent), sent.map(toPin)),
+    accept({
+      ...best,
+      network: limits.createNetwork(limits.computeMedianLatency(sent), sent.map(toPin)),
     })
   }
 
-  private removePins(): void {
-    const { plan } = this
+  function removePins(): void {
+    const plan = best
     const { network } = plan
     if (!network) return
     const withPins = (pins: readonly Pin[]) => ({ ...plan, network: { ...network, pins } })
-    this.minimiseEntries('pins', network.pins, withPins, pinGroupings)
+    minimiseEntries('pins', network.pins, withPins, pinGroupings)
   }
 
-  private removeTimerPins(): void {
-    const { plan } = this
+  function removeTimerPins(): void {
+    const plan = best
     if (plan.timers === undefined) return
     const { timers: all, ...rest } = plan
-    this.minimiseEntries('timers', all, (timers) =>
-      timers.length === 0 ? rest : { ...rest, timers },
-    )
+    minimiseEntries('timers', all, (timers) => (timers.length === 0 ? rest : { ...rest, timers }))
   }
 
   /**
    * Removes whole groups of entries, and then any by delta debugging. Entries that have survived
    * that once are unlikely to go in large chunks.
    */
-  private minimiseEntries<Part>(
+  function minimiseEntries<Part>(
     kind: string,
     parts: readonly Part[],
     toPlan: (parts: readonly Part[]) => Plan,
     groupings: readonly ((part: Part) => unknown)[] = [],
   ): void {
-    if (parts.length === 0 || this.accept(toPlan([]))) return
-    const isFirst = !this.minimised.has(kind)
-    this.minimised.add(kind)
+    if (parts.length === 0 || accept(toPlan([]))) return
+    const isFirst = !minimised.has(kind)
+    minimised.add(kind)
     let kept = parts
     for (const getGroup of isFirst ? groupings : [])
       for (const group of new Set(kept.map(getGroup))) {
         const rest = kept.filter((part) => getGroup(part) !== group)
-        if (kept.length > fewEntriesMax && rest.length > 0 && this.accept(toPlan(rest))) kept = rest
+        if (kept.length > fewEntriesMax && rest.length > 0 && accept(toPlan(rest))) kept = rest
       }
-    const fails = (subset: readonly Part[]) => subset.length > 0 && this.accept(toPlan(subset))
-    minimise(kept, fails, this.stop, isFirst ? undefined : 1)
+    const fails = (subset: readonly Part[]) => subset.length > 0 && accept(toPlan(subset))
+    minimise(kept, fails, stop, isFirst ? undefined : 1)
   }
 
   /** Excludes variants that end later than the original if faults must end. */
-  private listSimplerFaults(index: number): TimedFault[] {
-    const { faults } = this.plan
+  function listSimplerFaults(index: number): TimedFault[] {
+    const { faults } = best
     const timed = faults[index]!
     const end = getEndTime(timed)
-    const locations = getNodeLocations(this.scenario)
-    return listFaultVariants(timed, this.plan.nodes, locations).filter(
+    const locations = getNodeLocations(scenario)
+    return listFaultVariants(timed, best.nodes, locations).filter(
       (variant) =>
-        this.limits.allowsFault(faults, index, variant) &&
-        (getEndTime(variant) <= end || !this.mustEndFaults()),
+        limits.allowsFault(faults, index, variant) &&
+        (getEndTime(variant) <= end || !mustEndFaults()),
     )
   }
 
   /** Rounds each fixed timer delay (`after`) within the range that its node asked for. */
-  private simplifyTimers(): void {
-    const { timers = [], nodes = Object.keys(this.scenario.nodes) } = this.plan
-    if (timers.length === 0 || this.stop()) return
-    const ranges = this.trialLog.replayOrCompute(() => {
+  function simplifyTimers(): void {
+    const { timers = [], nodes = Object.keys(scenario.nodes) } = best
+    if (timers.length === 0 || stop()) return
+    const ranges = trialLog.replayOrCompute(() => {
       const recorder = new TimerRanges(timers, nodes)
-      this.trials.run(this.plan, { timers: recorder })
+      trials.run(best, { timers: recorder })
       return timers.map((pin) => recorder.find(pin))
     })
     for (const [index, range] of ranges.entries())
-      this.simplify(
+      simplify(
         () => {
-          const pin = this.plan.timers![index]!
+          const pin = best.timers![index]!
           return listSimplerTimers(pin).filter(
             ({ after }) => range === undefined || isNoFurtherOut(after, pin.after, range),
           )
         },
-        (timer) => ({ ...this.plan, timers: this.plan.timers!.with(index, timer) }),
+        (timer) => ({ ...best, timers: best.timers!.with(index, timer) }),
       )
   }
 
   /** Rounds times, shortens faults and simplifies pins. */
-  private simplifyValues(): void {
+  function simplifyValues(): void {
     const listFew = (entries: readonly unknown[]) =>
       entries.length > fewEntriesMax ? [] : entries.keys()
-    for (const index of listFew(this.plan.faults))
-      this.simplify(
-        () => this.listSimplerFaults(index),
-        (fault) => ({ ...this.plan, faults: this.plan.faults.with(index, fault) }),
+    for (const index of listFew(best.faults))
+      simplify(
+        () => listSimplerFaults(index),
+        (fault) => ({ ...best, faults: best.faults.with(index, fault) }),
       )
-    for (const [node, operations] of Object.entries(this.plan.operations))
+    for (const [node, operations] of Object.entries(best.operations))
       for (const index of listFew(operations))
-        this.simplify(
+        simplify(
           () =>
-            listSimplerOperations(this.plan.operations[node]![index]).filter((variant) =>
-              this.limits.allowsOperation(node, variant),
+            listSimplerOperations(best.operations[node]![index]).filter((variant) =>
+              limits.allowsOperation(node, variant),
             ),
           (operation) => ({
-            ...this.plan,
+            ...best,
             operations: {
-              ...this.plan.operations,
-              [node]: this.plan.operations[node]!.with(index, operation),
+              ...best.operations,
+              [node]: best.operations[node]!.with(index, operation),
             },
           }),
         )
-    for (const index of listFew(this.plan.network?.pins ?? []))
-      this.simplify(
+    for (const index of listFew(best.network?.pins ?? []))
+      simplify(
         () => {
-          const pin = this.plan.network!.pins[index]!
-          return listSimplerPins(pin).filter((variant) => this.limits.allowsPin(pin, variant))
+          const pin = best.network!.pins[index]!
+          return listSimplerPins(pin).filter((variant) => limits.allowsPin(pin, variant))
         },
         (pin) => ({
-          ...this.plan,
-          network: { ...this.plan.network!, pins: this.plan.network!.pins.with(index, pin) },
+          ...best,
+          network: { ...best.network!, pins: best.network!.pins.with(index, pin) },
         }),
       )
-    this.simplifyTimers()
+    simplifyTimers()
   }
 
-  private simplify<Part>(simpler: () => readonly Part[], withPart: (part: Part) => Plan): void {
-    while (!this.isStopped && simpler().some((part) => this.accept(withPart(part))));
+  function simplify<Part>(simpler: () => readonly Part[], withPart: (part: Part) => Plan): void {
+    while (!isStopped && simpler().some((part) => accept(withPart(part))));
+  }
+
+  return {
+    get plan() {
+      return best
+    },
+    get isStopped() {
+      return isStopped
+    },
+    shrink,
+    dropRedundantEndTime,
   }
 }
 
