@@ -111,136 +111,144 @@ export function annotateRun(
   plan: Plan,
   options: AnnotateOptions = {},
 ): AnnotatedRun {
-  const annotated = new Annotator(scenario, plan, options, true).annotate()
+  const annotated = annotate(scenario, plan, options, true)
   const { violations, hash } = annotated.run
   // A bug caused by mutating a shared message shows only when messages are shared.
   return violations.length > 0 && hash === (options.hash ?? hash)
     ? annotated
-    : new Annotator(scenario, plan, options, false).annotate()
+    : annotate(scenario, plan, options, false)
 }
 
-class Annotator {
-  private readonly options: AnnotateOptions
-  private readonly simulation: Simulation
-  private readonly effects: EffectRecorder
-  private readonly instances: ReadonlyMap<string, NodeInstance>
-  /** By node. Only a Node.js program has one; it describes events as requests and file calls. */
-  private readonly describers
-  /** Each node's state after its latest event; absent if no snapshot was taken then. */
-  private readonly snapshots: Map<string, unknown>
-  private readonly handlerSources = new Map<unknown, string | null>()
-  private readonly sources = new Map<number, string | null>()
-  private readonly changes = new Map<number, string[]>()
-  private readonly descriptions = new Map<number, EventDescription | undefined>()
+/** Runs the plan once. `copiesMessages` gives each recipient its own copy of a message. */
+function annotate(
+  scenario: Scenario,
+  plan: Plan,
+  options: AnnotateOptions,
+  copiesMessages: boolean,
+): AnnotatedRun {
+  const handlerSources = new Map<unknown, string | null>()
+  const sources = new Map<number, string | null>()
+  const changes = new Map<number, string[]>()
+  const descriptions = new Map<number, EventDescription | undefined>()
   /** The node whose handler threw, as it was before the crash that this causes. */
-  private nodeAtError: FinalNode | null = null
-  private thrown: unknown
+  let nodeAtError: FinalNode | null = null
+  let thrown: unknown
   /** For a generator's reply or timeout: the request that it was waiting for. */
-  private readonly awaitedRequests = new Map<number, Send | undefined>()
-  private readonly lastRequests = new Map<string, Send>()
+  const awaitedRequests = new Map<number, Send | undefined>()
+  const lastRequests = new Map<string, Send>()
   /** The journal entries that have been annotated. */
-  private readonly events: TraceEvent[] = []
-
-  constructor(scenario: Scenario, plan: Plan, options: AnnotateOptions, copiesMessages: boolean) {
-    this.options = options
-    const nodes = plan.nodes ?? Object.keys(scenario.nodes)
-    this.effects = new EffectRecorder(plan, nodes, (node) => this.findCurrentEvent(node))
-    const interceptor: Interceptor = {
-      handle: (instance, _event, proceed) => {
-        const event = this.findCurrentEvent(instance.id)
-        this.annotateUpTo(event.index)
-        if (event.kind === 'timeout') this.effects.recordTimeout(instance, event)
-        if (instance.generator?.waitType?.startsWith('answer'))
-          this.awaitedRequests.set(event.index, this.lastRequests.get(instance.id))
-        try {
-          proceed()
-        } catch (error) {
-          this.nodeAtError ??= this.describeNode(instance)
-          this.thrown ??= error
-          throw error
-        } finally {
-          this.annotateUpTo(this.simulation.journal!.length)
-        }
-      },
-      send: (sender, to, _type, original) => {
-        const message = copiesMessages ? cloneGraph(original).copy : original
-        this.lastRequests.set(sender.id, this.effects.recordSend(sender, to, message))
-        return message
-      },
-    }
-    this.simulation = new Simulation(scenario, {
-      plan,
-      record: true,
-      recordSent: true,
-      states: 'immutable',
-      // Both modes pass messages by reference; `shared` also looks for a mutated one.
-      messages: copiesMessages ? 'trusted' : 'shared',
-      interceptor,
-      timers: this.effects,
-      ...(options.vitals && { vitals: options.vitals }),
-    })
-    // `hosts` are the running nodes.
-    const { hosts, states } = this.simulation
-    this.instances = indexById(hosts)
-    this.describers = new Map(
-      hosts.map((instance) => [instance.id, instance.spec.definition.createDescriber?.(instance)]),
-    )
-    this.snapshots = new Map(Object.entries(states))
-  }
-
-  annotate(): AnnotatedRun {
-    const { simulation, effects } = this
-    const journal = simulation.journal!
-    // Boots the nodes.
-    simulation.steps(0)
-    do this.annotateUpTo(journal.length)
-    while (simulation.step())
-    const run = simulation.run()
-    this.annotateUpTo(journal.length)
-    const { scenario, plan } = simulation
-    const entries = attributeScriptEntries(scenario, plan, this.events, run.sent!, effects)
-    const events = this.events.map((event): RecordedEvent => {
-      const { index, kind, node, peer, detail } = event
-      const origin = effects.findSend(getMessage(event), peer, node)
-      const ownEffects = effects.getEffects(index)
-      const isThrow = kind === 'violation' && (detail as Violation).property === noCrash.name
-      const description = isThrow
-        ? {
-            label: describeThrow(run.violations.find(({ property }) => property === noCrash.name)!),
-          }
-        : this.descriptions.get(index)
-      // A generator has no handlers, so its steps are located by their requests.
-      const awaited = this.awaitedRequests.get(index)
-      const firstSend = ownEffects.sends[0]
-      const request = kind === 'timeout' ? (awaited ?? firstSend) : (firstSend ?? awaited)
-      // The recipient may have changed the message since.
-      const sent =
-        kind === 'lost' ? { ...(detail as object), message: origin?.message } : origin?.message
-      return {
-        event: origin === undefined ? event : { ...event, detail: sent },
-        changes: description?.hidesState
-          ? []
-          : [...(this.changes.get(index) ?? []), ...(description?.changes ?? [])],
-        hasKnownChanges: this.changes.has(index) || !handlerKinds.has(kind),
-        source:
-          description?.source ??
-          (this.options.locateSource && findUserFrames(request?.stack)[0]?.location) ??
-          this.sources.get(index) ??
-          null,
-        scriptEntry: entries.get(index)?.[0] ?? null,
-        scriptEntries: entries.get(index) ?? [],
-        description,
-        origin,
-        ...ownEffects,
+  const events: TraceEvent[] = []
+  const effects = new EffectRecorder(
+    plan,
+    plan.nodes ?? Object.keys(scenario.nodes),
+    findCurrentEvent,
+  )
+  const interceptor: Interceptor = {
+    handle: (instance, _event, proceed) => {
+      const event = findCurrentEvent(instance.id)
+      annotateUpTo(event.index)
+      if (event.kind === 'timeout') effects.recordTimeout(instance, event)
+      if (instance.generator?.waitType?.startsWith('answer'))
+        awaitedRequests.set(event.index, lastRequests.get(instance.id))
+      try {
+        proceed()
+      } catch (error) {
+        nodeAtError ??= describeNode(instance)
+        thrown ??= error
+        throw error
+      } finally {
+        annotateUpTo(simulation.journal!.length)
       }
-    })
-    const nodes = simulation.hosts.map((instance) =>
-      instance.id === this.nodeAtError?.id ? this.nodeAtError : this.describeNode(instance),
-    )
-    return { run, events, nodes, thrown: this.thrown, describers: [...this.describers.values()] }
+    },
+    send: (sender, to, _type, original) => {
+      const message = copiesMessages ? cloneGraph(original).copy : original
+      lastRequests.set(sender.id, effects.recordSend(sender, to, message))
+      return message
+    },
+  }
+  const simulation = new Simulation(scenario, {
+    plan,
+    record: true,
+    recordSent: true,
+    states: 'immutable',
+    // Both modes pass messages by reference; `shared` also looks for a mutated one.
+    messages: copiesMessages ? 'trusted' : 'shared',
+    interceptor,
+    timers: effects,
+    ...(options.vitals && { vitals: options.vitals }),
+  })
+  // `hosts` are the running nodes.
+  const { hosts, states } = simulation
+  const instances = indexById(hosts)
+  /** By node. Only a Node.js program has one; it describes events as requests and file calls. */
+  const describers = new Map(
+    hosts.map((instance) => [instance.id, instance.spec.definition.createDescriber?.(instance)]),
+  )
+  /** Each node's state after its latest event; absent if no snapshot was taken then. */
+  const snapshots = new Map(Object.entries(states))
+
+  const journal = simulation.journal!
+  // Boots the nodes.
+  simulation.steps(0)
+  do annotateUpTo(journal.length)
+  while (simulation.step())
+  const run = simulation.run()
+  annotateUpTo(journal.length)
+
+  const entries = attributeScriptEntries(
+    simulation.scenario,
+    simulation.plan,
+    events,
+    run.sent!,
+    effects,
+  )
+  const recordedEvents = events.map((event): RecordedEvent => {
+    const { index, kind, node, peer, detail } = event
+    const origin = effects.findSend(getMessage(event), peer, node)
+    const ownEffects = effects.getEffects(index)
+    const isThrow = kind === 'violation' && (detail as Violation).property === noCrash.name
+    const description = isThrow
+      ? {
+          label: describeThrow(run.violations.find(({ property }) => property === noCrash.name)!),
+        }
+      : descriptions.get(index)
+    // A generator has no handlers, so its steps are located by their requests.
+    const awaited = awaitedRequests.get(index)
+    const firstSend = ownEffects.sends[0]
+    const request = kind === 'timeout' ? (awaited ?? firstSend) : (firstSend ?? awaited)
+    // The recipient may have changed the message since.
+    const sent =
+      kind === 'lost' ? { ...(detail as object), message: origin?.message } : origin?.message
+    return {
+      event: origin === undefined ? event : { ...event, detail: sent },
+      changes: description?.hidesState
+        ? []
+        : [...(changes.get(index) ?? []), ...(description?.changes ?? [])],
+      hasKnownChanges: changes.has(index) || !handlerKinds.has(kind),
+      source:
+        description?.source ??
+        (options.locateSource && findUserFrames(request?.stack)[0]?.location) ??
+        sources.get(index) ??
+        null,
+      scriptEntry: entries.get(index)?.[0] ?? null,
+      scriptEntries: entries.get(index) ?? [],
+      description,
+      origin,
+      ...ownEffects,
+    }
+  })
+  const nodes = simulation.hosts.map((instance) =>
+    instance.id === nodeAtError?.id ? nodeAtError : describeNode(instance),
+  )
+  return {
+    run,
+    events: recordedEvents,
+    nodes,
+    thrown,
+    describers: [...describers.values()],
   }
 
-  private describeNode(instance: NodeInstance): FinalNode {
+  function describeNode(instance: NodeInstance): FinalNode {
     const { id, isMember, up, paused, state } = instance
     return {
       id,
@@ -248,20 +256,18 @@ class Annotator {
       state: instance.spec.definition.database === undefined ? state : {},
       timers: listPendingTimers(instance),
       clockOrigin: getMonotonicOrigin(instance.environment.locate(instance, id).machine),
-      pending: this.describers.get(id)?.listPending() ?? null,
+      pending: describers.get(id)?.listPending() ?? null,
     }
   }
 
-  private describe(event: TraceEvent): EventDescription | undefined {
+  function describe(event: TraceEvent): EventDescription | undefined {
     const { kind, node, peer, detail } = event
-    const sender = kind === 'deliver' ? this.describers.get(peer!) : undefined
-    return (
-      this.describers.get(node!)?.describe(event) ?? sender?.describeDeliveryAt?.(node!, detail)
-    )
+    const sender = kind === 'deliver' ? describers.get(peer!) : undefined
+    return describers.get(node!)?.describe(event) ?? sender?.describeDeliveryAt?.(node!, detail)
   }
 
-  private findCurrentEvent(node: string): TraceEvent {
-    const journal = this.simulation.journal!
+  function findCurrentEvent(node: string): TraceEvent {
+    const journal = simulation.journal!
     for (let index = journal.length - 1; ; index--) {
       const event = journal.at(index)!
       if (event.node === node && handlerKinds.has(event.kind)) return event
@@ -269,43 +275,34 @@ class Annotator {
   }
 
   /** Annotates the new journal entries before `end`, whose handlers have all finished. */
-  private annotateUpTo(end: number): void {
-    const { events, simulation, snapshots } = this
+  function annotateUpTo(end: number): void {
     const lastHandled = new Map<string, number>()
     while (events.length < end) {
       const event = simulation.journal!.at(events.length)!
       events.push(event)
       const { index, kind, node } = event
       if (node === null) continue
-      if (handlerKinds.has(kind) || kind === 'lost')
-        this.descriptions.set(index, this.describe(event))
+      if (handlerKinds.has(kind) || kind === 'lost') descriptions.set(index, describe(event))
       if (!handlerKinds.has(kind)) continue
       lastHandled.set(node, index)
-      this.sources.set(
-        index,
-        this.locate(findHandler(this.instances.get(node)!.spec.definition, event)),
-      )
+      sources.set(index, locate(findHandler(instances.get(node)!.spec.definition, event)))
     }
     for (const [node, index] of lastHandled) {
       const before = snapshots.get(node)
-      if (this.options.snapshotsAfter?.has(index) === false) {
+      if (options.snapshotsAfter?.has(index) === false) {
         snapshots.delete(node)
         continue
       }
       const after = simulation.states[node]
       snapshots.set(node, after)
-      this.effects.recordCancellations(this.instances.get(node)!, index, before !== undefined)
+      effects.recordCancellations(instances.get(node)!, index, before !== undefined)
       if (before !== undefined)
-        this.changes.set(index, describeStateChanges(before, after, detailedStyle))
+        changes.set(index, describeStateChanges(before, after, detailedStyle))
     }
   }
 
-  private locate(handler: unknown): string | null {
+  function locate(handler: unknown): string | null {
     if (handler === null) return null
-    return getOrCreate(
-      this.handlerSources,
-      handler,
-      () => this.options.locateSource?.(handler) ?? null,
-    )
+    return getOrCreate(handlerSources, handler, () => options.locateSource?.(handler) ?? null)
   }
 }

@@ -20,7 +20,7 @@ import {
 } from '../../simulator/simulation/simulation.ts'
 import type { Journal } from '../../simulator/trace/journal.ts'
 import { handlerKinds } from './causal-trace.ts'
-import { type Reads, ReadTracker } from './read-tracker.ts'
+import { createReadTracker, type Reads } from './read-tracker.ts'
 
 /** What a property read: fields by node, and events. */
 export interface PropertyReads {
@@ -52,7 +52,7 @@ export function findHandlerReads(
   run: Run,
   options: ReadOptions,
 ): ReadonlyMap<number, Reads> {
-  const tracker = new ReadTracker()
+  const tracker = createReadTracker()
   const found = new Map<number, Reads>()
   const interceptor: Interceptor = {
     handle(instance, _event, proceed) {
@@ -90,7 +90,7 @@ export function findPropertyReads(
   const none = { last: new Map(), ever: new Map(), events: [] }
   const [property] = scenario.holds
   if (property === undefined || property.type === 'history') return none
-  const tracker = new ReadTracker()
+  const tracker = createReadTracker()
   const ever = new Map<string, Reads>()
   const events: number[] = []
   let last = new Map<string, Reads>()

@@ -106,7 +106,10 @@ export function recordRun(
   const steps = sampleEachStep(simulation, () => journal.length)
   const run = simulation.run()
   const charts = buildCharts?.(run)
-  const details = new DetailTable()
+  const details: unknown[] = []
+  const indexes = new Map<unknown, number>()
+  // Assigns each distinct detail an index, by identity.
+  const intern = (detail: unknown) => getOrCreate(indexes, detail, () => details.push(detail) - 1)
   const nodes = simulation.nodes
   const late = findLateNodes(scenario, nodes, journal)
   return {
@@ -130,9 +133,9 @@ export function recordRun(
     history: run.history,
     pictures: createHistoryDiagrams(scenario, run.history),
     ...(charts && { charts }),
-    journal: toJournalColumns(journal, nodes, details),
-    sent: toSentColumns(run.sent!, nodes, details),
-    details: details.all,
+    journal: toJournalColumns(journal, nodes, intern),
+    sent: toSentColumns(run.sent!, nodes, intern),
+    details,
     steps,
   }
 }
@@ -176,20 +179,10 @@ export function boot(simulation: Simulation): void {
   simulation.runUntil(-1)
 }
 
-/** Assigns each distinct detail an index, by identity. */
-class DetailTable {
-  readonly all: unknown[] = []
-  private readonly indexes = new Map<unknown, number>()
-
-  intern(detail: unknown): number {
-    return getOrCreate(this.indexes, detail, () => this.all.push(detail) - 1)
-  }
-}
-
 function toJournalColumns(
   journal: Journal,
   nodes: readonly NodeId[],
-  details: DetailTable,
+  intern: (detail: unknown) => number,
 ): JournalColumns {
   const events = [...journal]
   const indexes = mapToIndexes<string | null>(nodes)
@@ -200,21 +193,21 @@ function toJournalColumns(
     node: events.map(({ node }) => indexes.get(node) ?? -1),
     peer: events.map(({ peer }) => indexes.get(peer) ?? -1),
     cause: events.map(({ cause }) => cause ?? -1),
-    detail: events.map(({ detail }) => details.intern(detail)),
+    detail: events.map(({ detail }) => intern(detail)),
   }
 }
 
 function toSentColumns(
   messages: readonly SentMessage[],
   nodes: readonly NodeId[],
-  details: DetailTable,
+  intern: (detail: unknown) => number,
 ): SentColumns {
   const indexes = mapToIndexes(nodes)
   return {
     at: messages.map((message) => message.at),
     from: messages.map(({ from }) => indexes.get(from)!),
     to: messages.map(({ to }) => indexes.get(to)!),
-    detail: messages.map(({ message }) => details.intern(message)),
+    detail: messages.map(({ message }) => intern(message)),
     arrivals: messages.map(({ arrivals }) => arrivals),
     damage: Object.fromEntries(
       messages.flatMap(({ damage }, index) => (damage === undefined ? [] : [[index, damage]])),
