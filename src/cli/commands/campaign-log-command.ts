@@ -1,7 +1,7 @@
 import { defaultLogPath, readCampaignLog } from '../../runner/campaign-log/log-file.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { formatLogSummary, summarizeLog } from '../output/campaign-log-summary.ts'
-import { console } from '../output/console.ts'
+import { console, writeJsonLine } from '../output/console.ts'
 import { validateReportPath, writeLogReport } from '../pages/campaign-log-page.ts'
 import { parseDurationMs } from './run/run-options.ts'
 
@@ -25,8 +25,7 @@ export async function ledgerCommand(
   const entries = await readCampaignLog(path ?? defaultLogPath(), console.error)
   const summaries = summarizeLog(entries, since)
   const text = formatLogSummary(summaries, since)
-  if (options.json)
-    for (const summary of summaries) console.log(JSON.stringify({ type: 'ledger', ...summary }))
+  if (options.json) for (const summary of summaries) writeJsonLine({ type: 'ledger', ...summary })
   else console.log(text)
   if (options.report !== undefined) console.error(writeLogReport(options.report, entries, text))
   return exitCodes.ok

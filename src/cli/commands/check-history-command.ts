@@ -8,7 +8,7 @@ import type {
 import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { formatTime, parseTime } from '../../simulator/kernel/time.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
-import { console } from '../output/console.ts'
+import { console, writeJsonLine } from '../output/console.ts'
 
 interface CheckHistoryCommandOptions extends HistoryCheckOptions {
   readonly format?: string
@@ -32,9 +32,7 @@ export async function checkHistoryCommand(
   const { verdict, operations, explanation, details } = await checkInWorker(path, options)
   const { model } = options
   if (options.json)
-    console.log(
-      JSON.stringify({ type: 'history', file: path, model, operations, verdict, ...details }),
-    )
+    writeJsonLine({ type: 'history', file: path, model, operations, verdict, ...details })
   else
     console.log(
       `${path}: ${operations === null ? '' : `${pluralize(operations, 'operation')}, `}${verdict}\n${explanation}`.trimEnd(),

@@ -17,7 +17,7 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 import { parseTime } from '../../simulator/kernel/time.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { formatMark } from '../output/colors.ts'
-import { console } from '../output/console.ts'
+import { console, writeJsonLine } from '../output/console.ts'
 
 interface CorpusCommandOptions {
   readonly corpus: string
@@ -36,7 +36,7 @@ interface PruneOptions extends CorpusCommandOptions {
 export async function corpusListCommand(options: CorpusCommandOptions): Promise<ExitCode> {
   const corpus = readCorpus(options.corpus)
   const rows = await replayCorpus(corpus, options)
-  if (options.json) for (const { json } of rows) console.log(JSON.stringify(json))
+  if (options.json) for (const { json } of rows) writeJsonLine(json)
   else {
     const width = Math.max(...rows.map(({ outcome }) => outcome.path.length), 0)
     for (const { outcome, size } of rows)

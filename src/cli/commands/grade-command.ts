@@ -11,7 +11,7 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 import { createInterruptSignal, type ExitCode, exitCodes } from '../exit-codes.ts'
 import { parseJobs } from '../options/jobs.ts'
 import { formatClassTable, formatStudentTable } from '../output/class-table.ts'
-import { console } from '../output/console.ts'
+import { console, writeJsonLine } from '../output/console.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 import {
   formatGradesAsCsv,
@@ -63,7 +63,7 @@ export async function gradeCommand(
     await sandboxes.end()
   }
 
-  if (options.json) for (const answer of graded) console.log(JSON.stringify(toJsonRecord(answer)))
+  if (options.json) for (const answer of graded) writeJsonLine(toJsonRecord(answer))
   else console.log(formatClassTable(exercises, graded))
   // Points would be misleading, because the remaining answers would count as missing.
   if (signal.aborted) return exitCodes.interrupted

@@ -25,7 +25,7 @@ import { console } from '../output/console.ts'
 import { formatContents } from '../output/lesson-text.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 import { requireReportName } from '../pages/html-report.ts'
-import { type LessonOptions, LessonSession } from './lesson-session.ts'
+import { createLessonSession, type LessonOptions } from './lesson-session.ts'
 
 interface LearnCommandOptions extends LessonOptions {
   readonly course?: string
@@ -74,7 +74,7 @@ export async function learnCommand(
       return exitCodes.ok
     }
     workspace.open()
-    const lesson = new LessonSession({ course, workspace, grader, sandboxes }, options)
+    const lesson = createLessonSession({ course, workspace, grader, sandboxes }, options)
     const isInteractive = process.stdin.isTTY && process.stdout.isTTY && !options.report
     return await (isInteractive ? lesson.runInteractive(first) : lesson.gradeOnce(first))
   } finally {

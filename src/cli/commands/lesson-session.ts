@@ -50,53 +50,38 @@ const KEY_BINDINGS = {
   q: 'quit',
 } as const
 
-/** An interactive terminal session that works through one exercise at a time. */
-export class LessonSession {
-  private readonly course: CourseFolder
-  private readonly workspace: Workspace
-  private readonly grader: Grader
-  private readonly sandboxes: SandboxPool
-  private readonly options: LessonOptions
-  /** The part to grade. It applies only to the lab that the command names. */
-  private part: string | undefined
-  private exercise: ExerciseFolder | null = null
-  private status: ExerciseStatus = { attempt: null, typeErrors: [] }
+/** Creates an interactive terminal session that works through one exercise at a time. */
+export function createLessonSession(
+  { course, workspace, grader, sandboxes }: LessonResources,
+  options: LessonOptions,
+) {
+  let currentExercise: ExerciseFolder | null = null
+  let status: ExerciseStatus = { attempt: null, typeErrors: [] }
   /** Cancels the latest attempt and stops watching its files. */
-  private latestAttempt = new AbortController()
-
-  constructor({ course, workspace, grader, sandboxes }: LessonResources, options: LessonOptions) {
-    this.course = course
-    this.workspace = workspace
-    this.grader = grader
-    this.sandboxes = sandboxes
-    this.options = options
-    this.part = options.part
-  }
+  let latestAttempt = new AbortController()
+  /** The part to grade. It applies only to the lab that the command names. */
+  let part = options.part
 
   /** Grades an exercise once and prints the result. */
-  async gradeOnce(exercise: ExerciseFolder | null): Promise<ExitCode> {
-    const { course, workspace } = this
+  async function gradeOnce(exercise: ExerciseFolder | null): Promise<ExitCode> {
     if (exercise === null) {
       console.log(formatContents(course, workspace, null))
       return exitCodes.ok
     }
     workspace.begin(exercise)
     console.log(formatLesson(course, workspace, exercise))
-    const [attempt, typeErrors] = await Promise.all([
-      this.grade(exercise),
-      this.findTypeErrors(exercise),
-    ])
+    const [attempt, typeErrors] = await Promise.all([grade(exercise), checkTypes(exercise)])
     console.log(`\n${formatStatus({ attempt, typeErrors })}`)
     const { run, passed } = attempt.verdict
-    const { report } = this.options
+    const { report } = options
     if (report !== undefined && run !== null) {
-      const files = this.readFiles(exercise)
+      const files = readFiles(exercise)
       console.log(`\n${await writeAttemptReport({ workspace, exercise, files, run }, report)}`)
     } else if (report !== undefined)
       console.log('\nThere is no run to show, so no report was written.')
     else if (run !== null && !passed && exercise.isLab)
       console.log('\nAdd --report run.html to open this run in the trace viewer.')
-    if (this.solves(attempt)) {
+    if (solves(attempt)) {
       workspace.markDone(exercise)
       console.log(`\n${formatDebrief(exercise)}`)
     }
@@ -104,7 +89,7 @@ export class LessonSession {
   }
 
   /** Handles key presses until the user quits. */
-  async runInteractive(first: ExerciseFolder | null): Promise<ExitCode> {
+  async function runInteractive(first: ExerciseFolder | null): Promise<ExitCode> {
     const { stdin } = process
     emitKeypressEvents(stdin)
     stdin.setRawMode(true)
@@ -114,33 +99,33 @@ export class LessonSession {
         stdin.on('keypress', (_, { name, ctrl }: { name?: string; ctrl: boolean }) => {
           if (ctrl && name === 'c') resolve(exitCodes.interrupted)
           else if (name === 'q') resolve(exitCodes.ok)
-          else this.handleKey(name ?? '').catch(reject)
+          else handleKey(name ?? '').catch(reject)
         })
-        this.openExercise(first).catch(reject)
+        openExercise(first).catch(reject)
       })
     } finally {
-      this.latestAttempt.abort()
+      latestAttempt.abort()
       stdin.setRawMode(false)
       stdin.pause()
       console.log(`\nTo continue: ${formatCommand('learn')}`)
     }
   }
 
-  private async handleKey(key: string): Promise<void> {
-    const { workspace, exercise, status } = this
-    if (key === 'l') this.show(formatContents(this.course, workspace, exercise))
+  async function handleKey(key: string): Promise<void> {
+    const exercise = currentExercise
+    if (key === 'l') show(formatContents(course, workspace, exercise))
     if (exercise === null) return
     const isDone = workspace.isDone(exercise)
     if (key === 'n' || (key === 'return' && isDone)) {
-      this.part = undefined
-      await this.openExercise(this.findNext(exercise))
-    } else if (key === 'r') await this.gradeAndShow()
+      part = undefined
+      await openExercise(findNext(exercise))
+    } else if (key === 'r') await gradeAndShow()
     else if (key === 'h') {
       workspace.revealHint(exercise)
-      this.render()
+      render()
     } else if (key === 'x') {
       const backupPaths = workspace.reset(exercise)
-      await this.gradeAndShow()
+      await gradeAndShow()
       if (backupPaths.length > 0)
         console.log(`Your previous answer is saved in ${backupPaths.join(', ')}.`)
     } else if (key === 's')
@@ -153,92 +138,90 @@ export class LessonSession {
       const run = status.attempt?.verdict.run ?? null
       if (run === null) return console.log('\nThere is no run to be shown.')
       console.log(colorize('dim', '\nWriting the report …'))
-      console.log(await showAttempt({ workspace, exercise, files: this.readFiles(exercise), run }))
+      console.log(await showAttempt({ workspace, exercise, files: readFiles(exercise), run }))
     }
   }
 
   /** Returns the next unfinished exercise, wrapping around at the end. */
-  private findNext(exercise: ExerciseFolder): ExerciseFolder | null {
-    return findNextExercise(this.course, this.workspace, {
-      fast: this.options.fast ?? false,
+  function findNext(exercise: ExerciseFolder): ExerciseFolder | null {
+    return findNextExercise(course, workspace, {
+      fast: options.fast ?? false,
       after: exercise,
     })
   }
 
-  private async openExercise(exercise: ExerciseFolder | null): Promise<void> {
-    this.latestAttempt.abort()
-    this.exercise = exercise
+  async function openExercise(exercise: ExerciseFolder | null): Promise<void> {
+    latestAttempt.abort()
+    currentExercise = exercise
     if (exercise === null) {
-      this.show(
-        `${formatContents(this.course, this.workspace, null)}\n\n${colorize('green', 'All is done.')} Any exercise can be opened again by its name.`,
+      show(
+        `${formatContents(course, workspace, null)}\n\n${colorize('green', 'All is done.')} Any exercise can be opened again by its name.`,
       )
       return
     }
-    this.workspace.begin(exercise)
-    await this.gradeAndShow()
+    workspace.begin(exercise)
+    await gradeAndShow()
   }
 
   /** Cancels the running attempt and starts another, which the next save cancels in turn. */
-  private async gradeAndShow(): Promise<void> {
-    const { exercise, workspace } = this
+  async function gradeAndShow(): Promise<void> {
+    const exercise = currentExercise
     if (exercise === null) return
-    this.latestAttempt.abort()
-    this.latestAttempt = new AbortController()
-    const { signal } = this.latestAttempt
+    latestAttempt.abort()
+    latestAttempt = new AbortController()
+    const { signal } = latestAttempt
     // Listed for each attempt, because the student may add files to a lab.
-    const paths = Object.keys(this.readFiles(exercise)).map((file) =>
+    const paths = Object.keys(readFiles(exercise)).map((file) =>
       workspace.getFilePath(exercise, file),
     )
     const unwatch = watchSaves(paths, ({ mtimeMs }) => {
-      if (mtimeMs > 0) this.gradeAndShow().catch((error) => console.log(error.message))
+      if (mtimeMs > 0) gradeAndShow().catch((error) => console.log(error.message))
     })
     signal.addEventListener('abort', unwatch)
-    this.status = { attempt: null, typeErrors: [] }
-    this.render()
+    status = { attempt: null, typeErrors: [] }
+    render()
     console.log(colorize('dim', 'Running it …'))
-    const attempt = await this.grade(exercise, signal)
+    const attempt = await grade(exercise, signal)
     if (signal.aborted) return
-    this.status = { attempt, typeErrors: [] }
-    if (this.solves(attempt)) workspace.markDone(exercise)
-    this.render()
+    status = { attempt, typeErrors: [] }
+    if (solves(attempt)) workspace.markDone(exercise)
+    render()
     // Starts a sandbox ahead of time, so that the next attempt does not wait for one.
-    this.sandboxes.prepare()
+    sandboxes.prepare()
     // Type checking uses all cores and usually finds nothing, so show the verdict first.
-    const typeErrors = await this.findTypeErrors(exercise)
+    const typeErrors = await checkTypes(exercise)
     if (signal.aborted || typeErrors.length === 0) return
-    this.status = { attempt, typeErrors }
-    this.render()
+    status = { attempt, typeErrors }
+    render()
   }
 
-  private grade(exercise: ExerciseFolder, signal?: AbortSignal): Promise<Attempt> {
-    const options = { salt: this.options.salt, part: this.part, signal }
-    return this.grader.grade(exercise, this.readFiles(exercise), options)
+  function grade(exercise: ExerciseFolder, signal?: AbortSignal): Promise<Attempt> {
+    return grader.grade(exercise, readFiles(exercise), { salt: options.salt, part, signal })
   }
 
   /** Returns the student's answer or, if there is none, the starter code. */
-  private readFiles(exercise: ExerciseFolder): AnswerFiles {
-    return readAnswer(this.workspace.path, exercise) ?? exercise.start
+  function readFiles(exercise: ExerciseFolder): AnswerFiles {
+    return readAnswer(workspace.path, exercise) ?? exercise.start
   }
 
   /** Whether an attempt passed the whole exercise, rather than one part. */
-  private solves(attempt: Attempt | null): boolean {
-    return this.part === undefined && attempt?.verdict.passed === true
+  function solves(attempt: Attempt | null): boolean {
+    return part === undefined && attempt?.verdict.passed === true
   }
 
-  private findTypeErrors(exercise: ExerciseFolder): Promise<readonly string[]> {
-    const { workspace } = this
-    const files = Object.keys(this.readFiles(exercise))
+  function checkTypes(exercise: ExerciseFolder): Promise<readonly string[]> {
+    const files = Object.keys(readFiles(exercise))
     return findTypeErrors(
       files.map((file) => workspace.getFilePath(exercise, file)),
       workspace.path,
     )
   }
 
-  private render(): void {
-    const { course, workspace, exercise, status } = this
+  function render(): void {
+    const exercise = currentExercise
     if (exercise === null) return
-    const isPassed = this.solves(status.attempt)
-    this.show(
+    const isPassed = solves(status.attempt)
+    show(
       [
         formatLesson(course, workspace, exercise),
         '',
@@ -254,7 +237,9 @@ export class LessonSession {
   }
 
   /** Clears the screen and prints `text`. The scrollback is preserved. */
-  private show(text: string): void {
+  function show(text: string): void {
     process.stdout.write(`\x1b[2J\x1b[H${text}\n`)
   }
+
+  return { gradeOnce, runInteractive }
 }

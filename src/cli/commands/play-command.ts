@@ -9,7 +9,7 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 import { createInterruptSignal, type ExitCode, exitCodes } from '../exit-codes.ts'
 import { console } from '../output/console.ts'
 import { openInBrowser } from '../pages/browser.ts'
-import { parsePort, UiServer } from '../pages/ui-server.ts'
+import { openUiServer, parsePort } from '../pages/ui-server.ts'
 
 interface PlayCommandOptions {
   /** The folder to write the pages to, instead of serving them. */
@@ -35,7 +35,7 @@ export async function playCommand(
     console.log(`Playground: ${pathToFileURL(resolve(options.site, 'index.html'))}`)
     return exitCodes.ok
   }
-  const server = await UiServer.open(port)
+  const server = await openUiServer(port)
   const interrupted = once(createInterruptSignal(), 'abort')
   for (const [file, html] of pages) server.files.set(file, html)
   console.log(`The playground is at ${server.address}\nPress Ctrl-C to stop.`)

@@ -106,10 +106,8 @@ export async function sweepCommand(name: string, options: SweepCommandOptions): 
   }
   progressLine.clear()
   const metricNames = selectMetrics(points, options.measure, loaded)
-  const reportText = [
-    ...(points.length > 0 ? formatTables(points, sweepParameters, metricNames) : []),
-    ...failures,
-  ].join('\n')
+  const tables = formatTables(points, sweepParameters, metricNames)
+  const reportText = [...(points.length > 0 ? tables : []), ...failures].join('\n')
   if (options.json) console.error(reportText)
   else console.log(reportText)
   const charts = createSweepCharts(points, sweepParameters, metricNames, statistic)
@@ -118,8 +116,10 @@ export async function sweepCommand(name: string, options: SweepCommandOptions): 
     console.error(`Charts: ${options.export}`)
   }
   if (options.report !== undefined) {
-    const tableText = formatTables(points, sweepParameters, metricNames).join('\n')
-    writeOutputFile(options.report, renderSweepHtml(loaded.scenario.title, charts, tableText))
+    writeOutputFile(
+      options.report,
+      renderSweepHtml(loaded.scenario.title, charts, tables.join('\n')),
+    )
     console.error(`HTML report: ${pathToFileURL(resolve(options.report))}`)
   }
   if (interrupted.aborted) return exitCodes.interrupted

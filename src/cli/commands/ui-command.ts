@@ -1,6 +1,5 @@
-import type { SeedRange } from '../../runner/campaign/generations.ts'
 import { findImportedFiles } from '../../runner/loader/imported-files.ts'
-import { findSingleScenarioFile, type ScenarioFile } from '../../runner/loader/scenario-files.ts'
+import { findSingleScenarioFile } from '../../runner/loader/scenario-files.ts'
 import { createThreadPool } from '../../runner/threads/thread-pool.ts'
 import { runInPool } from '../../runner/threads/thread-task.ts'
 import type { UiResult, UiTask } from '../../runner/workers/ui-worker.ts'
@@ -12,7 +11,7 @@ import { parseSeedOptions } from '../options/seeds.ts'
 import { console } from '../output/console.ts'
 import { openInBrowser } from '../pages/browser.ts'
 import { renderErrorPage, renderLoadingPage } from '../pages/ui-error-page.ts'
-import { parsePort, UiServer } from '../pages/ui-server.ts'
+import { openUiServer, parsePort } from '../pages/ui-server.ts'
 
 interface UiCommandOptions {
   readonly seeds: string
@@ -28,7 +27,7 @@ export async function uiCommand(name: string, options: UiCommandOptions): Promis
   const file = findSingleScenarioFile(name)
   const seeds = parseSeedOptions(options)
   const stall = parseTime(options.stall) / 1000
-  const server = await UiServer.open(parsePort(options.port))
+  const server = await openUiServer(parsePort(options.port))
   const interrupted = createInterruptSignal()
   try {
     server.show(renderLoadingPage(file))
@@ -36,57 +35,47 @@ export async function uiCommand(name: string, options: UiCommandOptions): Promis
       `${file.name} is at ${server.address}\nIt reloads when the code is saved. Press Ctrl-C to stop.`,
     )
     if (options.open) await openInBrowser(server.address)
-    await watchAndServe(file, { server, seeds, stall, interrupted })
+    await watchAndServe()
   } finally {
     await server.close()
   }
   return exitCodes.ok
-}
 
-interface WatchContext {
-  readonly server: UiServer
-  readonly seeds: SeedRange
-  /** Watchdog timeout for one handler, in wall-clock ms. */
-  readonly stall: number
-  readonly interrupted: AbortSignal
-}
-
-/** Runs the scenario and serves the result, again whenever one of its files is saved. */
-async function watchAndServe(
-  file: ScenarioFile,
-  { server, seeds, stall, interrupted }: WatchContext,
-): Promise<void> {
-  let shownSeed: number | null = null
-  // The thread is reused between saves to keep its JIT-compiled code.
-  let thread = await createThreadPool('ui-worker', 1)
-  while (!interrupted.aborted) {
-    const saveController = new AbortController()
-    const unwatch = watchSaves(await findImportedFiles(file.path), () => saveController.abort())
-    const stop = AbortSignal.any([interrupted, saveController.signal])
-    let isThreadReusable = false
-    try {
-      const task: UiTask = { file, seeds, shownSeed }
-      const result = await runInPool<UiTask, never, UiResult>(thread, task, {
-        stall,
-        nodes: [],
-        kill: stop,
-      })
-      shownSeed = result.seed
-      isThreadReusable = result.isThreadReusable
-      server.show(result.html, `${shownSeed}`)
-      console.log(result.summary)
-    } catch (error) {
-      if (!stop.aborted) {
-        if (!(error instanceof UsageError)) throw error
-        server.show(renderErrorPage(file, error.message))
-        console.log(`✗ ${error.message}`)
+  /** Runs the scenario and serves the result, again whenever one of its files is saved. */
+  async function watchAndServe(): Promise<void> {
+    let shownSeed: number | null = null
+    // The thread is reused between saves to keep its JIT-compiled code.
+    let thread = await createThreadPool('ui-worker', 1)
+    while (!interrupted.aborted) {
+      const saveController = new AbortController()
+      const unwatch = watchSaves(await findImportedFiles(file.path), () => saveController.abort())
+      const stop = AbortSignal.any([interrupted, saveController.signal])
+      let isThreadReusable = false
+      try {
+        const task: UiTask = { file, seeds, shownSeed }
+        const result = await runInPool<UiTask, never, UiResult>(thread, task, {
+          stall,
+          nodes: [],
+          kill: stop,
+        })
+        shownSeed = result.seed
+        isThreadReusable = result.isThreadReusable
+        server.show(result.html, `${shownSeed}`)
+        console.log(result.summary)
+      } catch (error) {
+        if (!stop.aborted) {
+          if (!(error instanceof UsageError)) throw error
+          server.show(renderErrorPage(file, error.message))
+          console.log(`✗ ${error.message}`)
+        }
+      } finally {
+        if (!isThreadReusable) await thread.destroy()
       }
-    } finally {
-      if (!isThreadReusable) await thread.destroy()
+      if (!(isThreadReusable || interrupted.aborted))
+        thread = await createThreadPool('ui-worker', 1)
+      if (!stop.aborted) await new Promise((resolve) => stop.addEventListener('abort', resolve))
+      unwatch()
     }
-    if (!(isThreadReusable || interrupted.aborted)) thread = await createThreadPool('ui-worker', 1)
-    if (!stop.aborted) await new Promise((resolve) => stop.addEventListener('abort', resolve))
-    unwatch()
+    await thread.destroy()
   }
-  await thread.destroy()
 }

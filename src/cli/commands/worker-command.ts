@@ -7,7 +7,7 @@ import {
   redactUrl,
   repeat,
 } from '../../runner/distributed/redis.ts'
-import { WorkerSession } from '../../runner/distributed/worker-session.ts'
+import { startWorkerSession } from '../../runner/distributed/worker-session.ts'
 import {
   findScenarioFiles,
   listBuiltInFiles,
@@ -55,7 +55,7 @@ export async function workerCommand(
   const stop = new AbortController()
   for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => stop.abort(signal))
   console.error(`Worker ${name} waits for runs at ${redactUrl(url)}.`)
-  const sessions = new Map<string, WorkerSession>()
+  const sessions = new Map<string, ReturnType<typeof startWorkerSession>>()
   let lastBusyAt = performance.now()
   const poll = async () => {
     if (performance.now() - lastBusyAt > idleTimeoutMs && redis.status !== 'ready') stop.abort()
@@ -69,11 +69,12 @@ export async function workerCommand(
         if (codeVersion !== null)
           sessions.set(
             id,
-            new WorkerSession(worker, stream, codeVersion, await connectToRedis(url)),
+            startWorkerSession(worker, stream, codeVersion, await connectToRedis(url)),
           )
       }
     }
-    if ([...sessions.values()].some(({ isFinished }) => !isFinished)) lastBusyAt = performance.now()
+    if ([...sessions.values()].some(({ isFinished }) => !isFinished()))
+      lastBusyAt = performance.now()
     else if (performance.now() - lastBusyAt > idleTimeoutMs) stop.abort()
   }
   await repeat(stop.signal, POLL_INTERVAL_MS, poll, reportError)

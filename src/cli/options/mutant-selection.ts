@@ -1,5 +1,5 @@
 import type { Mutant } from '../../runner/mutation/instrumentation.ts'
-import { MutantLocator } from '../../runner/mutation/mutant-locations.ts'
+import { createMutantLocator } from '../../runner/mutation/mutant-locations.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { hashText } from '../../simulator/kernel/text-hash.ts'
 
@@ -38,10 +38,10 @@ export function selectMutants(
   { locations: requested, count }: MutantSelection,
 ): readonly number[] {
   if (requested === null && count >= mutantIds.length) return mutantIds
-  const locator = new MutantLocator()
+  const locate = createMutantLocator()
   const all = mutantIds.map((number) => ({
     number,
-    location: locator.locate(mutants[number - 1]!),
+    location: locate(mutants[number - 1]!),
   }))
   const matching =
     requested === null ? all : all.filter(({ location }) => matchesLocation(requested, location))

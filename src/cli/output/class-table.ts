@@ -36,26 +36,24 @@ export function formatClassTable(
     const forExercise = gradedAnswers.filter((graded) => graded.exercise === exercise)
     if (forExercise.length === 0) return []
     const failed = forExercise.filter(({ attempt }) => !attempt.verdict.passed)
-    return [
-      {
-        exercise,
-        tried: forExercise.length,
-        passed: forExercise.length - failed.length,
-        topFailure: findMostCommonFailure(failed),
-      },
-    ]
+    return {
+      exercise,
+      tried: forExercise.length,
+      passed: forExercise.length - failed.length,
+      mostCommon: findMostCommonFailure(failed),
+    }
   })
   const width = Math.max(...rows.map(({ exercise }) => exercise.name.length))
-  const lines = rows.map(({ exercise, tried, passed, topFailure }) => {
+  const lines = rows.map(({ exercise, tried, passed, mostCommon }) => {
     const score = `${passed} of ${tried}`.padStart(9)
     const reason =
-      topFailure === null
+      mostCommon === undefined
         ? ''
-        : `  ${topFailure.count > 1 ? `${topFailure.count} × ` : ''}${topFailure.graded.attempt.verdict.found.split('\n')[0]}`
+        : `  ${mostCommon.length > 1 ? `${mostCommon.length} × ` : ''}${mostCommon[0]!.attempt.verdict.found.split('\n')[0]}`
     return `${formatMark(passed === tried ? 'passed' : 'failed')} ${exercise.name.padEnd(width)} ${score}${reason}`
   })
   const [hardest] = rows
-    .filter(({ topFailure }) => topFailure !== null)
+    .filter(({ mostCommon }) => mostCommon)
     .sort((a, b) => b.tried - b.passed - (a.tried - a.passed))
   return [
     `${students.length === 1 ? `${students[0]} answers` : `${students.length} students answer`} ${rows.length} of ${exercises.length} exercises:`,
@@ -66,7 +64,7 @@ export function formatClassTable(
       : [
           '',
           `Most common failure, in ${hardest.exercise.name}:`,
-          ...formatFailure(hardest.topFailure!.graded),
+          ...formatFailure(hardest.mostCommon![0]!),
         ]),
   ].join('\n')
 }
@@ -79,15 +77,12 @@ function formatFailure({ attempt: { verdict } }: GradedAnswer): string[] {
 /**
  * Groups failures by causal trace, or by message if they have none, and returns the largest group.
  */
-function findMostCommonFailure(
-  failed: readonly GradedAnswer[],
-): { readonly graded: GradedAnswer; readonly count: number } | null {
+function findMostCommonFailure(failed: readonly GradedAnswer[]): GradedAnswer[] | undefined {
   const groups = groupBy(failed, ({ attempt }) => {
     const { run, found } = attempt.verdict
     // Compare the steps without their timestamps.
     const steps = run?.story.map((line) => line.trim().replace(/^[\d.]+ (?:µs|ms|s) +/, ''))
     return steps?.join('\n') ?? found
   })
-  const [largest] = [...groups.values()].sort((a, b) => b.length - a.length)
-  return largest === undefined ? null : { graded: largest[0]!, count: largest.length }
+  return [...groups.values()].sort((a, b) => b.length - a.length)[0]
 }

@@ -1,6 +1,6 @@
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
 import type { Mutant } from '../../runner/mutation/instrumentation.ts'
-import { MutantLocator } from '../../runner/mutation/mutant-locations.ts'
+import { createMutantLocator } from '../../runner/mutation/mutant-locations.ts'
 import { REMOVED } from '../../runner/mutation/mutation-operators.ts'
 import type { MutantResult } from '../../runner/mutation/trial.ts'
 import { getOrCreate, mapValues } from '../../simulator/data/collections.ts'
@@ -22,19 +22,17 @@ export function collectTestedMutants(
   mutants: readonly Mutant[],
   results: ReadonlyMap<number, MutantResult>,
 ): TestedMutant[] {
-  const locator = new MutantLocator()
+  const locate = createMutantLocator()
   return mutants.flatMap((mutant, index) => {
     const result = results.get(index + 1)
     if (result === undefined) return []
     const { original, changed } = mutant
-    return [
-      {
-        location: locator.locate(mutant),
-        original,
-        changed: changed === REMOVED ? null : changed,
-        result,
-      },
-    ]
+    return {
+      location: locate(mutant),
+      original,
+      changed: changed === REMOVED ? null : changed,
+      result,
+    }
   })
 }
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 
@@ -16,61 +16,47 @@ interface PageVersion {
 /**
  * Serves one page on the loopback interface and notifies browsers through server-sent events when
  * it changes.
+ * @throws UsageError if the port is unavailable.
  */
-export class UiServer {
-  private readonly server: Server
-  private html = ''
+export async function openUiServer(port: number) {
+  const server = createServer()
+  server.listen(port, host)
+  try {
+    await once(server, 'listening')
+  } catch (error) {
+    throw new UsageError(
+      `Expected --port to be a port that is free, got ${port} (${(error as NodeJS.ErrnoException).code}); without it, a free one is taken.`,
+    )
+  }
+  const boundPort = (server.address() as AddressInfo).port
+  const address = `http://${host}:${boundPort}/`
+
+  let currentHtml = ''
   /** Pages that never change, by file name. They take precedence over the page of `show`. */
-  readonly files = new Map<string, string>()
-  private version: PageVersion = { page: '', seed: '' }
-  private readonly clients = new Set<ServerResponse>()
-
-  /** @throws UsageError if the port is unavailable. */
-  static async open(port: number): Promise<UiServer> {
-    const server = createServer()
-    server.listen(port, host)
-    try {
-      await once(server, 'listening')
-    } catch (error) {
-      throw new UsageError(
-        `Expected --port to be a port that is free, got ${port} (${(error as NodeJS.ErrnoException).code}); without it, a free one is taken.`,
-      )
-    }
-    return new UiServer(server)
-  }
-
-  private constructor(server: Server) {
-    this.server = server
-    server.on('request', (request, response) => this.handleRequest(request, response))
-  }
-
-  get address(): string {
-    return `http://${host}:${this.port}/`
-  }
+  const files = new Map<string, string>()
+  let version: PageVersion = { page: '', seed: '' }
+  const clients = new Set<ServerResponse>()
+  server.on('request', handleRequest)
 
   /**
    * Replaces the page. Connected browsers reload, and keep their position in the run if the seed is
    * unchanged.
    * @param seed defaults to the previous seed
    */
-  show(html: string, seed = this.version.seed): void {
-    this.version = { page: createHash('sha256').update(html).digest('hex'), seed }
-    this.html = `${html}<script type="module">${createReloadScript(this.version)}</script>\n`
-    for (const client of this.clients) this.notify(client)
+  function show(html: string, seed = version.seed): void {
+    version = { page: createHash('sha256').update(html).digest('hex'), seed }
+    currentHtml = `${html}<script type="module">${createReloadScript(version)}</script>\n`
+    for (const client of clients) notify(client)
   }
 
-  async close(): Promise<void> {
-    const closed = once(this.server, 'close')
-    this.server.close()
-    this.server.closeAllConnections()
+  async function close(): Promise<void> {
+    const closed = once(server, 'close')
+    server.close()
+    server.closeAllConnections()
     await closed
   }
 
-  private get port(): number {
-    return (this.server.address() as AddressInfo).port
-  }
-
-  private handleRequest({ url, headers }: IncomingMessage, response: ServerResponse): void {
+  function handleRequest({ url, headers }: IncomingMessage, response: ServerResponse): void {
     const end = (status: number, type: string, text: string) =>
       response
         .writeHead(status, {
@@ -79,27 +65,29 @@ export class UiServer {
         })
         .end(text)
     // Check the Host header to prevent DNS rebinding attacks.
-    const names = [host, 'localhost'].map((name) => `${name}:${this.port}`)
-    const file = this.files.get(url?.slice(1) || 'index.html')
+    const names = [host, 'localhost'].map((name) => `${name}:${boundPort}`)
+    const file = files.get(url?.slice(1) || 'index.html')
     if (!names.includes(headers.host ?? ''))
-      end(403, 'text/plain', `This page is only served at ${this.address}`)
+      end(403, 'text/plain', `This page is only served at ${address}`)
     else if (file !== undefined) end(200, 'text/html', file)
-    else if (url === EVENTS_PATH) this.subscribe(response)
-    else if (url === '/') end(200, 'text/html', this.html)
-    else end(404, 'text/plain', `There is nothing here; the page is at ${this.address}`)
+    else if (url === EVENTS_PATH) subscribe(response)
+    else if (url === '/') end(200, 'text/html', currentHtml)
+    else end(404, 'text/plain', `There is nothing here; the page is at ${address}`)
   }
 
-  private subscribe(client: ServerResponse): void {
+  function subscribe(client: ServerResponse): void {
     client.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' })
-    this.clients.add(client)
-    client.on('close', () => this.clients.delete(client))
-    this.notify(client)
+    clients.add(client)
+    client.on('close', () => clients.delete(client))
+    notify(client)
   }
 
   /** Sends the current version. A client that has a different one reloads. */
-  private notify(client: ServerResponse): void {
-    client.write(`data: ${JSON.stringify(this.version)}\n\n`)
+  function notify(client: ServerResponse): void {
+    client.write(`data: ${JSON.stringify(version)}\n\n`)
   }
+
+  return { address, files, show, close }
 }
 
 /**

@@ -86,8 +86,6 @@ function splitSections(text: string) {
 
 /** Extracts fenced code blocks, keyed by the region name that follows the language tag. */
 function parseRegions(body: string): Regions {
-  const regions = new Map<string, string>()
-  for (const [, name = '', code = ''] of body.matchAll(/^```ts ([a-z0-9-]+)\n([\s\S]*?)^```$/gm))
-    regions.set(name, code)
-  return regions
+  const blocks = body.matchAll(/^```ts ([a-z0-9-]+)\n([\s\S]*?)^```$/gm)
+  return new Map([...blocks].map(([, name, code]) => [name!, code!]))
 }

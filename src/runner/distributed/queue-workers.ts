@@ -6,10 +6,9 @@ import { formatRunName } from '../../explore/guided/run-name.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
-import type { Workers } from '../campaign/dispatcher.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import type { WorkItem, WorkResult } from '../workers/run-worker.ts'
-import { type CodeVersion, computeCodeVersion } from './code-version.ts'
+import { computeCodeVersion } from './code-version.ts'
 import {
   HEARTBEAT_MS,
   type Job,
@@ -48,167 +47,120 @@ const MAX_TAKEOVERS = 10
 const GRACE_HEARTBEATS = 3
 
 /**
- * The coordinator's side of the Redis queue. The coordinator is the source of truth for open jobs:
- * if Redis loses them, it publishes them again. A job may therefore run twice, and the first result
- * wins.
+ * Opens the coordinator's side of the Redis queue. The coordinator is the source of truth for open
+ * jobs: if Redis loses them, it publishes them again. A job may therefore run twice, and the first
+ * result wins.
+ * @throws UsageError if Redis is unreachable or rejects the run.
  */
-export class QueueWorkers implements Workers {
-  /** Long enough to amortize Redis round trips, short enough to report failures promptly. */
-  readonly targetTaskMs = 500
-  private readonly options: QueueOptions
-  private readonly codeVersion: CodeVersion
-  private readonly connections: readonly Redis[]
-  private readonly stream: JobStream
-  private readonly loops: readonly Promise<void>[]
-  private readonly ended = new AbortController()
-  private readonly reportError: (error: Error) => void
-  private readonly openJobs = new Map<number, OpenJob>()
+export async function openQueueWorkers({ url, files, wait, session }: QueueOptions) {
+  const codeVersion = await computeCodeVersion(files)
+  const redis = await connectToRedis(url)
+  const stream = new JobStream(redis, randomBytes(6).toString('hex'))
+  let blockingConnection: Redis
+  try {
+    const major = /redis_version:(\d+)/.exec(await redis.info('server'))?.[1]
+    if (Number(major) < 7) throw new Error(`version ${major}`)
+    await stream.publish(codeVersion, [])
+    blockingConnection = await connectToRedis(url)
+  } catch (error) {
+    redis.disconnect()
+    throw new UsageError(
+      `Expected ${redactUrl(url)} to be a single Redis 7 or newer, where keys lightcone:* can be written, got: ${(error as Error).message}`,
+    )
+  }
+
+  const ended = new AbortController()
+  const openJobs = new Map<number, OpenJob>()
   /**
    * The live workers, by name. Times are in ticks of the logical clock `now`, so workers do not
    * time out while this process is busy or suspended.
    */
-  private readonly workers = new Map<
-    string,
-    { readonly threads: number; readonly lastHeartbeatAt: number }
-  >()
-  private readonly reportedFailures = new Set<string>()
+  const workers = new Map<string, { readonly threads: number; readonly lastHeartbeatAt: number }>()
+  const reportedFailures = new Set<string>()
   /** Logical clock: the number of the coordinator's heartbeats so far. */
-  private now = 0
-  private lastWorkerSeenAt = 0
+  let now = 0
+  let lastWorkerSeenAt = 0
   /** The last time at which Redis held a job or delivered a result. */
-  private lastActivityAt = 0
-  private threads = 0
-  private nextJob = 0
-  private mayHaveLostJobs = false
-
-  /** @throws UsageError if Redis is unreachable or rejects the run. */
-  static async open(options: QueueOptions): Promise<QueueWorkers> {
-    const codeVersion = await computeCodeVersion(options.files)
-    const redis = await connectToRedis(options.url)
-    const stream = new JobStream(redis, randomBytes(6).toString('hex'))
-    try {
-      const major = /redis_version:(\d+)/.exec(await redis.info('server'))?.[1]
-      if (Number(major) < 7) throw new Error(`version ${major}`)
-      await stream.publish(codeVersion, [])
-      return new QueueWorkers(
-        options,
-        codeVersion,
-        stream,
-        redis,
-        await connectToRedis(options.url),
-      )
-    } catch (error) {
-      redis.disconnect()
-      throw new UsageError(
-        `Expected ${redactUrl(options.url)} to be a single Redis 7 or newer, where keys lightcone:* can be written, got: ${(error as Error).message}`,
-      )
-    }
+  let lastActivityAt = 0
+  let threadCount = 0
+  let nextJob = 0
+  let mayHaveLostJobs = false
+  const reportError = createErrorReporter(url, (text) => session.warn(text))
+  const { signal } = ended
+  const receive = async () => {
+    for (const message of await stream.receiveMessages(blockingConnection)) handleMessage(message)
   }
+  const loops = [
+    repeat(signal, 0, receive, onRedisError),
+    repeat(signal, HEARTBEAT_MS, republishIfLost, onRedisError),
+    repeat(signal, HEARTBEAT_MS, async () => checkWorkers(), onRedisError),
+  ]
 
-  private constructor(
-    options: QueueOptions,
-    codeVersion: CodeVersion,
-    stream: JobStream,
-    redis: Redis,
-    blockingConnection: Redis,
-  ) {
-    this.options = options
-    this.codeVersion = codeVersion
-    this.stream = stream
-    this.connections = [redis, blockingConnection]
-    this.reportError = createErrorReporter(options.url, (text) => options.session.warn(text))
-    const { signal } = this.ended
-    const receive = async () => {
-      for (const message of await stream.receiveMessages(blockingConnection))
-        this.handleMessage(message)
-    }
-    this.loops = [
-      repeat(signal, 0, receive, this.onRedisError),
-      repeat(signal, HEARTBEAT_MS, () => this.republishIfLost(), this.onRedisError),
-      repeat(signal, HEARTBEAT_MS, async () => this.checkWorkers(), this.onRedisError),
-    ]
-  }
-
-  /** More jobs than threads, so that an idle or new worker always finds one. */
-  get jobs(): number {
-    return 3 * this.threads + 2
-  }
-
-  /**
-   * How many blocks of seeds may run ahead of the oldest unfinished one: enough to keep the other
-   * workers busy until a dead worker's lease expires.
-   */
-  get maxGenerationsAhead(): number {
-    return 16 * this.jobs
-  }
-
-  async run({ file, ...run }: WorkItem, signal: AbortSignal): Promise<WorkResult> {
-    const result = (await this.submit(file, { run }, signal)) as WorkResult
+  async function run({ file, ...run }: WorkItem, signal: AbortSignal): Promise<WorkResult> {
+    const result = (await submit(file, { run }, signal)) as WorkResult
     for (const failure of firstFailures(result.batch)) {
       const key = `${file.path} ${identifyFailure(failure)}`
-      if (!this.reportedFailures.has(key))
-        this.options.session.warn(formatFailureLine(file.name, failure))
-      this.reportedFailures.add(key)
+      if (!reportedFailures.has(key)) session.warn(formatFailureLine(file.name, failure))
+      reportedFailures.add(key)
     }
     return result
   }
 
-  async shrink(
+  async function shrink(
     file: ScenarioFile,
     shrink: ShrinkRequest,
     signal: AbortSignal,
   ): Promise<ShrinkResult> {
-    return (await this.submit(file, { shrink }, signal)) as ShrinkResult
+    return (await submit(file, { shrink }, signal)) as ShrinkResult
   }
 
-  async end(): Promise<void> {
-    this.ended.abort()
+  async function end(): Promise<void> {
+    ended.abort()
     // If removal fails, the keys expire.
-    await this.stream.remove().catch(() => undefined)
-    for (const connection of this.connections) connection.disconnect()
-    await Promise.all(this.loops)
+    await stream.remove().catch(() => undefined)
+    for (const connection of [redis, blockingConnection]) connection.disconnect()
+    await Promise.all(loops)
   }
 
-  private submit(
+  function submit(
     file: ScenarioFile,
     work: Work,
     signal: AbortSignal,
   ): Promise<WorkResult | ShrinkResult> {
     signal.throwIfAborted()
-    const job = { ...work, number: this.nextJob++, scenario: this.options.files.indexOf(file) }
+    const job = { ...work, number: nextJob++, scenario: files.indexOf(file) }
     return new Promise((resolve, reject) => {
-      this.openJobs.set(job.number, { job, resolve, takeovers: 0 })
+      openJobs.set(job.number, { job, resolve, takeovers: 0 })
       signal.addEventListener('abort', () => {
-        this.openJobs.delete(job.number)
+        openJobs.delete(job.number)
         reject(signal.reason)
       })
-      this.stream.add(job).catch(this.onRedisError)
+      stream.add(job).catch(onRedisError)
     })
   }
 
-  private readonly onRedisError = (error: Error): void => {
-    this.mayHaveLostJobs = true
-    this.reportError(error)
+  function onRedisError(error: Error): void {
+    mayHaveLostJobs = true
+    reportError(error)
   }
 
-  private handleMessage(message: Message): void {
-    const { session, files } = this.options
+  function handleMessage(message: Message): void {
     if (message.type === 'alive') {
       const { worker, threads } = message
-      if (!this.workers.has(worker)) {
+      if (!workers.has(worker)) {
         session.warn(`Worker ${worker} joins with ${pluralize(threads, 'thread')}.`)
-        this.threads += threads
+        threadCount += threads
       }
-      this.workers.set(worker, { threads, lastHeartbeatAt: this.now })
-      this.lastWorkerSeenAt = this.now
+      workers.set(worker, { threads, lastHeartbeatAt: now })
+      lastWorkerSeenAt = now
     } else if (message.type === 'refusal')
-      this.removeWorker(message.worker, `left the run: ${message.reason}`)
+      removeWorker(message.worker, `left the run: ${message.reason}`)
     else if (message.type === 'answer') {
-      this.lastActivityAt = this.now
-      this.openJobs.get(message.job)?.resolve(message.answer)
-      this.openJobs.delete(message.job)
+      lastActivityAt = now
+      openJobs.get(message.job)?.resolve(message.answer)
+      openJobs.delete(message.job)
     } else {
-      const openJob = this.openJobs.get(message.job)
+      const openJob = openJobs.get(message.job)
       if (openJob === undefined || ++openJob.takeovers !== MAX_TAKEOVERS) return
       const { job } = openJob
       const description =
@@ -221,34 +173,31 @@ export class QueueWorkers implements Workers {
     }
   }
 
-  private removeWorker(worker: string, reason: string): void {
-    this.threads -= this.workers.get(worker)?.threads ?? 0
-    this.workers.delete(worker)
-    this.options.session.warn(`Worker ${worker} ${reason}`)
+  function removeWorker(worker: string, reason: string): void {
+    threadCount -= workers.get(worker)?.threads ?? 0
+    workers.delete(worker)
+    session.warn(`Worker ${worker} ${reason}`)
   }
 
-  private async republishIfLost(): Promise<void> {
+  async function republishIfLost(): Promise<void> {
     // The number of jobs that Redis holds; `null` if it has lost the run.
-    const unfinished = await this.stream.refreshExpiry()
-    if (unfinished !== 0 || this.openJobs.size === 0) this.lastActivityAt = this.now
+    const unfinished = await stream.refreshExpiry()
+    if (unfinished !== 0 || openJobs.size === 0) lastActivityAt = now
     const isLost =
-      unfinished === null ||
-      this.mayHaveLostJobs ||
-      this.now - this.lastActivityAt >= GRACE_HEARTBEATS
-    if (!isLost || this.ended.signal.aborted) return
-    this.mayHaveLostJobs = false
-    const jobs = [...this.openJobs.values()].map(({ job }) => job)
-    await this.stream.publish(this.codeVersion, jobs)
-    this.options.session.warn(`Republished ${jobs.length} open jobs to the queue.`)
+      unfinished === null || mayHaveLostJobs || now - lastActivityAt >= GRACE_HEARTBEATS
+    if (!isLost || ended.signal.aborted) return
+    mayHaveLostJobs = false
+    const jobs = [...openJobs.values()].map(({ job }) => job)
+    await stream.publish(codeVersion, jobs)
+    session.warn(`Republished ${jobs.length} open jobs to the queue.`)
   }
 
-  private checkWorkers(): void {
-    const { session, url, wait } = this.options
-    for (const [worker, { lastHeartbeatAt }] of this.workers)
-      if ((this.now - lastHeartbeatAt) * HEARTBEAT_MS >= LEASE_MS)
-        this.removeWorker(worker, 'is not responding; its jobs are reassigned.')
-    const ticksWithoutWorker = this.now++ - this.lastWorkerSeenAt
-    if (ticksWithoutWorker === GRACE_HEARTBEATS && this.workers.size === 0)
+  function checkWorkers(): void {
+    for (const [worker, { lastHeartbeatAt }] of workers)
+      if ((now - lastHeartbeatAt) * HEARTBEAT_MS >= LEASE_MS)
+        removeWorker(worker, 'is not responding; its jobs are reassigned.')
+    const ticksWithoutWorker = now++ - lastWorkerSeenAt
+    if (ticksWithoutWorker === GRACE_HEARTBEATS && workers.size === 0)
       session.warn(
         `Waiting for workers. In a checkout of the same code:\n  ${formatCommand('worker', redactUrl(url))}`,
       )
@@ -256,6 +205,26 @@ export class QueueWorkers implements Workers {
       session.giveUp(
         `Giving up: no worker for ${wait / 1000} s. Start some, or allow more time with --wait.`,
       )
+  }
+
+  return {
+    /** Long enough to amortize Redis round trips, short enough to report failures promptly. */
+    targetTaskMs: 500,
+    /** More jobs than threads, so that an idle or new worker always finds one. */
+    get jobs() {
+      return 3 * threadCount + 2
+    },
+
+    /**
+     * How many blocks of seeds may run ahead of the oldest unfinished one: enough to keep the other
+     * workers busy until a dead worker's lease expires.
+     */
+    get maxGenerationsAhead() {
+      return 16 * this.jobs
+    },
+    run,
+    shrink,
+    end,
   }
 }
 

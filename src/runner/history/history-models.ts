@@ -65,7 +65,7 @@ interface ModelEntry extends Vocabulary {
 const initialOption = (initial: unknown) => (initial === undefined ? {} : { initial })
 
 const models: Readonly<Record<string, ModelEntry>> = {
-  register: { functions: ['read', 'write'], createModel: (options) => register(options) },
+  register: { functions: ['read', 'write'], createModel: register },
   'cas-register': {
     functions: ['read', 'write', 'cas'],
     createModel: (options, failures) => casRegister({ ...options, failures }),
@@ -73,11 +73,11 @@ const models: Readonly<Record<string, ModelEntry>> = {
   },
   'key-value': {
     functions: ['read', 'write', 'append'],
-    createModel: (options) => keyValue(options),
+    createModel: keyValue,
   },
   'multi-register': {
     functions: ['txn'],
-    createModel: (options) => multiRegister(options),
+    createModel: multiRegister,
     microOperations: ['r', 'w'],
     argumentRules: {
       txn: ['a list of ["r", key, value] and ["w", key, value]', isTransaction],
@@ -85,11 +85,11 @@ const models: Readonly<Record<string, ModelEntry>> = {
   },
   counter: {
     functions: ['read', 'add'],
-    createModel: (options) => counter(options),
+    createModel: counter,
     argumentRules: { add: ['a number', Number.isFinite] },
   },
   queue: { functions: ['enqueue', 'dequeue'], createModel: (_, failures) => queue({ failures }) },
-  set: { functions: ['add', 'remove', 'contains', 'read'], createModel: () => set() },
+  set: { functions: ['add', 'remove', 'contains', 'read'], createModel: set },
   mutex: { functions: ['acquire', 'release'], createModel: (_, failures) => mutex({ failures }) },
 }
 

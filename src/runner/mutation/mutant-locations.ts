@@ -4,14 +4,13 @@ import { getOrCreate } from '../../simulator/data/collections.ts'
 import { SourceMapper } from '../loader/source-locations.ts'
 import type { Mutant } from './instrumentation.ts'
 
-/** Formats the source location of a mutant, such as `lock.ts:12`. */
-export class MutantLocator {
-  private readonly sourceMapper = new SourceMapper()
-  private readonly texts = new Map<string, string>()
-
-  locate({ path, start }: Mutant): string {
-    const text = getOrCreate(this.texts, path, () => readFileSync(path, 'utf8'))
+/** Creates a function that formats the source location of a mutant, such as `lock.ts:12`. */
+export function createMutantLocator() {
+  const sourceMapper = new SourceMapper()
+  const texts = new Map<string, string>()
+  return ({ path, start }: Mutant): string => {
+    const text = getOrCreate(texts, path, () => readFileSync(path, 'utf8'))
     const { line, column } = findPosition(text, start)
-    return this.sourceMapper.formatLocation(path, line - 1, column - 1)
+    return sourceMapper.formatLocation(path, line - 1, column - 1)
   }
 }

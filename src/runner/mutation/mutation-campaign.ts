@@ -1,5 +1,4 @@
 import { setMaxListeners } from 'node:events'
-import type { Tinypool } from 'tinypool'
 import type { SeedRange } from '../campaign/generations.ts'
 import { createThreadPool } from '../threads/thread-pool.ts'
 import { startWatchdog, watchdogLayout } from '../threads/watchdog.ts'
@@ -31,25 +30,19 @@ interface MutationOptions {
   readonly signal: AbortSignal
 }
 
-/** Runs the baselines (the scenarios without mutations) and the mutants on a thread pool. */
-export class MutationCampaign {
-  private readonly instrumented: InstrumentedCode
-  private readonly options: MutationOptions
-  private readonly pool: Promise<Tinypool>
-
-  constructor(instrumented: InstrumentedCode, options: MutationOptions) {
-    this.instrumented = instrumented
-    this.options = options
-    // Every queued scenario adds an abort listener.
-    setMaxListeners(0, options.signal)
-    this.pool = createThreadPool('mutate-worker', options.jobs)
-  }
+/** Creates a thread pool that runs the mutants and the baselines (the unmutated scenarios). */
+export function createMutationCampaign(
+  { code, instrumenter, mutatesClients }: InstrumentedCode,
+  { jobs, seeds, addsGuidedRuns, stall, signal }: MutationOptions,
+) {
+  // Every queued scenario adds an abort listener.
+  setMaxListeners(0, signal)
+  const pool = createThreadPool('mutate-worker', jobs)
 
   /** Runs a scenario without mutations. */
-  async runBaseline(scenarioIndex: number): Promise<Baseline> {
-    const { seeds, addsGuidedRuns } = this.options
+  async function runBaseline(scenarioIndex: number): Promise<Baseline> {
     const task = { scenario: scenarioIndex, seeds, addsGuidedRuns }
-    const baseline = await this.run<Omit<BaselineTask, keyof CodeTask>, Baseline>(task)
+    const baseline = await run<Omit<BaselineTask, keyof CodeTask>, Baseline>(task)
     if (!('abortReason' in baseline)) return baseline
     const { abortReason, runsStarted } = baseline
     const number = seeds.first + runsStarted - 1
@@ -63,7 +56,7 @@ export class MutationCampaign {
   }
 
   /** Runs the mutants concurrently and reports each result as it arrives. */
-  async runMutants(
+  async function runMutants(
     mutantIds: readonly number[],
     baselineRuns: readonly BaselineRun[],
     onResult: (mutant: number, result: MutantResult) => void,
@@ -75,19 +68,19 @@ export class MutationCampaign {
     const remaining = mutantIds.values()
     const work = async () => {
       for (const mutant of remaining) {
-        if (this.options.signal.aborted) return
-        const result = await this.runMutant(mutant, baselineRuns, eventLimits)
+        if (signal.aborted) return
+        const result = await runMutant(mutant, baselineRuns, eventLimits)
         if (result !== null) onResult(mutant, result)
       }
     }
-    await Promise.all(Array.from({ length: this.options.jobs }, work))
+    await Promise.all(Array.from({ length: jobs }, work))
   }
 
-  async end(): Promise<void> {
-    await (await this.pool).destroy()
+  async function end(): Promise<void> {
+    await (await pool).destroy()
   }
 
-  private async runMutant(
+  async function runMutant(
     mutant: number,
     baselineRuns: readonly BaselineRun[],
     eventLimits: MutantTask['eventLimits'],
@@ -114,7 +107,7 @@ export class MutationCampaign {
       number,
       hash,
     }))
-    const result = await this.run<Omit<MutantTask, keyof CodeTask>, MutantResult>({
+    const result = await run<Omit<MutantTask, keyof CodeTask>, MutantResult>({
       mutant,
       trials,
       expectedProperties,
@@ -126,15 +119,13 @@ export class MutationCampaign {
     return { type: 'killed', failure: { scenario, type, number, reason: result.abortReason } }
   }
 
-  private async run<Task, Result>(task: Task): Promise<Result | AbortedTask> {
-    const { code, instrumenter, mutatesClients } = this.instrumented
-    const { stall, signal } = this.options
+  async function run<Task, Result>(task: Task): Promise<Result | AbortedTask> {
     const watchdog = startWatchdog(stall, [], signal)
     const { vitals } = watchdog
     try {
       const mutants = instrumenter.mutants.length
       const fullTask = { ...task, code, mutants, mutatesClients, vitals }
-      return await (await this.pool).run(fullTask, { signal: watchdog.signal })
+      return await (await pool).run(fullTask, { signal: watchdog.signal })
     } catch (error) {
       const isOutOfMemory = (error as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY'
       if (!isOutOfMemory && !watchdog.signal.aborted) throw error
@@ -146,6 +137,8 @@ export class MutationCampaign {
       watchdog.stop()
     }
   }
+
+  return { runBaseline, runMutants, end }
 }
 
 /** A task whose thread had to be terminated. */

@@ -6,7 +6,7 @@ import type { SavedLevels } from '../../verify/shards/level-coordinator.ts'
 import type { Coordination } from '../../verify/shards/protocol.ts'
 import type { SearchSnapshot } from '../../verify/shards/search-snapshot.ts'
 import type { Verification } from '../../verify/verification.ts'
-import { createShardedSearch, type ShardedSearch } from '../../verify/verify.ts'
+import { createShardedSearch } from '../../verify/verify.ts'
 import type { VerifyOptions } from '../../verify/verify-options.ts'
 import { resetWarnings } from '../../verify/warnings.ts'
 import { isParallelFaster } from './parallelism-policy.ts'
@@ -54,77 +54,61 @@ const MAX_ROUND_SIZE = 1 << 16
 const CHECKPOINT_INTERVAL_MS = 60_000
 
 /**
- * A breadth-first search that starts on one thread and spreads to worker threads once it is large.
- * Each thread holds one shard of the search, and `search.levels` coordinates them. It proceeds in
+ * Runs a breadth-first search that starts on one thread and spreads to workers once it is large.
+ * Each thread holds one shard of the search, and `levels` coordinates them. It proceeds in
  * rounds: every shard gets one command, and the next round starts when all have replied.
  */
-export class ParallelModelChecker {
-  private readonly options: ShardedOptions
-  private readonly search: ShardedSearch
+export async function runParallelSearch(
+  scenario: Scenario,
+  options: ShardedOptions,
+): Promise<Verification> {
   /** The workers that have joined the search. */
-  private workers: readonly ShardLink[] = []
-  private workersStarted = false
-  private startedAt = Date.now()
-  private savedAt = Date.now()
+  let workers: readonly ShardLink[] = []
+  let workersStarted = false
+  let startedAt = Date.now()
+  let savedAt = Date.now()
+  resetWarnings(scenario)
+  const { levels, shard, conclude } = createShardedSearch(scenario, options)
+  const { links, startWorkers, forceParallel, from, save, progress, stop } = options
 
-  constructor(scenario: Scenario, options: ShardedOptions) {
-    this.options = options
-    resetWarnings(scenario)
-    this.search = createShardedSearch(scenario, options)
+  await begin()
+  while (!(await runRounds())) {
+    if (isCheckpointDue()) await saveCheckpoint()
+    if (areWorkersReady()) attachWorkers()
+  }
+  // A search can be resumed if a bound stopped it (`exhausted`) and no reduction proved unsound.
+  const isResumable = levels.exhausted !== null && levels.unsound === null
+  if (isResumable && save !== null) await saveCheckpoint()
+  return conclude()
+
+  function isCheckpointDue(): boolean {
+    return save !== null && Date.now() - savedAt > CHECKPOINT_INTERVAL_MS
   }
 
-  async run(): Promise<Verification> {
-    await this.begin()
-    while (!(await this.runRounds())) {
-      if (this.isCheckpointDue) await this.save()
-      if (this.areWorkersReady) this.attachWorkers()
-    }
-    // `conclude` builds the verdict.
-    const { levels, conclude } = this.search
-    // A search can be resumed if a bound stopped it (`exhausted`) and no reduction proved unsound.
-    const isResumable = levels.exhausted !== null && levels.unsound === null
-    if (isResumable && this.options.save !== null) await this.save()
-    return conclude()
+  function areWorkersReady(): boolean {
+    return workersStarted && workers.length < links.length && links.every(({ isReady }) => isReady)
   }
 
-  private get isCheckpointDue(): boolean {
-    return this.options.save !== null && Date.now() - this.savedAt > CHECKPOINT_INTERVAL_MS
-  }
-
-  private get areWorkersReady(): boolean {
-    const { links } = this.options
-    return (
-      this.workersStarted &&
-      this.workers.length < links.length &&
-      links.every(({ isReady }) => isReady)
-    )
-  }
-
-  private get shouldStartWorkers(): boolean {
-    const { links, forceParallel, from } = this.options
-    const { levels, shard } = this.search
-    if (this.workersStarted || links.length === 0 || !shard.isShareable) return false
+  function shouldStartWorkers(): boolean {
+    if (workersStarted || links.length === 0 || !shard.isShareable) return false
     const found = levels.states - (from?.levels.states ?? 0)
-    return forceParallel || isParallelFaster(levels.progress, found, Date.now() - this.startedAt)
+    return forceParallel || isParallelFaster(levels.progress, found, Date.now() - startedAt)
   }
 
-  private async begin(): Promise<void> {
-    const { from, links } = this.options
-    if (from === null) return runAsActivity(activities.events, () => this.search.shard.begin())
-    this.search.levels.restore(from.levels, from.parts)
-    this.startedAt = Date.now()
-    if (!this.shouldStartWorkers) return
-    this.launchWorkers()
+  async function begin(): Promise<void> {
+    if (from === null) return runAsActivity(activities.events, () => shard.begin())
+    levels.restore(from.levels, from.parts)
+    startedAt = Date.now()
+    if (!shouldStartWorkers()) return
+    launchWorkers()
     await Promise.all(links.map((link) => link.ready()))
-    this.attachWorkers()
+    attachWorkers()
   }
 
   /** Runs rounds until the search ends (true) or pauses to checkpoint or attach workers (false). */
-  private runRounds(): Promise<boolean> {
-    const { levels } = this.search
-    const { progress, stop, links } = this.options
+  function runRounds(): Promise<boolean> {
     let roundStart = Date.now()
-    return this.drive(levels.rounds(), async () => {
+    return drive(levels.rounds(), async () => {
       const roundMs = Date.now() - roundStart
       roundStart += roundMs
       if (roundMs < MIN_ROUND_MS)
@@ -134,44 +118,40 @@ export class ParallelModelChecker {
       progress(levels.progress)
       const reason = stop()
       if (reason !== null) levels.stop(reason)
-      if (this.shouldStartWorkers) this.launchWorkers()
+      if (shouldStartWorkers()) launchWorkers()
       // Yield so that the workers' ready messages are received.
-      if (this.workersStarted && this.workers.length < links.length) await setImmediate()
-      if (this.areWorkersReady || this.isCheckpointDue) levels.pause()
+      if (workersStarted && workers.length < links.length) await setImmediate()
+      if (areWorkersReady() || isCheckpointDue()) levels.pause()
     })
   }
 
-  private launchWorkers(): void {
-    this.workersStarted = true
-    this.options.startWorkers()
+  function launchWorkers(): void {
+    workersStarted = true
+    startWorkers()
   }
 
-  private async save(): Promise<void> {
-    const { levels } = this.search
-    const parts = [await this.drive(levels.snapshot())]
-    this.options.save!({ parts, levels: levels.save() })
-    this.savedAt = Date.now()
+  async function saveCheckpoint(): Promise<void> {
+    const parts = [await drive(levels.snapshot())]
+    save!({ parts, levels: levels.save() })
+    savedAt = Date.now()
   }
 
-  private attachWorkers(): void {
-    this.workers = this.options.links
-    const joinRequests = this.search.levels.createJoinRequests(this.workers.length, sharedMemory)
-    for (const [index, worker] of this.workers.entries())
-      worker.sendJoinRequest(joinRequests[index]!)
+  function attachWorkers(): void {
+    workers = links
+    const joinRequests = levels.createJoinRequests(workers.length, sharedMemory)
+    for (const [index, worker] of workers.entries()) worker.sendJoinRequest(joinRequests[index]!)
   }
 
   /** Sends each round's commands to the shards and feeds their replies back to the generator. */
-  private async drive<Result>(
+  async function drive<Result>(
     commands: Coordination<Result>,
     onRound?: () => Promise<void>,
   ): Promise<Result> {
     let next = commands.next()
     while (!next.done) {
       const [localCommand, ...remoteCommands] = next.value
-      const remoteReplies = remoteCommands.map((command, index) =>
-        this.workers[index]!.execute(command),
-      )
-      const reply = runAsActivity(activities.events, () => this.search.shard.execute(localCommand!))
+      const remoteReplies = remoteCommands.map((command, index) => workers[index]!.execute(command))
+      const reply = runAsActivity(activities.events, () => shard.execute(localCommand!))
       const replies = [reply, ...(await Promise.all(remoteReplies))]
       await onRound?.()
       next = commands.next(replies)

@@ -60,36 +60,28 @@ let cachedModule: {
   readonly mutantSwitch: MutantSwitch
 } | null = null
 
-/** Creates a runner with fresh module state. */
-async function createRunner({ code, mutants, mutatesClients }: CodeTask): Promise<MutantRunner> {
+/** Creates a runner of scenarios with fresh module state and one mutant, or none, enabled. */
+async function createRunner({ code, mutants, mutatesClients }: CodeTask) {
   if (cachedModule?.code !== code)
     cachedModule = {
       code,
       reload: await createReloadableModule(code),
       mutantSwitch: new MutantSwitch(mutants, mutatesClients),
     }
-  const { scenarios } = await cachedModule.reload()
-  return new MutantRunner(scenarios as readonly Scenario[], cachedModule.mutantSwitch)
-}
-
-/** Runs scenarios with one mutant, or none, enabled. */
-class MutantRunner {
-  private readonly scenarios: Scenario[]
-  private readonly guidedSearches: GuidedSearch[] = []
-  private readonly mutantSwitch: MutantSwitch
-
-  constructor(scenarios: readonly Scenario[], mutantSwitch: MutantSwitch) {
-    this.scenarios = scenarios.map((scenario) => mutantSwitch.wrapScenario(scenario))
-    this.mutantSwitch = mutantSwitch
-  }
+  const { mutantSwitch } = cachedModule
+  const loaded = await cachedModule.reload()
+  const scenarios = (loaded.scenarios as readonly Scenario[]).map((scenario) =>
+    mutantSwitch.wrapScenario(scenario),
+  )
+  const guidedSearches: GuidedSearch[] = []
 
   /** Runs the seeds and guided runs without mutations, recording which mutants each one covers. */
-  runBaseline({ scenario, seeds, addsGuidedRuns, vitals }: BaselineTask): Baseline {
+  function runBaseline({ scenario, seeds, addsGuidedRuns, vitals }: BaselineTask): Baseline {
     const baselineRuns: BaselineRun[] = []
     const tally = { seeds: 0, events: 0, games: 0, eventsOfGames: 0 }
     const attempt = (trial: Trial): FailedTrial | null => {
-      this.mutantSwitch.reached.fill(0)
-      const { reason, ...outcome } = this.runTrial(trial, vitals)
+      mutantSwitch.reached.fill(0)
+      const { reason, ...outcome } = runTrial(trial, vitals)
       if (reason !== null) return { ...trial, reason }
       if (trial.type === 'seed') {
         tally.seeds++
@@ -98,17 +90,17 @@ class MutantRunner {
         tally.games++
         tally.eventsOfGames += outcome.events
       }
-      baselineRuns.push({ ...trial, ...outcome, reached: this.mutantSwitch.reached.slice() })
+      baselineRuns.push({ ...trial, ...outcome, reached: mutantSwitch.reached.slice() })
       return null
     }
-    this.mutantSwitch.activeMutant = 0
+    mutantSwitch.activeMutant = 0
     for (let number = seeds.first; number <= seeds.last; number++) {
       const failure = attempt({ scenario, type: 'seed', number })
       if (failure !== null) return { runs: baselineRuns, failure }
     }
     // `light` selects the smaller budget for guided runs.
     const remainingGuidedRuns = () =>
-      addsGuidedRuns ? countAffordableGuidedRuns(this.scenarios[scenario]!, tally, 'light') : 0
+      addsGuidedRuns ? countAffordableGuidedRuns(scenarios[scenario]!, tally, 'light') : 0
     for (let remaining = remainingGuidedRuns(); remaining > 0; remaining = remainingGuidedRuns())
       for (; remaining > 0; remaining--) {
         const failure = attempt({ scenario, type: 'game', number: seeds.first + tally.games })
@@ -117,16 +109,22 @@ class MutantRunner {
     return { runs: baselineRuns, failure: null }
   }
 
-  runMutant({ mutant, trials, expectedProperties, eventLimits, vitals }: MutantTask): MutantResult {
-    this.mutantSwitch.activeMutant = mutant
+  function runMutant({
+    mutant,
+    trials,
+    expectedProperties,
+    eventLimits,
+    vitals,
+  }: MutantTask): MutantResult {
+    mutantSwitch.activeMutant = mutant
     for (const [index, limit] of eventLimits) {
-      const scenario = this.scenarios[index]!
-      this.scenarios[index] = { ...scenario, events: Math.min(scenario.events, limit) }
+      const scenario = scenarios[index]!
+      scenarios[index] = { ...scenario, events: Math.min(scenario.events, limit) }
     }
     let differed = false
     const reachedKeys = new Set<string>()
     for (const { hash, ...trial } of trials) {
-      const { reason, ...outcome } = this.runTrial(trial, vitals)
+      const { reason, ...outcome } = runTrial(trial, vitals)
       if (outcome.events >= eventLimits.get(trial.scenario)!) {
         const flood = `it has not ended after ${outcome.events} events, far more than without the mutation; do its nodes flood each other with messages, or set timers without end?`
         return { type: 'killed', failure: { ...trial, reason: flood } }
@@ -143,14 +141,14 @@ class MutantRunner {
     return { type: 'killed', failure: { ...trial, reason: `no run shows ${name} any more` } }
   }
 
-  private runTrial({ scenario: index, type, number }: Trial, vitals: Int32Array): TrialOutcome {
+  function runTrial({ scenario: index, type, number }: Trial, vitals: Int32Array): TrialOutcome {
     vitals[watchdogLayout.runsOffset]!++
-    const scenario = this.scenarios[index]!
+    const scenario = scenarios[index]!
     try {
       if (type === 'game') {
-        this.guidedSearches[index] ??= new GuidedSearch(scenario)
+        guidedSearches[index] ??= new GuidedSearch(scenario)
         // The `vitals` option receives the watchdog's progress counters.
-        const { events, failingRun } = this.guidedSearches[index].run(number, {
+        const { events, failingRun } = guidedSearches[index].run(number, {
           vitals,
         })
         return failingRun === null
@@ -174,6 +172,8 @@ class MutantRunner {
       return { events: 0, hash: '', reachedProperties: [], reason: getErrorMessage(error) }
     }
   }
+
+  return { runBaseline, runMutant }
 }
 
 interface TrialOutcome {

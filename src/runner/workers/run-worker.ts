@@ -114,16 +114,22 @@ export default async function run(task: RunTask): Promise<WorkResult> {
 
 /** Runs a task's seeds or guided runs. */
 export function runTask(scenario: Scenario, task: RunTask): WorkResult {
-  const { seeds, isGuided } = task
+  const { seeds, isGuided, until, checkDeterminism, isRepetition, watchEvery, vitals } = task
   const startTime = performance.now()
-  const runner = new TaskRunner(scenario, task)
+  const discoveries: RunCoverage[] = []
+  let slowProperty: string | null = null
+  const campaign = new Campaign(
+    scenario,
+    execute,
+    new CheckedRuns(scenario, task.firstSeed ?? seeds.first),
+  )
   let runError: RunError | null = null
   for (let seed = seeds.first; seed <= seeds.last && runError === null; seed++) {
     // Tells the watchdog which run of the range is in progress.
-    task.vitals[watchdogLayout.runsOffset] = seed - seeds.first + 1
+    vitals[watchdogLayout.runsOffset] = seed - seeds.first + 1
     try {
-      if (isGuided) runner.runGuided(seed)
-      else runError = runner.runSeed(seed)
+      if (isGuided) runGuided(seed)
+      else runError = runSeed(seed)
     } catch (error) {
       if (!(error instanceof UsageError)) throw error
       // An invalid option or predicate is a bug in the scenario, not a finding about this seed.
@@ -135,39 +141,19 @@ export function runTask(scenario: Scenario, task: RunTask): WorkResult {
     }
   }
   return {
-    batch: runner.campaign.batch,
-    discoveries: runner.discoveries,
+    batch: campaign.batch,
+    discoveries,
     runError,
-    slowProperty: runner.slowProperty,
-    firstVisits: runner.campaign.checkedRuns.firstVisits,
+    slowProperty,
+    firstVisits: campaign.checkedRuns.firstVisits,
     warnings: takeAssumptionWarnings(scenario.holds),
     took: performance.now() - startTime,
   }
-}
-
-class TaskRunner {
-  readonly discoveries: RunCoverage[] = []
-  readonly campaign: Campaign
-  slowProperty: string | null = null
-  private readonly scenario: Scenario
-  private readonly task: RunTask
-
-  constructor(scenario: Scenario, task: RunTask) {
-    this.scenario = scenario
-    this.task = task
-    this.campaign = new Campaign(
-      scenario,
-      (options) => this.execute(options),
-      new CheckedRuns(scenario, task.firstSeed ?? task.seeds.first),
-    )
-  }
 
   /** With `checkDeterminism`, returns an error if two runs of the seed diverge. */
-  runSeed(seed: number): RunError | null {
-    const { scenario } = this
-    const { until, checkDeterminism, vitals } = this.task
+  function runSeed(seed: number): RunError | null {
     const plan = { ...planOf(scenario, seed), ...(until !== undefined && { until }) }
-    if (this.task.isRepetition) {
+    if (isRepetition) {
       simulate(scenario, { plan, vitals, messages: 'checked' })
       return null
     }
@@ -177,44 +163,40 @@ class TaskRunner {
     const computeDeepHash = () =>
       simulate(scenario, { plan, vitals, messages: 'trusted', deepHash: 'exact' }).hash
     const firstHash = checkDeterminism ? computeDeepHash() : null
-    this.campaign.run(plan)
+    campaign.run(plan)
     return firstHash === null || firstHash === computeDeepHash()
       ? null
       : { type: 'difference', seed, plan }
   }
 
-  private execute(requested: Parameters<RunExecutor>[0]): Run {
-    const { scenario } = this
-    const { watchEvery, vitals } = this.task
+  function execute(requested: Parameters<RunExecutor>[0]): Run {
     const seed = Number(requested.plan.seed)
     const coverage = watchEvery > 0 && seed % watchEvery === 0 ? new CoverageCollector() : null
     const options = { ...requested, vitals }
-    const run = this.simulateTimed({
+    const run = simulateTimed({
       messages: 'trusted',
       ...options,
       ...(coverage && { watch: coverage.watch(scenario) }),
       perils: true,
     })
-    if (coverage !== null) this.discoveries.push(coverage.toRunCoverage(seed, run))
+    if (coverage !== null) discoveries.push(coverage.toRunCoverage(seed, run))
     return diagnoseMessageMutation(scenario, options, run)
   }
 
-  private simulateTimed(options: SimulationOptions): Run {
+  function simulateTimed(options: SimulationOptions): Run {
     const startTime = performance.now()
     const [simulation, run] = withDeterminismGuard(() => {
-      const started = new Simulation(this.scenario, options)
+      const started = new Simulation(scenario, options)
       return [started, started.run()] as const
     })
-    this.slowProperty ??= findSlowProperty(simulation, run, performance.now() - startTime)
+    slowProperty ??= findSlowProperty(simulation, run, performance.now() - startTime)
     return run
   }
 
-  runGuided(index: number): void {
-    const { scenario } = this
-    const { until, vitals } = this.task
+  function runGuided(index: number): void {
     const search = getOrCreate(guidedSearches, scenario, () => new GuidedSearch(scenario, until))
-    if (this.task.isRepetition) search.checkSharing(index, { vitals })
-    else this.campaign.runGuidedRun(search, index, { vitals, perils: true })
+    if (isRepetition) search.checkSharing(index, { vitals })
+    else campaign.runGuidedRun(search, index, { vitals, perils: true })
   }
 }
 

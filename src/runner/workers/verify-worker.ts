@@ -12,7 +12,7 @@ import { watchdogLayout } from '../threads/watchdog.ts'
 import { readCheckpoint, type SearchIdentity, writeCheckpoint } from '../verify/checkpoint-file.ts'
 import { SearchAbandonedError, willExceedLimit } from '../verify/main-thread-attempt.ts'
 import {
-  ParallelModelChecker,
+  runParallelSearch,
   type SearchSettings,
   type SearchState,
 } from '../verify/parallel-search.ts'
@@ -121,14 +121,13 @@ export default defineScenarioWorker(
     const isSingleThreaded = links.length === 0 && checkpoint === null && resume === null
     if (isSingleThreaded || !isShardable(search.order, scenario))
       return conclude(runAsActivity(activities.events, () => verify(scenario, options)))
-    const sharded = new ParallelModelChecker(scenario, {
+    return runParallelSearch(scenario, {
       ...options,
       links: links.map((link) => new ShardLink(link)),
       forceParallel,
       startWorkers: () => port.postMessage('share' satisfies VerifyMessage),
       from: resume === null ? null : readCheckpoint(resume.path),
       save: checkpoint === null ? null : save,
-    })
-    return sharded.run().then(conclude)
+    }).then(conclude)
   },
 )

@@ -7,7 +7,7 @@ import { formatRunName } from '../../../explore/guided/run-name.ts'
 import { createFailureRecord } from '../../../explore/replay/create-failure-record.ts'
 import { encodeToken } from '../../../explore/replay/token.ts'
 import { isKnown } from '../../../runner/campaign/saved-failures.ts'
-import { QueueWorkers } from '../../../runner/distributed/queue-workers.ts'
+import { openQueueWorkers } from '../../../runner/distributed/queue-workers.ts'
 import type { LoadedScenario } from '../../../runner/loader/scenario-loader.ts'
 import { parseTime } from '../../../simulator/kernel/time.ts'
 import { planOf } from '../../../simulator/simulation/scenario/plan.ts'
@@ -27,7 +27,7 @@ export async function runOnQueue(
   const { signal, stall } = session
   const budget = options.budget === undefined ? null : parseTime(options.budget)
   const files = scenarios.map(({ file }) => file)
-  const workers = await QueueWorkers.open({
+  const workers = await openQueueWorkers({
     url,
     files,
     wait: parseDurationMs(options.wait, '--wait'),

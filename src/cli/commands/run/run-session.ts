@@ -255,14 +255,11 @@ export class RunSession {
   }
 
   /** Writes the files of `--report` and `--export`, and returns the message about each. */
-  private async writeRunFiles(
-    outcomes: readonly ScenarioOutcome[],
-    { seeds, until }: RunScope,
-  ): Promise<{ page?: string; exported?: string }> {
+  private async writeRunFiles(outcomes: readonly ScenarioOutcome[], { seeds, until }: RunScope) {
     const { options, stall, exportTo } = this
-    if (outcomes.length === 0) return {}
-    const shown = selectRunToShow(outcomes, seeds?.first ?? 1)
     const messages: { page?: string; exported?: string } = {}
+    if (outcomes.length === 0) return messages
+    const shown = selectRunToShow(outcomes, seeds?.first ?? 1)
     if (options.report !== undefined) {
       const { file, scenario, seed, guidedPlan } = shown
       const plan = {
