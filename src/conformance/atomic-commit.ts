@@ -59,7 +59,7 @@ export function atomicCommitSuite(
   const createParticipant = () => participant({ resource: appendResource })
   getProtocolKind(participant, createParticipant, 'the participant of atomicCommitSuite()')
   const where = 'the coordinator of atomicCommitSuite()'
-  const kind = getProtocolKind(coordinator, () => coordinator(), where)
+  const kind = getProtocolKind(coordinator, coordinator, where)
   return defineSuite(
     {
       title: `${kind} implements atomic commit`,

@@ -26,7 +26,7 @@ const checkOptions = is.options<SuiteOptions>(suiteShape)
  */
 export function consensusSuite(server: () => NodeSpec, options: SuiteOptions = {}): Scenario {
   checkOptions(options, 'consensusSuite()')
-  const kind = getProtocolKind(server, () => server(), 'the server of consensusSuite()')
+  const kind = getProtocolKind(server, server, 'the server of consensusSuite()')
   return defineSuite(
     {
       title: `${kind} implements consensus`,

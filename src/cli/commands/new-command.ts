@@ -46,8 +46,7 @@ export async function newCommand(
   const protocol = join(folder, `${name}.${extension}`)
   const test = join(folder, `${name}.test.${extension}`)
   const existing =
-    findUserFile(name) ??
-    [protocol, test, join(folder, `${name}.test.ts`)].find((path) => existsSync(path))
+    findUserFile(name) ?? [protocol, test, join(folder, `${name}.test.ts`)].find(existsSync)
   if (existing !== undefined)
     throw new UsageError(
       `Expected a name that is free, but there is ${formatPath(existing)}, which is left as it is. Choose another name.`,

@@ -111,8 +111,8 @@ function generateChanges(
   { members, others, least, count, every: [min, max] }: RandomMembershipChanges,
   random: BaseContext['random'],
 ): TimedMembershipChange[] {
-  let currentMembers: readonly NodeId[] = members
-  let nonMembers: readonly NodeId[] = others
+  let currentMembers = members
+  let nonMembers = others
   return Array.from({ length: count }, () => {
     const after = random.int(min, max)
     const joins = currentMembers.length <= least || (nonMembers.length > 0 && random.chance(1, 2))

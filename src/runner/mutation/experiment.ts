@@ -36,7 +36,7 @@ export async function resolveMutationTarget(args: readonly string[]): Promise<Mu
     isNamed && scenarios.every((scenario) => scenario.path !== path)
   const protocols = named.filter(isProtocol).map(({ path }) => path)
   if (scenarios.length > 0) return await instrumentTarget(scenarios, protocols)
-  const neighbours = resolveArguments(protocols.map((path) => dirname(path)))
+  const neighbours = resolveArguments(protocols.map(dirname))
   const others = [...neighbours, ...listProjectFiles()].filter(
     ({ path }) => !protocols.includes(path),
   )

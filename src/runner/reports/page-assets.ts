@@ -10,7 +10,7 @@ import { libraryRoot, resolvePackagePath } from '../package-paths.ts'
  */
 export function findViewerAsset(name: `${'classroom' | 'viewer'}/${string}`): string {
   const candidates = [join(libraryRoot, name), resolvePackagePath(`dist/${name}`)]
-  const found = candidates.find((candidate) => existsSync(candidate))
+  const found = candidates.find(existsSync)
   if (found === undefined)
     throw new UsageError(
       `Expected the page to be built, but there is no ${candidates[0]}; run: npm run build`,

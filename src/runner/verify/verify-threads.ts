@@ -58,7 +58,7 @@ export async function runModelChecker(
       runInWorker<ShardTask, never, never>('verify-shard-worker', shard, {
         ...options,
         transfer: [link],
-      }).catch((error: unknown) => fail(error))
+      }).catch(fail)
     }
   }
   const handleMessage = (message: VerifyMessage) => {
