@@ -113,6 +113,9 @@ export function parseTransactions(history: History, writeName: WriteName): Trans
       key[row] = getOrCreate(keyIndices, toIdentity(name), () => keys.push(name) - 1)
       value[row] =
         microOperation[0] === writeName || areReadsKnown ? (microOperation[2] ?? null) : null
+      // The checks use array methods that would skip holes.
+      const read = value[row]
+      if (Array.isArray(read) && read.includes(undefined)) value[row] = [...read]
       row++
     }
   }

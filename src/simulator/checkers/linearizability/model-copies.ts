@@ -13,19 +13,31 @@ export function markAsBuiltIn<State, Input, Output>(
   model: Model<State, Input, Output>,
 ): Model<State, Input, Output> {
   const { step, isObservation } = model
-  // A built-in model refuses a removal or an ambiguous read here, which a copy's own `step` may implement.
-  if (isObservation)
+  let refusal: { input: Input; error: unknown } | undefined
+  if (isObservation) {
+    model.step = (state, input, output) => {
+      if (refusal && refusal.input === input) throw refusal.error
+      return step(state, input, output)
+    }
+    // A copy may implement an operation that the original refuses. The refusal stands only if the
+    // copy's `step` passes the operation on to the original's.
     model.isObservation = function (input, output) {
       try {
         return isObservation(input, output)
       } catch (error) {
-        const { f, value } = Object(input)
-        const isRead = value === undefined && readName.test(f)
-        if (!(isRead || /^(remove|unset|erase|evict)$/.test(f)) || (this?.step ?? step) === step)
-          throw error
-        return isRead || output !== undefined
+        refusal = { input, error }
+        try {
+          const copy = Object(this).step ? this : model
+          copy.step(copy.initial(), input, output)
+        } catch (thrown) {
+          if (thrown === error) throw error
+        } finally {
+          refusal = undefined
+        }
+        return output !== undefined || readName.test(Object(input).f)
       }
     }
+  }
   return Object.assign(model, { [original]: { ...model } })
 }
 

@@ -119,5 +119,6 @@ function specializeForAppends(
 
 function startsWith(whole: KeyValueState, part: KeyValueState): boolean {
   if (typeof whole === 'string') return typeof part === 'string' && whole.startsWith(part)
-  return typeof part !== 'string' && part.every((element, i) => equal(element, whole[i]))
+  // Unlike `every`, `findIndex` visits holes.
+  return typeof part !== 'string' && part.findIndex((element, i) => !equal(element, whole[i])) < 0
 }

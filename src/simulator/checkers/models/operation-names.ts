@@ -4,6 +4,7 @@ import { UsageError } from '../../kernel/errors.ts'
 /**
  * Returns whether an operation is a read. Models take any name that is not one of their updates for
  * a read, so that `get` works too.
+ * @param isAmbiguous Whether the model would take a read under this name for another operation.
  * @throws UsageError if it looks like an update under another name, or with its argument under
  *   another name, which would be ignored.
  */
@@ -12,6 +13,7 @@ export function isReadOperation(
   output: unknown,
   read: string,
   updates: readonly string[],
+  isAmbiguous = input.f === 'remove',
 ): boolean {
   const { f, value } = input
   if (
@@ -23,11 +25,6 @@ export function isReadOperation(
       `Expected the argument of an update to be named value, got ${formatValue(input)}.`,
     )
   if (f === read || updates.includes(f)) return f === read
-  // A queue is read by removing from it, and a set has reads of one element and of all.
-  const isAmbiguous =
-    read === 'dequeue'
-      ? f === 'peek'
-      : f === 'remove' || (updates.includes('contains') && value === undefined && readName.test(f))
   if (!updateName.test(f) && !isAmbiguous) {
     if (value === undefined || value === null) return readName.test(f)
     if (output !== undefined) return true
@@ -38,6 +35,6 @@ export function isReadOperation(
 }
 
 const updateName =
-  /^((in|de)c(r|rement)?|del(ete)?|clear|erase|evict|(re|un)?set|put|push|insert|update)$/
+  /^((in|de)c(r|rement)?|del(ete)?|clear|discard|erase|evict|(re|un)?set|put|push|insert|update)$/
 export const readName =
   /^(get|load|lookup|fetch|find|query|select|peek|poll|pop|shift|take|receive|consume)$/

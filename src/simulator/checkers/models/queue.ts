@@ -38,7 +38,15 @@ export function queue(options: QueueOptions = {}): QueueModel<readonly unknown[]
       // Whether an operation with the outcome `failed` could have failed in this state.
       mayFail: (queued, input) => input.f === 'enqueue' || queued.length === 0,
     }),
-    isObservation: (input, output) => isReadOperation(input, output, 'dequeue', ['enqueue']),
+    // Any other name is taken for a dequeue, which these are not.
+    isObservation: (input, output) =>
+      isReadOperation(
+        input,
+        output,
+        'dequeue',
+        ['enqueue'],
+        /^(peek|front|head|size|length)$/.test(input.f),
+      ),
     key: (input) => input.key ?? '',
     isRead: (input, output) => input.f === 'dequeue' && output === null,
     // Decides most histories without a search.

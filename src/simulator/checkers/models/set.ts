@@ -5,7 +5,7 @@ import type { Operation } from '../history.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
 import { markAsBuiltIn } from '../linearizability/model-copies.ts'
 import { ValueInterner } from '../linearizability/value-interner.ts'
-import { isReadOperation } from './operation-names.ts'
+import { isReadOperation, readName } from './operation-names.ts'
 
 /** Adds, removes or tests an element, or reads the whole set `key`. Elements are any JSON. */
 export type SetInput =
@@ -52,7 +52,7 @@ export function set(): SetModel<SetState> {
         : elements
     },
     isObservation: (input, output) =>
-      isReadOperation(input, output, 'read', ['add', 'remove', 'contains']) ||
+      isReadOperation(input, output, 'read', ['add', 'remove', 'contains'], isWholeRead(input)) ||
       input.f === 'contains' ||
       (output ?? null) !== null,
     key: (input) =>
@@ -70,6 +70,11 @@ export function set(): SetModel<SetState> {
       return `${input.f}${input.f === 'read' ? '' : ` ${formatValue(input.value)}`}${returned}`
     },
   })
+}
+
+/** Whether an operation looks like a read of all elements. Any name but `read` would test one. */
+function isWholeRead({ f, value }: { f: string; value?: unknown }): boolean {
+  return value == null && (readName.test(f) || /^(s?members|values|elements|list|all)$/.test(f))
 }
 
 /** The elements that a read returned; `null` if the output is no collection. */

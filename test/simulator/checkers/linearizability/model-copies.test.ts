@@ -63,10 +63,14 @@ test('a copy may add operations that its original refuses or takes for reads', (
     ...base,
     step: (state, input, output) => (input.f === f ? next : base.step(state, input, output)),
   })
-  const register = extend(registerModel(), 'remove', null)
-  const removal = [['write', 1], ['remove']]
-  expect(isLinearizable(register, ...removal, ['read', undefined, null])).toBe(true)
-  expect(isLinearizable(register, ...removal, ['read', undefined, 1])).toBe(false)
+  for (const f of ['remove', 'delete', 'clear', 'reset']) {
+    const register = extend(registerModel(), f, null)
+    const removal = [['write', 1], [f]]
+    expect(isLinearizable(register, ...removal, ['read', undefined, null])).toBe(true)
+    expect(isLinearizable(register, ...removal, ['read', undefined, 1])).toBe(false)
+  }
+  expect(isLinearizable(extend(queueModel(), 'peek', []), ['peek', null, 1])).toBe(true)
+  expect(isLinearizable(extend(setModel(), 'lookup', []), ['lookup', 2])).toBe(true)
   expect(
     isLinearizable(
       extend(counterModel(), 'write', 0),
@@ -123,6 +127,14 @@ test('a copy still refuses an update under another name', () => {
   const base = registerModel()
   const copy = { ...base, step: (...step) => base.step(...step) }
   expect(() => isLinearizable(copy, ['put', 1])).toThrow('rename it')
+})
+
+test('a copy may rename an update', () => {
+  const base = registerModel()
+  const step = (state, input, output) =>
+    base.step(state, input.f === 'put' ? { ...input, f: 'write' } : input, output)
+  const read = (value) => isLinearizable({ ...base, step }, ['put', 1], ['read', undefined, value])
+  expect([read(1), read(null)]).toEqual([true, false])
 })
 
 test('an operation that a copy adds to a set sees all elements', () => {

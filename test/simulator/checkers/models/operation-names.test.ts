@@ -114,3 +114,20 @@ it('finds a lost element by a test under another name that returns null', () => 
   const has = (output) => check(setModel, { f: 'add', value: 1 }, { f: 'has', value: 1, output })
   expect([has(true), has(null)]).toEqual(['linearizable', 'not-linearizable'])
 })
+
+it.for([
+  [setModel, 'add', { f: 'get', value: null, output: null }],
+  [setModel, 'add', { f: 'members', output: null }],
+  [setModel, 'add', { f: 'discard', value: 1, output: null }],
+  [queueModel, 'enqueue', { f: 'front', output: 1 }],
+  [queueModel, 'enqueue', { f: 'size', output: 1 }],
+])('refuses an operation that it would take for another (%#)', ([model, update, operation]) => {
+  expect(() => check(model, { f: update, value: 1 }, operation)).toThrow('rename it')
+})
+
+it('takes a hole in a list for a missing element', () => {
+  const appends = ['a', 'b'].map((value) => ({ f: 'append', value }))
+  const read = (output) =>
+    check(keyValueModel, ...appends, { f: 'read', output: ['a', 'b'] }, { f: 'read', output })
+  expect([read(['a', 'b']), read(new Array(2))]).toEqual(['linearizable', 'not-linearizable'])
+})

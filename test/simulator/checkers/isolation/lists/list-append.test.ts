@@ -385,3 +385,9 @@ it('a fractured read of lists is unknown at causal, and valid at read committed'
   expect(check(history, 'causal').verdict).toBe('unknown')
   expect(check(history, 'read-committed').verdict).toBe('valid')
 })
+
+it('a hole in a list does not stand for an appended element', () => {
+  const [append, read] = inSequence('ax1', 'rx1')
+  const history = [append, { ...read, output: [['r', 'x', new Array(1)]] }]
+  expect(check(history, 'strict-serializable').verdict).toBe('invalid')
+})
