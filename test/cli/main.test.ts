@@ -52,11 +52,11 @@ beforeAll(() => {
     'mixed/it-prints.test.ts': "import { it } from 'vitest'\nit('is no scenario', () => {})\n",
     'mixed/names.ts':
       "throw new Error('A file without a scenario was run.')\nexport const names = ['n1']\n",
-    'mixed/page.ts': "import page from 'no-such-package'\nexport default page\n",
+    'mixed/page.ts': "import page from 'no-such-package'\nexport default { ...page, until: 1 }\n",
     'mixed/vitest.config.ts': 'export default { test: {} }\n',
     'forwarded/index.ts': "export { default } from '../odd/throws.ts'\n",
     'copied/typo.ts':
-      "import base from '../odd/throws.ts'\nexport default { ...base, nodes: typo }\n",
+      "import base from '../forwarded/index.ts'\nexport default { ...base, seeds: typo }\n",
     'broken/it-has-a-typo.ts': ticking('').replace('export default', 'export defualt'),
     'mistaken.ts': "import { raft } from 'lightcone/rafts'\nexport default raft()\n",
     "odd/a clock's.ts": ticking('', 'holds: [few(5)]'),

@@ -93,24 +93,41 @@ function applyParameters(scenario: Scenario, { parameters }: ScenarioFile): Scen
   )
 }
 
+const scenarioCall = /\bscenario\s*\(/
+
 /**
  * Loads a file found in a folder. Returns `null` for tests and files without a scenario. A file
  * with neither a `scenario(` call nor a default export is not executed.
- * @throws UsageError if the file imports lightcone or exports a copy of a scenario but fails to
+ * @throws UsageError if the file imports lightcone or a scenario but fails to
  *   load, so that a broken scenario is not silently skipped.
  */
 export async function tryLoadScenario(file: ScenarioFile): Promise<Scenario | null> {
   const text = readSource(file)
-  if (isTest(file.path, text) || !(/\bscenario\s*\(/.test(text) || hasDefaultExport(text)))
-    return null
+  if (isTest(file.path, text) || !(scenarioCall.test(text) || hasDefaultExport(text))) return null
   try {
     const exported = await importDefault(file)
     return isScenario(exported) ? exported : null
   } catch (error) {
-    const isCopy = /export default \{\s*\.\.\..*\b(nodes|holds|violates|faults|until)\b/s.test(text)
-    if (isCopy || /['"]lightcone(\/[\w-]+)?['"]/.test(text)) throw error
+    if (lightconeImport.test(text) || importsScenario(file.path)) throw error
     return null
   }
+}
+
+const lightconeImport = /['"]lightcone(\/[\w-]+)?['"]/
+
+/**
+ * Whether relative imports lead from a file to one that defines a scenario. The check is textual,
+ * since the file may not parse.
+ */
+function importsScenario(path: string): boolean {
+  const files = new Set([path])
+  for (const file of files) {
+    const text = readFileSync(file, 'utf8')
+    if (lightconeImport.test(text) && scenarioCall.test(text)) return true
+    for (const [specifier] of text.matchAll(/(?<=\bfrom\s*['"])\.[^'"]*/g))
+      files.add(resolveInProject(specifier, { path: file, aliases: null }) ?? file)
+  }
+  return false
 }
 
 /** @throws UsageError when it cannot be read. */
