@@ -3,6 +3,7 @@
 
 import assert from 'node:assert'
 import type { Debugger } from 'node:inspector'
+import { commentOrLiteral } from '../simulator/data/source-text.ts'
 import { findFunctionLocation, listCapturedVariables } from './hidden-values.ts'
 
 export interface AssertionSite {
@@ -15,9 +16,6 @@ export interface AssertionSite {
    */
   readonly kind: 'optional' | 'expected' | 'required' | 'in an async forEach'
 }
-
-const commentOrLiteral =
-  /\/\/.*|\/\*[\s\S]*?\*\/|(['"])(?:\\.|[^\\\n])*?\1|`(?:\\.|[^\\])*?`|(?<=[(,=:!] ?)\/(?:\\.|[^\\\n])+?\//g
 
 /** `expect(true).toBe(false)` and `assert(false)` are meant not to be reached. */
 const matcher =

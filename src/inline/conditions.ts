@@ -1,6 +1,7 @@
 // Evaluates the functions that a test gives to `sim.until` and `sim.always`.
 
 import { types } from 'node:util'
+import { lintPredicate } from '../simulator/checkers/predicate-lint.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { isThenable } from '../simulator/node/step.ts'
 import type { RunState } from './run-state.ts'
@@ -19,8 +20,12 @@ export function guardCondition(
     throw refuse('tests items with an async function. It must be synchronous')
   if (types.isGeneratorFunction(condition)) throw refuse('is a generator. Remove the *')
   // A block without a call, an assignment or a result has no effect.
-  if (/^\(\) => \{(?!.*(\(|return|throw|[^=!<>]=[^=]|\+\+|--)).*\}$/s.test(String(condition)))
-    state.warnings.add(`the function given to ${method} returns nothing. Remove its braces.`)
+  const mistake = /^\(\) => \{(?!.*(\(|return|throw|[^=!<>]=[^=]|\+\+|--)).*\}$/s.test(
+    String(condition),
+  )
+    ? 'returns nothing. Remove its braces.'
+    : lintPredicate(condition)
+  if (mistake) state.warnings.add(`the function given to ${method} ${mistake}`)
   return () => {
     const result = condition()
     if (isThenable(result)) throw refuse('returned a promise. It must be synchronous')

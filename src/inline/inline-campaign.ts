@@ -12,14 +12,16 @@ import { findGuidedFailure } from '../explore/guided/guided-search.ts'
 import { formatRunName } from '../explore/guided/run-name.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import { replayWithOriginal } from '../explore/replay/original-plan.ts'
-import { takeAssumptionWarnings } from '../simulator/checkers/assumption-warnings.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import { type Plan, planOf, validatePlan } from '../simulator/simulation/scenario/plan.ts'
 import { selectVariant } from '../simulator/simulation/scenario/swarm.ts'
 import { listCopyWarnings } from '../simulator/simulation/scenario/validate-scenario.ts'
 import { type Run, Simulation, type SimulationOptions } from '../simulator/simulation/simulation.ts'
-import { warnOfSkippedDistributions } from '../testing/property-under-test.ts'
+import {
+  printPropertyWarnings,
+  warnOfSkippedDistributions,
+} from '../testing/property-under-test.ts'
 import type { AssertionCoverage } from './assertion-coverage.ts'
 import { requireSameRun } from './determinism-check.ts'
 import type { FailureFiles } from './failure-files.ts'
@@ -100,7 +102,7 @@ export class InlineCampaign {
     }
     printOutput(output)
     if (isSingleRun) warnOfSkippedDistributions(scenario)
-    for (const warning of takeAssumptionWarnings(scenario.holds)) console.warn(warning)
+    printPropertyWarnings(scenario)
     const { batch } = campaign
     const { fails } = this.options
     const { notExercised } = evaluateBatch(scenario, batch)

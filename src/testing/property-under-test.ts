@@ -1,6 +1,7 @@
 // Selects the one property that a test checks. A scenario lists its properties under `holds` (must
 // hold), `violates` (expected to fail) and `reaches` (must occur in some run).
 
+import { takeAssumptionWarnings } from '../simulator/checkers/assumption-warnings.ts'
 import type { Property } from '../simulator/checkers/property.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { parseName } from '../simulator/kernel/nearest.ts'
@@ -80,6 +81,10 @@ export type PropertyOutcome = 'upheld' | 'violated' | 'undecided'
 export function getPropertyOutcome({ violations, verdict }: Run): PropertyOutcome {
   if (violations.length > 0) return 'violated'
   return verdict === 'passed' ? 'upheld' : 'undecided'
+}
+
+export function printPropertyWarnings({ holds }: Scenario): void {
+  for (const warning of takeAssumptionWarnings(holds)) console.warn(warning)
 }
 
 /** One run is one sample, and plans that fast-check chooses are not a fair one. */

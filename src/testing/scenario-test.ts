@@ -14,7 +14,6 @@ import {
 import { formatRunName } from '../explore/guided/run-name.ts'
 import { describeIgnoredMessages } from '../explore/ignored-messages.ts'
 import { createFailureRecord } from '../explore/replay/create-failure-record.ts'
-import { takeAssumptionWarnings } from '../simulator/checkers/assumption-warnings.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { identifyFailure } from '../simulator/simulation/properties/failure-identity.ts'
 import type { Plan } from '../simulator/simulation/scenario/plan.ts'
@@ -23,7 +22,7 @@ import { listCopyWarnings } from '../simulator/simulation/scenario/validate-scen
 import { explainFailure } from './explained-failure.ts'
 import type { ReportOptions } from './failure-options.ts'
 import type { Palette } from './palette.ts'
-import { describeMissingProperties } from './property-under-test.ts'
+import { describeMissingProperties, printPropertyWarnings } from './property-under-test.ts'
 import { findFailingSavedFailure, type ReplayedPlan } from './saved-plans.ts'
 import type { ScenarioLocation } from './scenario-file.ts'
 
@@ -64,7 +63,7 @@ export function testScenario(test: ScenarioTest, policy: TestPolicy): TestOutcom
       ...reportFailures(test, result, policy),
       violated: result.failures.map(({ violation }) => violation.property),
     }
-  for (const warning of takeAssumptionWarnings(scenario.holds)) console.warn(warning)
+  printPropertyWarnings(scenario)
   // A test of one property tolerates the errors that the scenario expects, but does not need them.
   const expectations = policy.isOfOneProperty ? { ...scenario, violates: [] } : scenario
   const unmet = listUnmetExpectations(expectations, result.batch, 'some')

@@ -81,7 +81,7 @@ const table = [
 ]
 
 const testFile = `
-import { crashes, defineNode, scriptedScenario, ms, noCrash, percentile, scenario, planOf, faultTrigger, linearizable, registerModel, restart, simulate } from 'lightcone'
+import { crashes, defineNode, scriptedScenario, ms, noCrash, percentile, scenario, planOf, faultTrigger, linearizable, registerModel, restart, simulate, traceProperty } from 'lightcone'
 import { check } from 'lightcone/fast-check'
 import { lab } from 'lightcone/course'
 import { simulated } from 'lightcone/inline'
@@ -156,6 +156,9 @@ it('a check in braces', () => simulated({ seed: 1 }, async (sim) => {
   const holders = new Set()
   sim.always(() => { holders.size <= 1 })
 }))
+it('a message inside every', () => simulated({ seed: 1 }, async (sim) => {
+  sim.always(() => [1].every((n) => n < 0 || 'positive'))
+}))
 it('a correct observer', () => simulated({ seed: 1 }, async (sim) => {
   let count = 0
   sim.always(() => { count += 1 })
@@ -177,6 +180,8 @@ for (const [title, text] of [['a cut run', '{'], ['a correct run', '{}']])
     check({ ...passes, holds: [], nodes: { a: withBoot(() => void JSON.parse(text)) }, faults: [] }, { runs: 1, assert: () => true }))
 const measuring = { a: withBoot((_, ctx) => ctx.measure('latency', 500)) }
 const slow = scenario({ title: 'Slow', nodes: measuring, until: 1, holds: [percentile('fast', 'latency', 99, { below: 50 })] })
+it('a discarded result of assert', () => check(passes, { runs: 1, assert: (run) => { run.verdict === 'none' } }))
+it('a lost verdict in one run', () => expect(simulate(slow, { seed: 1 })).toUphold(traceProperty('p', { memory: () => [1], atEnd: (all) => all.every((n) => n < 0 || 'positive') })))
 it('a distribution in one run', () => expect(simulate(slow, { seed: 1 })).toUphold())
 it('a distribution in check', () => check({ ...passes, nodes: { ...passes.nodes, ...measuring }, holds: [...passes.holds, ...slow.holds] }, { runs: 1 }))
 it('a distribution in one inline run', () => simulated({ seed: 1, holds: slow.holds }, (sim) => void sim.node('a', measuring.a)))
@@ -305,6 +310,9 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['an unawaited receive', 'was dropped'],
     ['a late console.assert', 'console.assert failed'],
     ['a check in braces', 'Remove its braces'],
+    ['a message inside every', 'inside every'],
+    ['a discarded result of assert', 'Add return'],
+    ['a lost verdict in one run', 'inside every'],
     ['a done callback', 'no done callback'],
     ['a cut run', 'a handler threw'],
     ['a distribution in one run', "'fast' is not checked"],

@@ -43,6 +43,7 @@ export function alwaysStep<State, View>(
       return isSnapshot ? value : new RetainedValue(value)
     }),
     watchedView,
+    predicates: [predicate],
   }
 }
 

@@ -19,9 +19,10 @@ export function alwaysWithMemory<State, Memory extends object>(
 ): Property {
   refuseExtraArgument('alwaysWithMemory', 4, arguments)
   validateProperty('alwaysWithMemory', name, kind, { memory, observer: observe })
-  return createMemoryProperty(name, [kind.kind], {
+  const property = createMemoryProperty(name, [kind.kind], {
     memory: guardMemory(name, memory, observe),
     // The observer receives only nodes of this kind.
     observer: () => observe as (memory: Memory, state: unknown, node: NodeView) => Answer,
   })
+  return { ...property, predicates: [observe] }
 }

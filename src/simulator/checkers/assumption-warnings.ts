@@ -5,9 +5,16 @@ import { equal } from '../data/equal.ts'
 import { formatValue } from '../data/format.ts'
 import type { History } from './history.ts'
 import { listOriginals } from './parts/part-properties.ts'
+import { lintPredicate } from './predicate-lint.ts'
 import type { Property } from './property.ts'
 
-type Assumption = 'initial values' | 'writes' | 'sessions' | 'checkable' | 'immutable states'
+type Assumption =
+  | 'predicate'
+  | 'initial values'
+  | 'writes'
+  | 'sessions'
+  | 'checkable'
+  | 'immutable states'
 
 /**
  * Each assumption's warning, in a list that is emptied once it is printed. The key is a property's
@@ -51,11 +58,17 @@ export function warnOfAlteredWrites(property: Property, history: History): void 
     })
 }
 
-/** Returns a warning, once, for each assumption that these properties have made. */
+/** Returns a warning, once, for each assumption of these properties and each mistake in their predicates. */
 export function takeAssumptionWarnings(properties: readonly Property[]): string[] {
   return properties
     .flatMap(listOriginals)
-    .flatMap(({ monitor }) => Object.values(assumptionWarnings.get(monitor) ?? {}))
+    .flatMap(({ name, monitor, predicates = [] }) => {
+      const warnings = getOrCreate(assumptionWarnings, monitor, () => ({}))
+      warnings.predicate ??= predicates
+        .flatMap((predicate) => lintPredicate(predicate) ?? [])
+        .map((mistake) => `Warning: '${name}' ${mistake}`)
+      return Object.values(warnings)
+    })
     .flatMap((warnings) => warnings.splice(0))
 }
 

@@ -111,6 +111,7 @@ export function traceProperty<
     // The node kinds whose state changes it observes: none.
     kinds: [],
     readsTrace: true,
+    predicates: [onOutput, onSend, atEnd],
     ...(onSend === undefined && !liveness && { rule }),
     monitor(): TraceMonitor {
       const memory = createMemory()

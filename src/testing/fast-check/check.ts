@@ -9,6 +9,7 @@ import { type FailureRecord, failureFormat } from '../../explore/replay/failure-
 import { encodeToken } from '../../explore/replay/token.ts'
 import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
 import { createDefaultLimit } from '../../runner/reports/budgeted-explanation.ts'
+import { lintPredicate } from '../../simulator/checkers/predicate-lint.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { getErrorMessage, UsageError } from '../../simulator/kernel/errors.ts'
 import { isThenable } from '../../simulator/node/step.ts'
@@ -27,6 +28,7 @@ import {
   declaresProperty,
   describeMissingProperties,
   findUnexpectedViolation,
+  printPropertyWarnings,
   resolveProperty,
   warnOfSkippedDistributions,
   withOnlyProperty,
@@ -140,6 +142,9 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
   const results = runPlans(context, { ...(path !== undefined && { path }), endOnFailure: true })
   if (!results.failed) {
     if (typeof assert !== 'function' && !results.interrupted) concludePassing(context, results)
+    const mistake = typeof assert === 'function' && lintPredicate(assert)
+    if (mistake) console.warn(`Warning: assert ${mistake}`)
+    printPropertyWarnings(checked)
     // Only a function lets such a run pass.
     if (context.campaign.batch.failures.some((failure) => failure.property === noCrash.name))
       console.warn('Warning: a handler threw, which cut a run short, but assert accepted the run.')

@@ -21,6 +21,7 @@ import {
 import {
   declaresProperty,
   findUnexpectedViolation,
+  printPropertyWarnings,
   resolveProperty,
   warnOfSkippedDistributions,
   withOnlyProperty,
@@ -135,6 +136,7 @@ function checkRun(
   // property.
   const checkedRun = wasChecked ? run : simulate(checked, getReplayOptions(run, scenario))
   const violated = findUnexpectedViolation(checked, checkedRun)
+  if (violated === undefined) printPropertyWarnings(checked)
   const subject = property === null ? 'its properties' : `'${property.name}'`
   if (checkedRun.verdict === 'undecided')
     return { isMet: false, text: () => formatUndecided('The run') }

@@ -1,0 +1,41 @@
+// Finds, in the source text of a predicate, the common ways to compute a verdict and then lose it.
+// No run can show them: the predicate just keeps returning true or nothing.
+
+import { commentOrLiteral } from '../data/source-text.ts'
+
+/**
+ * The patterns see no comments, `"` for each literal, and `_` for the parentheses that have already
+ * been searched, or `#` if they contain an assertion, which needs no result.
+ */
+const mistakes: readonly (readonly [pattern: RegExp, description: string])[] = [
+  [
+    /\.every\([^()]*((\|\||:)\s*"(\s*\+[^()=]*)?|\?\s*"\s*:\s*(true|!0)|\breturn([^();]*\|\|)?\s*" *[;}+\r\n][^()]*)[\s,]*\)/,
+    'returns a message inside every(), which takes it for true. Return false there.',
+  ],
+  [
+    /\.forEach\([^()]*\breturn\s*(" *[;}+\r\n]|false|!1)[^()]*\)/,
+    'returns a verdict inside forEach(), which discards it. Use a for loop.',
+  ],
+  [
+    /([{};]|[\w\]"] *\r?\n)\s*(?!return|throw)([\w$.?!]|\[[^[\]]*\])+(\.(every|some|includes|has)_|\s*([<>]=?|[=!]==?)\s*[\w$.?"[\]]+)[\s;]*\}$/,
+    'discards the result of its last statement. Add return.',
+  ],
+]
+
+/** Returns the end of a sentence about the predicate, or `undefined` if it looks sound. */
+export function lintPredicate(predicate: unknown): string | undefined {
+  let code = String(predicate).replace(commentOrLiteral, (text) =>
+    /^\/[/*]/.test(text) ? '' : '"',
+  )
+  for (let previous = ''; code !== previous; ) {
+    // Formatters put the body of a callback in parentheses.
+    code = code.replace(/=>\s*\(([^()]*)\)(?=[\s,]*\))/g, '=> $1')
+    const mistake = mistakes.find(([pattern]) => pattern.test(code))
+    if (mistake) return mistake[1]
+    previous = code
+    code = code.replace(/\([^()]*\)/g, (text) =>
+      /#|expect|assert|throw|\.default\b/.test(text) ? '#' : '_',
+    )
+  }
+  return undefined
+}

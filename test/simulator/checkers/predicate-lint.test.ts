@@ -1,0 +1,59 @@
+import { always, alwaysStep, alwaysWithMemory, defineNode, each, traceProperty } from 'lightcone'
+import { expect, it } from 'vitest'
+import { takeAssumptionWarnings } from '../../../src/simulator/checkers/assumption-warnings.ts'
+import { lintPredicate } from '../../../src/simulator/checkers/predicate-lint.ts'
+
+it.for([
+  ["(all) => all.every((s) => s.n >= 0 || 'negative')", 'every'],
+  ['(all) => all.every(({ n }) => isValid(n) || `bad (` + n)', 'every'],
+  ["(all) =>\n  all.every(\n    (s) => (s.ok || 'no'),\n  )", 'every'],
+  ["(all) => all.every((s) => (s.n < 0 ? 'negative' : true))", 'every'],
+  ["(all) => all.every((s) => s.n >= 0 ? true : 'negative')", 'every'],
+  ["(all) => all.every((s) => { if (s.n < 0) return 'negative'; return true })", 'every'],
+  ["(all) => all.every((s) => {\n  if (s.n < 0) return 'negative'\n  return true\n})", 'every'],
+  ["(all) => { all.forEach((s) => { if (s.n < 0) return 'negative' }); return true }", 'forEach'],
+  ['(all) => { all.forEach((s) => { if (s.n < 0) return false }); return true }', 'forEach'],
+  ['() => { [a, b].every((node) => node.value.n >= 0) }', 'last statement'],
+  ['(run) => {\n  const all = list(run)\n  all.filter(isLeader).length <= 1\n}', 'last statement'],
+  ["function check(run) { run.verdict === 'passed'; }", 'last statement'],
+])('finds the lost verdict in %s', ([source, advice]) => {
+  expect(lintPredicate(source)).toContain(advice)
+})
+
+it.for([
+  "(all) => all.every((s) => s.n >= 0) || 'negative'",
+  "(all) => all.every((s) => s.role === (s.wanted || 'follower'))",
+  "(all) => all.every((s) => s.isDown || 'n1' === s.leader)",
+  "(all) => all.every((s) => s.role === (s.n > 0 ? 'a' : 'b'))",
+  "(all) => all.every((s) => isValid(s.name || 'none'))",
+  "(all) => all.every((s) => { const name = s.name || 'none'; return known.has(name) })",
+  "(all) => all.every((s) => { return 'id' in s })",
+  "(all) => all.every((s) => equal(s.last, { type: 'ack' }))",
+  "(all) => !all.some((s) => s.n < 0 && 'negative')",
+  "(all) => all.map((s) => s.n >= 0 || 'negative').find((it) => it !== true) ?? true",
+  '(all) => { all.forEach((s) => { if (!s.log) return; n++ }); return n < 2 }',
+  '(all) => { return all.every(isValid) }',
+  '(all) => {\n  return (\n    a > 1 &&\n    b > 2\n  )\n}',
+  '(all) => {\n  return a > 1 &&\n    b > 2\n}',
+  '(all) => {\n  return all\n    .filter(isUp)\n    .every(isValid)\n}',
+  '() => { nodes.every((node) => expect(node.n).toBe(1)) }',
+  '() => { wasLeader = node.role === leader }',
+  "() => { log('{ a > b }') } // a.every((s) => s || 'no')",
+  'e=>{return[e.a,e.b].every(f)}',
+])('accepts %s', (source) => {
+  expect(lintPredicate(source)).toBeUndefined()
+})
+
+const node = defineNode('account', { initial: () => ({ items: [] }) })
+const lossy = ({ items }) => items.every((item) => item > 0 || 'not positive')
+
+it.for([
+  always('p', node, lossy),
+  always('p', node, each(lossy)),
+  alwaysStep('p', node, (state) => state, lossy),
+  alwaysWithMemory('p', node, () => ({}), lossy),
+  traceProperty('p', { memory: () => ({}), atEnd: lossy }),
+])('a property warns of its predicate once (%#)', (property) => {
+  expect(takeAssumptionWarnings([property])).toEqual([expect.stringContaining("'p' returns a")])
+  expect(takeAssumptionWarnings([property])).toEqual([])
+})
