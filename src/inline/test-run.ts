@@ -192,13 +192,20 @@ export class TestRun {
       this.warnOfGenerator(task)
       return this.runOnNode(name, task)
     }
-    return {
+    const handle = {
       name,
       get value() {
         return getValue()
       },
       run: reportMisuse(test, run, 'run') as NodeHandle<unknown>['run'],
     }
+    return new Proxy(handle, {
+      get: (_, key) => {
+        if (typeof key === 'string' && !(key in handle) && Object.hasOwn(Object(getValue()), key))
+          this.state.warnings.add(`a node's handle has no ${key}. Read value.${key}.`)
+        return Reflect.get(handle, key)
+      },
+    })
   }
 
   private warnOfGenerator(task: unknown): void {

@@ -159,6 +159,13 @@ it('a check in braces', () => simulated({ seed: 1 }, async (sim) => {
 it('a message inside every', () => simulated({ seed: 1 }, async (sim) => {
   sim.always(() => [1].every((n) => n < 0 || 'positive'))
 }))
+it('a field of a handle', () => simulated({ seed: 1 }, async (sim) => {
+  const nodes = ['a', 'b'].map((name) => sim.node(name, () => ({ isLeader: true })))
+  sim.always(() => nodes.filter((node) => node.isLeader).length <= 1)
+  await sim.sleep(1)
+}))
+it('expect without a matcher', () => check(passes, { runs: 1, assert: (run) => expect(run.events < 0) }))
+it('parameters in a copy', () => expect({ ...passes, parameters: { servers: 4 } }).toUphold({ seeds: 1 }))
 it('a correct observer', () => simulated({ seed: 1 }, async (sim) => {
   let count = 0
   sim.always(() => { count += 1 })
@@ -313,6 +320,9 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['a message inside every', 'inside every'],
     ['a discarded result of assert', 'Add return'],
     ['a lost verdict in one run', 'inside every'],
+    ['a field of a handle', 'Read value.isLeader'],
+    ['expect without a matcher', 'without a matcher'],
+    ['parameters in a copy', 'Use withParameters'],
     ['a done callback', 'no done callback'],
     ['a cut run', 'a handler threw'],
     ['a distribution in one run', "'fast' is not checked"],

@@ -20,6 +20,10 @@ const mistakes: readonly (readonly [pattern: RegExp, description: string])[] = [
     /([{};]|[\w\]"] *\r?\n)\s*(?!return|throw)([\w$.?!]|\[[^[\]]*\])+(\.(every|some|includes|has)_|\s*([<>]=?|[=!]==?)\s*[\w$.?"[\]]+)[\s;]*\}$/,
     'discards the result of its last statement. Add return.',
   ],
+  [
+    /^(?!.*\.(to[A-Z.]|not\.)).*((?<!\.)\bexpect|\.expect\))\(/s,
+    'calls expect() without a matcher. Add one, such as toBe(true).',
+  ],
 ]
 
 /** Returns the end of a sentence about the predicate, or `undefined` if it looks sound. */

@@ -16,6 +16,7 @@ it.for([
   ['() => { [a, b].every((node) => node.value.n >= 0) }', 'last statement'],
   ['(run) => {\n  const all = list(run)\n  all.filter(isLeader).length <= 1\n}', 'last statement'],
   ["function check(run) { run.verdict === 'passed'; }", 'last statement'],
+  ['(run) => expect(count(run) === 2)', 'matcher'],
 ])('finds the lost verdict in %s', ([source, advice]) => {
   expect(lintPredicate(source)).toContain(advice)
 })
@@ -39,6 +40,9 @@ it.for([
   '() => { nodes.every((node) => expect(node.n).toBe(1)) }',
   '() => { wasLeader = node.role === leader }',
   "() => { log('{ a > b }') } // a.every((s) => s || 'no')",
+  '(run) => expect(count(run)).not.toBe(2)',
+  '(run) => { expect(count(run)).to.equal(2) }',
+  '(run) => reader.expect(run.hash)',
   'e=>{return[e.a,e.b].every(f)}',
 ])('accepts %s', (source) => {
   expect(lintPredicate(source)).toBeUndefined()

@@ -148,7 +148,10 @@ export function checkScenarioCopy(
   const unknownKeys = Object.keys(scenario).filter((key) => !(key in fields) && key !== 'variable')
   return unknownKeys.flatMap((key) => {
     const value = Reflect.get(scenario, key)
-    const hint = didYouMean(key, Object.keys(fields))
+    const hint =
+      key === 'parameters'
+        ? ' Use withParameters(scenario, values).'
+        : didYouMean(key, Object.keys(fields))
     const hasChecks = Array.isArray(value)
       ? value.some((it) => it?.monitor ?? it?.generate ?? it?.trigger ?? it?.fault)
       : value?.monitor

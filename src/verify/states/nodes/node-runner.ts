@@ -377,13 +377,7 @@ export class NodeRunner {
   private checkStep(before: LocalState, after: LocalState): StepViolation[] {
     const { node } = after
     return this.guard.run([{ id: this.ids[node]!, state: after.state }], () =>
-      checkStepProperties(
-        this.stepProperties,
-        this.ids[node]!,
-        this.specs[node]!.kind,
-        before,
-        after,
-      ),
+      checkStepProperties(this.stepProperties, this.ids[node]!, this.specs[node]!, before, after),
     )
   }
 

@@ -1,4 +1,5 @@
 import type { WatchedNodes } from '../../../simulator/checkers/property.ts'
+import type { NodeSpec } from '../../../simulator/node/definition.ts'
 import { PredicateGuard } from '../../../simulator/simulation/isolation/predicate-guard.ts'
 import type { Configurations } from '../configurations.ts'
 import type { LocalState } from '../nodes/local-state.ts'
@@ -21,9 +22,7 @@ export class StateViews {
   constructor(configurations: Configurations) {
     const { local } = configurations
     this.configurations = configurations
-    this.views = local.ids.map(
-      (id, node) => new TrackingView(this, node, id, local.getSpec(node).kind),
-    )
+    this.views = local.ids.map((id, node) => new TrackingView(this, node, id, local.getSpec(node)))
     for (const node of local.ids.keys()) this.loadNode(local.getInitialState(node))
     this.nodes = this.views
     const states = {}
@@ -58,17 +57,19 @@ class TrackingView {
   readonly id: string
   readonly index: number
   readonly kind: string
+  readonly options: unknown
   /** The model checker has no membership changes. */
   readonly isThere = true
   private readonly owner: StateViews
   private isUp = false
   private currentState: unknown = null
 
-  constructor(owner: StateViews, index: number, id: string, kind: string) {
+  constructor(owner: StateViews, index: number, id: string, { kind, options }: NodeSpec) {
     this.owner = owner
     this.index = index
     this.id = id
     this.kind = kind
+    this.options = options
   }
 
   get up(): boolean {

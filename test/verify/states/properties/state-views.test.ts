@@ -1,0 +1,34 @@
+import { always, alwaysStep, defineNode, each, scenario, simulate, verify } from 'lightcone'
+import { expect, it } from 'vitest'
+
+const counter = defineNode('counter', {
+  initial: () => ({ count: 0 }),
+  boot: (_, ctx) => ctx.after(1, 'tick'),
+  timeout: {
+    tick(state) {
+      state.count++
+    },
+  },
+})
+
+const isWithinLimit = ({ state, isThere, kind, options }) =>
+  !isThere || kind !== 'counter' || !(state.count > options?.limit)
+
+it.for([
+  always(
+    'p',
+    counter,
+    each((_, node) => isWithinLimit(node)),
+  ),
+  alwaysStep(
+    'p',
+    counter,
+    ({ count }) => count,
+    (_, __, node) => isWithinLimit(node),
+  ),
+])('a predicate sees the same node in a run and in a search (%#)', (property) => {
+  const nodes = { a: counter({ limit: 0 }) }
+  const subject = scenario({ title: 'Limit', nodes, until: 10, holds: [property], verify: {} })
+  expect(simulate(subject, { seed: 1 }).violations).toHaveLength(1)
+  expect(verify(subject).verdict).toBe('violated')
+})
