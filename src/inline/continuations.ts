@@ -11,8 +11,11 @@ let isInRace = false
 
 /** Maintains the `continuations` of incarnations, until the returned function is called. */
 export function trackContinuations(): () => void {
-  const forget = (promise: object) =>
-    (getOwner(promise) as Incarnation | undefined)?.continuations?.delete(promise)
+  const forget = (promise: object) => {
+    const owner = getOwner(promise) as Incarnation | undefined
+    owner?.continuations?.delete(promise)
+    owner?.unawaited?.delete(promise)
+  }
   return promiseHooks.createHook({
     init(promise, parent: object | undefined) {
       if (parent === undefined) return

@@ -54,6 +54,8 @@ export class Incarnation implements Owner {
   readonly calls = new Map<number, (reply: unknown) => void>()
   /** The ends of its unfinished promise chains. Tracked only for the test body. */
   continuations: Set<object> | null = null
+  /** The pending sleeps and calls that nothing awaits. Tracked only for the test body. */
+  unawaited: Set<object> | null = null
   /** The timers and sockets that would keep a real process alive, except intervals. */
   refCount = 0
   /** Its running intervals. */

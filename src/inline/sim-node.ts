@@ -109,7 +109,7 @@ export function createSimNode(node: Incarnation, isConnected = true): SimNode {
     const callId = run.allocateCallId(name)
     const origin = run.isDiagnostic ? captureStack() : null
     send(to, value, callId)
-    return new Promise((resolve, reject) => {
+    const pending = new Promise<Reply>((resolve, reject) => {
       const expire = () => {
         node.calls.delete(callId)
         node.describer?.markAsAnomaly()
@@ -127,6 +127,8 @@ export function createSimNode(node: Incarnation, isConnected = true): SimNode {
         resolve(reply as Reply)
       })
     })
+    node.unawaited?.add(pending)
+    return pending
   }
 
   const getSaved = () => instance.state.saved as Record<string, unknown>

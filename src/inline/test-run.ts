@@ -69,12 +69,15 @@ export class TestRun {
   startTest(instance: NodeInstance, body: TestBody, runsToEndTime: boolean): void {
     const test = this.createIncarnation(instance)
     test.continuations = new Set()
+    test.unawaited = new Set()
     // Those of a run that was cut short.
     takeFinishHooks()
     const end = () => {
       this.state.isFinished = true
       if (runsToEndTime) return
       this.warnOfUncheckedMessage(test)
+      if (test.unawaited!.size > 0)
+        this.state.warnings.add('the test ended during a sim.sleep or sim.call. Add await.')
       this.control.complete()
     }
     const onSettled = () => {
@@ -295,12 +298,14 @@ export class TestRun {
     is.time({ min: 0 })(duration, 'the duration of sim.sleep')
     const caller = this.getCaller()
     caller.refCount++
-    return new Promise((resolve) =>
+    const pending = new Promise<void>((resolve) =>
       caller.setTimer('sim.sleep', duration, () => {
         caller.refCount--
         resolve()
       }),
     )
+    caller.unawaited?.add(pending)
+    return pending
   }
 
   private until(condition: () => unknown): Promise<unknown> {

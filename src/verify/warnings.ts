@@ -21,7 +21,7 @@ export function listVacuityWarnings({ holds }: Scenario): string[] {
     .flatMap(listOriginals)
     .flatMap(({ name, rule, watchedView }) =>
       watchedView?.hasValue === false
-        ? `not exercised: the view of '${name}' (always undefined)`
+        ? `not exercised: the view of '${name}' (always undefined or empty)`
         : rule?.usage?.isExercised === false
           ? `not exercised: '${name}'`
           : [],

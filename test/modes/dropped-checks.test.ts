@@ -291,7 +291,7 @@ describe('a callback that selects nothing in a campaign', () => {
     (view) => ({ ...agreement(kind, view), name: 'p' }),
   ])('is reported if it is a view (%#)', (createProperty) => {
     const list = (view) => listIdleCallbacks(runSeeds(create({ holds: [createProperty(view)] })))
-    const name = "the view of 'p' (always undefined)"
+    const name = "the view of 'p' (always undefined or empty)"
     expect(list(({ typo }) => typo)).toContain(name)
     expect(list(() => null)).not.toContain(name)
   })
@@ -315,7 +315,7 @@ describe('a callback that selects nothing in a campaign', () => {
   })
 
   it('is not one that only some runs use, or that properties share', () => {
-    const defined = allEqual(({ log }) => log)
+    const defined = allEqual(({ log }) => log.length)
     const model = create({
       faults: [
         { when: ({ n1 }) => n1.rare, fault: crash('n1') },

@@ -166,7 +166,13 @@ it('a field of a handle', () => simulated({ seed: 1 }, async (sim) => {
 }))
 it('expect without a matcher', () => check(passes, { runs: 1, assert: (run) => expect(run.events < 0) }))
 it('parameters in a copy', () => expect({ ...passes, parameters: { servers: 4 } }).toUphold({ seeds: 1 }))
+it('an unawaited sleep', () => simulated({ seed: 1 }, async (sim) => void sim.sleep(1000)))
+it('an unawaited call', () => simulated({ seed: 1 }, async (sim) => {
+  sim.node('a', (node) => node.onMessage(() => ({ error: 'lost' })))
+  expect(sim.call('a', 1).error).toBeUndefined()
+}))
 it('a correct observer', () => simulated({ seed: 1 }, async (sim) => {
+  await Promise.race([sim.sleep(1), sim.sleep(1000)])
   let count = 0
   sim.always(() => { count += 1 })
   sim.always(() => { if (count < 0) throw count })
@@ -323,6 +329,8 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['a field of a handle', 'Read value.isLeader'],
     ['expect without a matcher', 'without a matcher'],
     ['parameters in a copy', 'Use withParameters'],
+    ['an unawaited sleep', 'Add await'],
+    ['an unawaited call', 'Add await'],
     ['a done callback', 'no done callback'],
     ['a cut run', 'a handler threw'],
     ['a distribution in one run', "'fast' is not checked"],

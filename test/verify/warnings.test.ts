@@ -83,12 +83,13 @@ test('a property with a memory that never compares two replicas', () => {
 test.for([
   (view) => eventuallyAlways('view', replica, allEqual(view)),
   (view) => alwaysStep('view', replica, view, () => true),
-])('a view that is always undefined (%#)', (create) => {
+])('a view that is always undefined or empty (%#)', (create) => {
   expect(search(create(({ values }) => values.size))).toEqual(['verified'])
-  expect(search(create(({ values }) => values.length))).toEqual([
-    'verified',
-    "not exercised: the view of 'view' (always undefined)",
-  ])
+  for (const read of [(set) => set.length, Object.keys, JSON.stringify])
+    expect(search(create(({ values }) => read(values)))).toEqual([
+      'verified',
+      "not exercised: the view of 'view' (always undefined or empty)",
+    ])
 })
 
 test('nodes are members, as in a run', () => {

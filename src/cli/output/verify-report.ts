@@ -155,7 +155,7 @@ function formatUndecided({ exhausted, unsettled }: Verification): string {
   return `undecided: the bound on ${exhausted} ran out${suffix}${advice}`
 }
 
-function formatBounds({ verify }: Scenario): string {
+function formatBounds({ verify, nodes }: Scenario): string {
   const {
     network = 'unordered',
     crashes,
@@ -179,6 +179,8 @@ function formatBounds({ verify }: Scenario): string {
   if (typeof timeouts === 'number') parts.push(`timeouts: ${timeouts} at each node`)
   for (const [node, limit] of typeof timeouts === 'object' ? Object.entries(timeouts) : [])
     parts.push(`timeouts of ${node}: ${limit}`)
+  if (typeof timeouts === 'object' && Object.keys(nodes).some((id) => timeouts[id] === undefined))
+    parts.push('no timeouts at other nodes')
   if (synchronous) parts.push('synchronous')
   if (mayFire !== undefined) parts.push(`timers that fire: ${mayFire.join(' and ') || 'none'}`)
   if (clock !== undefined)

@@ -60,7 +60,8 @@ export function guardMemory<Memory>(
 }
 
 /**
- * Wraps a view of a state, to record whether it is ever defined. One with a typo never is.
+ * Wraps a view of a state, to record whether it ever has a value. One with a typo never has, nor
+ * has one that reads a Map with `Object.keys` or `JSON.stringify`.
  * The view throws a UsageError if its first value is an iterator.
  */
 export function watchView<State, View>(view: (state: State) => View) {
@@ -72,8 +73,12 @@ export function watchView<State, View>(view: (state: State) => View) {
         !isObject(value) || Object(value)[Symbol.iterator]?.() !== value,
         'Expected the view of a property to return data, got an iterator, which can be read only once; copy it, as in [...map.keys()].',
       )
-    watched.hasValue ||= value !== undefined
+    watched.hasValue ||= !isEmpty(value)
     return value
   }
   return watched
+}
+
+function isEmpty(value: unknown): boolean {
+  return value === undefined || value === '{}' || (Array.isArray(value) && value.length === 0)
 }

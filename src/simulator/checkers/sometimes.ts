@@ -75,7 +75,7 @@ export function sometimes<State>(
 
 /**
  * A string is a predicate's failure message, as in `always`, so it does not count as reached. Nor
- * does a list that is empty or all `false`, as from `filter` or `map` in place of `some`, or a
+ * does a list that has only `false` and nullish items, or none, as from `filter` or `map` in place of `some`, or a
  * function that was not called.
  * @throws UsageError for a promise.
  */
@@ -86,6 +86,6 @@ function isReached(result: unknown): boolean {
     'The predicate of sometimes returned a promise. It must be synchronous.',
   )
   return Array.isArray(result)
-    ? result.some((item) => item !== false)
+    ? result.some((item) => (item ?? false) !== false)
     : typeof result !== 'string' && typeof result !== 'function' && Boolean(result)
 }

@@ -35,7 +35,12 @@ export function toHaveExercised(
   target: Property | string,
   options: { readonly seeds?: number } = {},
 ): MatcherResult {
-  const tally = countExercised(received, parseOptions(options, 'toHaveExercised()').seeds)
+  // A declared goal of the same name may have another predicate.
+  const subject =
+    isScenario(received) && Object(target).type === 'sometimes'
+      ? { ...received, reaches: [target] }
+      : received
+  const tally = countExercised(subject, parseOptions(options, 'toHaveExercised()').seeds)
   const name = typeof target === 'string' ? target : target.name
   const times = tally.get(name)
   if (times === undefined)

@@ -47,6 +47,7 @@ export default { ...base, verfy: {} }`,
     'odd/vacuous.ts': counting(
       "holds: [always('same', counter, allEqual((state) => state.valeu))], verify: { timeouts: 2 }",
     ),
+    'odd/one-ticks.ts': counting('holds: [below(3)], verify: { timeouts: { n1: 2 } }'),
     'odd/broken.ts': counting('holds: [below(2)], verify: { timeouts: 2 }'),
     'odd/endless.ts': counting('holds: [below(100000)], verify: {}'),
     'odd/telling.ts': announcingScenario(100000),
@@ -370,9 +371,14 @@ describe('lightcone verify', () => {
     expect(code).toBe(0)
   })
 
+  it('says that a node omitted from timeouts has none', async () => {
+    const { out } = await command.run(['verify', 'odd/one-ticks.ts'])
+    expect(out).toContain('timeouts of n1: 2, no timeouts at other nodes')
+  })
+
   it('warns of a property that holds vacuously', async () => {
     const { out, code } = await command.run(['verify', 'odd/vacuous.ts'])
-    expect(out).toContain("not exercised: the view of 'same' (always undefined)")
+    expect(out).toContain("not exercised: the view of 'same' (always undefined or empty)")
     expect(code).toBe(0)
   })
 

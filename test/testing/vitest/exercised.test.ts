@@ -1,9 +1,10 @@
+import { sometimes } from 'lightcone'
 import { expect, it } from 'vitest'
 import '../../../src/testing/vitest.ts'
 import { batchFromRun, emptyBatch, mergeBatches } from '../../../src/explore/batch.ts'
 import { ms } from '../../../src/simulator/kernel/time.ts'
 import { simulate } from '../../../src/simulator/simulation/simulate.ts'
-import lock, { lockIsHeld, mutualExclusion, persistentLock } from '../lock-server.ts'
+import lock, { client, lockIsHeld, mutualExclusion, persistentLock } from '../lock-server.ts'
 import { messageOf } from './message-of.ts'
 
 const run = simulate(persistentLock, { seed: 1 })
@@ -22,6 +23,14 @@ it('a batch, or the seeds of a scenario, have exercised what one of their runs d
   expect(batch).toHaveExercised('crash')
   expect(lock).toHaveExercised(lockIsHeld, { seeds: 3 })
 })
+
+it.for([() => false, (clients) => clients.map(() => null)])(
+  'a goal is evaluated although the scenario has one of its name (%#)',
+  (isReached) => {
+    const goal = sometimes(lockIsHeld.name, client, isReached)
+    expect(lock).not.toHaveExercised(goal, { seeds: 3 })
+  },
+)
 
 it('the failure message lists what was exercised', () => {
   expect(messageOf(() => expect(brief).toHaveExercised('crash'))).toBe(

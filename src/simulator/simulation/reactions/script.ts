@@ -61,7 +61,7 @@ export interface ScriptContext {
   sleep(delay: Micros): ScriptWait<void>
   /** Injects a fault now, such as `crash('n1', { lasts: ms(10) })`. */
   inject(fault: Fault): void
-  /** Empties the mailbox. */
+  /** Empties the mailbox, so that `expect` cannot take the reply to an earlier request. */
   clear(): void
   /** Makes the script fail with `message` unless `condition` is true. */
   check(condition: boolean, message: string): void

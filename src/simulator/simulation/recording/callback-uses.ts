@@ -32,7 +32,8 @@ export function takeCallbackUses({ faults, holds, violates }: Scenario, matched:
         ] ||= +matched.has(callback)
     })
   for (const { name, watchedView: { hasValue } = {} } of holds)
-    if (hasValue !== undefined) uses[`${prefixes.view} '${name}' (always undefined)`] = +hasValue
+    if (hasValue !== undefined)
+      uses[`${prefixes.view} '${name}' (always undefined or empty)`] = +hasValue
   // Separately, since properties may share a view.
   for (const { watchedView } of holds) delete watchedView?.hasValue
   return uses

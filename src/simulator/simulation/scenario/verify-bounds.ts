@@ -75,8 +75,8 @@ export interface VerifyBounds<Id extends string = string, S = States> {
    */
   readonly breaks?: number
   /**
-   * Maximum number of timer firings per node, for all nodes or by id. If a liveness property needs
-   * a further firing, there is no verdict.
+   * Maximum number of timer firings per node, for all nodes or by id; a node that the record omits
+   * gets none. If a liveness property needs a further firing, there is no verdict.
    * @defaultValue unlimited
    */
   readonly timeouts?: number | { readonly [Node in Id]?: number }
