@@ -17,28 +17,9 @@ export function post<Reply>(method: string, parameters: object): Reply {
   return reply as Reply
 }
 
-let demand = 0
-
-/**
- * Changes the number of reasons to evaluate breakpoints, and returns it. While it is 0, V8 ignores
- * those that are set. That does not affect a debugger that the user has attached.
- */
-export function changeDemand(change: number): number {
-  demand += change
-  post('Debugger.setBreakpointsActive', { active: demand > 0 })
-  return demand
-}
-
-/**
- * Sets a breakpoint, and returns a function that removes it.
- * @param ownDemand 0 if the caller decides, with `changeDemand`, when the breakpoint is needed.
- */
-export function setBreakpoint(command: string, parameters: object, ownDemand = 1): () => void {
+/** Sets a breakpoint, and returns a function that removes it. */
+export function setBreakpoint(command: string, parameters: object): () => void {
   post('Debugger.enable', { maxScriptsCacheSize: 0 })
   const { breakpointId } = post<{ breakpointId: string }>(`Debugger.${command}`, parameters)
-  changeDemand(ownDemand)
-  return () => {
-    post('Debugger.removeBreakpoint', { breakpointId })
-    changeDemand(-ownDemand)
-  }
+  return () => post('Debugger.removeBreakpoint', { breakpointId })
 }

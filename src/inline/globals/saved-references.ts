@@ -6,7 +6,7 @@
 import nodeCrypto from 'node:crypto'
 import type { Runtime } from 'node:inspector'
 import { type Incarnation, importOrderAdvice } from '../incarnation.ts'
-import { changeDemand, post, setBreakpoint } from '../inspector.ts'
+import { post, setBreakpoint } from '../inspector.ts'
 import { getCurrentOwner } from '../ownership.ts'
 import { captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
 import { mayHaveLoadedUserModules } from '../vitest-state.ts'
@@ -32,10 +32,25 @@ const originals: Readonly<Record<string, unknown>> = {
 const bridgeName = '__lightconeSavedReferences'
 
 /**
+ * To set a breakpoint on a native function, V8 walks the whole heap, which can take a second. So the
+ * breakpoints stay for the next test, until this many calls have made them costly.
+ */
+const idleCallsMax = 1_000
+
+/** The calls since the last run that needed the breakpoints; `null` during such a run. */
+let idleCallCount: number | null = null
+
+const removers: (() => void)[] = []
+
+/**
  * Fails the test if a simulated node (the owner of the running code) made the call. Returns false,
  * so that the breakpoint does not pause.
  */
 function reportCall(name: string, argumentCount: number): false {
+  if (idleCallCount !== null) {
+    if (++idleCallCount > idleCallsMax) for (const remove of removers.splice(0)) remove()
+    return false
+  }
   // `new Date(time)` reads no clock.
   if ((name !== 'Date' || argumentCount === 0) && !isCalledByVitest())
     (getCurrentOwner() as Incarnation | null)?.refuse(
@@ -61,29 +76,29 @@ function watchOriginal(name: string): () => void {
     expression: `${bridgeName}.originals['${name}']`,
   })
   const argumentCount = name === 'Date' ? 'arguments.length' : 0
-  const condition = `globalThis.${bridgeName}?.reportCall('${name}', ${argumentCount})`
-  return setBreakpoint('setBreakpointOnFunctionCall', { objectId: result.objectId, condition }, 0)
+  return setBreakpoint('setBreakpointOnFunctionCall', {
+    objectId: result.objectId,
+    condition: `${bridgeName}.reportCall('${name}', ${argumentCount})`,
+  })
 }
-
-let removers: (() => void)[] = []
 
 /**
  * Runs `work`, failing the test if a node calls an original function. Evaluating a condition takes
  * about 60 µs, so this is used for single runs only.
- *
- * To set a breakpoint on a native function, V8 walks the whole heap and discards all optimized
- * code. So the breakpoints stay for the next test, inactive, which costs about 1 µs for each call.
  */
 export function detectSavedReferences<Result>(work: () => Result): Result {
   if (!isLoadedLate) return work()
-  Reflect.set(globalThis, bridgeName, { originals, reportCall })
-  if (!removers[0]) removers = Object.keys(originals).map(watchOriginal)
-  changeDemand(1)
+  if (removers.length === 0) {
+    Object.defineProperty(globalThis, bridgeName, {
+      value: { originals, reportCall },
+      configurable: true,
+    })
+    removers.push(...Object.keys(originals).map(watchOriginal))
+  }
+  idleCallCount = null
   try {
     return work()
   } finally {
-    // V8 activates all breakpoints or none, so an unreached assertion would slow all further runs.
-    if (changeDemand(-1) > 0) for (const remove of removers.splice(0)) remove()
-    Reflect.deleteProperty(globalThis, bridgeName)
+    idleCallCount = 0
   }
 }

@@ -23,10 +23,12 @@ for (const earlierTest of earlierTests)
     const repeat = (count) => {
       for (let index = 0; index < count; index++) leak()
     }
-    // Lets V8 optimize the call while the breakpoints are inactive.
-    for (let round = 0; round < 1_000; round++) repeat(50)
-    await assert.rejects(
-      runOnce(() => repeat(1)),
-      message,
-    )
+    // Many calls remove the breakpoints, and let V8 optimize the call.
+    for (const rounds of [1, 1_000]) {
+      for (let round = 0; round < rounds; round++) repeat(50)
+      await assert.rejects(
+        runOnce(() => repeat(1)),
+        message,
+      )
+    }
   }
