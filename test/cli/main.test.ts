@@ -52,9 +52,11 @@ beforeAll(() => {
     'mixed/it-prints.test.ts': "import { it } from 'vitest'\nit('is no scenario', () => {})\n",
     'mixed/names.ts':
       "throw new Error('A file without a scenario was run.')\nexport const names = ['n1']\n",
-    'mixed/page.ts': "import page from 'no-such-package'\nexport default { ...page, until: 1 }\n",
+    'mixed/page.ts':
+      "import page from 'no-such-package'\nimport ticks from './it-prints.ts'\nexport default () => page(ticks)\n",
     'mixed/vitest.config.ts': 'export default { test: {} }\n',
     'forwarded/index.ts': "export { default } from '../odd/throws.ts'\n",
+    'renamed/copy.ts': "import base from './gone.ts'\nexport default { ...base, until: 5 }\n",
     'copied/typo.ts':
       "import base from '../forwarded/index.ts'\nexport default { ...base, seeds: typo }\n",
     'broken/it-has-a-typo.ts': ticking('').replace('export default', 'export defualt'),
@@ -229,6 +231,7 @@ describe('a folder that also contains other files', () => {
     ['mixed/names.ts/x', "got 'mixed/names.ts/x', which does not exist"],
     ['mixed/it-prints.test.ts', 'npx vitest run mixed/it-prints.test.ts'],
     ['broken', 'In broken/it-has-a-typo.ts: '],
+    ['renamed', 'gone.ts'],
     ['copied', 'typo is not defined'],
     ['mistaken.ts', "got 'lightcone/rafts'. Did you mean 'lightcone/raft'? (line:column 1:"],
   ])('still reports an error for %s', async (argument, message) => {

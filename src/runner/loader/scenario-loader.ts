@@ -93,22 +93,21 @@ function applyParameters(scenario: Scenario, { parameters }: ScenarioFile): Scen
   )
 }
 
-const scenarioCall = /\bscenario\s*\(/
-
 /**
  * Loads a file found in a folder. Returns `null` for tests and files without a scenario. A file
  * with neither a `scenario(` call nor a default export is not executed.
- * @throws UsageError if the file imports lightcone or a scenario but fails to
+ * @throws UsageError if the file imports lightcone or exports a copy of a scenario but fails to
  *   load, so that a broken scenario is not silently skipped.
  */
 export async function tryLoadScenario(file: ScenarioFile): Promise<Scenario | null> {
   const text = readSource(file)
-  if (isTest(file.path, text) || !(scenarioCall.test(text) || hasDefaultExport(text))) return null
+  if (isTest(file.path, text) || !(/\bscenario\s*\(/.test(text) || hasDefaultExport(text)))
+    return null
   try {
     const exported = await importDefault(file)
     return isScenario(exported) ? exported : null
   } catch (error) {
-    if (lightconeImport.test(text) || importsScenario(file.path)) throw error
+    if (lightconeImport.test(text) || isScenarioCopy(file.path, text)) throw error
     return null
   }
 }
@@ -116,15 +115,18 @@ export async function tryLoadScenario(file: ScenarioFile): Promise<Scenario | nu
 const lightconeImport = /['"]lightcone(\/[\w-]+)?['"]/
 
 /**
- * Whether relative imports lead from a file to one that defines a scenario. The check is textual,
- * since the file may not parse.
+ * Whether a file appears to export a copy of a scenario: a spread that sets one of its options, or
+ * whose file imports lightcone indirectly. The check is textual, since the file may not parse.
  */
-function importsScenario(path: string): boolean {
+function isScenarioCopy(path: string, text: string): boolean {
+  const copy = /export (default \{\s*\.\.\..*|\{ default \})/s.exec(text)?.[0]
+  if (copy === undefined) return false
+  if (/[,\s](nodes|holds|violates|faults|until)\s*[:,}]/.test(copy)) return true
   const files = new Set([path])
   for (const file of files) {
-    const text = readFileSync(file, 'utf8')
-    if (lightconeImport.test(text) && scenarioCall.test(text)) return true
-    for (const [specifier] of text.matchAll(/(?<=\bfrom\s*['"])\.[^'"]*/g))
+    const source = readFileSync(file, 'utf8')
+    if (lightconeImport.test(source)) return true
+    for (const [specifier] of source.matchAll(/(?<=\bfrom\s*['"])\.[^'"]*/g))
       files.add(resolveInProject(specifier, { path: file, aliases: null }) ?? file)
   }
   return false

@@ -17,7 +17,7 @@ const mistakes: readonly (readonly [pattern: RegExp, description: string])[] = [
     'returns a verdict inside forEach(), which discards it. Use a for loop.',
   ],
   [
-    /([{};]|[\w\]"] *\r?\n)\s*(?!return|throw)([\w$.?!]|\[[^[\]]*\])+(\.(every|some|includes|has)_|\s*([<>]=?|[=!]==?)\s*[\w$.?"[\]]+)[\s;]*\}$/,
+    /([{};]|[\w\]"] *\r?\n)\s*(?!return|throw|[.?])([\w$.?!]|\[[^[\]]*\])+(\.(every|some|includes|has)_|\s*([<>]=?|[=!]==?)\s*[\w$.?"[\]]+)[\s;]*\}$/,
     'discards the result of its last statement. Add return.',
   ],
   [

@@ -43,6 +43,7 @@ it.for([
   '(run) => expect(count(run)).not.toBe(2)',
   '(run) => { expect(count(run)).to.equal(2) }',
   '(run) => reader.expect(run.hash)',
+  '(all) => {\n  return all\n    .filter(isLeader)\n    .length <= 1\n}',
   'e=>{return[e.a,e.b].every(f)}',
 ])('accepts %s', (source) => {
   expect(lintPredicate(source)).toBeUndefined()

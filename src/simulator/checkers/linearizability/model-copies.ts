@@ -9,36 +9,57 @@ const original = Symbol('original model')
 
 type AnyModel = Model<unknown, never, never>
 
+/** What the `step` of any built-in model received last. */
+let latestInput: unknown
+
 export function markAsBuiltIn<State, Input, Output>(
   model: Model<State, Input, Output>,
 ): Model<State, Input, Output> {
   const { step, isObservation } = model
-  let refusal: { input: Input; error: unknown } | undefined
   if (isObservation) {
-    model.step = (state, input, output) => {
-      if (refusal && refusal.input === input) throw refusal.error
+    const recordingStep: typeof step = (state, input, output) => {
+      latestInput = input
       return step(state, input, output)
     }
-    // A copy may implement an operation that the original refuses. The refusal stands only if the
-    // copy's `step` passes the operation on to the original's.
+    model.step = recordingStep
+    // A copy's own `step` may implement an operation that the original refuses.
     model.isObservation = function (input, output) {
       try {
         return isObservation(input, output)
       } catch (error) {
-        refusal = { input, error }
-        try {
-          const copy = Object(this).step ? this : model
-          copy.step(copy.initial(), input, output)
-        } catch (thrown) {
-          if (thrown === error) throw error
-        } finally {
-          refusal = undefined
-        }
+        if ((this?.step ?? recordingStep) === recordingStep || !isImplemented(this, input, output))
+          throw error
         return output !== undefined || readName.test(Object(input).f)
       }
     }
   }
   return Object.assign(model, { [original]: { ...model } })
+}
+
+/**
+ * Whether a copy appears to implement an operation: it has a name that is no synonym of a built-in
+ * update, or the copy passes an unknown name on to a built-in `step`, but not this one.
+ */
+function isImplemented<State, Input, Output>(
+  copy: Model<State, Input, Output>,
+  input: Input,
+  output: Output | undefined,
+): boolean {
+  const isPassedOn = (f: string) => {
+    latestInput = undefined
+    try {
+      copy.step(copy.initial(), { ...input, f }, output)
+    } catch {
+      // The operation need not be possible in the initial state.
+    }
+    return Object(latestInput).f === f
+  }
+  const { f } = Object(input)
+  if (readName.test(f) || /^(remove|unset|erase|evict|discard|front|size|length)$/.test(f))
+    return true
+  // With the inherited `key`, the operation would clear only the object that has no key.
+  if (f === 'clear' && copy.key?.(input) === '') return false
+  return isPassedOn('unknown') && !isPassedOn(f)
 }
 
 /** The original of each result of `dropStaleHints` that differs from it. */

@@ -45,7 +45,7 @@ export function queue(options: QueueOptions = {}): QueueModel<readonly unknown[]
         output,
         'dequeue',
         ['enqueue'],
-        /^(peek|front|head|size|length)$/.test(input.f),
+        /^(peek|front|size|length)$/.test(input.f),
       ),
     key: (input) => input.key ?? '',
     isRead: (input, output) => input.f === 'dequeue' && output === null,

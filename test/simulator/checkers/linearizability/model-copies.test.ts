@@ -63,11 +63,11 @@ test('a copy may add operations that its original refuses or takes for reads', (
     ...base,
     step: (state, input, output) => (input.f === f ? next : base.step(state, input, output)),
   })
-  for (const f of ['remove', 'delete', 'clear', 'reset']) {
-    const register = extend(registerModel(), f, null)
+  for (const f of ['remove', 'delete', 'reset']) {
+    const removable = extend(registerModel(), f, null)
     const removal = [['write', 1], [f]]
-    expect(isLinearizable(register, ...removal, ['read', undefined, null])).toBe(true)
-    expect(isLinearizable(register, ...removal, ['read', undefined, 1])).toBe(false)
+    expect(isLinearizable(removable, ...removal, ['read', undefined, null])).toBe(true)
+    expect(isLinearizable(removable, ...removal, ['read', undefined, 1])).toBe(false)
   }
   expect(isLinearizable(extend(queueModel(), 'peek', []), ['peek', null, 1])).toBe(true)
   expect(isLinearizable(extend(setModel(), 'lookup', []), ['lookup', 2])).toBe(true)
@@ -123,10 +123,24 @@ test('a copy that accepts the order of its original needs no search', () => {
   expect(checkLinearizability(history, copy, { budget: 1000 }).verdict).toBe('linearizable')
 })
 
-test('a copy still refuses an update under another name', () => {
-  const base = registerModel()
-  const copy = { ...base, step: (...step) => base.step(...step) }
-  expect(() => isLinearizable(copy, ['put', 1])).toThrow('rename it')
+const register = registerModel()
+
+test.for([
+  (...step) => register.step(...step),
+  (...step) => registerModel().step(...step),
+  (value, input, output) => register.step(value, { ...input }, output),
+  (value, input, output) =>
+    input.f === 'write' ? input.value : (output ?? value) === value ? value : impossible,
+  (value, input, output) =>
+    input.f !== 'write' && output === undefined ? value : register.step(value, input, output),
+])('a copy still refuses an update that it does not implement (%#)', (step) => {
+  expect(() => isLinearizable({ ...register, step }, ['put', 1])).toThrow('rename it')
+})
+
+test('a copy cannot clear all keys while it checks them separately', () => {
+  const step = (value, input, output) =>
+    input.f === 'clear' ? null : register.step(value, input, output)
+  expect(() => isLinearizable({ ...register, step }, ['clear'])).toThrow('rename it')
 })
 
 test('a copy may rename an update', () => {
