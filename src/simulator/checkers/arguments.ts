@@ -62,23 +62,33 @@ export function guardMemory<Memory>(
 /**
  * Wraps a view of a state, to record whether it ever has a value. One with a typo never has, nor
  * has one that reads a Map with `Object.keys` or `JSON.stringify`.
- * The view throws a UsageError if its first value is an iterator.
+ * The view throws a UsageError if its first value is an iterator, or has lost a record's fields.
  */
 export function watchView<State, View>(view: (state: State) => View) {
   is.callback()(view, 'the view of a property')
   const watched: typeof view & { hasValue?: boolean } = (state) => {
     const value = view(state)
-    if (!watched.hasValue)
+    if (!watched.hasValue) {
+      is.ensure(
+        typeof value !== 'string' || !value.includes('[object Object]'),
+        'Expected the view of a property to tell records apart, got a string with [object Object]; return the data itself.',
+      )
       is.ensure(
         !isObject(value) || Object(value)[Symbol.iterator]?.() !== value,
         'Expected the view of a property to return data, got an iterator, which can be read only once; copy it, as in [...map.keys()].',
       )
-    watched.hasValue ||= !isEmpty(value)
+      watched.hasValue = !isEmpty(value)
+    }
     return value
   }
   return watched
 }
 
 function isEmpty(value: unknown): boolean {
-  return value === undefined || value === '{}' || (Array.isArray(value) && value.length === 0)
+  return (
+    value === undefined ||
+    value === '' ||
+    value === '{}' ||
+    (Array.isArray(value) && value.length === 0)
+  )
 }

@@ -146,8 +146,10 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
     if (mistake) console.warn(`Warning: assert ${mistake}`)
     printPropertyWarnings(checked)
     // Only a function lets such a run pass.
-    if (context.campaign.batch.failures.some((failure) => failure.property === noCrash.name))
-      console.warn('Warning: a handler threw, which cut a run short, but assert accepted the run.')
+    for (const name of new Set(context.campaign.batch.failures.map((failure) => failure.property)))
+      console.warn(
+        `Warning: ${name === noCrash.name ? 'a handler threw' : `'${name}' was violated`}, which cut a run short, but assert accepted the run.`,
+      )
     return
   }
   if (results.counterexample === null) throw new Error(fc.defaultReportMessage(results))

@@ -73,7 +73,7 @@ it('verify lists the properties that it checked, even if there are none', () => 
   expect(verify(createScenario(always('safe', counter, () => true))).properties).toEqual(['safe'])
 })
 
-it('a view that is an iterator is refused', () => {
+it('a view that is an iterator, or prints a record without its fields, is refused', () => {
   const store = defineNode('store', { initial: () => ({ entries: new Map([['x', 1]]) }) })
   const run = (view) =>
     simulate(
@@ -86,5 +86,6 @@ it('a view that is an iterator is refused', () => {
       { seed: 1 },
     )
   expect(() => run(({ entries }) => entries.keys())).toThrow('got an iterator')
+  expect(() => run((state) => [state].join())).toThrow('tell records apart')
   expect(run(({ entries }) => entries).verdict).toBe('passed')
 })
