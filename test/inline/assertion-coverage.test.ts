@@ -92,7 +92,7 @@ describe('a check that no run reaches', () => {
     },
   )
 
-  it('fails a test in forEach(async …), also beside other checks', async () => {
+  it('fails a test in forEach(async …), also beside other checks', { tags: 'slow' }, async () => {
     const body: Body = async (sim) => {
       const a = sim.node('a', () => [1, 2])
       await a.run((items) => items.forEach(async (item) => expect(await delay(5, item)).toBe(1)))

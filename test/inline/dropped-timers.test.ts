@@ -12,7 +12,9 @@ function createQueue(schedule: (flush: () => void) => unknown) {
   return () => new Promise((resolve) => jobs.push(resolve) === 1 && schedule(flush))
 }
 
-it("a module's queue still works after a run has dropped its immediate", async () => {
+it("a module's queue still works after a run has dropped its immediate", {
+  tags: 'slow',
+}, async () => {
   const defer = createQueue((flush) => setImmediate(flush))
   await simulated({ seeds: 3, corpus: false }, async () => {
     await defer()

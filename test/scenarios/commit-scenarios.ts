@@ -25,6 +25,7 @@ export function describeScenarios(title: string, folder: URL, twinSeeds: number)
   describe(`the scenarios of ${title}`, () => {
     it.each([...listScenarioNames(''), ...listScenarioNames('bugs/')])(
       '%s gives its expected results',
+      { tags: 'slow' },
       async (name) => {
         const scenario = await loadScenario(name)
         expect(isScenario(scenario)).toBe(true)

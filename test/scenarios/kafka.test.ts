@@ -69,7 +69,7 @@ it('late votes elect only a candidate that has a majority', () => {
   expect(simulate(swarm, { seed: 104_620 }).violations).toEqual([])
 })
 
-it('the swarm loses a broker for ever only once no partition needs it', () => {
+it('the swarm loses a broker for ever only once no partition needs it', { tags: 'slow' }, () => {
   const parameters = { liveness: true, feature: 'transactions', controllers: 1, flushMs: 0 }
   const runs = [1, 2, 3].map((seed) => simulate(withParameters(swarm, parameters), { seed }))
   expect(runs.flatMap(({ violations }) => violations)).toEqual([])

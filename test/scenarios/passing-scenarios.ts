@@ -10,7 +10,7 @@ export function itPassesScenarios(
   folder: string,
   seedCounts: Readonly<Record<string, number>>,
 ): void {
-  test.each(Object.entries(seedCounts))(`${folder}/%s`, async (name, seeds) => {
+  const check = async ([name, seeds]) => {
     // Import by URL: the test runner caches glob patterns, and would miss new files.
     const url = new URL(`../../scenarios/${folder}/${name}.ts`, import.meta.url)
     const module: { default: Scenario } = await import(/* @vite-ignore */ url.href)
@@ -25,5 +25,9 @@ export function itPassesScenarios(
         if (property.type === 'sometimes' && property.exercised > 0) reached.add(property.name)
     }
     expect([...reached].sort()).toEqual(scenario.reaches.map(({ name }) => name).sort())
-  })
+  }
+  for (const entry of Object.entries(seedCounts)) {
+    const tags = /swarm-test|chaos/.test(entry[0]) ? ['slow'] : []
+    test(`${folder}/${entry[0]}`, { tags }, () => check(entry))
+  }
 }

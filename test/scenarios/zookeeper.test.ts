@@ -60,9 +60,13 @@ test.for([
   },
 )
 
-test.for([100_132, 102_146])('the swarm makes no such cut permanent: seed %i', (seed) => {
-  expect(simulate(withParameters(swarm, { liveness: true }), { seed }).violations).toEqual([])
-})
+test.for([100_132, 102_146])(
+  'the swarm makes no such cut permanent: seed %i',
+  { tags: 'slow' },
+  (seed) => {
+    expect(simulate(withParameters(swarm, { liveness: true }), { seed }).violations).toEqual([])
+  },
+)
 
 test('a client that reconnects to a server before the leader has responded is admitted once', () => {
   // The seed was found without snapshots.

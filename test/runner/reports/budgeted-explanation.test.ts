@@ -17,7 +17,9 @@ it('the default budget allows many short runs, 300 long ones, and few huge ones'
   expect([1_000, 100_000, 999_000].map(countAllowedRuns)).toEqual([2_000, 300, 40])
 })
 
-it('the default budget counts the events that runs report, and an explicit one the time', () => {
+it('the default budget counts the events that runs report, and an explicit one the time', {
+  tags: 'slow',
+}, () => {
   const explain = (options: Parameters<typeof explainWithinBudget>[3]) =>
     explainWithinBudget(lock, planOf(lock, 1), 'mutual exclusion', options)
   const vitals = new Int32Array(2)

@@ -46,6 +46,7 @@ it.each([
   ['with a second try', { after: ms(10) }, 1 - 0.9999 ** 100],
 ])(
   'over 100 leaves, each slow once in 100, the share of slow searches %s matches the formula',
+  { tags: 'slow' },
   (_how, hedge, expected) => {
     const work = bimodal({ usual: constant(ms(1)), tail: constant(ms(100)), rarely: percent(1) })
     const { values } = run({ shards: 100, work, hedge }, evenly(1), {
