@@ -139,7 +139,7 @@ export class Search implements SuccessorVisitor {
       this.recordingGraph?.beginState(index)
       system.expand(chunk, start, high, low, this)
       this.recordingGraph?.endState(index, chunk, start)
-      if (this.successorCount === 0 && !order.isRepeated) this.handleTerminal()
+      if (!order.isRepeated) this.finishExpansion()
       if (isVerdictCertain(this.scenario, this.violations, this.reached.length)) this.isOver = true
       else this.checkBounds()
     }
@@ -229,11 +229,12 @@ export class Search implements SuccessorVisitor {
     this.visit?.(vector)
   }
 
-  private handleTerminal(): void {
-    this.ends++
+  /** Counts the state that was just expanded if it is terminal, and checks it for a deadlock. */
+  private finishExpansion(): void {
+    if (this.successorCount === 0) this.ends++
     if (this.violatedNames.has(deadlock)) return
     const { current, depth } = this.order
-    const message = this.model.checkDeadlock(current.chunk, current.start, current.length)
+    const message = this.model.checkDeadlock(current.chunk, current.start)
     if (message === null) return
     this.violations.push({
       property: deadlock,

@@ -69,7 +69,9 @@ export async function runParallelSearch(
   let savedAt = Date.now()
   resetWarnings(scenario)
   const { levels, shard, conclude } = createShardedSearch(scenario, options)
-  const { links, startWorkers, forceParallel, from, save, progress, stop } = options
+  const { links, startWorkers, forceParallel, save, progress, stop } = options
+  // An older checkpoint lacks states that lead to deadlocks, so such a search starts again.
+  const from = shard.model.mayEnd && !options.from?.levels.findsAllDeadlocks ? null : options.from
 
   await begin()
   while (!(await runRounds())) {

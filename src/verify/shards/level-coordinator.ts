@@ -54,6 +54,8 @@ export interface SavedLevels {
   readonly gaps?: readonly Gap[]
   /** Whether all steps so far have passed the audit; absent in older checkpoints. */
   readonly isAudited?: boolean
+  /** Absent in older checkpoints, whose searches may have missed deadlocks. */
+  readonly findsAllDeadlocks?: true
 }
 
 /**
@@ -243,6 +245,7 @@ export class LevelCoordinator {
       layouts: new Audit(this.firstShard.model).exportLayouts(),
       gaps: [...this.gaps],
       isAudited: this.unsound === null,
+      findsAllDeadlocks: true,
     }
   }
 

@@ -328,7 +328,7 @@ export class Shard implements SuccessorVisitor {
     const { chunk, start, high, low } = reader
     if (this.unreachedLabels.length > 0) this.system.expand(chunk, start, high, low, this)
     else this.system.expandByNode(chunk, start, high, low, this)
-    if (this.successorCount === 0) this.handleTerminal()
+    this.finishExpansion(this.successorCount)
     return 1
   }
 
@@ -383,10 +383,10 @@ export class Shard implements SuccessorVisitor {
       successorCounts[state]! += this.successorCount
     }
     for (let state = 0; state < count; state++) {
-      if (successorCounts[state]! > 0) continue
+      if (successorCounts[state]! > 0 && this.model.mayEnd === null) continue
       reader.seek(first + state * stride)
       this.beginExpansion()
-      this.handleTerminal()
+      this.finishExpansion(successorCounts[state]!)
     }
   }
 
@@ -398,11 +398,12 @@ export class Shard implements SuccessorVisitor {
     }
   }
 
-  private handleTerminal(): void {
-    this.ends++
+  /** Counts the reader's current state if it is terminal, and checks it for a deadlock. */
+  private finishExpansion(successorCount: number): void {
+    if (successorCount === 0) this.ends++
     if (this.checker.violations.earlier.has(deadlock)) return
-    const { chunk, start, length, index } = this.reader
-    const message = this.model.checkDeadlock(chunk, start, length)
+    const { chunk, start, index } = this.reader
+    const message = this.model.checkDeadlock(chunk, start)
     if (message === null) return
     this.position.moveToState(index)
     this.checker.violations.record(deadlock, this.position, message)

@@ -19,6 +19,16 @@ export function isMessageStep(type: number): boolean {
   return type <= actions.drop
 }
 
+/** Whether steps of this type are faults, which an execution need not take. */
+export function isFault(type: number): boolean {
+  return (
+    type === actions.duplicate ||
+    type === actions.drop ||
+    type === actions.crash ||
+    type === actions.break
+  )
+}
+
 /**
  * Whether steps of this type are identified by a timer id. Disk steps and breaks are pseudo-timers.
  */

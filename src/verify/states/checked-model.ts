@@ -14,7 +14,7 @@ import {
 } from './properties/state-properties.ts'
 import { type Reductions, type SearchReductions, TransitionSystem } from './transition-system.ts'
 
-/** The name of the property that a terminal state violates if it does not satisfy `mayEnd`. */
+/** The name of the property that an execution violates if it can end without `mayEnd`. */
 export const deadlock = 'deadlock'
 
 /** A scenario's transition system, together with the properties and constraints checked on it. */
@@ -29,7 +29,7 @@ export class CheckedModel {
   readonly labels: readonly string[]
   /** The state constraint: states that violate it are not explored. */
   readonly within: StateProperty | null
-  /** The condition that terminal states must satisfy; any other is a deadlock. */
+  /** The condition that must hold wherever an execution can end. */
   readonly mayEnd: StateProperty | null
   /** The halves of the 64-bit result of the last `fingerprint` call. */
   high = 0
@@ -130,11 +130,11 @@ export class CheckedModel {
     this.low = this.symmetry.low
   }
 
-  /** Returns the violation message for a terminal state, or `null` if it is a valid end state. */
-  checkDeadlock(chunk: Int32Array, start: number, length: number): string | null {
-    if (this.mayEnd === null) return null
+  /** Returns the violation message if a state that has just been expanded is a deadlock. */
+  checkDeadlock(chunk: Int32Array, start: number): string | null {
+    if (this.mayEnd === null || !this.system.isStuck(chunk, start)) return null
     // -1 tells `check` that any node may have changed.
-    if (this.mayEnd.check(chunk.subarray(start, start + length), -1) === null) return null
+    if (this.mayEnd.check(chunk, -1, start) === null) return null
     return 'no step is enabled, and the state does not satisfy mayEnd'
   }
 }

@@ -3,7 +3,7 @@ import { resolveLocations } from '../../simulator/node/machine.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { VerifyBounds } from '../../simulator/simulation/scenario/verify-bounds.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
-import { type Action, actions } from './action.ts'
+import { type Action, actions, isFault } from './action.ts'
 import { Budgets } from './budgets.ts'
 import { Configurations, none } from './configurations.ts'
 import type { Interned } from './interned.ts'
@@ -20,6 +20,7 @@ import {
   stepDeltaLowOffset,
   stepEffectsOffset,
   stepLength,
+  stepNextOffset,
 } from './node-steps.ts'
 import { bootInput, type Fields, type StepViolation, tickInput } from './nodes/local-state.ts'
 import { LocalStates } from './nodes/local-states.ts'
@@ -41,7 +42,8 @@ export interface Reductions {
   readonly unheard?: boolean
   /**
    * Leave a message in flight if its delivery would change nothing or its receiver is down. Not
-   * applied with liveness properties, which may depend on such a message being consumed.
+   * applied with liveness properties or `mayEnd`, which may depend on such a message being
+   * consumed.
    */
   readonly idle?: boolean
   /**
@@ -155,9 +157,10 @@ export class TransitionSystem {
     const { ids } = this.local
     this.nodeCount = ids.length
     // The idle reduction needs an unordered network: in a queue a delivery unblocks the next
-    // message, and in a set nothing is removed anyway. Liveness properties may depend on an early
-    // message being consumed, and synchronous timers wait for its delivery.
-    const needsEveryDelivery = synchronous || properties.some(({ type }) => type === 'eventually')
+    // message, and in a set nothing is removed anyway. Liveness and deadlocks may depend on an
+    // early message being consumed, and synchronous timers wait for its delivery.
+    const needsEveryDelivery =
+      synchronous || bounds.mayEnd || properties.some(({ type }) => type === 'eventually')
     const keepsIdleMessagesInFlight =
       network === 'unordered' && !hasConnections && !needsEveryDelivery && (reductions.idle ?? true)
     this.reductions = [
@@ -311,6 +314,30 @@ export class TransitionSystem {
     }
     if (idleCount > 0 && !this.consumes) visitor.stayed(idleCount)
     if (this.hasClock) this.tick(visitor)
+  }
+
+  /**
+   * Whether an execution can end in a state that has just been expanded: no step changes a node or
+   * the network, except faults, which need not happen. The properties' memories are ignored, so that
+   * adding a property cannot hide a deadlock.
+   */
+  isStuck(vector: Int32Array, start: number): boolean {
+    const { steps } = this
+    this.begin(vector, start, 0, 0)
+    for (let node = 0; node < this.nodeCount; node++) {
+      const span = spanLength * vector[start + node]!
+      const { items } = steps.spans
+      const end = items[span + spanEndOffset]!
+      for (let step = items[span + spanBeginOffset]!; step < end; step += stepLength) {
+        if (isFault(steps.getType(step)) || !this.isAllowed(step, vector, start)) continue
+        if (steps.rows.items[step + stepNextOffset] !== vector[start + node]) return false
+        // In a set of messages, sending one again changes nothing.
+        const change = { high: 0, low: 0 }
+        this.configurations.send(node, steps.getTransition(step), vector, start, change, true)
+        if (change.high || change.low) return false
+      }
+    }
+    return true
   }
 
   /** Advances all clocks by a tick, unless one has reached its end or a timer must fire first. */

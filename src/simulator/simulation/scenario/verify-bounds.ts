@@ -119,7 +119,8 @@ export interface VerifyBounds<Id extends string = string, S = States> {
    */
   readonly within?: (states: S) => boolean
   /**
-   * The states that are acceptable as terminal states.
+   * The states in which an execution may end; any other is a deadlock. It can end if no step within
+   * the bounds, other than a fault, changes a node or the network.
    * @defaultValue all
    */
   readonly mayEnd?: (states: S) => boolean
