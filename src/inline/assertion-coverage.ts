@@ -1,6 +1,7 @@
 // Finds the assertions of a test that none of its runs reaches, as when the body returns before a
 // node has made its check. Each gets a conditional breakpoint, which never pauses and removes itself.
 
+import { checkMistakes, lintPredicate } from '../simulator/checkers/predicate-lint.ts'
 import { type AssertionSite, listAssertionSites } from './assertion-sites.ts'
 import { setBreakpoint } from './inspector.ts'
 import { cleanups } from './ownership.ts'
@@ -13,10 +14,13 @@ export class AssertionCoverage {
   private readonly unreached = new Map<string, AssertionSite & { remove(): void }>()
   private readonly assertionCount = countAssertions()
   private hasOtherChecks: boolean
+  /** Describes an assertion that is reached, but cannot fail. */
+  readonly mistake: string | undefined
 
   /** Follows the assertions of `body` until the tracking of owners ends. */
   constructor(body: object, hasProperties: boolean) {
     this.hasOtherChecks = hasProperties || /\.(always|until)\(/.test(`${body}`)
+    this.mistake = lintPredicate(body, checkMistakes)
     const markReached = (reachedKey: string) => {
       this.hasOtherChecks = true
       // A function with a breakpoint is slow, so stop following the optional ones too.

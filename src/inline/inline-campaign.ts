@@ -66,6 +66,8 @@ export class InlineCampaign {
     let first: Run | undefined
     const warnings = new Set(listCopyWarnings(scenario))
     let output: OutputLine[] | null = null
+    const readValues = new Set<string>()
+    const definedValues = new Set<string>()
     const campaign = new Campaign(scenario, (runOptions) => {
       const isFirst = first === undefined
       inline.keepsOutput = isFirst
@@ -73,6 +75,8 @@ export class InlineCampaign {
       inline.keepsOutput = false
       const { state } = inline.latestRun
       for (const warning of state.warnings) warnings.add(warning)
+      for (const name of state.readValues) readValues.add(name)
+      for (const name of state.definedValues) definedValues.add(name)
       if (state.hasDroppedWork)
         warnings.add(
           'work that the test body did not await was dropped before it had finished, with any checks in it. Await it, or run a background loop on a node.',
@@ -111,6 +115,12 @@ export class InlineCampaign {
         if (notExercised.includes(name)) warnings.add(`not exercised: '${name}'`)
       if (runs.length > 1)
         for (const name of listIdleCallbacks(batch)) warnings.add(`not exercised: ${name}`)
+      for (const name of readValues)
+        if (!definedValues.has(name))
+          warnings.add(
+            `the value of '${name}' is read, but always undefined. Its function must return one, and not await endless work.`,
+          )
+      if (coverage.mistake) warnings.add(`the test body ${coverage.mistake}`)
       for (const warning of coverage.check(!isSingleRun)) warnings.add(warning)
     }
     for (const warning of warnings) console.warn(`Warning: ${warning}`)

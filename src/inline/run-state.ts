@@ -38,6 +38,9 @@ export class RunState {
   frozenTime: number | undefined
   /** Printed once per test, since the output of most runs is discarded. */
   readonly warnings = new Set<string>()
+  /** The async nodes whose `handle.value` was read, and those whose function returned one. */
+  readonly readValues = new Set<string>()
+  readonly definedValues = new Set<string>()
   /** How often code of a run that is over has woken living code of this one. */
   foreignResumeCount = 0
   /** The unsettled results of `assert.rejects` and `assert.doesNotReject`. */

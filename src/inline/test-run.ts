@@ -128,6 +128,7 @@ export class TestRun {
     node.describer?.variables.watch('start', start)
     const setResult = (value: unknown) => {
       node.result = { value }
+      if (value !== undefined) this.state.definedValues.add(node.name)
     }
     runAsOwner(node, () => {
       const result = start(createSimNode(node))
@@ -195,9 +196,11 @@ export class TestRun {
       this.warnOfGenerator(task)
       return this.runOnNode(name, task)
     }
+    const { readValues } = this.state
     const handle = {
       name,
       get value() {
+        if (isAsync) readValues.add(name)
         return getValue()
       },
       run: reportMisuse(test, run, 'run') as NodeHandle<unknown>['run'],

@@ -167,6 +167,14 @@ it('a field of a handle', () => simulated({ seed: 1 }, async (sim) => {
 it('expect without a matcher', () => check(passes, { runs: 1, assert: (run) => expect(run.events < 0) }))
 it('parameters in a copy', () => expect({ ...passes, parameters: { servers: 4 } }).toUphold({ seeds: 1 }))
 it('an accepted violation', () => check({ ...passes, holds: [traceProperty('p', { memory: () => ({}), atEnd: () => false })] }, { runs: 1, assert: () => true }))
+it('a node that never returns', () => simulated({ seed: 1 }, async (sim) => {
+  const node = sim.node('a', () => new Promise(() => {}))
+  sim.always(() => !node.value?.isBroken)
+}))
+it('a bare expect in the body', () => simulated({ seed: 1 }, async (sim) => {
+  expect(1).toBe(1)
+  expect(sim.name === 'other')
+}))
 it('an unawaited sleep', () => simulated({ seed: 1 }, async (sim) => void sim.sleep(1000)))
 it('an unawaited call', () => simulated({ seed: 1 }, async (sim) => {
   sim.node('a', (node) => node.onMessage(() => ({ error: 'lost' })))
@@ -333,6 +341,8 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['an unawaited sleep', 'Add await'],
     ['an unawaited call', 'Add await'],
     ['an accepted violation', "'p' was violated"],
+    ['a node that never returns', 'always undefined'],
+    ['a bare expect in the body', 'without a matcher'],
     ['a done callback', 'no done callback'],
     ['a cut run', 'a handler threw'],
     ['a distribution in one run', "'fast' is not checked"],

@@ -85,10 +85,7 @@ export function watchView<State, View>(view: (state: State) => View) {
 }
 
 function isEmpty(value: unknown): boolean {
-  return (
-    value === undefined ||
-    value === '' ||
-    value === '{}' ||
-    (Array.isArray(value) && value.length === 0)
-  )
+  // `JSON.stringify` prints a Map or Set as `{}`, at any depth.
+  if (typeof value === 'string') return value === '' || value.includes('{}')
+  return value === undefined || (Array.isArray(value) && value.length === 0)
 }

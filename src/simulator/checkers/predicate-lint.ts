@@ -7,11 +7,23 @@ import { commentOrLiteral } from '../data/source-text.ts'
  * The patterns see no comments, `"` for each literal, and `_` for the parentheses that have already
  * been searched, or `#` if they contain an assertion, which needs no result.
  */
-const mistakes: readonly (readonly [pattern: RegExp, description: string])[] = [
+type Mistakes = readonly (readonly [pattern: RegExp, description: string])[]
+
+/** Those that are mistakes in any function, such as the body of a test. */
+export const checkMistakes: Mistakes = [
   [
     /\.every\([^()]*((\|\||:)\s*"(\s*\+[^()=]*)?|\?\s*"\s*:\s*(true|!0)|\breturn([^();]*\|\|)?\s*" *[;}+\r\n][^()]*)[\s,]*\)/,
     'returns a message inside every(), which takes it for true. Return false there.',
   ],
+  [
+    /(?<![\w$.]|= *|return |function )expect\([^()]*\)(?!\s*[.[{])/,
+    'calls expect() without a matcher. Add one, such as toBe(true).',
+  ],
+  [/\bexpect\(sim\.(call|until|record)_\)\s*\.(not\.)?to/, 'gives expect() a promise. Add await.'],
+]
+
+const predicateMistakes: Mistakes = [
+  ...checkMistakes,
   [
     /\.forEach\([^()]*\breturn\s*(" *[;}+\r\n]|false|!1)[^()]*\)/,
     'returns a verdict inside forEach(), which discards it. Use a for loop.',
@@ -20,17 +32,17 @@ const mistakes: readonly (readonly [pattern: RegExp, description: string])[] = [
     /([{};]|[\w\]"] *\r?\n)\s*(?!return|throw|[.?])([\w$.?!]|\[[^[\]]*\])+(\.(every|some|includes|has)_|\s*([<>]=?|[=!]==?)\s*[\w$.?"[\]]+)[\s;]*\}$/,
     'discards the result of its last statement. Add return.',
   ],
-  [
-    /^(?!.*\.(to[A-Z.]|not\.)).*((?<!\.)\bexpect|\.expect\))\(/s,
-    'calls expect() without a matcher. Add one, such as toBe(true).',
-  ],
 ]
 
 /** Returns the end of a sentence about the predicate, or `undefined` if it looks sound. */
-export function lintPredicate(predicate: unknown): string | undefined {
-  let code = String(predicate).replace(commentOrLiteral, (text) =>
-    /^\/[/*]/.test(text) ? '' : '"',
-  )
+export function lintPredicate(
+  predicate: unknown,
+  mistakes = predicateMistakes,
+): string | undefined {
+  let code = String(predicate)
+    .replace(commentOrLiteral, (text) => (/^\/[/*]/.test(text) ? '' : '"'))
+    // vitest renames its imports.
+    .replace(/(\(0, ?)?__vi\w+\.expect\)?/g, 'expect')
   for (let previous = ''; code !== previous; ) {
     // Formatters put the body of a callback in parentheses.
     code = code.replace(/=>\s*\(([^()]*)\)(?=[\s,]*\))/g, '=> $1')

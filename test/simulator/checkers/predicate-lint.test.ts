@@ -17,6 +17,11 @@ it.for([
   ['(run) => {\n  const all = list(run)\n  all.filter(isLeader).length <= 1\n}', 'last statement'],
   ["function check(run) { run.verdict === 'passed'; }", 'last statement'],
   ['(run) => expect(count(run) === 2)', 'matcher'],
+  [
+    '() => { (0,__vi_import_0__.expect)(a === 2); (0,__vi_import_0__.expect)(b).toBe(1) }',
+    'matcher',
+  ],
+  ["(sim) => { expect(sim.call('a', 1)).toBeDefined() }", 'Add await'],
 ])('finds the lost verdict in %s', ([source, advice]) => {
   expect(lintPredicate(source)).toContain(advice)
 })
@@ -44,6 +49,10 @@ it.for([
   '(run) => { expect(count(run)).to.equal(2) }',
   '(run) => reader.expect(run.hash)',
   '(all) => {\n  return all\n    .filter(isLeader)\n    .length <= 1\n}',
+  "async (sim) => { await expect(sim.call('a', 1)).resolves.toBe(1) }",
+  '() => { const subject = expect(a); subject.toBe(1) }',
+  '() => { __vi_import_0__.expect.soft(a).toBe(1) }',
+  '() => {\n  expect(a, `text`)\n    .toBe(1)\n}',
   'e=>{return[e.a,e.b].every(f)}',
 ])('accepts %s', (source) => {
   expect(lintPredicate(source)).toBeUndefined()

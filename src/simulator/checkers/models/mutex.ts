@@ -2,7 +2,10 @@ import * as is from '../../options/checks.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
 import { markAsBuiltIn } from '../linearizability/model-copies.ts'
 
-/** Acquires or releases the lock `key`. If `owner` is given, only the holder can release it. */
+/**
+ * Acquires or releases the lock `key`. If `owner` is given, only the holder can release it;
+ * otherwise every release of a held lock counts as a success.
+ */
 export interface MutexInput {
   readonly f: 'acquire' | 'release'
   readonly key?: Key

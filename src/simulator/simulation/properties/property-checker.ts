@@ -1,3 +1,4 @@
+import { nodeViewGuard } from '../../checkers/node-view-guard.ts'
 import { type Ending, type Property, undecided } from '../../checkers/property.ts'
 import type { TraceMonitor } from '../../checkers/trace-property.ts'
 import { describeErrorOrigin } from '../../kernel/error-origin.ts'
@@ -426,6 +427,10 @@ function toPropertyError({ property }: TrackedProperty, error: unknown): UsageEr
 
 /** The view of a node that properties get, with its subscribers. */
 class InstanceView {
+  static {
+    Object.setPrototypeOf(InstanceView.prototype, nodeViewGuard)
+  }
+
   readonly id: string
   readonly index: number
   readonly kind: string

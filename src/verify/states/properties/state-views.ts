@@ -1,3 +1,4 @@
+import { nodeViewGuard } from '../../../simulator/checkers/node-view-guard.ts'
 import type { WatchedNodes } from '../../../simulator/checkers/property.ts'
 import type { NodeSpec } from '../../../simulator/node/definition.ts'
 import { PredicateGuard } from '../../../simulator/simulation/isolation/predicate-guard.ts'
@@ -54,6 +55,10 @@ export class StateViews {
 
 /** A node view that records reads of nodes other than the observed one. */
 class TrackingView {
+  static {
+    Object.setPrototypeOf(TrackingView.prototype, nodeViewGuard)
+  }
+
   readonly id: string
   readonly index: number
   readonly kind: string

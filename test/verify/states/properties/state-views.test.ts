@@ -32,3 +32,16 @@ it.for([
   expect(simulate(subject, { seed: 1 }).violations).toHaveLength(1)
   expect(verify(subject).verdict).toBe('violated')
 })
+
+it('a field of the state that is read from the node is refused', () => {
+  const holds = [always('p', counter, (_, nodes) => !nodes.some((node) => node.count > 0))]
+  const subject = scenario({
+    title: 'Limit',
+    nodes: { a: counter() },
+    until: 10,
+    holds,
+    verify: {},
+  })
+  expect(() => simulate(subject, { seed: 1 })).toThrow('node.state.count')
+  expect(() => verify(subject)).toThrow('node.state.count')
+})
