@@ -11,7 +11,7 @@ import { cases } from './cases.ts'
 import { protocols } from './modes/protocol.ts'
 import { regressions } from './modes/regressions.ts'
 import { observe, runChecks } from './modes/runs.ts'
-import { checkSearches } from './modes/searches.ts'
+import { checkConditions, checkSearches } from './modes/searches.ts'
 
 const numRuns = Number(process.env.LIGHTCONE_PROTOCOLS ?? cases(1_500, 100))
 
@@ -29,7 +29,10 @@ it('a random protocol behaves the same in every simulation and model-checking mo
         } catch (cause) {
           throw new Error(`The check '${name}' failed`, { cause })
         }
-      for (const outcome of checkSearches(protocol, plain))
+      for (const outcome of [
+        ...checkSearches(protocol, plain),
+        ...checkConditions(protocol, plain),
+      ])
         outcomes[outcome] = (outcomes[outcome] ?? 0) + 1
     }),
     { numRuns: numRuns + regressions.length, examples: regressions.map((protocol) => [protocol]) },
@@ -43,6 +46,10 @@ it('a random protocol behaves the same in every simulation and model-checking mo
     'found by a run and by verify',
     'reduced',
     'sharded',
+    'deadlock verified',
+    'deadlock violated',
+    'target shown',
+    'constrained',
   ])
     expect(outcomes[outcome], outcome).toBeGreaterThan(numRuns / 50)
 })

@@ -92,7 +92,7 @@ class PathFinder implements SuccessorVisitor {
   /** The halves of the current state's 64-bit hash. */
   private high = 0
   private low = 0
-  /** The state that the next step must reach, and the property that it must violate, if any. */
+  /** The state that the next step must reach, and what it must violate or note, if anything. */
   private target: Fingerprint = { high: 0, low: 0 }
   private property: string | null = null
   /** The action that the next step must perform; `null` to match by `target` instead. */
@@ -155,12 +155,13 @@ class PathFinder implements SuccessorVisitor {
       const { type, node, detail } = system.action
       if (type !== wanted.type || node !== wanted.node || detail !== wanted.detail) return
     } else if (model.high !== target.high || model.low !== target.low) return
+    const { action, transition, overrides } = system
     if (
       property !== null &&
-      system.violations.every((violation) => violation.property !== property)
+      system.violations.every((violation) => violation.property !== property) &&
+      !system.local.transitionEffects[transition]?.notes.includes(property)
     )
       return
-    const { action, transition, overrides } = system
     const sortKey = this.createSortKey(action)
     if (chosen !== null && chosen.sortKey <= sortKey) return
     const { high, low } = next

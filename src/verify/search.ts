@@ -177,10 +177,6 @@ export class Search implements SuccessorVisitor {
   stayed(steps: number): void {
     this.generated += steps
     this.unchanged += steps
-    if (this.unreachedLabels.size === 0) return
-    this.model.high = this.visited.getHigh(this.parent)
-    this.model.low = this.visited.getLow(this.parent)
-    this.checkLabels()
   }
 
   /**

@@ -70,6 +70,16 @@ export interface Goal {
   forbids: 'the end of the run' | number
 }
 
+/** Further conditions for a second search. Each singles out states as `Goal.forbids` does. */
+export interface Conditions {
+  /** The states in which an execution must not end. */
+  deadlocks: Goal['forbids'] | null
+  /** The states that are outside `within`. */
+  excluded: Goal['forbids'] | null
+  /** The states that `sometimes` must reach. */
+  target: Goal['forbids']
+}
+
 export interface Protocol {
   /** One for each node, or a single one for all nodes, which are then declared symmetric. */
   programs: Program[]
@@ -84,6 +94,7 @@ export interface Protocol {
   bounds: { crashes: number; drops: number; duplicates: number }
   reductions: { symmetry: boolean; unheard: boolean; idle: boolean; sleep: boolean }
   goal: Goal
+  conditions?: Conditions | undefined
   seed: number
 }
 
@@ -201,6 +212,7 @@ export function protocols(features: Features = allFeatures): fc.Arbitrary<Protoc
   const budget = among(0, 0, 0, 0, 1)
   const flag = among(false, true)
   const likely = among(false, true, true, true)
+  const someStates = fc.oneof(among('the end of the run'), fc.nat(buckets - 1))
   return fc
     .record({
       containers: fc.tuple(container, container),
@@ -224,9 +236,17 @@ export function protocols(features: Features = allFeatures): fc.Arbitrary<Protoc
         type: among(...features.goals),
         reads: among('seen', 'seen', 'contents', 'layout'),
         isAsymmetric: flag,
-        forbids: fc.oneof(among('the end of the run'), fc.nat(buckets - 1)),
+        forbids: someStates,
       }),
       seed: fc.nat(1_000_000),
+      conditions: fc.oneof(
+        fc.constant(undefined),
+        fc.record({
+          deadlocks: fc.option(someStates, { freq: 4 }),
+          excluded: fc.option(fc.nat(buckets - 1), { freq: 2 }),
+          target: someStates,
+        }),
+      ),
     })
     .map(({ containers: own, values: constants, cluster, persists, ...rest }) => {
       const resolve = ([name, operand]) =>

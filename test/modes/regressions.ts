@@ -33,6 +33,23 @@ export const regressions: Protocol[] = [
       { ...idle, boot: [{ op: 'send', to: 'peers', type: 'a', value: 'zero' }] },
     ],
   },
+  // The third message changes nothing if it arrives early, and the execution ends without it.
+  {
+    ...plain,
+    fuel: 3,
+    seed: 1,
+    goal: { type: 'always', reads: 'contents', isAsymmetric: true, forbids: 0 },
+    conditions: { deadlocks: 'the end of the run', excluded: null, target: 0 },
+    programs: [
+      {
+        ...idle,
+        boot: [{ op: 'setTimer' }],
+        a: [{ op: 'remove', from: 'record', key: 'x' }],
+        timer: [{ op: 'put', into: 'record', key: 'x', value: 'zero' }],
+      },
+      { ...idle, boot: Array(3).fill({ op: 'send', to: 'peers', type: 'a', value: 'zero' }) },
+    ],
+  },
   // JSON distinguishes some equal values, and conflates some different ones.
   ...(
     [

@@ -65,23 +65,33 @@ function findBucket(text: string): number {
   return hash % buckets
 }
 
-/** Builds the property `goal` of a protocol. `finalStates` are the states at the end of its run. */
-export function createGoal(
-  { type, reads, isAsymmetric, forbids }: Goal,
+const isAllowed = (forbids: Goal['forbids'], text: string, last: string) =>
+  forbids === 'the end of the run' ? text !== last : findBucket(text) !== forbids
+
+/** Returns a predicate that is false for the states of all nodes that a goal forbids. */
+export function createPredicate(
+  { reads, isAsymmetric, forbids }: Goal,
   finalStates: readonly unknown[],
 ) {
   const read = readers[reads]
   const readAll = (states) => (isAsymmetric ? states.map(read) : states.map(read).sort()).join(' ')
-  const isAllowed = (text: string, last: string) =>
-    forbids === 'the end of the run' ? text !== last : findBucket(text) !== forbids
-  const [lastOfFirst, lastOfAll] = [read(finalStates[0]), readAll(finalStates)]
+  const last = readAll(finalStates)
+  return (states: readonly unknown[]) => isAllowed(forbids, readAll(states), last)
+}
+
+/** Builds the property `goal` of a protocol. `finalStates` are the states at the end of its run. */
+export function createGoal(goal: Goal, finalStates: readonly unknown[]) {
+  const { type, reads, isAsymmetric, forbids } = goal
+  const read = readers[reads]
+  const lastOfFirst = read(finalStates[0])
   const isSkipped = ({ id }) => isAsymmetric && id !== nodeName(0)
   if (type === 'alwaysStep')
     return alwaysStep(
       'goal',
       interpreter,
       read,
-      (before, after, node) => isSkipped(node) || before === after || isAllowed(after, lastOfFirst),
+      (before, after, node) =>
+        isSkipped(node) || before === after || isAllowed(forbids, after, lastOfFirst),
     )
   if (type === 'alwaysWithMemory')
     return alwaysWithMemory(
@@ -90,11 +100,13 @@ export function createGoal(
       () => ({ hasLooked: false }),
       (memory, state, node) => {
         memory.hasLooked ||= state.seen !== ''
-        return isSkipped(node) || !memory.hasLooked || isAllowed(read(state), lastOfFirst)
+        return isSkipped(node) || !memory.hasLooked || isAllowed(forbids, read(state), lastOfFirst)
       },
     )
-  return { always, eventually, eventuallyAlways }[type]('goal', interpreter, (states) =>
-    isAllowed(readAll(states), lastOfAll),
+  return { always, eventually, eventuallyAlways }[type](
+    'goal',
+    interpreter,
+    createPredicate(goal, finalStates),
   )
 }
 

@@ -1,14 +1,15 @@
 /**
  * Checks that `verify` agrees with a run, and with itself under other reductions and on two shards.
  */
-import { deepStrictEqual, ok, strictEqual } from 'node:assert'
-import { simulate } from 'lightcone'
+import { deepStrictEqual, match, ok, strictEqual } from 'node:assert'
+import { simulate, sometimes } from 'lightcone'
+import type { Verification } from '../../src/verify/verification.ts'
 import { runSearch } from '../../src/verify/verify.ts'
 import { verifyWithShards } from '../verify/shards/in-process.ts'
-import { nodeName } from './interpreter.ts'
-import type { Protocol } from './protocol.ts'
+import { interpreter, nodeName } from './interpreter.ts'
+import type { Goal, Protocol } from './protocol.ts'
 import type { Observation } from './runs.ts'
-import { createGoal, createScenario, selfMessagesAreReliable } from './scenario.ts'
+import { createGoal, createPredicate, createScenario, selfMessagesAreReliable } from './scenario.ts'
 
 /** Larger searches end undecided, so that no protocol takes long. */
 const statesMax = 120
@@ -48,6 +49,61 @@ function search(model, reductions: Protocol['reductions']) {
         .join(),
     )
   return { ...runSearch(model, { reductions, visit }), sights }
+}
+
+/** Compares the verdict of each property in searches with `mayEnd`, `within` and `sometimes`. */
+export function checkConditions(protocol: Protocol, plain: Observation): string[] {
+  const { goal, conditions, reductions, network, faults } = protocol
+  if (conditions === undefined) return []
+  const { deadlocks, excluded, target } = conditions
+  const avoids = (forbids: Goal['forbids']) => {
+    const predicate = createPredicate({ ...goal, forbids }, plain.states)
+    return (states: object) => predicate(Object.values(states))
+  }
+  const missesTarget = avoids(target)
+  const model = createScenario(protocol, {
+    // As an expected violation, the goal does not end the search.
+    holds: [selfMessagesAreReliable(true)],
+    violates: [createGoal(goal, plain.states)],
+    reaches: [sometimes('target', interpreter, (states) => !missesTarget(states))],
+    verify: {
+      ...createBounds(protocol, plain.run),
+      ...(deadlocks !== null && { mayEnd: avoids(deadlocks) }),
+      ...(excluded !== null && { within: avoids(excluded) }),
+    },
+  })
+  let full: Verification
+  try {
+    full = runSearch(model, { reductions: noReductions })
+  } catch (error) {
+    match(String(error), /verify\.within .* in the initial state/)
+    return []
+  }
+  const others = [runSearch(model, { reductions }), runSearch(model, { order: 'depth' })]
+  if (!hasLivenessGoal(protocol)) others.push(verifyWithShards(2, model, {}, reductions))
+  // A set network may redeliver a message after the end of the run.
+  const containsRun =
+    excluded === null &&
+    (network === 'unordered' || network === 'ordered') &&
+    !faults.some(({ type }) => type === 'wipe')
+  for (const { verdicts, witnesses } of [full, ...others]) {
+    for (const [name, verdict] of Object.entries(verdicts))
+      if (verdict !== 'undecided' && full.verdicts[name] !== 'undecided')
+        strictEqual(verdict, full.verdicts[name], `searches disagree on ${name}`)
+    ok(
+      witnesses.every(({ replays }) => replays),
+      'a witness does not replay',
+    )
+    if (containsRun && deadlocks === 'the end of the run')
+      ok(verdicts.deadlock !== 'verified', 'a search misses the end of a run')
+    if (containsRun && target === 'the end of the run')
+      ok(verdicts.target !== 'violated', 'a search misses a state of a run')
+  }
+  return [
+    `target ${full.verdicts.target}`,
+    ...(deadlocks === null ? [] : [`deadlock ${full.verdicts.deadlock}`]),
+    ...(excluded === null ? [] : ['constrained']),
+  ]
 }
 
 /** Returns labels for the outcomes, which the test uses to check that it is not vacuous. */

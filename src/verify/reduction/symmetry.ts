@@ -173,15 +173,16 @@ function findAsymmetricBound(
     : null
 }
 
-/** A property that only one of two transitions violates. */
+/** A property that only one of two transitions violates, or a target that only one notes. */
 function findAsymmetricViolation(
   local: LocalStates,
   transition: number,
   other: number,
 ): string | null {
-  const names = [transition, other].flatMap((item) =>
-    local.transitionEffects[item]!.violations.map(({ property }) => property),
-  )
+  const names = [transition, other].flatMap((item) => {
+    const { violations, notes } = local.transitionEffects[item]!
+    return [...violations.map(({ property }) => property), ...new Set(notes)]
+  })
   const name = names.find((item) => names.indexOf(item) === names.lastIndexOf(item))
   return name === undefined ? null : `'${name}'`
 }

@@ -209,7 +209,6 @@ export class Shard implements SuccessorVisitor {
   stayed(steps: number): void {
     this.generated += steps
     this.unchanged += steps
-    if (this.unreachedLabels.length > 0) this.checkLabels(this.reader.high, this.reader.low)
   }
 
   /** Called by the transition system for each successor. */
@@ -228,7 +227,7 @@ export class Shard implements SuccessorVisitor {
     if (system.violations.length > 0)
       for (const { property, message, stack } of system.violations)
         this.checker.violations.record(property, position, message, stack)
-    if (this.unreachedLabels.length > 0) this.checkLabels(keyHigh, keyLow)
+    if (this.unreachedLabels.length > 0) this.checkLabels()
     const knownId = visited.find(keyHigh, keyLow)
     if (knownId < 0) this.addNewState(next, parent < 0 ? -1 : system.action.node)
     else if (knownId >= visited.levelStart) visited.updateParent(knownId, parent)
@@ -409,12 +408,9 @@ export class Shard implements SuccessorVisitor {
     this.checker.violations.record(deadlock, this.position, message)
   }
 
-  private checkLabels(high: number, low: number): void {
+  private checkLabels(): void {
     for (const label of this.unreachedLabels)
-      if (!this.checker.reached.candidates.has(label) && this.system.local.notedLabels.has(label)) {
-        this.position.keyHigh = high
-        this.position.keyLow = low
+      if (!this.checker.reached.candidates.has(label) && this.system.local.notedLabels.has(label))
         this.checker.reached.record(label, this.position)
-      }
   }
 }

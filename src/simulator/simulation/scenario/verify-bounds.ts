@@ -105,8 +105,9 @@ export interface VerifyBounds<Id extends string = string, S = States> {
   readonly clock?: VerifyClock
   /**
    * Guarded receives, by node id: a message stays in flight until the predicate accepts it, and in
-   * an `ordered` network blocks those behind it. Other nodes accept all messages. Simulation
-   * ignores these guards, so the verdict covers only runs in which no message arrives too early.
+   * an `ordered` network blocks those behind it. Other nodes accept all messages, and so does a
+   * node without a handler for the message. Simulation ignores these guards, so the verdict covers
+   * only runs in which no message arrives too early.
    */
   readonly receives?: {
     readonly [Node in Id]?: (

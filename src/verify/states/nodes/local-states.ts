@@ -33,7 +33,7 @@ interface TransitionEffects {
   readonly sent: readonly number[]
   /** The timers that were set, in order. */
   readonly settings: readonly string[]
-  /** The labels that were passed to `ctx.note`. */
+  /** The labels that were passed to `ctx.note` and are targets in `reaches`. */
   readonly notes: readonly string[]
   readonly violations: readonly StepViolation[]
   /** No node code ran, so properties do not observe the step. */
@@ -156,7 +156,8 @@ export class LocalStates {
     const packet = this.envelopes.values[envelope]!
     if (isFailure(packet)) return ends?.open[packet.over!] !== undefined
     if (!up || (packet.brings ?? 'message') !== 'message') return true
-    return this.guards.admits(local, envelope)
+    // An unhandled message blocks no queue, whether or not the reduction drops it.
+    return !this.isHandled(envelope) || this.guards.admits(local, envelope)
   }
 
   /** Filters out the pending messages that were lost with their connections. */
@@ -167,14 +168,15 @@ export class LocalStates {
     return all.filter((_, index) => !isLost(packets, index, this.ids[node]!, ends))
   }
 
-  /** Whether a transition changes nothing, sends nothing and violates nothing. */
+  /** Whether a transition changes nothing, sends nothing, violates nothing and notes no target. */
   isIdle(local: number, transition: number): boolean {
     const { transitions } = this
+    const { violations, notes } = this.transitionEffects[transition]!
     return (
       transitions.next(transition) === local &&
       transitions.sendsFrom(transition) === transitions.sendsEnd(transition) &&
       transitions.history(transition) === 0 &&
-      this.transitionEffects[transition]!.violations.length === 0
+      violations.length + notes.length === 0
     )
   }
 
@@ -210,11 +212,16 @@ export class LocalStates {
     // The handler may have changed a message that it keeps outside its state.
     this.envelopes.clearTextCache()
     const { effects, violations, isUnobserved = false } = outcome
-    const { notes, settings, history } = effects
+    const { settings, history } = effects
+    const notes = effects.notes.filter((label) =>
+      this.rules.targets?.some(({ name }) => name === label),
+    )
     const next = this.locals.intern(outcome.next)
     const sent = mapPacked(outcome.sent, (envelope) => this.envelopes.intern(envelope))
     const sends = sent.filter(
-      (envelope, index) => this.isHandled(envelope) && this.isDistinctSend(sent, index),
+      (envelope, index) =>
+        (!this.rules.dropsUnhandled || this.isHandled(envelope)) &&
+        this.isDistinctSend(sent, index),
     )
     const id = this.transitions.size
     this.transitionIds.add(local, input, id)
@@ -249,7 +256,7 @@ export class LocalStates {
    * it.
    */
   private isHandled(envelope: number): boolean {
-    if (!this.rules.dropsUnhandled || this.envelopes.isOnConnection(envelope)) return true
+    if (this.envelopes.isOnConnection(envelope)) return true
     const { to, message } = this.envelopes.values[envelope]!
     // A node has either a coroutine (`run`), which may read any message, or handlers (`on`).
     const { run, on } = this.specs[to]!.definition

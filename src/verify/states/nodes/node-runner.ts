@@ -22,7 +22,14 @@ import {
   encodeTimer,
   roundToTicks,
 } from './clock.ts'
-import { dropUnsynced, type Files, isDiskTimer, listDiskTimers, ModelDisk } from './files.ts'
+import {
+  dropUnsynced,
+  type Files,
+  isDiskTimer,
+  listDiskTimers,
+  ModelDisk,
+  writeBackTimer,
+} from './files.ts'
 import {
   copyLocalState,
   type Envelope,
@@ -166,7 +173,10 @@ export class NodeRunner {
       shared,
     )
     checkSentMessages(this.ids[before.node]!, effects.sentCopies)
-    return this.completeOutcome(before, next, effects, inherited ?? shared, violations)
+    const outcome = this.completeOutcome(before, next, effects, inherited ?? shared, violations)
+    const isWriteBack =
+      stimulus.type === 'timer' && stimulus.label.startsWith(`${writeBackTimer}\n`)
+    return isWriteBack ? { ...outcome, violations: [], isUnobserved: true } : outcome
   }
 
   /**
