@@ -77,7 +77,9 @@ export class TestRun {
       if (runsToEndTime) return
       this.warnOfUncheckedMessage(test)
       if (test.unawaited!.size > 0)
-        this.state.warnings.add('the test ended during a sim.sleep or sim.call. Add await.')
+        this.state.warnings.add(
+          'the test ended during a sim.sleep or sim.call. Add await, or use sim.send.',
+        )
       this.control.complete()
     }
     const onSettled = () => {

@@ -57,6 +57,7 @@ beforeAll(() => {
     'mixed/vitest.config.ts': 'export default { test: {} }\n',
     'forwarded/index.ts': "export { default } from '../odd/throws.ts'\n",
     'renamed/copy.ts': "import base from './gone.ts'\nexport default { ...base, until: 5 }\n",
+    'derived/copy.ts': "import base from '../mixed/it-prints.ts'\nexport default longer(base)\n",
     'copied/typo.ts':
       "import base from '../forwarded/index.ts'\nexport default { ...base, seeds: typo }\n",
     'broken/it-has-a-typo.ts': ticking('').replace('export default', 'export defualt'),
@@ -232,6 +233,7 @@ describe('a folder that also contains other files', () => {
     ['mixed/it-prints.test.ts', 'npx vitest run mixed/it-prints.test.ts'],
     ['broken', 'In broken/it-has-a-typo.ts: '],
     ['renamed', 'gone.ts'],
+    ['derived', 'longer is not defined'],
     ['copied', 'typo is not defined'],
     ['mistaken.ts', "got 'lightcone/rafts'. Did you mean 'lightcone/raft'? (line:column 1:"],
   ])('still reports an error for %s', async (argument, message) => {

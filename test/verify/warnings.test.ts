@@ -85,6 +85,7 @@ test.for([
   (view) => alwaysStep('view', replica, view, () => true),
 ])('a view that is always undefined or empty (%#)', (create) => {
   expect(search(create(({ values }) => values.size))).toEqual(['verified'])
+  expect(search(create(({ values }) => JSON.stringify([values.size, {}])))).toEqual(['verified'])
   for (const read of [(set) => set.length, Object.keys, (set) => JSON.stringify({ set })])
     expect(search(create(({ values }) => read(values)))).toEqual([
       'verified',

@@ -115,13 +115,13 @@ export async function tryLoadScenario(file: ScenarioFile): Promise<Scenario | nu
 const lightconeImport = /['"]lightcone(\/[\w-]+)?['"]/
 
 /**
- * Whether a file appears to export a copy of a scenario: a spread that sets one of its options, or
- * whose file imports lightcone indirectly. The check is textual, since the file may not parse.
+ * Whether a file appears to export a copy of a scenario: a value, in a file that imports lightcone
+ * indirectly or sets a scenario's option on a spread. The check is textual, since it may not parse.
  */
 function isScenarioCopy(path: string, text: string): boolean {
-  const copy = /export (default \{\s*\.\.\..*|\{ default \})/s.exec(text)?.[0]
-  if (copy === undefined) return false
-  if (/[,\s](nodes|holds|violates|faults|until)\s*[:,}]/.test(copy)) return true
+  if (/export default (async |function|class |\([^()]*\) =>)/.test(text)) return false
+  if (/from\s*['"][.#@~].*\.\.\..*[,\s](nodes|holds|violates|faults|until)\s*[:,}]/s.test(text))
+    return true
   const files = new Set([path])
   for (const file of files) {
     const source = readFileSync(file, 'utf8')

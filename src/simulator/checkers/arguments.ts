@@ -66,6 +66,7 @@ export function guardMemory<Memory>(
  */
 export function watchView<State, View>(view: (state: State) => View) {
   is.callback()(view, 'the view of a property')
+  let firstValue: unknown
   const watched: typeof view & { hasValue?: boolean } = (state) => {
     const value = view(state)
     if (!watched.hasValue) {
@@ -77,15 +78,17 @@ export function watchView<State, View>(view: (state: State) => View) {
         !isObject(value) || Object(value)[Symbol.iterator]?.() !== value,
         'Expected the view of a property to return data, got an iterator, which can be read only once; copy it, as in [...map.keys()].',
       )
-      watched.hasValue = !isEmpty(value)
+      if (watched.hasValue === undefined) firstValue = value
+      // `JSON.stringify` prints a Map or Set as `{}`, at any depth.
+      const isConstant = typeof value === 'string' && value === firstValue && value.includes('{}')
+      watched.hasValue = !(
+        isConstant ||
+        value === undefined ||
+        value === '' ||
+        (Array.isArray(value) && value.length === 0)
+      )
     }
     return value
   }
   return watched
-}
-
-function isEmpty(value: unknown): boolean {
-  // `JSON.stringify` prints a Map or Set as `{}`, at any depth.
-  if (typeof value === 'string') return value === '' || value.includes('{}')
-  return value === undefined || (Array.isArray(value) && value.length === 0)
 }

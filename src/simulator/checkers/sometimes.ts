@@ -75,8 +75,8 @@ export function sometimes<State>(
 
 /**
  * A string is a predicate's failure message, as in `always`, so it does not count as reached. Nor
- * does a list that has only `false` and nullish items, or none, as from `filter` or `map` in place of `some`, or a
- * function that was not called.
+ * does a list that has only `false` and nullish items, or none, as from `filter` or `map` in place
+ * of `some`, or a function that was not called.
  * @throws UsageError for a promise.
  */
 function isReached(result: unknown): boolean {

@@ -22,6 +22,7 @@ it.for([
     'matcher',
   ],
   ["(sim) => { expect(sim.call('a', 1)).toBeDefined() }", 'Add await'],
+  ['(run) => { return expect(run.events === 2) }', 'matcher'],
 ])('finds the lost verdict in %s', ([source, advice]) => {
   expect(lintPredicate(source)).toContain(advice)
 })
@@ -53,6 +54,8 @@ it.for([
   '() => { const subject = expect(a); subject.toBe(1) }',
   '() => { __vi_import_0__.expect.soft(a).toBe(1) }',
   '() => {\n  expect(a, `text`)\n    .toBe(1)\n}',
+  '() => { const that = (v) => expect(v); that(1).toBe(1) }',
+  '() => { (isNot ? expect(a).not : expect(a)).toBe(1) }',
   'e=>{return[e.a,e.b].every(f)}',
 ])('accepts %s', (source) => {
   expect(lintPredicate(source)).toBeUndefined()

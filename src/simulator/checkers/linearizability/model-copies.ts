@@ -37,8 +37,7 @@ export function markAsBuiltIn<State, Input, Output>(
 }
 
 /**
- * Whether a copy appears to implement an operation: it has a name that is no synonym of a built-in
- * update, or the copy passes an unknown name on to a built-in `step`, but not this one.
+ * Whether a copy appears to implement an operation: it does not pass it on to a built-in `step`.
  */
 function isImplemented<State, Input, Output>(
   copy: Model<State, Input, Output>,
@@ -55,11 +54,12 @@ function isImplemented<State, Input, Output>(
     return Object(latestInput).f === f
   }
   const { f } = Object(input)
-  if (readName.test(f) || /^(remove|unset|erase|evict|discard|front|size|length)$/.test(f))
-    return true
-  // With the inherited `key`, the operation would clear only the object that has no key.
-  if (f === 'clear' && copy.key?.(input) === '') return false
-  return isPassedOn('unknown') && !isPassedOn(f)
+  // A `step` of its own may still take `put` for a read, as the original would.
+  const isWrite = /^(put|set|push|insert|update)$/.test(f)
+  return (
+    !isPassedOn(f) &&
+    (!isWrite || isPassedOn('unknown') || String(copy.step).match(/\w+/g)!.includes(f))
+  )
 }
 
 /** The original of each result of `dropStaleHints` that differs from it. */

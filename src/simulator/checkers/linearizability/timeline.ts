@@ -77,7 +77,12 @@ export function checkKeys(timelines: readonly Timeline<unknown, unknown>[]): voi
       key === '' && Object(input).key === undefined
         ? hasKeyField
         : typeof key === 'number' && keys.has(`${key}`)
-    if (isSuspect && [READ, OVERWRITES].some((flag) => kinds.every((kind) => kind & flag)))
+    // A `clear` that a copy of a model adds would clear none of the keys.
+    if (
+      isSuspect &&
+      (operations.some(({ input }) => Object(input).f === 'clear' && key === '') ||
+        [READ, OVERWRITES].some((flag) => kinds.every((kind) => kind & flag)))
+    )
       throw new UsageError(
         `Expected reads and writes to give their keys alike, but the key of ${formatValue(input)} is ${key === '' ? 'missing' : 'a string elsewhere'}; correct the call that records it.`,
       )

@@ -63,7 +63,7 @@ test('a copy may add operations that its original refuses or takes for reads', (
     ...base,
     step: (state, input, output) => (input.f === f ? next : base.step(state, input, output)),
   })
-  for (const f of ['remove', 'delete', 'reset']) {
+  for (const f of ['remove', 'delete', 'clear', 'reset']) {
     const removable = extend(registerModel(), f, null)
     const removal = [['write', 1], [f]]
     expect(isLinearizable(removable, ...removal, ['read', undefined, null])).toBe(true)
@@ -140,7 +140,31 @@ test.for([
 test('a copy cannot clear all keys while it checks them separately', () => {
   const step = (value, input, output) =>
     input.f === 'clear' ? null : register.step(value, input, output)
-  expect(() => isLinearizable({ ...register, step }, ['clear'])).toThrow('rename it')
+  const history = [{ f: 'write', key: 'x', value: 1 }, { f: 'clear' }].map((input, index) => ({
+    process: 'c',
+    input,
+    outcome: 'ok',
+    invoked: 2 * index,
+    returned: 2 * index + 1,
+  }))
+  expect(() => checkLinearizability(history, { ...register, step })).toThrow('missing')
+})
+
+test.for([
+  [registerModel(), 'remove'],
+  [setModel(), 'discard'],
+  [queueModel(), 'peek'],
+])('a copy refuses what it passes on to its original (%#)', ([base, f]) => {
+  const copy = { ...base, step: (...step) => base.step(...step) }
+  expect(() => isLinearizable(copy, [f])).toThrow('rename it')
+})
+
+test.for(['put', 'incr'])('a copy with a step of its own may implement %s', (name) => {
+  const step = (value, { f }, output) =>
+    f === 'put' || f === 'incr' ? 1 : output === value ? value : impossible
+  const read = (value) =>
+    isLinearizable({ ...register, step }, [name, 1], ['read', undefined, value])
+  expect([read(1), read(null)]).toEqual([true, false])
 })
 
 test('a copy may rename an update', () => {
