@@ -94,6 +94,16 @@ export function listIdleCallbacks(
   })
 }
 
+/** One run is one sample, and plans that fast-check chooses are not a fair one. */
+export function listSkippedDistributions({ holds }: Scenario): string[] {
+  return holds
+    .filter(({ judge }) => judge)
+    .map(
+      ({ name }) =>
+        `Warning: '${name}' is not checked, because it needs many seeds, as in expect(scenario).toUphold() or lightcone run.`,
+    )
+}
+
 export function hasInjectedFault({ faults }: Batch): boolean {
   return Object.values(faults).some((count) => count > 0)
 }

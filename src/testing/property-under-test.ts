@@ -1,6 +1,7 @@
 // Selects the one property that a test checks. A scenario lists its properties under `holds` (must
 // hold), `violates` (expected to fail) and `reaches` (must occur in some run).
 
+import { listSkippedDistributions } from '../explore/batch-verdict.ts'
 import { takeAssumptionWarnings } from '../simulator/checkers/assumption-warnings.ts'
 import type { Property } from '../simulator/checkers/property.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
@@ -87,11 +88,6 @@ export function printPropertyWarnings({ holds }: Scenario): void {
   for (const warning of takeAssumptionWarnings(holds)) console.warn(warning)
 }
 
-/** One run is one sample, and plans that fast-check chooses are not a fair one. */
-export function warnOfSkippedDistributions({ holds }: Scenario): void {
-  for (const { name, judge } of holds)
-    if (judge)
-      console.warn(
-        `Warning: '${name}' is not checked, because it needs many seeds, as in expect(scenario).toUphold().`,
-      )
+export function warnOfSkippedDistributions(scenario: Scenario): void {
+  for (const warning of listSkippedDistributions(scenario)) console.warn(warning)
 }

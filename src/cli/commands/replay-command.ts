@@ -1,4 +1,5 @@
 import { formatCommand } from '../../corpus/shell-command.ts'
+import { listSkippedDistributions } from '../../explore/batch-verdict.ts'
 import { describeIgnoredMessages } from '../../explore/ignored-messages.ts'
 import { parseBreakpoint } from '../../explore/replay/breakpoint.ts'
 import { formatExportMessage } from '../../runner/reports/run-export.ts'
@@ -120,6 +121,7 @@ async function expectPass(
       'Expected --expect-pass by itself, because it checks the whole, unmodified run.',
     )
   const target = await selectRun(name, args, options)
+  for (const warning of listSkippedDistributions(target.scenario)) console.error(warning)
   const run = await executeReplay(target, {})
   console.log(
     [

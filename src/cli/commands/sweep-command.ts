@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { evaluateBatch } from '../../explore/batch-verdict.ts'
 import type { MetricOverview } from '../../explore/metric-summary.ts'
 import { LocalWorkers } from '../../runner/campaign/local-workers.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/parallel-campaign.ts'
@@ -75,6 +76,7 @@ export async function sweepCommand(name: string, options: SweepCommandOptions): 
   const progressLine = new ProgressLine()
   const points: SweepPoint[] = []
   const failures: string[] = []
+  const warnings: string[] = []
   try {
     for await (const outcome of runScenarios(variants, {
       workers,
@@ -99,6 +101,7 @@ export async function sweepCommand(name: string, options: SweepCommandOptions): 
       failures.push(...describeFailure(outcome))
       if (!outcome.complete && outcome.runError === null) continue
       points.push(point)
+      warnings.push(...listWarnings(outcome))
       if (options.json) writeJsonLine({ type: 'point', ...point })
     }
   } finally {
@@ -110,6 +113,7 @@ export async function sweepCommand(name: string, options: SweepCommandOptions): 
   const reportText = [...(points.length > 0 ? tables : []), ...failures].join('\n')
   if (options.json) console.error(reportText)
   else console.log(reportText)
+  for (const warning of warnings) console.error(warning)
   const charts = createSweepCharts(points, sweepParameters, metricNames, statistic)
   if (options.export !== undefined) {
     writeOutputFile(options.export, renderChartsSvg(charts))
@@ -156,6 +160,15 @@ function describeFailure({ file, runError, batch }: ScenarioOutcome): string[] {
   return [
     `${where}, '${failure.property}' does not hold in seed ${failure.seed}${formatMessageSuffix(failure)}`,
   ]
+}
+
+/** A sweep often looks for the point at which a statistic leaves its bound, so that is no failure. */
+function listWarnings({ file, scenario, batch }: ScenarioOutcome): string[] {
+  const { violated, judgements } = evaluateBatch(scenario, batch)
+  return [
+    ...violated.filter((name) => name in judgements).map((name) => `'${name}' does not hold`),
+    ...(batch.undecided > 0 ? [`${batch.undecided} of ${batch.seeds} runs are undecided`] : []),
+  ].map((text) => `Warning: with ${formatParameters(file.parameters!)}, ${text}.`)
 }
 
 function formatParameters(parameters: Parameters): string {

@@ -202,8 +202,7 @@ export class ParallelCampaign {
     const isComplete = seeds.runError === null && !this.signal.aborted
     this.isSaturated =
       isComplete && novelty !== null && novelty.nextRunProbability <= options.untilQuiet!
-    const counted =
-      guided === null || this.isSaturated || this.foundFailures.size > 0 ? [seeds] : [seeds, guided]
+    const counted = guided === null || this.foundFailures.size > 0 ? [seeds] : [seeds, guided]
     const { batch, runError, slowProperty, warnings } = concatFindings(
       this.loaded.scenario,
       counted,

@@ -14,6 +14,10 @@ type Mistakes = readonly (readonly [pattern: RegExp, description: string])[]
 /** Those that are mistakes in any function, such as the body of a test. */
 export const checkMistakes: Mistakes = [
   [
+    /\bexpect[_#](\s*\.\w+)?\s*\.to[A-Z][A-Za-z]* *[;}\r\n]/,
+    'names a matcher without calling it. Add ().',
+  ],
+  [
     /\.every\([^()]*((\|\||:)\s*"(\s*\+[^()=]*)?|\?\s*"\s*:\s*(true|!0)|\breturn([^();]*\|\|)?\s*" *[;}+\r\n][^()]*)[\s,]*\)/,
     'returns a message inside every(), which takes it for true. Return false there.',
   ],

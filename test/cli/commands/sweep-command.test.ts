@@ -122,3 +122,29 @@ it.each([
   const { code, err } = await command.run(['sweep', ...args, '--seeds', '2'])
   expect([code, err]).toEqual([64, expect.stringContaining(message)])
 })
+
+it('warns of a statistic outside its bound and of undecided runs, as replay warns that it skips one', async () => {
+  command.write(
+    'bounded.ts',
+    `
+import { defineNode, eventually, mean, scenario } from 'lightcone'
+const node = defineNode('node', {
+  initial: () => ({}),
+  boot: (_, ctx) => ctx.measure('size', ctx.options.size),
+})
+export default scenario({ size: 1 }, ({ size }) => ({
+  title: 'Bounded',
+  nodes: { n: node({ size }) },
+  until: 1,
+  holds: [mean('small', 'size', { below: 2 }), eventually('done', node, () => size < 9, { within: 5 })],
+}))
+`,
+  )
+  const { code, err } = await command.run(['sweep', 'bounded.ts', '--vary', 'size=1,3,9'])
+  expect(code).toBe(0)
+  expect(err).toContain("with size=3, 'small' does not hold")
+  expect(err).toMatch(/with size=9, \d+ of \d+ runs are undecided/)
+  expect(err).not.toContain('size=1')
+  const replayed = await command.run(['replay', 'bounded.ts', '--seed', '1', '--expect-pass'])
+  expect(replayed.err).toContain("'small' is not checked")
+})

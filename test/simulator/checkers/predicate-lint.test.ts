@@ -23,6 +23,7 @@ it.for([
   ],
   ["(sim) => { expect(sim.call('a', 1)).toBeDefined() }", 'Add await'],
   ['(run) => { return expect(run.events === 2) }', 'matcher'],
+  ['() => { expect(a.ok).not.toBeFalsy; expect(b).toBe(1) }', 'Add ()'],
 ])('finds the lost verdict in %s', ([source, advice]) => {
   expect(lintPredicate(source)).toContain(advice)
 })
@@ -56,6 +57,7 @@ it.for([
   '() => {\n  expect(a, `text`)\n    .toBe(1)\n}',
   '() => { const that = (v) => expect(v); that(1).toBe(1) }',
   '() => { (isNot ? expect(a).not : expect(a)).toBe(1) }',
+  '() => { expect(a).to.be.true; expect(b).toBeTruthy() }',
   'e=>{return[e.a,e.b].every(f)}',
 ])('accepts %s', (source) => {
   expect(lintPredicate(source)).toBeUndefined()

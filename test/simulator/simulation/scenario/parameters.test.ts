@@ -1,3 +1,4 @@
+import { at, crash } from 'lightcone'
 import { expect, it } from 'vitest'
 import {
   always,
@@ -37,6 +38,22 @@ it('keeps the overrides of a copy, and rebuilds the properties that it kept', ()
   expect(larger.holds.map(({ name }) => name)).toEqual(['kept', 'own', 'large'])
   expect(larger.holds).not.toContain(base.holds[0])
   expect(withParameters(larger, { servers: 5 }).holds).toContain(own)
+})
+
+it('applies parameters to the nodes and faults that a copy kept', () => {
+  const base = scenario({ size: 1 }, ({ size }) => ({
+    title: 'Sized',
+    nodes: cluster(size + 1, node({ size })),
+    faults: [at(size, crash('n1'))],
+    until: 9,
+  }))
+  const [client, fault] = [node(), at(5, crash('n1'))]
+  const copy = { ...base, nodes: { n1: base.nodes.n1, client }, faults: [...base.faults, fault] }
+  const { nodes, faults } = withParameters(copy, { size: 2 })
+  expect(Object.keys(nodes)).toEqual(['n1', 'n3', 'client'])
+  expect([nodes.n1.options.size, nodes.client]).toEqual([2, client])
+  expect(faults).toEqual([at(2, crash('n1')), fault])
+  expect(withParameters({ ...base, nodes: { client } }, { size: 2 }).nodes).toEqual({ client })
 })
 
 it.each<[typeof plain, Parameters, string]>([
