@@ -145,7 +145,7 @@ export function batchFromRun(scenario: Scenario, { plan, ...run }: Run, isGuided
   )
   const failures = violations.filter(({ property }) => !expected.has(property))
   const failed = failures.length > 0
-  const undecided = !failed && run.verdict === 'undecided'
+  const undecided = !failed && (run.verdict === 'undecided' || run.isUndecided)
   const hash = new DigestSum()
   hash.add(seed, run.hash)
   return {

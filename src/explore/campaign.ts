@@ -5,7 +5,7 @@
 import { identifyFailure } from '../simulator/simulation/properties/failure-identity.ts'
 import type { Violation } from '../simulator/simulation/properties/violation.ts'
 import { type Plan, planOf, type Seed } from '../simulator/simulation/scenario/plan.ts'
-import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { expectsViolation, type Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../simulator/simulation/simulate.ts'
 import type { Run, SimulationOptions } from '../simulator/simulation/simulation.ts'
 import { type Batch, batchFromGuidedRun, batchFromRun, emptyBatch, mergeBatches } from './batch.ts'
@@ -168,7 +168,9 @@ export class Campaign implements CampaignResult {
       this.merged.push(mergeBatches(...this.unmerged.splice(0)))
     if (run === null || batch.failed === 0) return
     this.failedRuns++
-    const violation = run.violations.find(({ property }) => !this.shown.has(property))!
+    const violation = run.violations.find(
+      ({ property }) => !expectsViolation(this.scenario, property),
+    )!
     const identity = identifyFailure(violation)
     const known = this.failuresByIdentity.get(identity)
     const runs = [...(known?.runs ?? []), run].sort(byLength).slice(0, shortestRunsMax)

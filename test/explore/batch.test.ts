@@ -22,6 +22,8 @@ import {
   mergeBatches,
 } from '../../src/explore/batch.ts'
 import { evaluateBatch } from '../../src/explore/batch-verdict.ts'
+import { Campaign } from '../../src/explore/campaign.ts'
+import { GuidedSearch } from '../../src/explore/guided/guided-search.ts'
 
 const dice = defineNode<{ eyes: number }, { type: 'roll' }, Record<never, never>, 'roll'>('dice', {
   initial: () => ({ eyes: 1 }),
@@ -148,4 +150,27 @@ it('does not repeat a failing run until its message is read', () => {
   expect(bootCount).toBe(1)
   expect(structuredClone(failures)).toMatchObject([{ message: 'broken' }])
   expect(bootCount).toBe(2)
+})
+
+it('an expected violation does not make a run that was cut short pass', () => {
+  const noRoll = always('no roll', dice, () => false)
+  const count = (changes: object) => {
+    const subject = { ...rolled, holds: [noSeven], violates: [noRoll], ...changes }
+    return batchFromRun(subject, simulate(subject, { seed: 1 }))
+  }
+  expect(count({})).toMatchObject({ passed: 1, undecided: 0 })
+  expect(count({ events: 3 })).toMatchObject({ passed: 0, undecided: 1 })
+  expect(count({ events: 3, holds: [] })).toMatchObject({ passed: 1, undecided: 0 })
+})
+
+it('the failure of a guided run is never an expected violation', () => {
+  const fails = (name: string) => always(name, table, () => false)
+  const subject = {
+    ...rolled,
+    holds: [fails('required')],
+    violates: [always('x', dice, () => false)],
+  }
+  const campaign = new Campaign(subject)
+  campaign.runGuidedRun(new GuidedSearch(subject), 1)
+  expect(campaign.failures).toMatchObject([{ violation: { property: 'required' } }])
 })

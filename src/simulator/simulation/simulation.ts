@@ -40,6 +40,11 @@ export interface Run {
    * or on request) or a checker ran out of budget. Otherwise `passed`.
    */
   readonly verdict: 'passed' | 'violated' | 'undecided'
+  /**
+   * @internal Set if an expected violation has made the verdict `violated`, while the properties
+   * under `holds` are undecided.
+   */
+  readonly isUndecided?: true
   /** The first violation of each property, in order of occurrence. */
   readonly violations: readonly Violation[]
   readonly properties: readonly PropertyReport[]
@@ -449,13 +454,14 @@ export class Simulation {
             createRerun(scenario, { ...this.rerunOptions, plan, until: this.now }),
           )
     const { journal, sent } = recorder
+    const isDecided = isComplete && !checker.undecided
+    const hasFailed = checker.stopped && !checker.isCompletedEarly
     return {
-      verdict:
-        violations.length > 0
-          ? 'violated'
-          : isComplete && !checker.undecided
-            ? 'passed'
-            : 'undecided',
+      verdict: violations.length > 0 ? 'violated' : isDecided ? 'passed' : 'undecided',
+      ...(violations.length > 0 &&
+        scenario.holds.length > 0 &&
+        !isDecided &&
+        !hasFailed && { isUndecided: true }),
       violations,
       properties: checker.report(recorder.events),
       events: recorder.events,

@@ -260,7 +260,7 @@ function getAssertionMessage(error: unknown): string | null {
 function isExpectedOutcome(scenario: Scenario, run: Run): boolean {
   return run.violations.length === 0
     ? run.verdict === 'passed'
-    : findUnexpectedViolation(scenario, run) === undefined
+    : !run.isUndecided && findUnexpectedViolation(scenario, run) === undefined
 }
 
 /** Explains a failure by its violated property. Returns `null` if no violation accounts for it. */

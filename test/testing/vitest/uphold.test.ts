@@ -161,6 +161,12 @@ describe('a run', () => {
     )
   })
 
+  it('that was cut before its end is undecided in spite of an expected violation', () => {
+    const subject = { ...persistentLock, violates: [always('never', client, () => false)] }
+    const run = simulate(subject, { seed: 1, until: ms(20) })
+    expect(messageOf(() => expect(run).toUphold())).toMatch(/^The run could not be decided/)
+  })
+
   it('is explained only when the message is read, because fast-check tries many failing runs', {
     tags: 'slow',
   }, () => {
