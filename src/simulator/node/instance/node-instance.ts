@@ -69,6 +69,8 @@ export class NodeInstance implements RunningNode {
   durableSnapshot: Snapshot | null = null
   /** Writes of persistent fields that have started, and whose completion has not been handled. */
   pendingWriteCount = 0
+  /** The contents of the latest of those writes. */
+  pendingSnapshot: Snapshot | null = null
   /** Tracks writes to its long arrays and records; `null` until snapshots or properties need it. */
   tracking: ChangeTracking | null = null
 

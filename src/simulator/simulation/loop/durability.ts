@@ -24,7 +24,11 @@ export class Durability {
   persist(instance: NodeInstance): 'durable' | 'pending' | 'failed' {
     const snapshot = instance.snapshotPersistent()
     let isDurableNow = true
-    if (snapshot === instance.durableSnapshot || !needsWrite(snapshot, instance.durableSnapshot!))
+    // The completion of an earlier write would replace the snapshot, so another must follow it.
+    if (
+      instance.pendingWriteCount === 0 &&
+      (snapshot === instance.durableSnapshot || !needsWrite(snapshot, instance.durableSnapshot!))
+    )
       instance.durableSnapshot = snapshot
     else {
       const { faults } = instance.disk
@@ -41,6 +45,7 @@ export class Durability {
         // The node stays busy until the write completes.
         instance.occupy(writeLatency)
         instance.pendingWriteCount++
+        instance.pendingSnapshot = snapshot
         this.eventList.schedule(
           instance.busyUntil,
           entryKinds.durable,

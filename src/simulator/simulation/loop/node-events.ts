@@ -251,10 +251,13 @@ export class NodeEvents {
 
   /**
    * An event that is due at the instant at which a write completes may be ahead of that completion
-   * in the event list. Properties must see the written state before the event changes it.
+   * in the event list. Properties must see the written state before the event changes it, and that
+   * state must survive if the event stops the node.
    */
   private checkDueWrite(instance: NodeInstance): void {
-    if (instance.pendingWriteCount > 0) this.observer.checkDurableState(instance)
+    if (instance.pendingWriteCount === 0) return
+    instance.durableSnapshot = instance.pendingSnapshot
+    this.observer.checkDurableState(instance)
   }
 
   private deliver(instance: NodeInstance, entry: number): void {

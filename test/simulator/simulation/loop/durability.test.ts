@@ -15,8 +15,14 @@ import {
 
 type Source = 'timer' | 'message'
 
+interface Options {
+  readonly source: Source
+  /** What the second timer adds. */
+  readonly amount?: number
+}
+
 /** Writes 1 at 10 ms, and 2 at 15 ms. The event for the second write is scheduled first. */
-const counter = defineNode<{ count: number }, { type: 'add' }, { source: Source }, 'add' | 'again'>(
+const counter = defineNode<{ count: number }, { type: 'add' }, Options, 'add' | 'again'>(
   'counter',
   {
     initial: () => ({ count: 0 }),
@@ -35,8 +41,8 @@ const counter = defineNode<{ count: number }, { type: 'add' }, { source: Source 
       add(state) {
         state.count++
       },
-      again(state) {
-        state.count++
+      again(state, ctx) {
+        state.count += ctx.options.amount ?? 1
       },
     },
   },
@@ -50,7 +56,7 @@ const sender = defineNode<object, { type: 'add' }, { source: Source }>('sender',
 })
 
 /** Returns the changes of the count that a property has seen. */
-function listSteps(source: Source, faults: TimedFault[]): string[] {
+function listSteps(source: Source, faults: TimedFault[], amount = 1): string[] {
   const steps: string[] = []
   const recordSteps = alwaysStep(
     'steps are recorded',
@@ -63,7 +69,7 @@ function listSteps(source: Source, faults: TimedFault[]): string[] {
   )
   const world = scenario({
     title: 'Two writes in a row',
-    nodes: { counter: counter({ source }), sender: sender({ source }) },
+    nodes: { counter: counter({ source, amount }), sender: sender({ source }) },
     network: { latency: uniform(ms(15), ms(15)) },
     storage: { persist: ms(5) },
     faults,
@@ -82,4 +88,13 @@ it.each(sources)('properties see a written state that a %s changes at once', (so
 
 it.each(sources)('properties do not see the write of a %s that a crash undoes', (source) => {
   expect(listSteps(source, [at(ms(17), crash('counter', { lasts: ms(1) }))])).toEqual(['0 to 1'])
+})
+
+it('a handler that restores the value from before a write has to write it again', () => {
+  expect(listSteps('timer', [at(ms(25), crash('counter'))], -1)).toEqual(['0 to 1', '1 to 0'])
+})
+
+it('a write that properties have seen survives the failure of the next one', () => {
+  const isFull = at(ms(12), { type: 'disk', node: 'counter', fault: 'full' } as const)
+  expect(listSteps('timer', [isFull])).toEqual(['0 to 1'])
 })
