@@ -30,6 +30,8 @@ export class GroupsMonitor extends CombinedMonitor implements TraceMonitor {
   private readonly groups: PartGroups
   private readonly nodes: WatchedNodes
   private readonly innerByGroup = new Map<string, InnerMonitor>()
+  /** The nodes that have joined the cluster, and whose first step has yet to be checked. */
+  private readonly joined = new Set<NodeView>()
   /** Why a liveness goal is violated in a run that created no group. */
   private unmetGoal: string | null = null
 
@@ -50,6 +52,11 @@ export class GroupsMonitor extends CombinedMonitor implements TraceMonitor {
   changed(node: NodeView, now: Micros): string | null {
     const members = this.groups.listMembers(node)
     const removed = this.groups.takeRemoved(node)
+    // A node that joins also changes the groups in which it has no part.
+    if (this.joined.size > 0 && this.joined.delete(node))
+      for (const { group } of this.inner)
+        for (const view of this.groups.listViews(group, node))
+          if (!view.up) removed.push({ group, view })
     // Incremental predicates must know of all changes before any of them is checked.
     for (const { group, view } of removed) this.innerByGroup.get(group)?.monitor.missed?.(view)
     for (const { group, view } of members) {
@@ -65,15 +72,22 @@ export class GroupsMonitor extends CombinedMonitor implements TraceMonitor {
 
   /**
    * Removing a part changes the state of its group, but is not a step of the part; a later one of
-   * that id starts afresh. Only a liveness goal outlives its group's last member.
+   * that id starts afresh.
    */
   private checkRemoval({ group, view }: Member, now: Micros): string | null {
     const inner = this.innerByGroup.get(group)
-    const { rule, type } = this.property
+    const { rule } = this.property
     if (rule?.type === 'step') return inner?.monitor.regrouped?.(view, now) ?? null
-    if (rule?.type !== 'state') return null
-    const isChecked = type === 'eventually' || this.groups.listPresent().includes(group)
-    return isChecked ? (inner?.checkChange(view, now) ?? null) : null
+    if (rule?.type !== 'state' || this.hasEnded(group)) return null
+    return inner?.checkChange(view, now) ?? null
+  }
+
+  /** Of the predicates on states, only a liveness goal outlives its group's last member. */
+  private hasEnded(group: string): boolean {
+    const { rule, type } = this.property
+    return (
+      rule?.type === 'state' && type !== 'eventually' && !this.groups.listPresent().includes(group)
+    )
   }
 
   override ended(ending: Ending): string | null | typeof undecided {
@@ -96,10 +110,13 @@ export class GroupsMonitor extends CombinedMonitor implements TraceMonitor {
 
   /** Called when a node joins or leaves the cluster. */
   regrouped(node: NodeView, now: Micros): string | null {
+    if (node.isThere) this.joined.add(node)
     return this.findViolation(({ group, monitor }) => {
+      // As for a joining node, the monitor of an ended group updates its members without a check.
+      const unchecked = this.hasEnded(group) ? { ...node, isThere: true } : null
       let message: string | null = null
       for (const view of this.groups.listViews(group, node))
-        message ??= monitor.regrouped?.(view, now) ?? null
+        message ??= monitor.regrouped?.(unchecked ?? view, now) ?? null
       return message
     })
   }

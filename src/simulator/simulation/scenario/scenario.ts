@@ -72,7 +72,10 @@ export interface ScenarioParts<N extends Nodes> {
   readonly measures?: MeasureOptions
   /** Timed faults, conditional faults, fault generators and triggers. */
   readonly faults?: readonly FaultSource<keyof AllNodes<N> & string, StatesOfNodes<AllNodes<N>>>[]
-  /** Other versions of nodes, by the names that `upgrade` faults use. */
+  /**
+   * Other versions of nodes, by the names that `upgrade` faults use. Properties read an upgraded
+   * node by the kind and parts that it was declared with, and check its new state from its boot on.
+   */
   readonly versions?: Nodes
   /**
    * The time in µs at which all faults end, except those of `permanentFaults`: nodes restart, links

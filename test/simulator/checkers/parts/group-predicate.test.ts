@@ -3,11 +3,13 @@ import {
   always,
   alwaysStep,
   alwaysWithMemory,
+  at,
   cluster,
   defineNode,
   each,
   eventually,
   eventuallyAlways,
+  later,
   ms,
   parts,
   scenario,
@@ -145,6 +147,29 @@ it.each([
 ])('a target in reaches is %s by verify after %j', (verdict, steps) => {
   const reaches = [sometimes('p', shard, isServed)]
   expect(verify(createScenario(steps, { reaches })).verdict).toBe(verdict)
+})
+
+it('a node that joins without a part changes the group of that part', () => {
+  const steps = [create]
+  const allServe = each(({ serves }) => serves)
+  const subject = createScenario(steps, {
+    nodes: { n1: host({ steps }), n2: later(host({ steps })) },
+    faults: [at(ms(600), { type: 'add', node: 'n2' })],
+    holds: [eventuallyAlways('p', shard, allServe, { within: ms(500) })],
+    verify: undefined,
+  })
+  expect(simulate(subject, { seed: 1 }).violations).toMatchObject([{ at: ms(600) }])
+})
+
+it.each([
+  ['passed', [create, 'n1 remove x']],
+  ['violated', [create]],
+])('a run in which the host leaves has %s after %j', (verdict, steps) => {
+  const subject = createScenario(steps, {
+    faults: [at(ms(600), { type: 'remove', node: 'n1' })],
+    holds: [properties['always served']],
+  })
+  expect(simulate(subject, { seed: 1 }).verdict).toBe(verdict)
 })
 
 it('run and verify agree on random sequences of steps', { tags: 'slow' }, () => {
