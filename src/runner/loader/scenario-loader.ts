@@ -115,13 +115,19 @@ export async function tryLoadScenario(file: ScenarioFile): Promise<Scenario | nu
 const lightconeImport = /['"]lightcone(\/[\w-]+)?['"]/
 
 /**
- * Whether a file appears to export a copy of a scenario: a value, in a file that imports lightcone
- * indirectly or sets a scenario's option on a spread. The check is textual, since it may not parse.
+ * Whether a file appears to export a copy of a scenario: it sets a scenario's option on a spread, or
+ * imports lightcone indirectly and has a spread, or exports a call's result or another file's default.
+ * The check is textual, since the file may not parse.
  */
 function isScenarioCopy(path: string, text: string): boolean {
-  if (/export default (async |function|class |\([^()]*\) =>)/.test(text)) return false
-  if (/from\s*['"][.#@~].*\.\.\..*[,\s](nodes|holds|violates|faults|until)\s*[:,}]/s.test(text))
+  if (
+    /from\s*['"][.#@~].*export default \{\s*\.\.\..*\b(nodes|holds|violates|faults|until)\s*[:,}]/s.test(
+      text,
+    )
+  )
     return true
+  if (!/[{,]\s*\.\.\.\w+\s*,|export (default (?!function)[\w.]+\(|\{ default \})/.test(text))
+    return false
   const files = new Set([path])
   for (const file of files) {
     const source = readFileSync(file, 'utf8')

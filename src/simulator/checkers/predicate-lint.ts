@@ -3,12 +3,12 @@
 
 import { commentOrLiteral } from '../data/source-text.ts'
 
+const noMatcher = 'calls expect() without a matcher. Add one, such as toBe(true).'
+
 /**
  * The patterns see no comments, `"` for each literal, and `_` for the parentheses that have already
  * been searched, or `#` if they contain an assertion, which needs no result.
  */
-const noMatcher = 'calls expect() without a matcher. Add one, such as toBe(true).'
-
 type Mistakes = readonly (readonly [pattern: RegExp, description: string])[]
 
 /** Those that are mistakes in any function, such as the body of a test. */
@@ -22,12 +22,12 @@ export const checkMistakes: Mistakes = [
     'returns a message inside every(), which takes it for true. Return false there.',
   ],
   [/(?<![\w$.]|[=?:>] *|return |function )expect\([^()]*\)(?!\s*[.[{])/, noMatcher],
+  [/^(?!.*\.(to[A-Z.]|not\.)).*(?<![\w$.])expect\(/s, noMatcher],
   [/\bexpect\(sim\.(call|until|record)_\)\s*\.(not\.)?to/, 'gives expect() a promise. Add await.'],
 ]
 
 const predicateMistakes: Mistakes = [
   ...checkMistakes,
-  [/^(?!.*\.(to[A-Z.]|not\.)).*(?<![\w$.])expect\(/s, noMatcher],
   [
     /\.forEach\([^()]*\breturn\s*(" *[;}+\r\n]|false|!1)[^()]*\)/,
     'returns a verdict inside forEach(), which discards it. Use a for loop.',

@@ -27,7 +27,10 @@ export function markAsBuiltIn<State, Input, Output>(
       try {
         return isObservation(input, output)
       } catch (error) {
-        if ((this?.step ?? recordingStep) === recordingStep || !isImplemented(this, input, output))
+        if (
+          (this?.step ?? recordingStep) === recordingStep ||
+          !isImplemented(this, input, output, error)
+        )
           throw error
         return output !== undefined || readName.test(Object(input).f)
       }
@@ -37,12 +40,14 @@ export function markAsBuiltIn<State, Input, Output>(
 }
 
 /**
- * Whether a copy appears to implement an operation: it does not pass it on to a built-in `step`.
+ * Whether a copy appears to implement an operation: its `step` has the name in a string, or passes
+ * an unknown operation on to a built-in `step`, but not this one.
  */
 function isImplemented<State, Input, Output>(
   copy: Model<State, Input, Output>,
   input: Input,
   output: Output | undefined,
+  error: unknown,
 ): boolean {
   const isPassedOn = (f: string) => {
     latestInput = undefined
@@ -54,12 +59,10 @@ function isImplemented<State, Input, Output>(
     return Object(latestInput).f === f
   }
   const { f } = Object(input)
-  // A `step` of its own may still take `put` for a read, as the original would.
-  const isWrite = /^(put|set|push|insert|update)$/.test(f)
-  return (
-    !isPassedOn(f) &&
-    (!isWrite || isPassedOn('unknown') || String(copy.step).match(/\w+/g)!.includes(f))
-  )
+  // A built-in name is refused only for its fields, so naming it shows nothing.
+  const isNamed =
+    String(error).includes('rename it') && String(copy.step).split(/['"`]/).includes(f)
+  return isNamed || (isPassedOn('unknown') && !isPassedOn(f))
 }
 
 /** The original of each result of `dropStaleHints` that differs from it. */

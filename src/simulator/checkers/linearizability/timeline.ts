@@ -78,10 +78,11 @@ export function checkKeys(timelines: readonly Timeline<unknown, unknown>[]): voi
         ? hasKeyField
         : typeof key === 'number' && keys.has(`${key}`)
     // A `clear` that a copy of a model adds would clear none of the keys.
+    const clearsAll =
+      key === '' && keys.size > 1 && operations.some(({ input }) => Object(input).f === 'clear')
     if (
-      isSuspect &&
-      (operations.some(({ input }) => Object(input).f === 'clear' && key === '') ||
-        [READ, OVERWRITES].some((flag) => kinds.every((kind) => kind & flag)))
+      clearsAll ||
+      (isSuspect && [READ, OVERWRITES].some((flag) => kinds.every((kind) => kind & flag)))
     )
       throw new UsageError(
         `Expected reads and writes to give their keys alike, but the key of ${formatValue(input)} is ${key === '' ? 'missing' : 'a string elsewhere'}; correct the call that records it.`,

@@ -7,8 +7,6 @@ import { UsageError } from '../../kernel/errors.ts'
 import { parseName } from '../../kernel/nearest.ts'
 import type { Parameters, Scenario, Swarm, Variable } from './scenario.ts'
 
-type Nodes = Scenario['nodes']
-
 /**
  * Rebuilds the scenario with some parameters fixed to other values. They are removed from `swarm`,
  * the candidate values from which each seed draws its parameters. The overrides of a copy, such as
@@ -33,7 +31,6 @@ export function withParameters(scenario: Scenario, values: Parameters): Scenario
 /**
  * Applies to `variant` the fields in which `scenario` differs from what its builder returned. In an
  * overridden list of properties, the builder's own are replaced by the variant's of the same name.
- * The nodes that a copy keeps, and the faults that it adds to, are the variant's too.
  */
 export function copyOverrides(scenario: Scenario, variant: Scenario): Scenario {
   const { original } = scenario.variable!
@@ -57,24 +54,11 @@ export function copyOverrides(scenario: Scenario, variant: Scenario): Scenario {
   return {
     ...variant,
     ...Object.fromEntries(overrides),
-    nodes: mergeNodes(scenario.nodes, original.nodes, variant.nodes),
-    ...(original.faults.length > 0 &&
-      original.faults.every((fault, index) => scenario.faults[index] === fault) && {
-        faults: [...variant.faults, ...scenario.faults.slice(original.faults.length)],
-      }),
     variable: variant.variable,
     holds: selectProperties('holds'),
     violates: selectProperties('violates'),
     reaches: selectProperties('reaches'),
   }
-}
-
-/** Applies a copy's changes to the variant's nodes, unless it has kept none of the original's. */
-function mergeNodes(copy: Nodes, original: Nodes, variant: Nodes): Nodes {
-  const changed = Object.entries(copy).filter(([id, node]) => node !== original[id])
-  if (changed.length === Object.keys(copy).length) return copy
-  const kept = Object.entries(variant).filter(([id]) => id in copy || !(id in original))
-  return Object.fromEntries([...kept, ...changed])
 }
 
 function listProperties({ holds, violates, reaches }: Scenario): Property[] {

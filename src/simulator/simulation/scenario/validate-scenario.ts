@@ -172,7 +172,15 @@ export function listCopyWarnings(scenario: Scenario, isOfOneProperty = false): s
   const warnings = checkScenarioCopy(scenario)
   for (const source of scenario.faults)
     if ('fault' in source) warnings.push(...listFaultWarnings(source.fault, scenario.nodes))
-  const { faults, holds, violates } = scenario
+  const { faults, holds, violates, variable, swarm, guidedSwarm, verify } = scenario
+  if (
+    (swarm ?? guidedSwarm ?? verify?.parameters) &&
+    variable &&
+    scenario.nodes !== variable.original.nodes
+  )
+    warnings.push(
+      "parameters do not apply to the nodes of a copy; change the nodes in the scenario's function",
+    )
   if (
     !isOfOneProperty &&
     faults.some((source) => 'script' in source) &&

@@ -134,7 +134,8 @@ test.for([
   (value, input, output) =>
     input.f !== 'write' && output === undefined ? value : register.step(value, input, output),
 ])('a copy still refuses an update that it does not implement (%#)', (step) => {
-  expect(() => isLinearizable({ ...register, step }, ['put', 1])).toThrow('rename it')
+  for (const f of ['put', 'delete'])
+    expect(() => isLinearizable({ ...register, step }, [f, 1])).toThrow('rename it')
 })
 
 test('a copy cannot clear all keys while it checks them separately', () => {
@@ -147,7 +148,8 @@ test('a copy cannot clear all keys while it checks them separately', () => {
     invoked: 2 * index,
     returned: 2 * index + 1,
   }))
-  expect(() => checkLinearizability(history, { ...register, step })).toThrow('missing')
+  for (const key of [register.key, ({ value }) => value ?? ''])
+    expect(() => checkLinearizability(history, { ...register, step, key })).toThrow('missing')
 })
 
 test.for([

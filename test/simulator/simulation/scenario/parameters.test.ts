@@ -1,4 +1,3 @@
-import { at, crash } from 'lightcone'
 import { expect, it } from 'vitest'
 import {
   always,
@@ -8,6 +7,8 @@ import {
   scenario,
   withParameters,
 } from '../../../../src/index.ts'
+import { pinParameters } from '../../../../src/simulator/simulation/scenario/parameters.ts'
+import { listCopyWarnings } from '../../../../src/simulator/simulation/scenario/validate-scenario.ts'
 
 const node = defineNode('node', { initial: () => ({}) })
 const varied = scenario({ servers: 3, name: 'n' }, ({ servers }) => ({
@@ -40,20 +41,12 @@ it('keeps the overrides of a copy, and rebuilds the properties that it kept', ()
   expect(withParameters(larger, { servers: 5 }).holds).toContain(own)
 })
 
-it('applies parameters to the nodes and faults that a copy kept', () => {
-  const base = scenario({ size: 1 }, ({ size }) => ({
-    title: 'Sized',
-    nodes: cluster(size + 1, node({ size })),
-    faults: [at(size, crash('n1'))],
-    until: 9,
-  }))
-  const [client, fault] = [node(), at(5, crash('n1'))]
-  const copy = { ...base, nodes: { n1: base.nodes.n1, client }, faults: [...base.faults, fault] }
-  const { nodes, faults } = withParameters(copy, { size: 2 })
-  expect(Object.keys(nodes)).toEqual(['n1', 'n3', 'client'])
-  expect([nodes.n1.options.size, nodes.client]).toEqual([2, client])
-  expect(faults).toEqual([at(2, crash('n1')), fault])
-  expect(withParameters({ ...base, nodes: { client } }, { size: 2 }).nodes).toEqual({ client })
+it('warns that parameters do not reach the nodes of a copy', () => {
+  const swarm = { servers: [2, 3] }
+  const copy = { ...varied, nodes: { ...varied.nodes, client: node() } }
+  expect([copy, { ...varied, swarm }].flatMap((it) => listCopyWarnings(it))).toEqual([])
+  for (const variant of [{ ...copy, swarm }, pinParameters(copy, { servers: 2 })])
+    expect(listCopyWarnings(variant)).toEqual([expect.stringContaining('nodes of a copy')])
 })
 
 it.each<[typeof plain, Parameters, string]>([
