@@ -1,5 +1,5 @@
 import { replayWithOriginal } from '../explore/replay/original-plan.ts'
-import { type ReplayOutcome, replay } from '../explore/replay/replay.ts'
+import { type ReplayOutcome, replayWithAllProperties } from '../explore/replay/replay.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import type { Violation } from '../simulator/simulation/properties/violation.ts'
 import { expectsViolation, type Scenario } from '../simulator/simulation/scenario/scenario.ts'
@@ -40,8 +40,8 @@ export function replaySaved(
   try {
     const { result, note } = replayWithOriginal(
       failure,
-      (record) => replay(scenario, record, options),
-      isStillFailing,
+      (record) => replayWithAllProperties(scenario, record, options),
+      ({ run }) => run.violations.length > 0,
     )
     const { outcome, run } = result
     const message =

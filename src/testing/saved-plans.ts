@@ -2,12 +2,11 @@
 // folder called the corpus.
 
 import { formatPath } from '../corpus/project.ts'
-import { isStillFailing } from '../corpus/replay-saved.ts'
 import { formatCommand } from '../corpus/shell-command.ts'
 import { allowedFaults } from '../explore/batch.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import { replayWithOriginal } from '../explore/replay/original-plan.ts'
-import { replay, restrictToFailure } from '../explore/replay/replay.ts'
+import { replayWithAllProperties, restrictToFailure } from '../explore/replay/replay.ts'
 import { faultLabel } from '../simulator/faults/label.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
@@ -36,8 +35,8 @@ export interface ReplayedPlan {
 export function replaySavedFailure(scenario: Scenario, saved: FailureRecord): ReplayedPlan {
   const { failure, result, note } = replayWithOriginal(
     saved,
-    (record) => replay(scenario, record),
-    isStillFailing,
+    (record) => replayWithAllProperties(scenario, record),
+    ({ run }) => run.violations.length > 0,
   )
   return { failure, run: result.run, finding: getPropertyOutcome(result.run), note }
 }

@@ -1,3 +1,4 @@
+import { traceProperty } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { hasExpectedOutcome, replaySaved } from '../../src/corpus/replay-saved.ts'
 import { createFailureRecord } from '../../src/explore/replay/create-failure-record.ts'
@@ -51,6 +52,20 @@ describe('a saved failure', () => {
     })
     const unfit = { ...plan, nodes: ['removed'] }
     expect(replayWith({ plan: mended, original: unfit }).outcome).toBe('passes')
+  })
+
+  it('does not pass if its original plan violates another property now', () => {
+    const other = traceProperty('other', { memory: () => ({}), onSend: () => false })
+    const replayWith = (changes) =>
+      replaySaved(
+        { ...held, holds: [oneLeaderATerm, other] },
+        { ...saved, failure: { ...failure, plan: { ...plan, faults: [] }, ...changes } },
+      )
+    expect(replayWith({}).outcome).toBe('passes')
+    expect(replayWith({ original: { ...planOf(held, 11), faults: [] } })).toMatchObject({
+      outcome: 'undecided',
+      message: expect.stringContaining('another violation, other'),
+    })
   })
 
   it('is unfit, and never expected, if its property or nodes no longer exist', () => {

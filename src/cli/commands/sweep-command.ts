@@ -164,9 +164,10 @@ function describeFailure({ file, runError, batch }: ScenarioOutcome): string[] {
 
 /** A sweep often looks for the point at which a statistic leaves its bound, so that is no failure. */
 function listWarnings({ file, scenario, batch }: ScenarioOutcome): string[] {
-  const { violated, judgements } = evaluateBatch(scenario, batch)
+  const { violated, judgements, notReached } = evaluateBatch(scenario, batch)
   return [
     ...violated.filter((name) => name in judgements).map((name) => `'${name}' does not hold`),
+    ...notReached.map((name) => `no seed reaches '${name}'`),
     ...(batch.undecided > 0 ? [`${batch.undecided} of ${batch.seeds} runs are undecided`] : []),
   ].map((text) => `Warning: with ${formatParameters(file.parameters!)}, ${text}.`)
 }

@@ -44,6 +44,31 @@ export function replay(
   return classifyReplay(failure, run, options.until !== undefined)
 }
 
+/**
+ * Like `replay`, but undecided if the run now violates another safety property instead. Only a plan
+ * that was not shrunk is certain to respect what those properties assume.
+ */
+export function replayWithAllProperties(
+  scenario: Scenario,
+  failure: FailureRecord,
+  options: SimulationOptions = {},
+): Replay {
+  const result = replay(scenario, failure, options)
+  const { plan, original, property } = failure
+  const holds = scenario.holds.filter(
+    ({ name, type }) => name !== property && (type === 'always' || type === 'history'),
+  )
+  if (result.outcome !== 'passes' || holds.length === 0 || original || plan.until !== undefined)
+    return result
+  const run = simulate(scenario, { ...options, plan })
+  const violations = run.violations.filter((violation) =>
+    holds.some(({ name }) => name === violation.property),
+  )
+  return violations.length > 0
+    ? { outcome: 'undecided', run: { ...run, violations }, drift: null }
+    : result
+}
+
 /** Compares a replay with its saved failure. No drift is reported for a truncated run. */
 export function classifyReplay(failure: FailureRecord, run: Run, isTruncated: boolean): Replay {
   const fails = run.violations.some(({ property }) => property === failure.property)

@@ -127,7 +127,7 @@ it('warns of a statistic outside its bound and of undecided runs, as replay warn
   command.write(
     'bounded.ts',
     `
-import { defineNode, eventually, mean, scenario } from 'lightcone'
+import { defineNode, eventually, mean, scenario, sometimes } from 'lightcone'
 const node = defineNode('node', {
   initial: () => ({}),
   boot: (_, ctx) => ctx.measure('size', ctx.options.size),
@@ -136,6 +136,7 @@ export default scenario({ size: 1 }, ({ size }) => ({
   title: 'Bounded',
   nodes: { n: node({ size }) },
   until: 1,
+  reaches: [sometimes('tiny', node, () => size < 2)],
   holds: [mean('small', 'size', { below: 2 }), eventually('done', node, () => size < 9, { within: 5 })],
 }))
 `,
@@ -144,6 +145,7 @@ export default scenario({ size: 1 }, ({ size }) => ({
   expect(code).toBe(0)
   expect(err).toContain("with size=3, 'small' does not hold")
   expect(err).toMatch(/with size=9, \d+ of \d+ runs are undecided/)
+  expect(err).toContain("with size=3, no seed reaches 'tiny'")
   expect(err).not.toContain('size=1')
   const replayed = await command.run(['replay', 'bounded.ts', '--seed', '1', '--expect-pass'])
   expect(replayed.err).toContain("'small' is not checked")
