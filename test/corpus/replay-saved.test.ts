@@ -62,6 +62,7 @@ describe('a saved failure', () => {
         { ...saved, failure: { ...failure, plan: { ...plan, faults: [] }, ...changes } },
       )
     expect(replayWith({}).outcome).toBe('passes')
+    expect(replayWith({ plan: planOf(held, 1) }).outcome).toBe('undecided')
     expect(replayWith({ original: { ...planOf(held, 11), faults: [] } })).toMatchObject({
       outcome: 'undecided',
       message: expect.stringContaining('another violation, other'),

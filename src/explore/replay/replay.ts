@@ -1,6 +1,8 @@
+import { equal } from '../../simulator/data/equal.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { didYouMean } from '../../simulator/kernel/nearest.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
+import { planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
@@ -54,12 +56,13 @@ export function replayWithAllProperties(
   options: SimulationOptions = {},
 ): Replay {
   const result = replay(scenario, failure, options)
-  const { plan, original, property } = failure
+  const { plan, hash, property } = failure
   const holds = scenario.holds.filter(
     ({ name, type }) => name !== property && (type === 'always' || type === 'history'),
   )
-  if (result.outcome !== 'passes' || holds.length === 0 || original || plan.until !== undefined)
-    return result
+  if (result.outcome !== 'passes' || holds.length === 0) return result
+  // The record of an original plan has no hash.
+  if (hash !== '' && !equal(plan, planOf(scenario, plan.seed))) return result
   const run = simulate(scenario, { ...options, plan })
   const violations = run.violations.filter((violation) =>
     holds.some(({ name }) => name === violation.property),
