@@ -41,6 +41,7 @@ export function replaySaved(
     const { result, note } = replayWithOriginal(
       failure,
       (record) => replayWithAllProperties(scenario, record, options),
+      isStillFailing,
       ({ run }) => run.violations.length > 0,
     )
     const { outcome, run } = result

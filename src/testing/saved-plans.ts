@@ -2,6 +2,7 @@
 // folder called the corpus.
 
 import { formatPath } from '../corpus/project.ts'
+import { isStillFailing } from '../corpus/replay-saved.ts'
 import { formatCommand } from '../corpus/shell-command.ts'
 import { allowedFaults } from '../explore/batch.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
@@ -36,6 +37,7 @@ export function replaySavedFailure(scenario: Scenario, saved: FailureRecord): Re
   const { failure, result, note } = replayWithOriginal(
     saved,
     (record) => replayWithAllProperties(scenario, record),
+    isStillFailing,
     ({ run }) => run.violations.length > 0,
   )
   return { failure, run: result.run, finding: getPropertyOutcome(result.run), note }

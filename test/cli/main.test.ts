@@ -58,6 +58,8 @@ beforeAll(() => {
     'forwarded/index.ts': "export { default } from '../odd/throws.ts'\n",
     'renamed/copy.ts': "import base from './gone.ts'\nexport default { ...base, until: 5 }\n",
     'derived/copy.ts': "import base from '../mixed/it-prints.ts'\nexport default longer(base)\n",
+    'named/copy.ts':
+      "import base from '../mixed/it-prints.ts'\nconst copy = longer(base)\nexport default copy\n",
     'copied/typo.ts':
       "import base from '../forwarded/index.ts'\nexport default { ...base, seeds: typo }\n",
     'broken/it-has-a-typo.ts': ticking('').replace('export default', 'export defualt'),
@@ -234,6 +236,7 @@ describe('a folder that also contains other files', () => {
     ['broken', 'In broken/it-has-a-typo.ts: '],
     ['renamed', 'gone.ts'],
     ['derived', 'longer is not defined'],
+    ['named', 'longer is not defined'],
     ['copied', 'typo is not defined'],
     ['mistaken.ts', "got 'lightcone/rafts'. Did you mean 'lightcone/raft'? (line:column 1:"],
   ])('still reports an error for %s', async (argument, message) => {

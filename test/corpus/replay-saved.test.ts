@@ -1,4 +1,4 @@
-import { traceProperty } from 'lightcone'
+import { cluster, defineNode, scenario, traceProperty } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { hasExpectedOutcome, replaySaved } from '../../src/corpus/replay-saved.ts'
 import { createFailureRecord } from '../../src/explore/replay/create-failure-record.ts'
@@ -67,6 +67,24 @@ describe('a saved failure', () => {
       outcome: 'undecided',
       message: expect.stringContaining('another violation, other'),
     })
+  })
+
+  it('still fails if its shrunk plan throws, and its original has the violation', () => {
+    const node = defineNode('node', {
+      initial: () => ({}),
+      boot: (_, ctx) => ctx.send('n2', { type: 'hello' }),
+      on: { hello() {} },
+    })
+    const silent = traceProperty('silent', { memory: () => ({}), onSend: () => false })
+    const pair = scenario({ title: 'Pair', nodes: cluster(2, node()), until: 9, holds: [silent] })
+    const original = planOf(pair, 1)
+    const record = {
+      ...failure,
+      property: 'silent',
+      original,
+      plan: { ...original, nodes: ['n1'] },
+    }
+    expect(replaySaved(pair, { ...saved, failure: record }).outcome).toBe('drifted')
   })
 
   it('is unfit, and never expected, if its property or nodes no longer exist', () => {

@@ -17,11 +17,13 @@ interface CheckedReplay<Result> {
  * Replays a saved failure and its original. It still fails if either does.
  * @param replay Runs a record's plan. For the original, a `UsageError` means that it no longer fits.
  * @param fails Whether a result shows the failure.
+ * @param originalFails The same for the original, which may have to meet more.
  */
 export function replayWithOriginal<Result>(
   failure: FailureRecord,
   replay: (record: FailureRecord) => Result,
   fails: (result: Result) => boolean,
+  originalFails = fails,
 ): CheckedReplay<Result> {
   const shrunk = { failure, result: replay(failure), note: null }
   const { original: plan, trail: _, ...rest } = failure
@@ -29,8 +31,8 @@ export function replayWithOriginal<Result>(
   const original = { ...rest, plan, hash: '' }
   try {
     const result = replay(original)
-    if (fails(result) === fails(shrunk.result)) return shrunk
-    return fails(result)
+    if (originalFails(result) === fails(shrunk.result)) return shrunk
+    return originalFails(result)
       ? { failure: original, result, note: onlyOriginalFails }
       : { ...shrunk, note: onlyShrunkFails }
   } catch (error) {

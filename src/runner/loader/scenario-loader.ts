@@ -126,7 +126,11 @@ function isScenarioCopy(path: string, text: string): boolean {
     )
   )
     return true
-  if (!/[{,]\s*\.\.\.\w+\s*,|export (default (?!function)[\w.]+\(|\{ default \})/.test(text))
+  if (
+    !/(\w+) = [\w.]+\([\s\S]*export default \1\b|[{,]\s*\.\.\.[\w.]+\s*,|export (default (?!function)[\w.]+\(|\{ default \})/.test(
+      text,
+    )
+  )
     return false
   const files = new Set([path])
   for (const file of files) {

@@ -21,13 +21,16 @@ export const checkMistakes: Mistakes = [
     /\.every\([^()]*((\|\||:)\s*"(\s*\+[^()=]*)?|\?\s*"\s*:\s*(true|!0)|\breturn([^();]*\|\|)?\s*" *[;}+\r\n][^()]*)[\s,]*\)/,
     'returns a message inside every(), which takes it for true. Return false there.',
   ],
-  [/(?<![\w$.]|[=?:>] *|return |function )expect\([^()]*\)(?!\s*[.[{])/, noMatcher],
-  [/^(?!.*\.(to[A-Z.]|not\.)).*(?<![\w$.])expect\(/s, noMatcher],
+  [
+    /(?<![\w$.]|[=?:] *|= *(\w+|\([^()]*\)) *=> *|return |function )expect\([^()]*\)(?!\s*[.[{])/,
+    noMatcher,
+  ],
   [/\bexpect\(sim\.(call|until|record)_\)\s*\.(not\.)?to/, 'gives expect() a promise. Add await.'],
 ]
 
 const predicateMistakes: Mistakes = [
   ...checkMistakes,
+  [/^(?!.*\.(to[A-Z.]|not\.)).*(?<![\w$.])expect\(/s, noMatcher],
   [
     /\.forEach\([^()]*\breturn\s*(" *[;}+\r\n]|false|!1)[^()]*\)/,
     'returns a verdict inside forEach(), which discards it. Use a for loop.',

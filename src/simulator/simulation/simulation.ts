@@ -41,8 +41,8 @@ export interface Run {
    */
   readonly verdict: 'passed' | 'violated' | 'undecided'
   /**
-   * @internal Set if an expected violation has made the verdict `violated`, while the properties
-   * under `holds` are undecided.
+   * @internal Set if an expected violation has made the verdict `violated`, while some property
+   * is undecided, in a scenario with `holds`.
    */
   readonly isUndecided?: true
   /** The first violation of each property, in order of occurrence. */

@@ -138,7 +138,7 @@ function checkRun(
   const violated = findUnexpectedViolation(checked, checkedRun)
   if (violated === undefined) printPropertyWarnings(checked)
   const subject = property === null ? 'its properties' : `'${property.name}'`
-  if (checkedRun.verdict === 'undecided' || checkedRun.isUndecided)
+  if (checkedRun.verdict === 'undecided' || (checkedRun.isUndecided && violated === undefined))
     return { isMet: false, text: () => formatUndecided('The run') }
   return {
     isMet: state.isNot

@@ -1,7 +1,7 @@
 import { always, alwaysStep, alwaysWithMemory, defineNode, each, traceProperty } from 'lightcone'
 import { expect, it } from 'vitest'
 import { takeAssumptionWarnings } from '../../../src/simulator/checkers/assumption-warnings.ts'
-import { lintPredicate } from '../../../src/simulator/checkers/predicate-lint.ts'
+import { checkMistakes, lintPredicate } from '../../../src/simulator/checkers/predicate-lint.ts'
 
 it.for([
   ["(all) => all.every((s) => s.n >= 0 || 'negative')", 'every'],
@@ -61,6 +61,13 @@ it.for([
   'e=>{return[e.a,e.b].every(f)}',
 ])('accepts %s', (source) => {
   expect(lintPredicate(source)).toBeUndefined()
+})
+
+it('a test body may use any matcher, but needs one', () => {
+  expect(lintPredicate('() => { expect(2).beEven() }', checkMistakes)).toBeUndefined()
+  expect(lintPredicate('() => all.forEach((n) => expect(n > 0))', checkMistakes)).toContain(
+    'matcher',
+  )
 })
 
 const node = defineNode('account', { initial: () => ({ items: [] }) })

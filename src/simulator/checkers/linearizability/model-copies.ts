@@ -2,7 +2,7 @@
 // inherits hints that describe the original, and that would decide a history without its `step`.
 
 import { readName } from '../models/operation-names.ts'
-import type { Model } from './model.ts'
+import { impossible, type Model } from './model.ts'
 
 /** The key under which a built-in model and its copies keep the original members. */
 const original = Symbol('original model')
@@ -40,8 +40,8 @@ export function markAsBuiltIn<State, Input, Output>(
 }
 
 /**
- * Whether a copy appears to implement an operation: its `step` has the name in a string, or passes
- * an unknown operation on to a built-in `step`, but not this one.
+ * Whether a copy appears to implement an operation: its `step` does not pass it on to a built-in
+ * one, and changes the state, has the name in a string, or does pass on an unknown operation.
  */
 function isImplemented<State, Input, Output>(
   copy: Model<State, Input, Output>,
@@ -49,10 +49,12 @@ function isImplemented<State, Input, Output>(
   output: Output | undefined,
   error: unknown,
 ): boolean {
+  let changesState = false
   const isPassedOn = (f: string) => {
     latestInput = undefined
     try {
-      copy.step(copy.initial(), { ...input, f }, output)
+      const state = copy.initial()
+      changesState = ![state, impossible].includes(copy.step(state, { ...input, f }, output))
     } catch {
       // The operation need not be possible in the initial state.
     }
@@ -62,7 +64,10 @@ function isImplemented<State, Input, Output>(
   // A built-in name is refused only for its fields, so naming it shows nothing.
   const isNamed =
     String(error).includes('rename it') && String(copy.step).split(/['"`]/).includes(f)
-  return isNamed || (isPassedOn('unknown') && !isPassedOn(f))
+  // An update that is passed on is ignored, whereas a read may still be adjusted.
+  return isPassedOn(f)
+    ? isNamed && output !== undefined
+    : changesState || isNamed || isPassedOn('unknown')
 }
 
 /** The original of each result of `dropStaleHints` that differs from it. */

@@ -34,7 +34,7 @@ export type Settled<Input, Output> =
  * §2). Only `name`, `initial` and `step` are required. Most other members are optimization hints;
  * an incorrect hint gives an incorrect verdict. A copy of a built-in model with another `step` or
  * `initial` loses the hints that depend on them, but keeps `key`. It also keeps `isObservation`,
- * which refuses unknown updates that the copy's `step` does not name; override it to allow them.
+ * which refuses unknown updates that the copy's `step` appears to ignore; override it to allow them.
  *
  * States are immutable, and are compared with `identity`.
  *

@@ -79,7 +79,9 @@ export function checkKeys(timelines: readonly Timeline<unknown, unknown>[]): voi
         : typeof key === 'number' && keys.has(`${key}`)
     // A `clear` that a copy of a model adds would clear none of the keys.
     const clearsAll =
-      key === '' && keys.size > 1 && operations.some(({ input }) => Object(input).f === 'clear')
+      key === '' &&
+      keys.size > 1 &&
+      operations.some(({ input }) => Object(input).f === 'clear' && Object(input).key === undefined)
     if (
       clearsAll ||
       (isSuspect && [READ, OVERWRITES].some((flag) => kinds.every((kind) => kind & flag)))

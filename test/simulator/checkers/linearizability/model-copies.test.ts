@@ -128,6 +128,8 @@ const register = registerModel()
 test.for([
   (...step) => register.step(...step),
   (...step) => registerModel().step(...step),
+  (value, input, output) =>
+    input.f === 'put' && input.value < 0 ? impossible : register.step(value, input, output),
   (value, input, output) => register.step(value, { ...input }, output),
   (value, input, output) =>
     input.f === 'write' ? input.value : (output ?? value) === value ? value : impossible,
@@ -167,6 +169,16 @@ test.for(['put', 'incr'])('a copy with a step of its own may implement %s', (nam
   const read = (value) =>
     isLinearizable({ ...register, step }, [name, 1], ['read', undefined, value])
   expect([read(1), read(null)]).toEqual([true, false])
+})
+
+test('a copy may look its operations up in a table', () => {
+  const table = {
+    incr: (sum) => sum + 1,
+    read: (sum, output) => (output === sum ? sum : impossible),
+  }
+  const copy = { ...counterModel(), step: (sum, { f }, output) => table[f](sum, output) }
+  const read = (sum) => isLinearizable(copy, ['incr'], ['read', undefined, sum])
+  expect([read(1), read(0)]).toEqual([true, false])
 })
 
 test('a copy may rename an update', () => {
