@@ -120,5 +120,5 @@ function specializeForAppends(
 function startsWith(whole: KeyValueState, part: KeyValueState): boolean {
   if (typeof whole === 'string') return typeof part === 'string' && whole.startsWith(part)
   // Unlike `every`, `findIndex` visits holes.
-  return typeof part !== 'string' && part.findIndex((element, i) => !equal(element, whole[i])) < 0
+  return Array.isArray(part) && part.findIndex((element, i) => !equal(element, whole[i])) < 0
 }

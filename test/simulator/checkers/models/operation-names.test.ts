@@ -130,4 +130,5 @@ it('takes a hole in a list for a missing element', () => {
   const read = (output) =>
     check(keyValueModel, ...appends, { f: 'read', output: ['a', 'b'] }, { f: 'read', output })
   expect([read(['a', 'b']), read(new Array(2))]).toEqual(['linearizable', 'not-linearizable'])
+  expect(read({ 0: 'a', 1: 'b', length: 2 })).toBe('not-linearizable')
 })
