@@ -23,6 +23,8 @@ export class FairComponents {
    * none.
    */
   blockingBound: BlockingBound | null = null
+  /** By bound, a state of each such component in which the goal holds throughout. */
+  readonly cutOffStates = { within: [] as number[], timeouts: [] as number[] }
 
   private readonly graph: StepGraph
   /** The shortest paths to the states in which a cycle that avoids the goal can begin. */
@@ -78,7 +80,7 @@ export class FairComponents {
       path.push(state)
       stack.push(state)
     }
-    for (const start of stems.states) {
+    for (const start of stems.states.concat(stems.stableStates)) {
       if (discoveryIndices[start]! >= 0) continue
       enter(start)
       while (path.length > 0) {
@@ -115,7 +117,6 @@ export class FairComponents {
     const { targets, actions } = graph
     // An unexpanded state has unknown steps; the bound that cut it off is reported separately.
     if (members.some((state) => graph.getFirstStep(state) < 0)) return
-    if (!members.some((state) => stems.fails(state))) return
     const enabledActions: number[] = []
     for (const state of members)
       for (let step = graph.getFirstStep(state); step < graph.getStepsEnd(state); step++) {
@@ -135,10 +136,13 @@ export class FairComponents {
     // The user's state constraint (`within`), the timeout limit, or a timer that is not yet due.
     const bound = (['within', 'timeouts', 'synchronous'] as const).find((name) =>
       starved.some((action) => blockedCodes[action] === blockedBy[name]),
-    )!
+    )
     for (const action of enabledActions)
       enabledCounts[action] = isUnblocked[action] = isTaken[action] = blockedCodes[action] = 0
-    if (starved.length === 0) this.fair.add(component)
-    else if (!canLeave) this.blockingBound ??= bound
+    if (canLeave) return
+    if (!members.some((state) => stems.fails(state))) {
+      if (bound && bound !== 'synchronous') this.cutOffStates[bound].push(members[0]!)
+    } else if (bound) this.blockingBound ??= bound
+    else this.fair.add(component)
   }
 }

@@ -4,6 +4,7 @@ import { BitSet } from '../order/bit-set.ts'
 import type { Goal } from '../states/properties/state-properties.ts'
 import { StateViews } from '../states/properties/state-views.ts'
 import { callPredicate } from '../states/user-callback.ts'
+import { failsBeyondBounds } from './beyond-bounds.ts'
 import { type BlockingBound, FairComponents } from './fair-components.ts'
 import { findShortestLasso, type Lasso } from './lasso.ts'
 import { type LivenessRequirement, type StateSet, StemPaths } from './stem-paths.ts'
@@ -13,7 +14,7 @@ import type { StepGraph } from './step-graph.ts'
 interface LivenessResult extends Goal, Pick<Obligation, 'check'> {
   /** A counterexample, or `null` if the explored graph has none. */
   readonly lasso: Lasso | null
-  /** A bound that cut off some run before it reached the goal. */
+  /** A bound that cut off some run before it reached the goal, or before it lost a lasting one. */
   readonly blockingBound: BlockingBound | null
 }
 
@@ -53,7 +54,15 @@ export function checkLiveness(
       const stems = new StemPaths(graph, goalStates, requirement, starts)
       const components = new FairComponents(graph, stems, heartbeat)
       const lasso = findShortestLasso(graph, stems, components, heartbeat)
-      return { property, type, check, lasso, blockingBound: components.blockingBound }
+      let { blockingBound } = components
+      for (const bound of ['within', 'timeouts'] as const)
+        if (
+          !lasso &&
+          !blockingBound &&
+          failsBeyondBounds(graph, components.cutOffStates[bound], check, heartbeat)
+        )
+          blockingBound = bound
+      return { property, type, check, lasso, blockingBound }
     })
   })
 }

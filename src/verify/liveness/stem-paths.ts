@@ -24,6 +24,8 @@ export interface StateSet {
 export class StemPaths {
   /** The candidate states, nearest first. */
   readonly states: number[] = []
+  /** For a `stable` goal, all states in which it applies, whether it holds or not. */
+  readonly stableStates: number[] = []
 
   private readonly graph: StepGraph
   private readonly goalStates: StateSet
@@ -113,6 +115,7 @@ export class StemPaths {
       this.parentVertex[vertex] = from
       queue.push(vertex)
       if (vertex < size) this.states.push(vertex)
+      else if (requirement === 'stable' && vertex < 2 * size) this.stableStates.push(vertex - size)
     }
     const reach = (state: number, from: number, step: number, isPrefix: boolean) => {
       if (!goalStates.has(state)) enter(state, from, step)

@@ -31,7 +31,7 @@ export class StepGraph {
   /** The number of initial states, which have the lowest ids. */
   initialCount = 0
   readonly system: TransitionSystem
-  /** The nodes' entries of each state; kept only for goals of nested protocols. */
+  /** The nodes' entries of each state; kept only for goals of nested protocols or that must last. */
   private readonly vectors = new GrowingInts()
   private readonly nodeCount: number
   private readonly isSynchronous: boolean
@@ -61,7 +61,7 @@ export class StepGraph {
     // -1 tells `check` that any node may have changed.
     for (const { property, holds } of this.goals)
       if (property.check(vector, -1) === null) holds.add(id)
-    if (this.goals.some(({ beginGroups }) => beginGroups !== undefined))
+    if (this.goals.some(({ type, beginGroups }) => type === 'stay' || beginGroups))
       for (let node = 0; node < this.nodeCount; node++) this.vectors.push(vector[node]!)
   }
 

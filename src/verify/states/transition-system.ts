@@ -93,6 +93,9 @@ export class TransitionSystem {
   /** The violations of the last step. */
   readonly violations: (StepViolation & { readonly node: number })[] = []
 
+  /** Whether steps report violations and update the history and the properties' memories. */
+  isObserving = true
+
   /** The overrides of the initial state that was last reported. */
   overrides: InitialOverrides = {}
 
@@ -515,7 +518,7 @@ export class TransitionSystem {
   private observe(node: number, transition: number): void {
     const { local, next, histories, historySlot, memories } = this
     const { violations, isUnobserved } = local.transitionEffects[transition]!
-    if (isUnobserved) return
+    if (isUnobserved || !this.isObserving) return
     if (violations.length > 0)
       for (const violation of violations) this.violations.push({ ...violation, node })
     if (histories !== null) {

@@ -76,8 +76,8 @@ export interface VerifyBounds<Id extends string = string, S = States> {
   readonly breaks?: number
   /**
    * Maximum number of timer firings per node, for all nodes or by id; a node that the record omits
-   * gets none. If a liveness property needs a further firing, there is no verdict; one that
-   * a further firing would break is still verified.
+   * gets none. If a liveness property needs a further firing, or one would undo the goal of
+   * `eventuallyAlways`, there is no verdict.
    * @defaultValue unlimited
    */
   readonly timeouts?: number | { readonly [Node in Id]?: number }
