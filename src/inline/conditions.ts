@@ -1,12 +1,16 @@
 // Evaluates the functions that a test gives to `sim.until` and `sim.always`.
 
 import { types } from 'node:util'
-import { lintPredicate } from '../simulator/checkers/predicate-lint.ts'
+import { conditionMistakes, lintPredicate } from '../simulator/checkers/predicate-lint.ts'
+import { getOrCreate } from '../simulator/data/collections.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { isThenable } from '../simulator/node/step.ts'
 import type { RunState } from './run-state.ts'
 import { createRejection } from './sim-node.ts'
 import type { CapturedStack } from './stack-frames.ts'
+
+/** Every run of a test gives the same functions again. */
+const mistakesBySource = new Map<string, string>()
 
 /** Refuses results that would pass without checking anything, such as promises, which are truthy. */
 export function guardCondition(
@@ -14,17 +18,17 @@ export function guardCondition(
   condition: () => unknown,
   method: 'sim.until' | 'sim.always',
 ): () => unknown {
+  const source = String(condition)
   const refuse = (mistake: string) =>
     state.refuse(new UsageError(`The function given to ${method} ${mistake}.`))
-  if (/\.(every|some|filter|find)\(\s*async\b/.test(String(condition)))
+  if (/\.(every|some|filter|find)\(\s*async\b/.test(source))
     throw refuse('tests items with an async function. It must be synchronous')
   if (types.isGeneratorFunction(condition)) throw refuse('is a generator. Remove the *')
-  // A block without a call, an assignment or a result has no effect.
-  const mistake = /^\(\) => \{(?!.*(\(|return|throw|[^=!<>]=[^=]|\+\+|--)).*\}$/s.test(
-    String(condition),
+  const mistake = getOrCreate(
+    mistakesBySource,
+    source,
+    () => lintPredicate(source, conditionMistakes) ?? '',
   )
-    ? 'returns nothing. Remove its braces.'
-    : lintPredicate(condition)
   if (mistake) state.warnings.add(`the function given to ${method} ${mistake}`)
   return () => {
     const result = condition()

@@ -41,6 +41,16 @@ const predicateMistakes: Mistakes = [
   ],
 ]
 
+/** Those of a function without arguments, as `sim.until` takes. */
+export const conditionMistakes: Mistakes = [
+  // A block without a call, an assignment or a result has no effect.
+  [
+    /^\(\) => \{(?!.*(\(|return|throw|[^=!<>]=[^=]|\+\+|--)).*\}$/s,
+    'returns nothing. Remove its braces.',
+  ],
+  ...predicateMistakes,
+]
+
 /** Returns the end of a sentence about the predicate, or `undefined` if it looks sound. */
 export function lintPredicate(
   predicate: unknown,
