@@ -104,7 +104,9 @@ class Totals {
 /** Floating-point sums would depend on the order of addition. */
 function requireInteger(amount: number, name: string): void {
   if (!Number.isSafeInteger(amount))
-    throw new UsageError(`Expected summed(…) to be given whole numbers, got ${amount} as ${name}.`)
+    throw new UsageError(
+      `Expected summed(…) to be given whole numbers, got ${formatValue(amount)} as ${name}.`,
+    )
 }
 
 /** A number, `true`, a `Map` or a `Set` has no fields, and so would add nothing. */

@@ -10,6 +10,7 @@ import { getOrCreate } from '../../data/collections.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { NodeSpec } from '../../node/definition.ts'
 import { isTracked, requestTracking } from '../changes/change-tracking.ts'
+import { nodeViewGuard } from '../node-view-guard.ts'
 import type { ClockedNodeView, NodeView, WatchedNodes } from '../property.ts'
 import { listPartPaths, type PartPath } from './part-path.ts'
 
@@ -245,7 +246,11 @@ export class PartGroups {
 }
 
 /** A part, presented to properties as a node of its own. */
-class PartView implements NodeView {
+export class PartView implements NodeView {
+  static {
+    Object.setPrototypeOf(PartView.prototype, nodeViewGuard)
+  }
+
   readonly id: string
   readonly index: number
   readonly kind: string

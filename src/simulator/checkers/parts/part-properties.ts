@@ -13,7 +13,7 @@ import {
 import type { TraceMonitor } from '../trace-property.ts'
 import { CombinedMonitor, InnerMonitor, prefixWithGroup } from './combined-monitor.ts'
 import { createGroupPredicate } from './group-predicate.ts'
-import { PartGroups, PropertyScope } from './groups.ts'
+import { PartGroups, PartView, PropertyScope } from './groups.ts'
 import { GroupsMonitor } from './groups-monitor.ts'
 
 /**
@@ -200,18 +200,12 @@ function liftRule(rule: Rule, type: Property['type'], scope: PropertyScope): Rul
             for (const id of path.listIds(after)) {
               const ids = path.splitId(id)
               const { state } = path.find(after, ids)!
+              const view = new PartView(node, scope.specs[node.id]!.options, path, id, node)
               // A part that the step creates starts from its initial state.
               const previous =
-                path.find(before, ids)?.state ??
-                path.definition.initial(
-                  path.resolveOptions(scope.specs[node.id]!.options, ids, node),
-                  node.id,
-                )
+                path.find(before, ids)?.state ?? path.definition.initial(view.options, node.id)
               if (previous === state) continue
-              const result = rule.holds(rule.view(previous), rule.view(state), {
-                ...node,
-                state,
-              })
+              const result = rule.holds(rule.view(previous), rule.view(state), view)
               if (result !== true) return result
             }
           return true

@@ -1,3 +1,4 @@
+import { nodeViewGuard } from '../../../simulator/checkers/node-view-guard.ts'
 import { type Property, toViolationMessage } from '../../../simulator/checkers/property.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import type { NodeSpec } from '../../../simulator/node/definition.ts'
@@ -14,6 +15,7 @@ export function checkStepProperties(
   return properties.flatMap(({ name, kinds, rule }) => {
     if (rule?.type !== 'step' || !kinds.includes(kind)) return []
     const view = {
+      __proto__: nodeViewGuard,
       id,
       kind,
       options,

@@ -1,4 +1,4 @@
-import { always, alwaysStep, defineNode, each, scenario, simulate, verify } from 'lightcone'
+import { always, alwaysStep, defineNode, each, part, scenario, simulate, verify } from 'lightcone'
 import { expect, it } from 'vitest'
 
 const counter = defineNode('counter', {
@@ -9,6 +9,11 @@ const counter = defineNode('counter', {
       state.count++
     },
   },
+})
+
+const host = defineNode('host', {
+  initial: () => ({}),
+  parts: [part('inner', counter, { options: () => ({ limit: 0 }) })],
 })
 
 const isWithinLimit = ({ state, isThere, kind, options }) =>
@@ -27,19 +32,33 @@ it.for([
     (_, __, node) => isWithinLimit(node),
   ),
 ])('a predicate sees the same node in a run and in a search (%#)', (property) => {
-  const nodes = { a: counter({ limit: 0 }) }
-  const subject = scenario({ title: 'Limit', nodes, until: 10, holds: [property], verify: {} })
-  expect(simulate(subject, { seed: 1 }).violations).toHaveLength(1)
-  expect(verify(subject).verdict).toBe('violated')
+  for (const a of [counter({ limit: 0 }), host()]) {
+    const holds = [property]
+    const subject = scenario({ title: 'Limit', nodes: { a }, until: 10, holds, verify: {} })
+    expect(simulate(subject, { seed: 1 }).violations).toHaveLength(1)
+    expect(verify(subject).verdict).toBe('violated')
+  }
 })
 
-it('a field of the state that is read from the node is refused', () => {
-  const holds = [always('p', counter, (_, nodes) => !nodes.some((node) => node.count > 0))]
+const readsFromNode = always('p', counter, (_, nodes) => !nodes.some((node) => node.count > 0))
+const stepReadsFromNode = alwaysStep(
+  'p',
+  counter,
+  ({ count }) => count,
+  (_, __, node) => !(node.count > 0),
+)
+
+it.for([
+  [counter, readsFromNode],
+  [counter, stepReadsFromNode],
+  [host, readsFromNode],
+  [host, stepReadsFromNode],
+])('a field of the state that is read from the node is refused (%#)', ([node, property]) => {
   const subject = scenario({
     title: 'Limit',
-    nodes: { a: counter() },
+    nodes: { a: node() },
     until: 10,
-    holds,
+    holds: [property],
     verify: {},
   })
   expect(() => simulate(subject, { seed: 1 })).toThrow('node.state.count')
