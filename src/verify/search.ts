@@ -11,6 +11,7 @@ import type { StepViolation } from './states/nodes/local-state.ts'
 import type { StateProperty } from './states/properties/state-properties.ts'
 import type { SearchReductions, TransitionSystem } from './states/transition-system.ts'
 import { type ExhaustedBound, isOutOfMemory, isVerdictCertain } from './termination.ts'
+import { listVacuityWarnings } from './warnings.ts'
 
 /**
  * A violation or a reached `sometimes` target, with the fingerprint of the state where it was
@@ -110,6 +111,10 @@ export class Search implements SuccessorVisitor {
   /** The number of handler executions. */
   get handlerRuns(): number {
     return this.system.local.runner.runs
+  }
+
+  get vacuityWarnings(): string[] {
+    return listVacuityWarnings(this.scenario, this.system)
   }
 
   get progress(): VerifyProgress {

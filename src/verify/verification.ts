@@ -8,7 +8,6 @@ import type { VerifyProgress } from './progress.ts'
 import { deadlock } from './states/checked-model.ts'
 import type { Reductions } from './states/transition-system.ts'
 import { type ExhaustedBound, hasUnexpectedViolation } from './termination.ts'
-import { listVacuityWarnings } from './warnings.ts'
 
 /**
  * The result of model checking a scenario, whose properties are listed in `holds` (must hold),
@@ -84,8 +83,7 @@ interface SearchOutcome {
   readonly reached: readonly { readonly property: string; readonly depth: number }[]
   readonly ends: number
   readonly handlerRuns: number
-  /** Of a search that may span several threads. */
-  readonly vacuityWarnings?: readonly string[]
+  readonly vacuityWarnings: readonly string[]
 }
 
 /** Computes the verdict and assembles the result. */
@@ -139,10 +137,7 @@ export function createVerification(
     return isComplete ? 'verified' : 'undecided'
   }
   const verdict = decideAll()
-  const warnings = [
-    ...(outcome.vacuityWarnings ?? listVacuityWarnings(scenario)),
-    ...takeAssumptionWarnings(scenario.holds),
-  ]
+  const warnings = [...outcome.vacuityWarnings, ...takeAssumptionWarnings(scenario.holds)]
   return {
     ...progress,
     verdict,

@@ -4,6 +4,7 @@ import { resetAssumptions } from '../simulator/checkers/assumption-warnings.ts'
 import { listOriginals } from '../simulator/checkers/parts/part-properties.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { selectCheckedVariant } from './requirements.ts'
+import type { TransitionSystem } from './states/transition-system.ts'
 
 /** Forgets what earlier searches and runs have recorded. */
 export function resetWarnings(scenario: Scenario): void {
@@ -15,8 +16,16 @@ export function resetWarnings(scenario: Scenario): void {
   }
 }
 
-/** Returns a warning for each property that has been checked only vacuously. */
-export function listVacuityWarnings({ holds }: Scenario): string[] {
+/** Returns a warning for each property that has been checked only vacuously, and each idle bound. */
+export function listVacuityWarnings(
+  { holds, verify }: Scenario,
+  { local }: TransitionSystem,
+): string[] {
+  const { timers, firedTimers } = local
+  const { network, drops, synchronous, mayFire } = verify!
+  const timerNames = new Set(
+    synchronous ? timers.values.map((_, timer) => timers.getName(timer)) : [],
+  )
   return holds
     .flatMap(listOriginals)
     .flatMap(({ name, rule, watchedView }) =>
@@ -25,5 +34,16 @@ export function listVacuityWarnings({ holds }: Scenario): string[] {
         : rule?.usage?.isExercised === false
           ? `not exercised: '${name}'`
           : [],
+    )
+    .concat(
+      [...timerNames]
+        .filter((name) => !firedTimers.has(name) && mayFire?.includes(name) !== false)
+        .map(
+          (name) =>
+            `not exercised: the timer '${name}' (if synchronous, it waits as long as a shorter one is set)`,
+        ),
+      network === 'duplicating' && drops === undefined
+        ? "not exercised: drops (network: 'duplicating' needs the bound drops)"
+        : [],
     )
 }

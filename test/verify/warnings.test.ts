@@ -105,3 +105,31 @@ test('warnings do not depend on earlier runs and searches', () => {
   const idle = create({ n1: defineNode('idle', { initial: () => ({}) })() })
   for (const _ of [1, 2]) expect(verify(idle).warnings).toEqual(["not exercised: 'outputs'"])
 })
+
+const compactor = defineNode('compactor', {
+  initial: () => ({}),
+  boot(_state, ctx) {
+    ctx.after(10, 'beat')
+    ctx.after(100, 'compact')
+  },
+  timeout: { beat: (_state, ctx) => ctx.after(10, 'beat'), compact() {} },
+})
+
+test.for([
+  [{}, []],
+  [{ synchronous: true }, ["the timer 'compact'"]],
+  [{ synchronous: true, mayFire: ['beat'] }, []],
+  [{ network: 'duplicating' }, ['needs the bound drops']],
+  [{ network: 'duplicating', drops: 0 }, []],
+])('the bounds %j', ([bounds, texts]) => {
+  const subject = scenario({
+    title: 'Timers',
+    nodes: { a: compactor() },
+    until: 1e6,
+    verify: bounds,
+  })
+  for (const order of ['breadth', 'depth'])
+    expect(verify(subject, { order }).warnings ?? []).toEqual(
+      texts.map((text) => expect.stringContaining(text)),
+    )
+})

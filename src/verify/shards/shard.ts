@@ -253,7 +253,7 @@ export class Shard implements SuccessorVisitor {
       unsound: this.audit.run(),
       gaps: this.audit.gaps,
       layouts: this.audit.exportLayouts(),
-      vacuityWarnings: listVacuityWarnings(this.scenario),
+      vacuityWarnings: listVacuityWarnings(this.scenario, this.system),
     }
   }
 

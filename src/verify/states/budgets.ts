@@ -29,12 +29,11 @@ export class Budgets {
     const { ids } = localStates
     this.nodeCount = ids.length
     const { mayCrash, mayFire, timeouts } = bounds
-    // The table of timers also holds pending disk operations, which may always complete. A timer's
-    // value is its label: the name, then a newline and the key if it has one.
+    // The table of timers also holds pending disk operations, which may always complete.
     this.mayFire = (timer) =>
       mayFire === undefined ||
       localStates.timers.types[timer] !== actions.timeout ||
-      mayFire.includes(localStates.timers.values[timer]!.split('\n')[0]!)
+      mayFire.includes(localStates.timers.getName(timer))
     this.crashable = ids.map(
       (id, node) => mayCrash?.includes(id) ?? !localStates.getSpec(node).definition.client,
     )

@@ -76,6 +76,8 @@ export class LocalStates {
     this.runner.run(this.locals.values[local]!, this.decodeInput(input))
   /** The labels that some handler has passed to `ctx.note`. */
   readonly notedLabels = new Set<string>()
+  /** The names of the timers whose handlers have run. */
+  readonly firedTimers = new Set<string>()
 
   readonly transitions = new Transitions()
   /** By transition. */
@@ -209,6 +211,7 @@ export class LocalStates {
   private computeTransition(local: number, input: number): number {
     const before = this.locals.values[local]!
     const outcome = this.run(local, input)
+    if (input % 2 === 1) this.firedTimers.add(this.timers.getName(input >> 1))
     // The handler may have changed a message that it keeps outside its state.
     this.envelopes.clearTextCache()
     const { effects, violations, isUnobserved = false } = outcome

@@ -18,6 +18,11 @@ export class TimerTable extends Interned<string> {
   /** Per timer, its type in `actions`: a timeout or a disk step. */
   readonly types: number[] = []
 
+  /** A timer's label is its name, then a newline and the key if it has one. */
+  getName(timer: number): string {
+    return this.values[timer]!.split('\n')[0]!
+  }
+
   intern(label: string): number {
     const id = this.getOrAdd(label, () => label)
     if (id === this.types.length)
