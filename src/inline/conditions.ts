@@ -5,6 +5,7 @@ import { conditionMistakes, lintPredicate } from '../simulator/checkers/predicat
 import { getOrCreate } from '../simulator/data/collections.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { isThenable } from '../simulator/node/step.ts'
+import { countPromises } from './continuations.ts'
 import type { RunState } from './run-state.ts'
 import { createRejection } from './sim-node.ts'
 import type { CapturedStack } from './stack-frames.ts'
@@ -31,8 +32,13 @@ export function guardCondition(
   )
   if (mistake) state.warnings.add(`the function given to ${method} ${mistake}`)
   return () => {
+    const promiseCount = countPromises()
     const result = condition()
     if (isThenable(result)) throw refuse('returned a promise. It must be synchronous')
+    if (countPromises() > promiseCount)
+      state.warnings.add(
+        `the function given to ${method} calls an async function, whose promise is always truthy. Read the state synchronously.`,
+      )
     // `sim.until` may wait for a function, such as a node's value.
     if (method === 'sim.always' && typeof result === 'function')
       throw refuse('returned a function. Call it')

@@ -8,6 +8,10 @@ import type { Incarnation } from './incarnation.ts'
 import { getCurrentOwner, getOwner } from './ownership.ts'
 
 let isInRace = false
+let promiseCount = 0
+
+/** The number of promises created so far while continuations were tracked. */
+export const countPromises = (): number => promiseCount
 
 /** Maintains the `continuations` of incarnations, until the returned function is called. */
 export function trackContinuations(): () => void {
@@ -18,6 +22,7 @@ export function trackContinuations(): () => void {
   }
   return promiseHooks.createHook({
     init(promise, parent: object | undefined) {
+      promiseCount++
       if (parent === undefined) return
       forget(parent)
       if (!isInRace) (getCurrentOwner() as Incarnation | null)?.continuations?.add(promise)

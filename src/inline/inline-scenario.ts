@@ -275,7 +275,10 @@ export class InlineScenario {
         exercised: () => 1,
         ended: ({ at }) => {
           const run = this.runs.get((view as unknown as InstanceHolder).instance.environment)!
-          if (run.state.isFinished) return null
+          if (run.state.isFinished) {
+            run.state.hasDroppedWork ||= run.hasPendingWaits
+            return null
+          }
           const awaits = listPendingAwaits(run.state)
           const pending = new Set(awaits.map(identifyAwait))
           const isSameHang = this.requiredAwaits.every((required) => pending.has(required))

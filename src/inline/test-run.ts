@@ -115,6 +115,11 @@ export class TestRun {
     this.acceptsDeclarations = false
   }
 
+  /** Whether a `handle.run` or `sim.until` of the test's body has not settled. */
+  get hasPendingWaits(): boolean {
+    return [...this.watchers].some(({ abandon, owner }) => abandon && owner.continuations)
+  }
+
   private warnOfUncheckedMessage({ lastSend, instance }: Incarnation): void {
     if (lastSend?.at !== instance.environment.now) return
     if (mayAssert(this.incarnations.get(lastSend.to)?.messageHandler))
@@ -246,7 +251,8 @@ export class TestRun {
         caller.wake(() => {
           const deliver = (isDurable: boolean) => {
             isDelivered = true
-            if (isDurable) complete(outcome)
+            // A failed assertion is the test's finding, which no crash undoes.
+            if (isDurable || Object(outcome).name === 'AssertionError') complete(outcome)
             else reject(createCrashError())
           }
           this.waitUntilDurable(caller, target!, deliver)

@@ -14,7 +14,7 @@ import {
 } from 'lightcone'
 import { type Sim, simulated } from 'lightcone/inline'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { runOnce } from './run-once.ts'
+import { catchFailure, runOnce } from './run-once.ts'
 
 describe('an async node', () => {
   it(
@@ -341,3 +341,20 @@ it('the functions of sim can be callbacks that get further arguments', () =>
     await Promise.all(Array.from([ms(1), ms(2)], sim.sleep))
     expect(Date.now() - start).toBe(2)
   }))
+
+it("a crash before its write is durable does not hide a task's failed assertion", async () => {
+  const body = async (sim) => {
+    const task = sim
+      .node('a', (node) => node)
+      .run((node) => {
+        node.save('balance', -1)
+        expect(node.load('balance')).toBe(0)
+      })
+      .catch((error) => expect(error.name).toBe('CrashError'))
+    await sim.sleep(ms(1))
+    await sim.inject(crash('a'))
+    await task
+  }
+  const { message } = await catchFailure(runOnce(body, { storage: { persist: ms(5) } }))
+  expect(message).toContain("expected 'AssertionError' to be 'CrashError'")
+})

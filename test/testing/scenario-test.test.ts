@@ -156,6 +156,13 @@ it('a check in braces', () => simulated({ seed: 1 }, async (sim) => {
   const holders = new Set()
   sim.always(() => { holders.size <= 1 })
 }))
+it('an async method in a check', () => simulated({ seed: 1 }, async (sim) => {
+  const service = { isHealthy: async () => false }
+  sim.always(() => [service].every((each) => each.isHealthy()))
+}))
+it('a task that outlasts the run', () => simulated({ seed: 1, holds: [percentile('low', 'latency', 50, { below: 1 })] }, async (sim) => {
+  sim.node('a', () => 0).run(() => new Promise(() => {}))
+}))
 it('a message inside every', () => simulated({ seed: 1 }, async (sim) => {
   sim.always(() => [1].every((n) => n < 0 || 'positive'))
 }))
@@ -332,6 +339,8 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['an unawaited receive', 'was dropped'],
     ['a late console.assert', 'console.assert failed'],
     ['a check in braces', 'Remove its braces'],
+    ['an async method in a check', 'calls an async function'],
+    ['a task that outlasts the run', 'was dropped'],
     ['a message inside every', 'inside every'],
     ['a discarded result of assert', 'Add return'],
     ['a lost verdict in one run', 'inside every'],
@@ -350,7 +359,7 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['a distribution in one inline run', "'fast' is not checked"],
     ['an undecided run', 'is undecided, which may have cut'],
   ])('warn of %s', ([test, text]) => {
-    expect(failures[0]).toMatch(new RegExp(`> ${test}\\n.*${text}`))
+    expect(failures[0]).toMatch(new RegExp(`> ${test}\\n(Warning.*\\n)*.*${text}`))
     expect(findPrinted(test)).toBeUndefined()
   })
 
