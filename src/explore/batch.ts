@@ -160,11 +160,12 @@ export function batchFromRun(scenario: Scenario, { plan, ...run }: Run, isGuided
     faults: run.stats.faults,
     callbackUses: run.callbackUses,
     properties: Object.fromEntries(
-      run.properties.map(({ name, type, violated, exercised, measured }) => [
+      run.properties.map(({ name, type, exercised, measured }) => [
         name,
         {
           type,
-          violated: violated ? 1 : 0,
+          // A copy of a scenario may have several properties of one name.
+          violated: run.properties.some((it) => it.name === name && it.violated) ? 1 : 0,
           exercised: exercised > 0 ? 1 : 0,
           ...(measured && {
             measured: { unit: measured.unit, runs: [{ seed, value: measured.value }] },

@@ -3,6 +3,7 @@
 
 import { listSkippedDistributions } from '../explore/batch-verdict.ts'
 import { takeAssumptionWarnings } from '../simulator/checkers/assumption-warnings.ts'
+import { bindProperties } from '../simulator/checkers/parts/part-properties.ts'
 import type { Property } from '../simulator/checkers/property.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { parseName } from '../simulator/kernel/nearest.ts'
@@ -15,14 +16,18 @@ import type { Run } from '../simulator/simulation/simulation.ts'
  * @throws UsageError if it is not a property that a single run can uphold.
  */
 export function resolveProperty(
-  { title, holds, violates }: Scenario,
+  { title, nodes, holds, violates }: Scenario,
   propertyOrName: Property | string,
 ): Property {
   if (typeof propertyOrName === 'string') {
     const declared = [...holds, ...violates, noCrash]
     const names = [...new Set(declared.map(({ name }) => name))]
     parseName(propertyOrName, names, `a property of the scenario '${title}' (${names.join(', ')})`)
-    return declared.find(({ name }) => name === propertyOrName)!
+    // A copy of a scenario may have several properties of one name.
+    const namesakes = holds.filter(({ name }) => name === propertyOrName)
+    return namesakes.length > 1
+      ? bindProperties(namesakes, nodes)[0]!
+      : declared.find(({ name }) => name === propertyOrName)!
   }
   if (typeof propertyOrName?.monitor !== 'function')
     throw new UsageError(

@@ -174,3 +174,11 @@ it('the failure of a guided run is never an expected violation', () => {
   campaign.runGuidedRun(new GuidedSearch(subject), 1)
   expect(campaign.failures).toMatchObject([{ violation: { property: 'required' } }])
 })
+
+it('counts a violation of the first of two properties with one name', () => {
+  const copy = { ...rolled, holds: [noSix, { ...noSeven, name: 'no six' }], violates: [] }
+  const campaign = new Campaign(copy)
+  campaign.runSeeds(Array.from({ length: 30 }, (_, seed) => seed))
+  expect(campaign.batch.properties['no six'].violated).toBeGreaterThan(0)
+  expect(evaluateBatch(copy, campaign.batch).violated).toEqual(['no six'])
+})

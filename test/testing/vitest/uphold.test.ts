@@ -27,6 +27,12 @@ describe('a scenario', () => {
     await expect(withoutTokens(failure)).toMatchFileSnapshot('lock-seeds.txt')
   })
 
+  it('is checked against every property of the given name', () => {
+    const { name } = mutualExclusion
+    const copy = { ...lock, holds: [always(name, client, () => true), mutualExclusion] }
+    expect(messageOf(() => expect(copy).toUphold(name, { seeds: 20 }))).toContain(name)
+  })
+
   it('with two bugs has both reported and saved', () => {
     const fragile = defineNode('fragile', {
       initial: () => ({}),
