@@ -1,12 +1,14 @@
 // Compares the results of a batch with what its scenario declares.
 
 import type { DistributionVerdict } from '../simulator/checkers/property.ts'
+import { groupBy } from '../simulator/data/collections.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import {
   type CallbackKind,
   isCallbackOfKind,
 } from '../simulator/simulation/recording/callback-uses.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { drawParameters, selectVariant } from '../simulator/simulation/scenario/swarm.ts'
 import type { Batch } from './batch.ts'
 import { describeCoverageGaps } from './coverage-gaps.ts'
 
@@ -32,16 +34,18 @@ interface BatchVerdict {
 
 export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
   const countViolations = (name: string) => batch.properties[name]?.violated ?? 0
-  const unexpectedCrash = batch.failures.some(({ property }) => property === noCrash.name)
   const judgements = checkStatisticalProperties(scenario, batch)
   const undecidedNames = Object.keys(judgements).filter(
     (name) => judgements[name]!.answer === 'undecided',
   )
   const violated = [
-    ...scenario.holds
-      .filter(({ name }) => countViolations(name) > 0 || judgements[name]?.answer === 'violated')
-      .map(({ name }) => name),
-    ...(unexpectedCrash ? [noCrash.name] : []),
+    ...new Set([
+      ...scenario.holds
+        .filter(({ name }) => countViolations(name) > 0 || judgements[name]?.answer === 'violated')
+        .map(({ name }) => name),
+      // Such as a handler that throws, which no scenario has to list.
+      ...batch.failures.map(({ property }) => property),
+    ]),
   ]
   const shown = new Set(batch.shown.map(({ property }) => property))
   const notShown = scenario.violates
@@ -113,14 +117,28 @@ function checkStatisticalProperties(
   batch: Batch,
 ): Record<string, DistributionVerdict> {
   const judgements: Record<string, DistributionVerdict> = {}
+  const getValues = (runs: readonly { value: number }[]) => runs.map(({ value }) => value)
   // Only statistical properties have `judge`, which evaluates the values of all runs together.
   for (const { name, judge } of [...scenario.holds, ...scenario.violates]) {
     if (judge === undefined) continue
     const { unit = '', runs = [] } = batch.properties[name]?.measured ?? {}
-    judgements[name] = judge(
-      runs.map(({ value }) => value),
-      unit,
-    )
+    // In a swarm, the bound may depend on the parameters that a seed draws.
+    const getJudge = (seed: string) =>
+      selectVariant(scenario, { parameters: drawParameters(scenario, seed) }).holds.find(
+        (property) => property.name === name,
+      )?.judge ?? judge
+    // The sentence for a fixed sample identifies the statistic and its bound.
+    const groups = scenario.swarm
+      ? [...groupBy(runs, ({ seed }) => getJudge(seed)([0], unit).sentence).values()]
+      : []
+    const verdicts =
+      groups.length === 0
+        ? [judge(getValues(runs), unit)]
+        : groups.map((group) => getJudge(group[0]!.seed)(getValues(group), unit))
+    judgements[name] =
+      verdicts.find(({ answer }) => answer === 'violated') ??
+      verdicts.find(({ answer }) => answer === 'undecided') ??
+      verdicts[0]!
   }
   return judgements
 }

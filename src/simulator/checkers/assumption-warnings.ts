@@ -14,6 +14,7 @@ type Assumption =
   | 'writes'
   | 'sessions'
   | 'checkable'
+  | 'samples'
   | 'immutable states'
 
 /**

@@ -5,6 +5,7 @@ import { formatQuantity } from '../metrics/format-quantity.ts'
 import type { Measures, Series } from '../metrics/series.ts'
 import * as is from '../options/checks.ts'
 import { invalid } from '../options/messages.ts'
+import { warnOfAssumption } from './assumption-warnings.ts'
 import type { DistributionVerdict, Property } from './property.ts'
 
 /** The expected range of a statistic: below a limit, above a limit, or near a value. */
@@ -51,25 +52,34 @@ export function percentile(name: string, measure: string, percent: number, bound
       `Expected percentile('${name}', '${measure}', percent, …) with percent above 0 and up to 100, such as 99, got ${percent}.`,
     )
   const statisticName = percent === 50 ? 'the median' : `the ${formatOrdinal(percent)} percentile`
-  return createDistributionProperty(name, measure, bound, statisticName, (series) =>
-    series.percentile(percent),
+  return createDistributionProperty(
+    name,
+    measure,
+    bound,
+    statisticName,
+    (series) => series.percentile(percent),
+    100 / Math.min(percent, 100 - percent),
   )
 }
 
-/** Each run contributes one sample of the statistic; the verdict is computed across runs. */
+/**
+ * Each run contributes one sample of the statistic; the verdict is computed across runs.
+ * @param samplesMin With fewer samples in a run, the statistic is merely its most extreme one.
+ */
 function createDistributionProperty(
   name: string,
   measure: string,
   bound: Bound,
   statisticName: string,
   computeStatistic: (series: Series) => number,
+  samplesMin = 0,
 ): Property {
   is.name()(name, 'the name of a property')
   is.name()(measure, `the measure of '${name}'`)
   checkBound(bound, `the bound of '${name}'`)
   const range = parseRange(name, bound)
   const subject = `${statisticName} of '${measure}'${bound.at === undefined ? '' : ` at ${bound.at}`}`
-  return {
+  const property: Property = {
     name,
     type: 'distribution',
     // The node kinds whose state changes it observes: none.
@@ -85,6 +95,16 @@ function createDistributionProperty(
           count = series?.count ?? 0
           if (series !== null && count > 0)
             measured = { value: computeStatistic(series), unit: series.unit }
+          if (
+            measured &&
+            count < samplesMin &&
+            (measured.value < range.from || measured.value > range.to)
+          )
+            warnOfAssumption(
+              property,
+              'samples',
+              `averages over seeds, which hides that ${subject} is not ${range.describe(measured.unit)} in some. Record more samples per run, or check each with ctx.check.`,
+            )
           return null
         },
         // The number of samples; 0 marks the run as vacuous for this property.
@@ -94,6 +114,7 @@ function createDistributionProperty(
       }
     },
   }
+  return property
 }
 
 function findSeries(measures: Measures, measure: string, node: string | undefined): Series | null {

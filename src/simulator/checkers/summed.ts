@@ -92,7 +92,8 @@ class Totals {
       const amount = contribution[name]!
       requireInteger(amount, name)
       const count = increment(contributorCounts, name, sign)
-      if (count > 0) sums[name] = (sums[name] ?? 0) + sign * amount
+      // A name may be that of an inherited field, such as `constructor`.
+      if (count > 0) sums[name] = (Object.hasOwn(sums, name) ? sums[name]! : 0) + sign * amount
       else {
         delete sums[name]
         contributorCounts.delete(name)

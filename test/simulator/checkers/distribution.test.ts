@@ -1,5 +1,16 @@
 import { expect, it } from 'vitest'
-import { mean, ms, percent, percentile } from '../../../src/index.ts'
+import { evaluateBatch } from '../../../src/explore/batch-verdict.ts'
+import { Campaign } from '../../../src/explore/campaign.ts'
+import {
+  defineNode,
+  mean,
+  ms,
+  percent,
+  percentile,
+  scenario,
+  simulate,
+} from '../../../src/index.ts'
+import { takeAssumptionWarnings } from '../../../src/simulator/checkers/assumption-warnings.ts'
 
 const check = (property: ReturnType<typeof mean>, values: readonly number[]) =>
   property.judge!(values, 'µs')
@@ -53,4 +64,39 @@ it.each([
   ],
 ])('rejects an invalid argument: %s', (make, message) => {
   expect(make).toThrow(message)
+})
+
+const recorder = defineNode('recorder', {
+  initial: () => ({}),
+  boot(_state, ctx) {
+    for (const value of ctx.options.values) ctx.measure('latency', value)
+  },
+})
+
+it.each([
+  [10, 'holds'],
+  [40, 'violated'],
+])('holds each variant of a swarm to its own bound (%i)', (fastLatency, answer) => {
+  const subject = scenario({ isFast: false }, ({ isFast }) => ({
+    title: 'Swarm',
+    swarm: { isFast: [false, true] },
+    nodes: { a: recorder({ values: [isFast ? fastLatency : 40] }) },
+    until: 10,
+    holds: [mean('in time', 'latency', { below: isFast ? 20 : 50 })],
+  }))
+  const campaign = new Campaign(subject)
+  campaign.runSeeds(Array.from({ length: 20 }, (_, seed) => seed))
+  expect(evaluateBatch(subject, campaign.batch).judgements['in time'].answer).toBe(answer)
+})
+
+it.each([
+  [[9], 1],
+  [[1], 0],
+  [Array(100).fill(9), 0],
+])('warns of a run outside the bound that is too short for a percentile (%#)', (values, count) => {
+  const holds = [percentile('in time', 'latency', 99, { below: 5 })]
+  simulate(scenario({ title: 'Short', nodes: { a: recorder({ values }) }, until: 10, holds }), {
+    seed: 1,
+  })
+  expect(takeAssumptionWarnings(holds)).toHaveLength(count)
 })

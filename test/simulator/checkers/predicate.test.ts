@@ -132,6 +132,14 @@ describe('a predicate among many nodes', () => {
     expect(evaluated).toEqual(['n6', 'n7', 'n8'])
   })
 
+  it('sums under the name of an inherited field', () => {
+    const isTwo = summed(
+      () => ({ constructor: 1 }),
+      (sums) => sums.constructor === 2,
+    )
+    expect(isTwo([{}, {}], views(1, 1))).toBe(true)
+  })
+
   it('sums only integers', () => {
     const property = always(
       'x',

@@ -62,7 +62,7 @@ export function contradictsFixedParameters(
  */
 export function selectVariant(
   scenario: Scenario,
-  plan: { parameters?: Parameters; until?: number; interactive?: boolean },
+  plan: { parameters?: Parameters | undefined; until?: number; interactive?: boolean },
 ): Scenario {
   let variant = applyParameters(scenario, plan.parameters)
   for (const list of ['holds', 'violates', 'reaches'] as const) {
