@@ -1,8 +1,12 @@
+import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import { replayWithOriginal } from '../explore/replay/original-plan.ts'
-import { type ReplayOutcome, replayWithAllProperties } from '../explore/replay/replay.ts'
+import { type Replay, type ReplayOutcome, replay } from '../explore/replay/replay.ts'
+import { equal } from '../simulator/data/equal.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import type { Violation } from '../simulator/simulation/properties/violation.ts'
+import { planOf } from '../simulator/simulation/scenario/plan.ts'
 import { expectsViolation, type Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../simulator/simulation/simulate.ts'
 import type { SimulationOptions } from '../simulator/simulation/simulation.ts'
 import type { SavedFailure } from './corpus.ts'
 
@@ -28,6 +32,40 @@ export interface SavedOutcome {
   readonly declared: boolean
 }
 
+/**
+ * Replays a saved failure and its original. A replay is undecided if it now violates another safety
+ * property instead. Only a plan that was not shrunk is certain to respect what those assume.
+ * @throws UsageError if the failure's plan no longer fits the scenario.
+ */
+export function replayWithAllProperties(
+  scenario: Scenario,
+  failure: FailureRecord,
+  options?: SimulationOptions,
+) {
+  const holds = scenario.holds.filter(
+    ({ name, type }) => name !== failure.property && (type === 'always' || type === 'history'),
+  )
+  const replayRecord = (record: FailureRecord): Replay => {
+    const result = replay(scenario, record, options)
+    const { plan } = record
+    if (result.outcome !== 'passes' || holds.length === 0) return result
+    if (plan !== failure.original && !equal(plan, planOf(scenario, plan.seed))) return result
+    const run = simulate(scenario, { ...options, plan })
+    const violations = run.violations.filter(({ property }) =>
+      holds.some(({ name }) => name === property),
+    )
+    return violations.length > 0
+      ? { outcome: 'undecided', run: { ...run, violations }, drift: null }
+      : result
+  }
+  return replayWithOriginal(
+    failure,
+    replayRecord,
+    isStillFailing,
+    ({ run }) => run.violations.length > 0,
+  )
+}
+
 /** Replays a saved failure. */
 export function replaySaved(
   scenario: Scenario,
@@ -38,12 +76,7 @@ export function replaySaved(
   const common = { path, scenario: name, property }
   const declared = expectsViolation(scenario, property)
   try {
-    const { result, note } = replayWithOriginal(
-      failure,
-      (record) => replayWithAllProperties(scenario, record, options),
-      isStillFailing,
-      ({ run }) => run.violations.length > 0,
-    )
+    const { result, note } = replayWithAllProperties(scenario, failure, options)
     const { outcome, run } = result
     const message =
       run.violations.map((violation) => describeViolation(violation, property))[0] ?? null

@@ -2,12 +2,11 @@
 // folder called the corpus.
 
 import { formatPath } from '../corpus/project.ts'
-import { isStillFailing } from '../corpus/replay-saved.ts'
+import { replayWithAllProperties } from '../corpus/replay-saved.ts'
 import { formatCommand } from '../corpus/shell-command.ts'
 import { allowedFaults } from '../explore/batch.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
-import { replayWithOriginal } from '../explore/replay/original-plan.ts'
-import { replayWithAllProperties, restrictToFailure } from '../explore/replay/replay.ts'
+import { restrictToFailure } from '../explore/replay/replay.ts'
 import { faultLabel } from '../simulator/faults/label.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
@@ -34,12 +33,7 @@ export interface ReplayedPlan {
  * @throws UsageError if its plan no longer fits the scenario.
  */
 export function replaySavedFailure(scenario: Scenario, saved: FailureRecord): ReplayedPlan {
-  const { failure, result, note } = replayWithOriginal(
-    saved,
-    (record) => replayWithAllProperties(scenario, record),
-    isStillFailing,
-    ({ run }) => run.violations.length > 0,
-  )
+  const { failure, result, note } = replayWithAllProperties(scenario, saved)
   return { failure, run: result.run, finding: getPropertyOutcome(result.run), note }
 }
 

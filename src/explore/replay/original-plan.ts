@@ -5,7 +5,7 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { FailureRecord } from './failure-record.ts'
 
 /** The replay that counts for a saved failure. */
-interface CheckedReplay<Result> {
+export interface CheckedReplay<Result> {
   /** The saved failure, or its original if only that still fails. */
   readonly failure: FailureRecord
   readonly result: Result

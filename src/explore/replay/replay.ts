@@ -1,8 +1,6 @@
-import { equal } from '../../simulator/data/equal.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { didYouMean } from '../../simulator/kernel/nearest.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
-import { planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
@@ -44,32 +42,6 @@ export function replay(
 ): Replay {
   const run = simulate(restrictToFailure(scenario, failure), { ...options, plan: failure.plan })
   return classifyReplay(failure, run, options.until !== undefined)
-}
-
-/**
- * Like `replay`, but undecided if the run now violates another safety property instead. Only a plan
- * that was not shrunk is certain to respect what those properties assume.
- */
-export function replayWithAllProperties(
-  scenario: Scenario,
-  failure: FailureRecord,
-  options: SimulationOptions = {},
-): Replay {
-  const result = replay(scenario, failure, options)
-  const { plan, hash, property } = failure
-  const holds = scenario.holds.filter(
-    ({ name, type }) => name !== property && (type === 'always' || type === 'history'),
-  )
-  if (result.outcome !== 'passes' || holds.length === 0) return result
-  // The record of an original plan has no hash.
-  if (hash !== '' && !equal(plan, planOf(scenario, plan.seed))) return result
-  const run = simulate(scenario, { ...options, plan })
-  const violations = run.violations.filter((violation) =>
-    holds.some(({ name }) => name === violation.property),
-  )
-  return violations.length > 0
-    ? { outcome: 'undecided', run: { ...run, violations }, drift: null }
-    : result
 }
 
 /** Compares a replay with its saved failure. No drift is reported for a truncated run. */
