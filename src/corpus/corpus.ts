@@ -114,7 +114,7 @@ function joinWithSlashes(...parts: readonly string[]): string {
 export function saveFailure(
   folder: string,
   failure: FailureRecord,
-): { readonly path: string; readonly isNew: boolean } {
+) {
   const path = locateFailure(folder, failure)
   if (existsSync(path)) return { path, isNew: false }
   try {

@@ -25,7 +25,7 @@ const connectRetryMs = 10
 function findInstallation(
   { name, file, majorVersionMin, listFolders, installCommands }: ServerType,
   bin: string | undefined,
-): { readonly bin: string; readonly version: string } {
+) {
   const candidates =
     bin === undefined ? [...(process.env.PATH ?? '').split(':'), ...listFolders()] : [bin]
   let tooOld = ''
@@ -45,7 +45,7 @@ function findInstallation(
 const isRoot = process.getuid?.() === 0
 
 /** PostgreSQL refuses to run as root. */
-function findUser(): { uid: number; gid: number } | undefined {
+function findUser() {
   const readId = (flag: string) => Number(execFileSync('id', [flag, 'nobody'])) | 0
   return isRoot ? { uid: readId('-u'), gid: readId('-g') } : undefined
 }

@@ -1,5 +1,6 @@
 // The layout of `--help`: commands and options grouped by task, and examples. The reference in
 // docs/command-line.md is generated from the same declarations.
+import { sortBy } from '../../simulator/data/collections.ts'
 import type { Command, Help, Option } from 'commander'
 import { runFlagGroups } from './run-flags.ts'
 
@@ -144,9 +145,6 @@ function sortByGroups<Item>(
   getName: (item: Item) => string | undefined,
 ): Item[] {
   const names = Object.values(groups ?? {}).flatMap((group) => group.split(' '))
-  const rank = (item: Item) => {
-    const index = names.indexOf(getName(item) ?? '')
-    return index === -1 ? names.length : index
-  }
-  return items.toSorted((a, b) => rank(a) - rank(b))
+  return sortBy(items, (item) => { const index = names.indexOf(getName(item) ?? '')
+ return index === -1 ? names.length : index })
 }

@@ -1,3 +1,4 @@
+import { sortBy } from '../../simulator/data/collections.ts'
 import type { Mutant } from '../../runner/mutation/instrumentation.ts'
 import { createMutantLocator } from '../../runner/mutation/mutant-locations.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -53,9 +54,7 @@ export function selectMutants(
     const { original, changed } = mutants[number - 1]!
     return hashText(`${location.replace(/:\d+$/, '')} ${original} ${changed}`)
   }
-  return matching
-    .map((item) => ({ number: item.number, order: getSampleRank(item) }))
-    .sort((a, b) => a.order - b.order || a.number - b.number)
+  return sortBy(matching, getSampleRank)
     .slice(0, count)
     .map(({ number }) => number)
     .sort((a, b) => a - b)

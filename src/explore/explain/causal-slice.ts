@@ -170,7 +170,7 @@ export function runWithSuppression(
     /** Progress counters shared with a watchdog thread. */
     readonly vitals?: Int32Array | undefined
   } = {},
-): { readonly violationFound: Violation | undefined; readonly work: number } {
+) {
   const names = new EventNames()
   const suppressed = new WeakSet<AnyMessage>()
   let isSuppressing = false

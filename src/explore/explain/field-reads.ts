@@ -158,7 +158,7 @@ function createRerun(
   scenario: Scenario,
   { plan }: Run,
   { vitals }: ReadOptions,
-  options: SimulationOptions = {},
+  options: SimulationOptions,
 ): Simulation {
   return new Simulation(scenario, {
     plan,

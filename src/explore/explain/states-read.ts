@@ -3,7 +3,7 @@
 // ordinary runs pay nothing, and the violation and its stored forms do not change.
 
 import type { Property, WatchedNodes } from '../../simulator/checkers/property.ts'
-import { getOrCreate, groupBy } from '../../simulator/data/collections.ts'
+import { sortBy,  getOrCreate, groupBy  } from '../../simulator/data/collections.ts'
 import { classify, isObject } from '../../simulator/data/kind.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -88,8 +88,7 @@ function formatStates(property: Property, nodes: WatchedNodes, changedIndex: num
   const rowsByText = groupBy(rows, ({ text }) => text)
   const rank = ({ index, text }: (typeof rows)[number]) =>
     index === changedIndex ? 0 : rowsByText.get(text)!.length
-  const shown = rows
-    .toSorted((a, b) => rank(a) - rank(b) || a.index - b.index)
+  const shown = sortBy(rows, rank)
     .slice(0, rows.length > nodesMax ? nodesMax - 1 : nodesMax)
     .sort((a, b) => a.index - b.index)
   const width = Math.max(0, ...shown.map(({ name }) => name.length))

@@ -154,9 +154,7 @@ function createHistoryDiagrams(
 function findLateNodes(
   scenario: Scenario,
   nodes: readonly NodeId[],
-  journal: Journal,
-): Map<NodeId, NonNullable<RecordedNode['comes']>> {
-  const late = new Map<NodeId, NonNullable<RecordedNode['comes']>>()
+  journal: Journal) { const late = new Map<NodeId, RecordedNode['comes']>()
   for (const id of nodes) if (scenario.nodes[id]!.isLater) late.set(id, 'never')
   if (late.size > 0)
     for (const { kind, node } of journal)

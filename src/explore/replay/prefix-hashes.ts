@@ -19,11 +19,7 @@ export interface Trail {
   readonly told?: readonly string[]
 }
 
-/** Two runs agree on the first `sharedEvents` events, and diverge within the next `rangeLength`. */
-interface DivergenceRange {
-  readonly sharedEvents: number
-  readonly rangeLength: number
-}
+
 
 const charsPerHash = 3
 
@@ -47,7 +43,7 @@ export function downsampleTrail({ events, every, hashes }: Trail, hashesMax: num
 export function findDivergence(
   trail: Trail,
   events: Iterable<TraceEvent> & { readonly length: number },
-): DivergenceRange | null {
+) {
   const hashes = computePrefixHashes(events, trail.every)
   const saved = splitHashes(trail.hashes)
   const firstMismatch = saved.findIndex((hash, index) => hash !== hashes[index])

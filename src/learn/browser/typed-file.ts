@@ -1,17 +1,9 @@
 import { createSystem, createVirtualTypeScriptEnvironment } from '@typescript/vfs'
 import type ts from 'typescript-6'
 
-/** A TypeScript diagnostic for a range of the file. */
-interface TypeDiagnostic {
-  readonly from: number
-  readonly to: number
-  readonly message: string
-}
 
-interface CompletionItem {
-  readonly label: string
-  readonly type: string
-}
+
+
 
 const path = '/answer.ts'
 
@@ -56,7 +48,7 @@ export class TypedFile {
     )
   }
 
-  getDiagnostics(text: string): TypeDiagnostic[] {
+  getDiagnostics(text: string) {
     const service = this.syncText(text)
     return [...service.getSyntacticDiagnostics(path), ...service.getSemanticDiagnostics(path)].map(
       ({ start = 0, length = 0, messageText }) => ({
@@ -67,7 +59,7 @@ export class TypedFile {
     )
   }
 
-  getCompletions(text: string, offset: number): CompletionItem[] {
+  getCompletions(text: string, offset: number) {
     const completions = this.syncText(text).getCompletionsAtPosition(path, offset, {})
     return (completions?.entries ?? []).map(({ name, kind }) => ({ label: name, type: kind }))
   }
@@ -90,7 +82,7 @@ export class TypedFile {
   quickInfo(
     text: string,
     offset: number,
-  ): { from: number; to: number; description: string } | null {
+  ) {
     const found = this.syncText(text).getQuickInfoAtPosition(path, offset)
     if (!found) return null
     const { start, length } = found.textSpan

@@ -28,7 +28,7 @@ export function readSubmissions(
   course: CourseFolder,
   exercises: readonly ExerciseFolder[],
   { expectsOne = false } = {},
-): { readonly submissions: Submission[]; readonly strayFiles: string[] } {
+) {
   const root = resolve(folder)
   if (!(isFolder(root) || (ZIP_FILE.test(root) && existsSync(root)))) {
     const problem = existsSync(root) ? 'is a file' : 'is not there'

@@ -38,7 +38,7 @@ export function addInterval(intervals: Intervals, difference: number, windowSize
 export function computeDistribution(
   { differences, sum, squares }: Intervals,
   period: Micros,
-): { readonly mean: number; readonly deviation: number } {
+) {
   const count = differences.length
   const meanDifference = sum / count
   return {

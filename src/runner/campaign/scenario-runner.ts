@@ -76,7 +76,7 @@ export async function* runGenerations(
   generations: Iterator<ScheduledGeneration>,
   dispatcher: Dispatcher,
   signal: AbortSignal,
-): AsyncGenerator<ScheduledGeneration & { readonly result: GenerationResult }> {
+) {
   const running: (ScheduledGeneration & { readonly pending: Promise<GenerationResult> })[] = []
   let hasMore = true
   while (hasMore || running.length > 0) {

@@ -89,7 +89,7 @@ interface ShardResult extends ShardHeader {
  */
 export async function readShardResults(
   paths: readonly string[],
-): Promise<{ readonly run: ShardedRun; readonly results: ReadonlyMap<string, GenerationResult> }> {
+) {
   const byShard = new Map<number, ShardResult>()
   let first: ShardResult | undefined
   for (const path of paths)

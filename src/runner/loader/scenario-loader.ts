@@ -216,7 +216,7 @@ function firstLine(error: unknown): string {
 /** Returns the innermost location in user code that appears in an error's message or stack. */
 function findUserSourceLocation(
   error: unknown,
-): { readonly file: string; readonly position: string } | null {
+) {
   const errorText = error instanceof Error ? `${error.message}\n${error.stack}` : ''
   for (const [, path, position] of errorText.matchAll(
     /((?:\/|[A-Z]:\\)[^()\n]+?):(\d+:\d+)\)?$/gm,

@@ -1,4 +1,4 @@
-import { once } from 'node:events'
+import { on } from 'node:events'
 import { createReadStream } from 'node:fs'
 import type { MessagePort } from 'node:worker_threads'
 import { HistoryReader } from '../../simulator/checkers/formats/history-reader.ts'
@@ -92,14 +92,8 @@ async function readHistoryFile(
 }
 
 async function* receiveChunks(port: MessagePort): AsyncGenerator<Uint8Array> {
-  const chunks: (Uint8Array | null)[] = []
-  port.on('message', (chunk: Uint8Array | null) => chunks.push(chunk))
-  for (;;) {
-    if (chunks.length === 0) await once(port, 'message')
-    const chunk = chunks.shift()
-    if (chunk === null) return port.close()
-    if (chunk !== undefined) yield chunk
-  }
+  for await (const [chunk] of on(port, 'message')) { if (chunk === null) return port.close()
+ yield chunk }
 }
 
 function prefixWithPath(path: string, { message }: UsageError): UsageError {

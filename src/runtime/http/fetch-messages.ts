@@ -40,7 +40,7 @@ export let getRequestInternals: (request: Request) => {
 export let takeContent: (body: Body) => Content
 
 /** Encodes a body that implies a content type. */
-function encodeTypedBody(source: unknown): { bytes: string | Buffer; type: string } {
+function encodeTypedBody(source: unknown) {
   if (source instanceof Blob) return { bytes: getBlobBytes(source), type: source.type }
   if (source instanceof FormData) return encodeFormData(source)
   const type =

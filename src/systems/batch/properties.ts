@@ -24,7 +24,7 @@ function getStates<State>(nodes: WatchedNodes, kind: NodeKind<State>): State[] {
 export function readOutputParts(
   nodes: WatchedNodes,
   path: string,
-): { path: string; records: Records | null }[] {
+) {
   const owningNameNode = getStates(nodes, nameNode).find((state) => filesAt(state, path).length > 0)
   if (owningNameNode === undefined) return []
   const dataNodes = getStates(nodes, dataNode)

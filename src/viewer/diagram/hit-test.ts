@@ -4,7 +4,7 @@ import { isNodeEvent } from '../model/timeline.ts'
 import type { MenuTarget } from '../model/what-if/change-options.ts'
 import { landmarkKinds } from './paint/paint-events.ts'
 import { findFoldAt } from './paint/paint-folds.ts'
-import { computeFlightPath, entryToX, getOpacity, type Scene, xToPosition } from './scene.ts'
+import { type FlightPath, computeFlightPath, entryToX, getOpacity, type Scene, xToPosition } from './scene.ts'
 
 /**
  * The object under the pointer: an event (`entry` is its index in the run's log), a message
@@ -75,9 +75,7 @@ function findNearestFlight(scene: Scene, x: number, y: number): Flight | null {
   const { axis, view, run } = scene
   for (const flight of run.flightIndex.between(axis.timeAt(view.from), axis.timeAt(view.to) + 1)) {
     if (scene.isHidden(flight) || scene.folding.isFolded(flight)) continue
-    const { x0, y0, x1, y1 } = computeFlightPath(scene, flight)
-    if (x < Math.min(x0, x1) - 6 || x > Math.max(x0, x1) + 6) continue
-    const candidateDistance = distanceToSegment(x, y, x0, y0, x1, y1)
+    const candidateDistance = distanceToSegment(x, y, computeFlightPath(scene, flight))
     if (candidateDistance < distance) {
       distance = candidateDistance
       best = flight
@@ -89,10 +87,7 @@ function findNearestFlight(scene: Scene, x: number, y: number): Flight | null {
 function distanceToSegment(
   x: number,
   y: number,
-  x0: number,
-  y0: number,
-  x1: number,
-  y1: number,
+  { x0, y0, x1, y1 }: FlightPath
 ): number {
   const dx = x1 - x0
   const dy = y1 - y0

@@ -1,3 +1,4 @@
+import { sortBy } from '../../simulator/data/collections.ts'
 import type { RecordedNode } from '../../explore/recording/recording.ts'
 import type { Band } from '../model/fault-bands.ts'
 
@@ -41,10 +42,8 @@ export function layOutLanes(
     const { id, client } = nodes[node]!
     return first.includes(id) ? first.indexOf(id) - first.length : client ? 1 : 0
   }
-  const order = nodes
-    .map((_, node) => node)
-    .filter((node) => !hidden.has(nodes[node]!.id) && nodes[node]!.comes !== 'never')
-    .sort((a, b) => rank(a) - rank(b) || a - b)
+  const shown = nodes.flatMap(({ id, comes }, node) => (hidden.has(id) || comes === 'never' ? [] : node))
+const order = sortBy(shown, rank)
   const laneSpacing = Math.max(
     minPitch,
     Math.min(160, (availableHeight - headroom - 12) / Math.max(1, order.length)),

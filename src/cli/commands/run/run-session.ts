@@ -312,7 +312,7 @@ const GAVE_UP = 'given up'
 function selectRunToShow(
   outcomes: readonly ScenarioOutcome[],
   first: number,
-): LoadedScenario & { readonly seed: string; readonly guidedPlan: Plan | undefined } {
+) {
   const failed = outcomes.find(({ batch }) => batch.failures.length > 0)
   const { file, scenario, batch } = failed ?? outcomes[0]!
   const failure = batch.failures[0] ?? batch.shown[0]

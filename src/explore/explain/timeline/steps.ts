@@ -245,10 +245,7 @@ export class WriterIndex {
  * are the previous and next step of its node, the other ends of its messages, and the steps that set
  * its timer, delivered its message before, or wrote what it uses.
  */
-export function findNeighbours({ steps, byEvent }: StepGraph): {
-  readonly neighbours: ReadonlyMap<Step, readonly Step[]>
-  readonly writers: WriterIndex
-} {
+export function findNeighbours({ steps, byEvent }: StepGraph) {
   const neighbours = new Map<Step, Step[]>()
   const link = (from: Step | undefined, to: Step | undefined) => {
     if (from !== undefined && to !== undefined) appendTo(neighbours, from, to)

@@ -108,7 +108,7 @@ export function advanceRecovery(state: DataNode, ctx: Ctx, id: BlockId): void {
 export function chooseRecoveredVersion(
   replicas: Readonly<Record<NodeId, ReplicaReport>>,
   { recoveredLength }: Rules,
-): { version: Block; participants: NodeId[] } {
+) {
   const reports = Object.values(replicas)
   const bestState = (['FINALIZED', 'RBW', 'RWR'] as const).find((wanted) =>
     reports.some(({ state }) => state === wanted),

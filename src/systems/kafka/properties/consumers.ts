@@ -16,7 +16,7 @@ import { createCommitProperty, formatEntry } from './commit-tracker.ts'
 const consumerKinds = [kafkaConsumer, kafkaProcessor]
 
 /** Lists the consumers of a run, whether they are nodes or embedded in nodes as `parts`. */
-export function listConsumers(nodes: WatchedNodes): { id: string; state: KafkaConsumer }[] {
+export function listConsumers(nodes: WatchedNodes) {
   const nested = nodes.flatMap(({ id, state }) =>
     Object.values((state as Partial<ParentState>).parts ?? {})
       // A part with a single instance stores it under the key ''.

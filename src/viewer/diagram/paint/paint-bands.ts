@@ -64,7 +64,7 @@ function paintBlock(
     }
   context.stroke()
   context.restore()
-  const text = kind === 'down' ? 'down' : kind === 'paused' ? 'paused' : label
+  const text = isHalted ? kind : label
   labels.write(text, Math.max(4, left + 12), right - 2, lanes.y[node]! + height / 2 - 1)
 }
 

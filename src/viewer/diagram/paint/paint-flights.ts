@@ -189,7 +189,7 @@ function paintArrowhead(
 export function locateInFlight(
   scene: Scene,
   time: number,
-): { flight: Flight; x: number; y: number }[] {
+) {
   const x = timeToX(scene, time)
   return scene.run.flightIndex
     .at(time)

@@ -3,23 +3,13 @@ import { formatCount } from '../../../simulator/kernel/number-format.ts'
 import type { Fold } from '../../model/folds.ts'
 import { getOpacity, positionToX, type Scene } from '../scene.ts'
 
-/**
- * The box, in pixels, that stands for a fold: a group of similar messages (`flights`) from one
- * node. It is drawn below that node's lane.
- */
-interface FoldBox {
-  readonly fold: Fold
-  readonly left: number
-  readonly top: number
-  readonly width: number
-  readonly height: number
-}
+
 
 /** In pixels. */
 const [maxHeight, minWidth] = [16, 4]
 
 /** The boxes of the visible folds, from left to right on each lane. */
-export function layOutFolds(scene: Scene): FoldBox[] {
+export function layOutFolds(scene: Scene) {
   const height = Math.max(4, Math.min(maxHeight, scene.lanes.laneSpacing - 22))
   return scene.folding.folds.flatMap((fold) => {
     const left = positionToX(scene, fold.start) - 2

@@ -45,15 +45,10 @@ export function labelLanes(scene: Scene, labels: Labels): void {
     }
 }
 
-/** A stretch of a lane, in pixels, during which the node has one role (`mark`). */
-interface RoleSegment {
-  readonly mark: LaneMark
-  readonly from: number
-  readonly to: number
-}
+
 
 /** The visible role segments of a node's lane, in pixels. */
-function listRoleSegments(scene: Scene, node: number): RoleSegment[] {
+function listRoleSegments(scene: Scene, node: number) {
   const { marks, width, run } = scene
   const nodeMarks = marks?.[node] ?? []
   return nodeMarks.flatMap((mark, index) => {

@@ -73,6 +73,6 @@ function computeTicks(axis: Axis, { from, to }: VisibleRange, count: number): Ti
     at <= Math.min(to, axis.end);
     at += size
   )
-    ticks.push({ at, label: axis.kind === 'time' ? formatTime(at) : formatTime(axis.timeAt(at)) })
+    ticks.push({ at, label: formatTime(axis.kind === 'time' ? at : axis.timeAt(at)) })
   return ticks
 }
