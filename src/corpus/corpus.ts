@@ -111,10 +111,7 @@ function joinWithSlashes(...parts: readonly string[]): string {
  * Atomically saves a failure. `isNew` is false if it was already saved.
  * @throws UsageError if it cannot be written.
  */
-export function saveFailure(
-  folder: string,
-  failure: FailureRecord,
-) {
+export function saveFailure(folder: string, failure: FailureRecord) {
   const path = locateFailure(folder, failure)
   if (existsSync(path)) return { path, isNew: false }
   try {

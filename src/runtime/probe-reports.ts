@@ -13,69 +13,66 @@ import { currentProcess, type EmulatedProcess, perProcess } from './emulated-pro
  * deferred until that time has passed: a crash in between undoes an fsync, so it must also undo the
  * report that the fsync finished.
  */
-class ProbeReports {
+function createProbeReports(owner: EmulatedProcess) {
   /** The functions passed to `expose`, which are called after each event. */
-  readonly stateProviders: (() => object)[] = []
-  private readonly owner: EmulatedProcess
-  private readonly deferred: (() => void)[] = []
+  const stateProviders: (() => object)[] = []
+  const deferred: (() => void)[] = []
   /** The last exposed value of each field, serialized. */
-  private readonly lastExposed = new Map<string, string>()
-  private state: Record<string, unknown> = {}
-
-  constructor(owner: EmulatedProcess) {
-    this.owner = owner
-  }
+  const lastExposed = new Map<string, string>()
+  let state: Record<string, unknown> = {}
 
   /** Starts a turn (one event of the process's node) and applies the deferred reports. */
-  beginTurn(state: Record<string, unknown>): void {
-    this.state = state
-    if (this.deferred.length === 0) return
-    this.owner.describer?.notes.addCause({ text: 'returns from its synchronous calls' })
-    for (const report of this.deferred.splice(0)) report()
+  function beginTurn(nodeState: Record<string, unknown>): void {
+    state = nodeState
+    if (deferred.length === 0) return
+    owner.describer?.notes.addCause({ text: 'returns from its synchronous calls' })
+    for (const report of deferred.splice(0)) report()
   }
 
-  refreshExposedState(): void {
-    for (const provider of this.stateProviders) this.owner.jobs.run(() => this.expose(provider()))
+  function refreshExposedState(): void {
+    for (const provider of stateProviders) owner.jobs.run(() => expose(provider()))
   }
 
-  endTurn(): void {
+  function endTurn(): void {
     // Arm a timer, so that another turn applies the deferred reports.
-    if (this.deferred.length > 0) this.owner.host.ctx.after(0, 'disk', 'reports')
+    if (deferred.length > 0) owner.host.ctx.after(0, 'disk', 'reports')
   }
 
-  submit(report: () => void): void {
-    if (!this.owner.hasExited) this.owner.describer?.noteProbeCall()
-    if (this.owner.blockedTime > 0) this.deferred.push(report)
+  function submit(report: () => void): void {
+    if (!owner.hasExited) owner.describer?.noteProbeCall()
+    if (owner.blockedTime > 0) deferred.push(report)
     else report()
   }
 
-  expose(fields: object): void {
+  function expose(fields: object): void {
     for (const [name, value] of Object.entries(fields)) {
-      if (isThenable(value) && Object.hasOwn(this.owner.launch.state ?? {}, name))
+      if (isThenable(value) && Object.hasOwn(owner.launch.state ?? {}, name))
         throw new UsageError(
           `Expected expose() to get data for '${name}', got a promise; await it.`,
         )
       const text = serializeExposed(
         typeof value === 'function' || typeof value === 'symbol' ? null : (value ?? null),
       )
-      if (this.lastExposed.get(name) === text) continue
-      this.lastExposed.set(name, text)
-      this.submit(() => {
-        this.state[name] = deserialize(text)
+      if (lastExposed.get(name) === text) continue
+      lastExposed.set(name, text)
+      submit(() => {
+        state[name] = deserialize(text)
       })
     }
   }
 
   /** Restores the initial state after the process has exited. */
-  resetState(): void {
-    this.submit(() => {
-      for (const name of this.lastExposed.keys()) delete this.state[name]
-      Object.assign(this.state, toPlainData(this.owner.launch.state))
+  function resetState(): void {
+    submit(() => {
+      for (const name of lastExposed.keys()) delete state[name]
+      Object.assign(state, toPlainData(owner.launch.state))
     })
   }
+
+  return { stateProviders, beginTurn, refreshExposedState, endTurn, submit, expose, resetState }
 }
 
-export const getProbeReports = perProcess((owner) => new ProbeReports(owner))
+export const getProbeReports = perProcess((owner) => createProbeReports(owner))
 
 function toPlainData(value: unknown): unknown {
   if (value instanceof Error) return value.message

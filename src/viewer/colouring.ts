@@ -11,56 +11,42 @@ import { getNodeStatus } from './views/shared/node-status.ts'
 /**
  * The colours of lanes and messages: by role and message type, or by the value of a watched field.
  */
-export class Colouring {
-  /** The recorded runs, and the what-if re-run (`branch`) made from one of them. */
-  private readonly runs: RunSelection
+export function createColouring(runs: RunSelection) {
   /** The state field whose values colour the lanes. */
-  readonly watchedField = signal<Field | null>(null)
-  readonly watchedFieldChanges = computed(() =>
-    this.watchedField.value === null
-      ? []
-      : listFieldChanges(this.runs.run.value, this.watchedField.value),
+  const watchedField = signal<Field | null>(null)
+  const watchedFieldChanges = computed(() =>
+    watchedField.value === null ? [] : listFieldChanges(runs.run.value, watchedField.value),
   )
   /** Each node's roles over time, for the runs analysed so far. */
-  readonly marks = signal<ReadonlyMap<ShownRun, readonly (readonly LaneMark[])[]>>(new Map())
+  const marks = signal<ReadonlyMap<ShownRun, readonly (readonly LaneMark[])[]>>(new Map())
   /** Message types by descending frequency; types that occur only in the what-if run come last. */
-  readonly types = computed(() => {
-    const branch = this.runs.branchRun.value
+  const types = computed(() => {
+    const branch = runs.branchRun.value
     return [
-      ...new Set([
-        ...listMessageTypes(this.runs.original),
-        ...(branch ? listMessageTypes(branch) : []),
-      ]),
+      ...new Set([...listMessageTypes(runs.original), ...(branch ? listMessageTypes(branch) : [])]),
     ]
   })
   /** The assignment of colours to epochs, message types or field values. */
-  readonly hues = computed((): Hues => {
-    const hues = assignHues(this.runs.original.flights, this.types.value)
-    if (this.watchedField.value === null) return hues
+  const hues = computed((): Hues => {
+    const hues = assignHues(runs.original.flights, types.value)
+    if (watchedField.value === null) return hues
     return {
       by: 'value',
-      name: this.watchedField.value.path.join('.'),
+      name: watchedField.value.path.join('.'),
       hueByKey: new Map(),
       getFlightHue: () => 0,
     }
   })
-  private readonly fieldMarksCache = new WeakMap<
-    ShownRun,
-    { field: Field; marks: readonly LaneMark[][] }
-  >()
-
-  constructor(runs: RunSelection) {
-    this.runs = runs
-  }
+  const fieldMarksCache = new WeakMap<ShownRun, { field: Field; marks: readonly LaneMark[][] }>()
 
   /** Keeps `marks` up to date for the shown runs, computing them after the next frame. */
-  trackMarks(): void {
+  function trackMarks(): void {
     effect(() => {
-      const runs = [this.runs.run.value, this.runs.otherRun.value].filter((run) => run !== null)
+      const shownRuns = [runs.run.value, runs.otherRun.value].filter((run) => run !== null)
       whenIdle(() => {
-        const cached = this.marks.peek()
-        this.marks.value = new Map(
-          runs.map(
+        const cached = marks.peek()
+        marks.value = new Map(
+          shownRuns.map(
             (run) => [run, cached.get(run) ?? computeLaneMarks(run, getNodeStatus)] as const,
           ),
         )
@@ -69,21 +55,20 @@ export class Colouring {
   }
 
   /** The lane marks of a run: values of the watched field if there is one, otherwise roles. */
-  getLaneMarks(run: ShownRun): readonly (readonly LaneMark[])[] | null {
-    const watchedField = this.watchedField.value
-    return watchedField === null
-      ? (this.marks.value.get(run) ?? null)
-      : this.getFieldMarks(run, watchedField)
+  function getLaneMarks(run: ShownRun): readonly (readonly LaneMark[])[] | null {
+    const field = watchedField.value
+    if (field === null) return marks.value.get(run) ?? null
+    const cached = fieldMarksCache.get(run)
+    if (cached?.field === field) return cached.marks
+    const fieldMarks = computeFieldMarks(run, field)
+    fieldMarksCache.set(run, { field, marks: fieldMarks })
+    return fieldMarks
   }
 
-  private getFieldMarks(run: ShownRun, field: Field): readonly (readonly LaneMark[])[] {
-    const cached = this.fieldMarksCache.get(run)
-    if (cached?.field === field) return cached.marks
-    const marks = computeFieldMarks(run, field)
-    this.fieldMarksCache.set(run, { field, marks })
-    return marks
-  }
+  return { watchedField, watchedFieldChanges, marks, types, hues, trackMarks, getLaneMarks }
 }
+
+export type Colouring = ReturnType<typeof createColouring>
 
 function listMessageTypes({ flights }: ShownRun): string[] {
   const counts = countBy(flights, ({ message }) => message.type)

@@ -157,7 +157,7 @@ export const keyBindings: readonly KeyBinding[] = [
   {
     keys: ['0'],
     description: 'show the whole run',
-    run: (viewer) => viewer.viewport.fit(),
+    run: (viewer) => viewer.viewport.showAll(),
   },
   { keys: ['['], description: 'move the view to the left', run: pan(-0.4) },
   { keys: [']'], description: 'move the view to the right', run: pan(0.4) },

@@ -21,110 +21,91 @@ const maxCachedBranches = 4
  * The recorded runs, the what-if branch made from one of them, and which is shown. A leading change
  * of type `shrunk` selects the shrunk run as the baseline.
  */
-export class RunSelection {
-  private readonly embedded: EmbeddedData
-  readonly original: ShownRun
-  /** The smallest run with the same failure; `null` if the original passes or is that run. */
-  readonly shrunk: ShownRun | null
-  /** The run that the failure's explanation describes (shrunk if any); `null` without a failure. */
-  readonly explained: ShownRun | null
-  private readonly branches = new Map<string, Branch>()
+export function createRunSelection({
+  recording,
+  shrunk: shrunkRecording,
+  live,
+  origin,
+}: EmbeddedData) {
+  const branches = new Map<string, Branch>()
   /** The what-if changes that define the branch. */
-  readonly changes = signal<readonly Change[]>([])
-  readonly showsBranch = signal(false)
+  const changes = signal<readonly Change[]>([])
+  const showsBranch = signal(false)
   /** `null` if there are no what-if changes. */
-  readonly branch = computed(() => this.getBranch(this.changes.value))
+  const branch = computed(() => getBranch(changes.value))
   /**
    * The run that the branch is compared with: the original, or the shrunk run if the changes apply
    * to that.
    */
-  readonly baseline = computed(() => this.getBaseline(this.changes.value))
+  const baseline = computed(() => getBaseline(changes.value))
   /** The run of the branch, if there is a branch and it could be run. */
-  readonly branchRun = computed(() => {
-    const branch = this.branch.value
-    return branch !== null && 'run' in branch ? branch.run : null
+  const branchRun = computed(() => {
+    const { value } = branch
+    return value !== null && 'run' in value ? value.run : null
   })
   /** The displayed run. */
-  readonly run = computed(
-    () => (this.showsBranch.value && this.branchRun.value) || this.baseline.value,
-  )
+  const run = computed(() => (showsBranch.value && branchRun.value) || baseline.value)
   /** The run that is not selected; `null` without a branch. */
-  readonly otherRun = computed(() => {
-    const branch = this.branchRun.value
-    return this.run.value === branch ? this.baseline.value : branch
-  })
+  const otherRun = computed(() =>
+    run.value === branchRun.value ? baseline.value : branchRun.value,
+  )
   /** The first entry (index in the event log) at which the baseline and the branch differ. */
-  readonly divergence = computed(() => {
-    const otherRun = this.otherRun.value
-    return otherRun === null ? null : findDivergence(this.run.value.timeline, otherRun.timeline)
-  })
+  const divergence = computed(
+    () => otherRun.value && findDivergence(run.value.timeline, otherRun.value.timeline),
+  )
   /** Marks the entries of the explanation, if the run that it describes is shown alone. */
-  readonly stepEntries = computed(() => {
-    const steps = this.embedded.origin.told?.steps ?? []
-    const isShown = this.run.value === this.explained && this.otherRun.value === null
-    return isShown && steps.length > 0 ? markStepEntries(steps, this.run.value) : null
+  const stepEntries = computed(() => {
+    const steps = origin.told?.steps ?? []
+    const isShown = run.value === explained && otherRun.value === null
+    return isShown && steps.length > 0 ? markStepEntries(steps, run.value) : null
   })
-  private readonly flightsByEnd = computed(
-    () => new Map(this.run.value.flights.map((flight) => [flight.end, flight])),
+  const flightsByEnd = computed(
+    () => new Map(run.value.flights.map((flight) => [flight.end, flight])),
   )
-  private readonly flightsByOrigin = computed(() =>
-    groupBy(this.run.value.flights, ({ origin }) => origin),
-  )
+  const flightsByOrigin = computed(() => groupBy(run.value.flights, ({ origin }) => origin))
 
-  constructor(embedded: EmbeddedData) {
-    this.embedded = embedded
-    const { recording, shrunk, live, origin } = embedded
-    this.original = createShownRun('original', recording, live)
-    this.shrunk =
-      shrunk && createShownRun('shrunk', shrunk, live?.restrictTo(origin.told!.property) ?? null)
-    this.explained = origin.told && (this.shrunk ?? this.original)
-  }
-
-  /** The plan (the inputs of a run) that the changes' fault indices refer to. */
-  get basePlan(): Plan {
-    const { live, recording, origin } = this.embedded
-    const originalPlan = recording.plan
-    return live === null
-      ? originalPlan
-      : selectBasePlan(originalPlan, this.changes.value, live, origin.told?.plan ?? null)
-  }
+  const original = createShownRun('original', recording, live)
+  /** The smallest run with the same failure; `null` if the original passes or is that run. */
+  const shrunk =
+    shrunkRecording &&
+    createShownRun('shrunk', shrunkRecording, live?.restrictTo(origin.told!.property) ?? null)
+  /** The run that the failure's explanation describes (shrunk if any); `null` without a failure. */
+  const explained = origin.told && (shrunk ?? original)
 
   /** The message that an entry delivers or drops. */
-  flightEndingAt(entry: number): Flight | null {
-    return this.flightsByEnd.value.get(entry) ?? null
+  function flightEndingAt(entry: number): Flight | null {
+    return flightsByEnd.value.get(entry) ?? null
   }
 
   /** The messages sent while an entry was handled. */
-  flightsFrom(entry: number): readonly Flight[] {
-    return this.flightsByOrigin.value.get(entry) ?? []
+  function flightsFrom(entry: number): readonly Flight[] {
+    return flightsByOrigin.value.get(entry) ?? []
   }
 
   /**
    * All nodes' states after `step` simulation steps (0 is right after boot); `null` if the run
    * cannot be replayed. A step handles one event, and may write several entries to the event log.
    */
-  getStatesAfter(step: number): readonly NodeSnapshot[] | null {
-    return this.run.value.rewinder?.getSnapshots(step) ?? null
+  function getStatesAfter(step: number): readonly NodeSnapshot[] | null {
+    return run.value.rewinder?.getSnapshots(step) ?? null
   }
 
-  private getBaseline([first]: readonly Change[]): ShownRun {
-    return (first?.type === 'shrunk' && this.shrunk) || this.original
+  function getBaseline([first]: readonly Change[]): ShownRun {
+    return (first?.type === 'shrunk' && shrunk) || original
   }
 
-  private getBranch(changes: readonly Change[]): Branch | null {
-    const { live } = this.getBaseline(changes)
+  function getBranch(changes: readonly Change[]): Branch | null {
+    const { live } = getBaseline(changes)
     if (changes.every(({ type }) => type === 'shrunk') || live === null) return null
     const key = serialize(changes)
-    const cached = this.branches.get(key) ?? this.createBranch(changes, live)
-    this.branches.delete(key)
-    this.branches.set(key, cached)
-    if (this.branches.size > maxCachedBranches)
-      this.branches.delete(this.branches.keys().next().value!)
+    const cached = branches.get(key) ?? createBranch(changes, live)
+    branches.delete(key)
+    branches.set(key, cached)
+    if (branches.size > maxCachedBranches) branches.delete(branches.keys().next().value!)
     return cached
   }
 
-  private createBranch(changes: readonly Change[], live: LiveScenario): Branch {
-    const { recording, origin } = this.embedded
+  function createBranch(changes: readonly Change[], live: LiveScenario): Branch {
     try {
       const plan = applyChanges(recording.plan, changes, live, origin.told?.plan ?? null)
       return { run: createShownRun('branch', live.record(plan), live) }
@@ -133,4 +114,31 @@ export class RunSelection {
       throw error
     }
   }
+
+  return {
+    original,
+    shrunk,
+    explained,
+    changes,
+    showsBranch,
+    branch,
+    baseline,
+    branchRun,
+    run,
+    otherRun,
+    divergence,
+    stepEntries,
+    /** The plan (the inputs of a run) that the changes' fault indices refer to. */
+    get basePlan(): Plan {
+      const originalPlan = recording.plan
+      return live === null
+        ? originalPlan
+        : selectBasePlan(originalPlan, changes.value, live, origin.told?.plan ?? null)
+    },
+    flightEndingAt,
+    flightsFrom,
+    getStatesAfter,
+  }
 }
+
+export type RunSelection = ReturnType<typeof createRunSelection>

@@ -1,7 +1,6 @@
-import { batch, computed, effect, type ReadonlySignal, signal } from '@preact/signals'
-import type { FailureStep } from '../explore/recording/report-origin.ts'
+import { batch, computed, effect, signal } from '@preact/signals'
 import type { Micros } from '../simulator/kernel/time.ts'
-import { Colouring, whenIdle } from './colouring.ts'
+import { createColouring, whenIdle } from './colouring.ts'
 import { getMenuAnchor, type MenuAnchor } from './controls/menu-anchor.ts'
 import { DisplayOptions } from './display-options.ts'
 import type { EmbeddedData } from './embedded-data.ts'
@@ -13,8 +12,8 @@ import type { ShownRun } from './model/shown-run.ts'
 import type { MenuTarget } from './model/what-if/change-options.ts'
 import type { Change } from './model/what-if/changes.ts'
 import { findViolationEntry } from './model/what-if/failure-probability.ts'
-import { RunSelection } from './run-selection.ts'
-import { Viewport } from './viewport.ts'
+import { createRunSelection } from './run-selection.ts'
+import { createViewport } from './viewport.ts'
 
 /** Selecting a step zooms in to this many events if more than `maxLegibleEvents` are visible. */
 const stepContextEvents = 60
@@ -27,215 +26,241 @@ const maxOrderAxisSteps = 100
  * The viewer's state, as signals: the user's choices and the values derived from them. An "entry"
  * is an index into the run's event log; a "branch" is a re-run with what-if changes.
  */
-export class Viewer {
-  readonly embedded: EmbeddedData
-  readonly runs: RunSelection
+export function createViewer(embedded: EmbeddedData) {
+  const runs = createRunSelection(embedded)
   /** The run that is shown; short for `runs.run`. */
-  readonly run: ReadonlySignal<ShownRun>
-  readonly viewport: Viewport
-  readonly colours: Colouring
-  readonly display = new DisplayOptions()
+  const { run } = runs
+  const display = new DisplayOptions()
   /** The selected entry. */
-  readonly cursor = signal(0)
+  const cursor = signal(0)
   /** The displayed time; between events during playback. */
-  readonly playhead = signal<Micros>(0)
+  const playhead = signal<Micros>(0)
   /** The event search query. */
-  readonly query = signal('')
+  const query = signal('')
   /** Set to move the focus to the search box. */
-  readonly isSearching = signal(false)
+  const isSearching = signal(false)
   /** Entries that match the query; `null` without a query. */
-  readonly matches = computed(() =>
-    this.query.value.trim() === ''
-      ? null
-      : searchEntries(this.run.value.timeline, this.query.value),
+  const matches = computed(() =>
+    query.value.trim() === '' ? null : searchEntries(run.value.timeline, query.value),
   )
   /** The target and position of the open what-if menu. */
-  readonly menuAnchor = signal<(MenuAnchor & { readonly target: MenuTarget }) | null>(null)
+  const menuAnchor = signal<(MenuAnchor & { readonly target: MenuTarget }) | null>(null)
   /** Estimates the failure probability over time. */
-  readonly forecaster = new Forecaster()
+  const forecaster = new Forecaster()
   /** The current toast. */
-  readonly notice = signal<{ readonly text: string } | null>(null)
-  readonly isPlaying = signal(false)
-  readonly speed = signal(1)
+  const notice = signal<{ readonly text: string } | null>(null)
+  const isPlaying = signal(false)
+  const speed = signal(1)
   /** The entry to diff states against; `null` for the previous step. */
-  readonly comparedTo = signal<number | null>(null)
+  const comparedTo = signal<number | null>(null)
   /** Each entry's causal relation to the selected one; `null` unless that is displayed. */
-  readonly cone = computed(() =>
-    this.display.showsCone.value ? computeCone(this.run.value.timeline, this.cursor.value) : null,
+  const cone = computed(() =>
+    display.showsCone.value ? computeCone(run.value.timeline, cursor.value) : null,
   )
   /** The simulation step of the selected entry. */
-  readonly step = computed(() => this.run.value.timeline.entrySteps[this.cursor.value] ?? 0)
+  const step = computed(() => run.value.timeline.entrySteps[cursor.value] ?? 0)
   /** Node states at the cursor; `null` if the page does not embed the scenario's code. */
-  readonly nodeStates = computed(() => this.runs.getStatesAfter(this.step.value))
+  const nodeStates = computed(() => runs.getStatesAfter(step.value))
   /** The states to diff against. */
-  readonly comparisonStates = computed(() => {
-    const other = this.comparedTo.value
-    const step = other === null ? this.step.value - 1 : this.run.value.timeline.entrySteps[other]!
-    return step < 0 ? null : this.runs.getStatesAfter(step)
+  const comparisonStates = computed(() => {
+    const other = comparedTo.value
+    const otherStep = other === null ? step.value - 1 : run.value.timeline.entrySteps[other]!
+    return otherStep < 0 ? null : runs.getStatesAfter(otherStep)
   })
 
   /** The trace hashes of the recorded runs, as far as this browser has recomputed them. */
-  readonly replayHashes = signal<ReadonlyMap<ShownRun, string>>(new Map())
+  const replayHashes = signal<ReadonlyMap<ShownRun, string>>(new Map())
 
   /** The linearization or cycle drawn over the diagram while the History panel is open. */
-  readonly historyOverlay = computed(() => {
-    const { property, part } = this.display.historySelection.value
-    const { pictures } = this.run.value.recording
-    const picture = this.display.panel.value === 'history' ? pictures[property]?.picture : undefined
+  const historyOverlay = computed(() => {
+    const { property, part } = display.historySelection.value
+    const { pictures } = run.value.recording
+    const picture = display.panel.value === 'history' ? pictures[property]?.picture : undefined
     return picture
       ? { linearization: picture.linearizations[part], cycle: picture.cycles[part] }
       : null
   })
-  /** The steps that lead to the failure, in the explained run: the shrunk one, if there is one. */
-  readonly steps: readonly FailureStep[]
   /** Whether the displayed run is the one that `steps` refers to. */
-  readonly showsExplainedRun = computed(() => this.run.value === this.runs.explained)
+  const showsExplainedRun = computed(() => run.value === runs.explained)
   /** The index in `steps` of the step at the cursor, if any. */
-  readonly currentStep = computed(() => {
-    const cursor = this.cursor.value
-    const exact = this.steps.findIndex(({ entry }) => entry === cursor)
-    const index = exact >= 0 ? exact : this.steps.findIndex(({ events }) => events.includes(cursor))
-    return index < 0 || !this.showsExplainedRun.value ? null : index
+  const currentStep = computed(() => {
+    const selected = cursor.value
+    const exact = steps.findIndex(({ entry }) => entry === selected)
+    const index = exact >= 0 ? exact : steps.findIndex(({ events }) => events.includes(selected))
+    return index < 0 || !showsExplainedRun.value ? null : index
   })
 
-  constructor(embedded: EmbeddedData) {
-    this.embedded = embedded
-    this.runs = new RunSelection(embedded)
-    this.run = this.runs.run
-    this.viewport = new Viewport(this.runs, this.cursor)
-    this.colours = new Colouring(this.runs)
-    this.steps = embedded.origin.told?.steps ?? []
-    this.showFailure()
-    effect(() => {
-      if (!this.isPlaying.value)
-        this.playhead.value = this.run.value.timeline.times[this.cursor.value] ?? 0
+  const viewport = createViewport(runs, cursor)
+  const colours = createColouring(runs)
+  /** The steps that lead to the failure, in the explained run: the shrunk one, if there is one. */
+  const steps = embedded.origin.told?.steps ?? []
+  showFailure()
+  effect(() => {
+    if (!isPlaying.value) playhead.value = run.value.timeline.times[cursor.value] ?? 0
+  })
+  effect(() => {
+    const run = runs.baseline.value
+    const { live, recording } = run
+    if (live === null || replayHashes.peek().has(run)) return
+    whenIdle(() => {
+      replayHashes.value = new Map(replayHashes.value).set(run, live.hash(recording.plan))
     })
-    effect(() => {
-      const run = this.runs.baseline.value
-      const { live, recording } = run
-      if (live === null || this.replayHashes.peek().has(run)) return
-      whenIdle(() => {
-        this.replayHashes.value = new Map(this.replayHashes.value).set(
-          run,
-          live.hash(recording.plan),
-        )
-      })
-    })
-    this.colours.trackMarks()
-  }
+  })
+  colours.trackMarks()
 
   /** Moves the cursor to an entry and scrolls it into view. */
-  select(entry: number): void {
-    const last = this.run.value.timeline.length - 1
+  function select(entry: number): void {
+    const last = run.value.timeline.length - 1
     batch(() => {
-      this.menuAnchor.value = null
-      this.isPlaying.value = false
-      this.cursor.value = Math.max(0, Math.min(last, entry))
-      this.viewport.reveal()
+      menuAnchor.value = null
+      isPlaying.value = false
+      cursor.value = Math.max(0, Math.min(last, entry))
+      viewport.reveal()
     })
   }
 
   /** Selects the next or previous search match, wrapping around. */
-  goToMatch(direction: 1 | -1): void {
-    const matches = this.matches.value ?? []
-    const cursor = this.cursor.value
+  function goToMatch(direction: 1 | -1): void {
+    const entries = matches.value ?? []
     const next =
       direction > 0
-        ? matches.find((entry) => entry > cursor)
-        : matches.findLast((entry) => entry < cursor)
-    const wrapped = next ?? matches.at(direction > 0 ? 0 : -1)
-    if (wrapped !== undefined) this.select(wrapped)
+        ? entries.find((entry) => entry > cursor.value)
+        : entries.findLast((entry) => entry < cursor.value)
+    const wrapped = next ?? entries.at(direction > 0 ? 0 : -1)
+    if (wrapped !== undefined) select(wrapped)
   }
 
   /** Shows the interval of the explained run in which the failure arises. */
-  showFailure(): void {
-    const { explained } = this.runs
-    if (explained === null || this.steps.length === 0) {
-      this.showOriginalRun()
+  function showFailure(): void {
+    const { explained } = runs
+    if (explained === null || steps.length === 0) {
+      showOriginalRun()
       return
     }
     batch(() => {
-      this.showExplainedRun()
-      this.viewport.axisKind.value = 'focus'
-      this.select(findFailureStep(this.steps, explained.timeline).entry)
-      this.viewport.showEntries(this.runs.stepEntries.value!.indexOf(1), this.steps.at(-1)!.entry)
+      showExplainedRun()
+      viewport.axisKind.value = 'focus'
+      select(findFailureStep(steps, explained.timeline).entry)
+      viewport.showEntries(runs.stepEntries.value!.indexOf(1), steps.at(-1)!.entry)
     })
   }
 
   /** Shows the original run around its violation, or from its start if it has none. */
-  showOriginalRun(): void {
-    const { timeline, recording } = this.runs.original
-    const violation = findViolationEntry(this.runs.original)
+  function showOriginalRun(): void {
+    const { timeline, recording } = runs.original
+    const violation = findViolationEntry(runs.original)
     batch(() => {
-      this.setChanges([], false)
+      setChanges([], false)
       // In a short run, a time scale would be mostly empty.
-      this.viewport.axisKind.value = recording.steps.length <= maxOrderAxisSteps ? 'order' : 'time'
-      this.select(Math.max(0, violation))
+      viewport.axisKind.value = recording.steps.length <= maxOrderAxisSteps ? 'order' : 'time'
+      select(Math.max(0, violation))
       // Metrics are about the whole run.
       const showsAll = timeline.length <= 300 || (violation < 0 && recording.charts !== undefined)
-      if (showsAll) this.viewport.fit()
-      else this.viewport.showAround(this.cursor.value, 120)
+      if (showsAll) viewport.showAll()
+      else viewport.showAround(cursor.value, 120)
     })
   }
 
   /** Switches to the run that the steps refer to. */
-  private showExplainedRun(): void {
-    if (this.showsExplainedRun.value) return
-    this.setChanges(this.runs.shrunk === null ? [] : [{ type: 'shrunk' }], true)
+  function showExplainedRun(): void {
+    if (showsExplainedRun.value) return
+    setChanges(runs.shrunk === null ? [] : [{ type: 'shrunk' }], true)
   }
 
   /** Selects a step of the failure by its index, and zooms in until its events are legible. */
-  showStep(index: number): void {
-    const step = this.steps[index]
+  function showStep(index: number): void {
+    const step = steps[index]
     if (step === undefined) return
     batch(() => {
-      if (!this.showsExplainedRun.value) this.showFailure()
-      this.select(step.entry)
-      const { from, to } = this.viewport.view.value
-      const isCrowded = this.viewport.axis.value.countBetween(from, to) > maxLegibleEvents
-      if (isCrowded && this.viewport.focus.value === null)
-        this.viewport.showAround(step.entry, stepContextEvents)
+      if (!showsExplainedRun.value) showFailure()
+      select(step.entry)
+      const { from, to } = viewport.view.value
+      const isCrowded = viewport.axis.value.countBetween(from, to) > maxLegibleEvents
+      if (isCrowded && viewport.focus.value === null)
+        viewport.showAround(step.entry, stepContextEvents)
     })
   }
 
   /** Switches between the events of the explanation and all events. */
-  toggleFocus(): void {
-    this.viewport.switchAxis(this.viewport.focus.value === null ? 'focus' : 'order')
+  function toggleFocus(): void {
+    viewport.switchAxis(viewport.focus.value === null ? 'focus' : 'order')
   }
 
   /** Adds a change and shows what follows the current time in the resulting branch. */
-  addChange(newChange: Change): void {
+  function addChange(newChange: Change): void {
     batch(() => {
-      this.setChanges([...this.runs.changes.value, newChange], true)
-      this.viewport.showAround(this.cursor.value, stepContextEvents, 0.25)
+      setChanges([...runs.changes.value, newChange], true)
+      viewport.showAround(cursor.value, stepContextEvents, 0.25)
     })
   }
 
   /** Replaces the changes and shows either the branch or the baseline. */
-  setChanges(changes: readonly Change[], showsBranch: boolean): void {
-    const time = this.playhead.value
+  function setChanges(changes: readonly Change[], showsBranch: boolean): void {
+    const time = playhead.value
     batch(() => {
-      this.viewport.keepTimes(() => {
-        this.runs.changes.value = changes
-        this.runs.showsBranch.value = showsBranch && changes.length > 0
+      viewport.keepTimes(() => {
+        runs.changes.value = changes
+        runs.showsBranch.value = showsBranch && changes.length > 0
       })
-      this.goToTime(time)
+      goToTime(time)
     })
   }
 
   /** Opens the what-if menu for a node at the current time. */
-  openNodeMenu(node: number, event: UIEvent, run = this.run.value): void {
-    if (run !== this.run.value) this.switchRun(run !== this.runs.baseline.value)
-    const target = { type: 'moment', at: this.playhead.value, node } as const
-    this.menuAnchor.value = { target, ...getMenuAnchor(event) }
+  function openNodeMenu(node: number, event: UIEvent, nodeRun = run.value): void {
+    if (nodeRun !== run.value) switchRun(nodeRun !== runs.baseline.value)
+    const target = { type: 'moment', at: playhead.value, node } as const
+    menuAnchor.value = { target, ...getMenuAnchor(event) }
   }
 
   /** Shows the branch or the baseline at the same simulated time. */
-  switchRun(branch: boolean): void {
-    this.setChanges(this.runs.changes.value, branch)
+  function switchRun(branch: boolean): void {
+    setChanges(runs.changes.value, branch)
   }
 
-  goToTime(time: Micros): void {
-    this.select(this.run.value.timeline.lastAt(time))
+  function goToTime(time: Micros): void {
+    select(run.value.timeline.lastAt(time))
+  }
+
+  return {
+    embedded,
+    runs,
+    run,
+    viewport,
+    colours,
+    display,
+    cursor,
+    playhead,
+    query,
+    isSearching,
+    matches,
+    menuAnchor,
+    forecaster,
+    notice,
+    isPlaying,
+    speed,
+    comparedTo,
+    cone,
+    step,
+    nodeStates,
+    comparisonStates,
+    replayHashes,
+    historyOverlay,
+    steps,
+    showsExplainedRun,
+    currentStep,
+    select,
+    goToMatch,
+    showFailure,
+    showOriginalRun,
+    showStep,
+    toggleFocus,
+    addChange,
+    setChanges,
+    openNodeMenu,
+    switchRun,
+    goToTime,
   }
 }
+
+export type Viewer = ReturnType<typeof createViewer>

@@ -6,8 +6,9 @@ import { concatFindings, Dispatcher, type RangeFindings } from '../../runner/cam
 import { countSeeds } from '../../runner/campaign/generations.ts'
 import { LocalWorkers } from '../../runner/campaign/local-workers.ts'
 import {
+  createParallelCampaign,
   type GenerationResult,
-  ParallelCampaign,
+  type ParallelCampaign,
   type ScenarioOutcome,
 } from '../../runner/campaign/parallel-campaign.ts'
 import { findMatchingFiles, isEarlierBuild } from '../../runner/distributed/code-version.ts'
@@ -68,7 +69,7 @@ export async function mergeCommand(
       const loaded = runsNothing
         ? withStoredProperties(current, getSlice(run.seeds.first))
         : current
-      const campaign = new ParallelCampaign(loaded, dispatcher, {
+      const campaign = createParallelCampaign(loaded, dispatcher, {
         ...run,
         signal,
         stall,

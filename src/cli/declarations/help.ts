@@ -1,7 +1,8 @@
 // The layout of `--help`: commands and options grouped by task, and examples. The reference in
 // docs/command-line.md is generated from the same declarations.
-import { sortBy } from '../../simulator/data/collections.ts'
+
 import type { Command, Help, Option } from 'commander'
+import { sortBy } from '../../simulator/data/collections.ts'
 import { runFlagGroups } from './run-flags.ts'
 
 const MAX_WIDTH = 80
@@ -145,6 +146,8 @@ function sortByGroups<Item>(
   getName: (item: Item) => string | undefined,
 ): Item[] {
   const names = Object.values(groups ?? {}).flatMap((group) => group.split(' '))
-  return sortBy(items, (item) => { const index = names.indexOf(getName(item) ?? '')
- return index === -1 ? names.length : index })
+  return sortBy(items, (item) => {
+    const index = names.indexOf(getName(item) ?? '')
+    return index === -1 ? names.length : index
+  })
 }

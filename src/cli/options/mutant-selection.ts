@@ -1,6 +1,6 @@
-import { sortBy } from '../../simulator/data/collections.ts'
 import type { Mutant } from '../../runner/mutation/instrumentation.ts'
 import { createMutantLocator } from '../../runner/mutation/mutant-locations.ts'
+import { sortBy } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { hashText } from '../../simulator/kernel/text-hash.ts'
 

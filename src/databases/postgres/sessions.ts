@@ -68,105 +68,96 @@ class Session {
   }
 }
 
-export class Sessions {
-  readonly clockFile: string
-  private readonly host: DriverHost
-  private readonly folder: string
+export function createSessions(
+  host: DriverHost,
+  folder: string,
   /** A connection to another database, for questions about locks. */
-  private readonly control: MessageStream
-  private readonly connect: Connect
-  private readonly clock: number
-  private readonly sessions = new Map<string, Session>()
+  control: MessageStream,
+  connect: Connect,
+) {
+  const sessions = new Map<string, Session>()
   /** All sessions of this run that have logged in. */
-  private readonly sessionsByPid = new Map<number, Session>()
-  private firstOid = Infinity
-  private hasVirtualOids = false
+  const sessionsByPid = new Map<number, Session>()
+  let firstOid = Infinity
+  let hasVirtualOids = false
 
-  constructor(host: DriverHost, folder: string, control: MessageStream, connect: Connect) {
-    this.host = host
-    this.folder = folder
-    this.control = control
-    this.connect = connect
-    this.clockFile = `${folder}/clock`
-    this.clock = openSync(this.clockFile, 'w')
-    fchmodSync(this.clock, 0o644)
-  }
+  const clockFile = `${folder}/clock`
+  const clock = openSync(clockFile, 'w')
+  fchmodSync(clock, 0o644)
 
-  startRun(firstOid: number): void {
-    this.firstOid = firstOid
-    this.hasVirtualOids = false
-    this.sessionsByPid.clear()
+  function startRun(firstOidOfRun: number): void {
+    firstOid = firstOidOfRun
+    hasVirtualOids = false
+    sessionsByPid.clear()
   }
 
   /** Sets the times that the next backend to run will see. */
-  writeClock(session?: Session): void {
-    const { now } = this.host
+  function writeClock(session?: Session): void {
+    const { now } = host
     const text = `${session?.transactionStart ?? now} ${now} ${session?.number ?? 0}`
-    writeSync(this.clock, text.padEnd(50), 0)
+    writeSync(clock, text.padEnd(50), 0)
   }
 
-  receive(connection: string, bytes: string): void {
-    const session = getOrCreate(this.sessions, connection, () => new Session(connection))
+  function receive(connection: string, bytes: string): void {
+    const session = getOrCreate(sessions, connection, () => new Session(connection))
     session.unread += bytes
-    while (this.sessions.has(connection)) {
+    while (sessions.has(connection)) {
       const { unread, offset, stream } = session
       // The first message has no type byte.
       const length = stream === null ? measure(` ${unread}`) - 1 : measure(unread)
       if (length <= 0) break
       session.unread = unread.slice(length)
       session.offset += length
-      if (stream === null) this.greet(session, unread.slice(0, length))
+      if (stream === null) greet(session, unread.slice(0, length))
       else session.inbox.push({ message: unread.slice(0, length), offset })
     }
-    this.settle()
+    settle()
   }
 
   /** As in production, a backend notices a lost client only when it has finished its commands. */
-  disconnect(connection: string): void {
-    const session = this.sessions.get(connection)
-    if (session === undefined) this.host.close(connection)
+  function disconnect(connection: string): void {
+    const session = sessions.get(connection)
+    if (session === undefined) host.close(connection)
     session?.inbox.push({ message: frame('X'), offset: session.offset })
-    this.settle()
+    settle()
   }
 
   /** Ends waiters first, so that none of them goes on to commit. */
-  endAll(): void {
-    const all = [...this.sessions.values()]
+  function endAll(): void {
+    const all = [...sessions.values()]
     for (const session of all) if (session.batch !== null) process.kill(session.pid, 'SIGTERM')
-    for (const session of all) this.end(session)
+    for (const session of all) end(session)
   }
 
-  private end(session: Session): void {
-    this.sessions.delete(session.connection)
+  function end(session: Session): void {
+    sessions.delete(session.connection)
     session.stepCount++
-    this.setStopped(session, false)
+    setStopped(session, false)
     closeConnection(session.stream)
   }
 
-  private close(session: Session, cause: string): void {
+  function close(session: Session, cause: string): void {
     const { connection, offset, status } = session
-    this.host.close(connection)
+    host.close(connection)
     if (status !== 'I') {
       const notice = { type: 'notice', command: cause, outcome: 'ROLLBACK', isError: true } as const
-      this.host.report?.({ ...notice, connection, offset })
+      host.report?.({ ...notice, connection, offset })
     }
-    this.end(session)
+    end(session)
   }
 
-  private greet(session: Session, request: string): void {
+  function greet(session: Session, request: string): void {
     const code = readInt32(request, 4)
-    if (code === requestCodes.tls || code === requestCodes.gss)
-      this.host.send(session.connection, 'N')
+    if (code === requestCodes.tls || code === requestCodes.gss) host.send(session.connection, 'N')
     else if (code === requestCodes.cancel) {
-      const target = [...this.sessions.values()].find((it) => it.number === readInt32(request, 8))
-      if (target?.isStopped) this.cancel(target, '57014', 'user request')
-      this.close(session, '')
-    } else if (!this.logIn(session, request)) this.close(session, '')
+      const target = [...sessions.values()].find((it) => it.number === readInt32(request, 8))
+      if (target?.isStopped) cancel(target, '57014', 'user request')
+      close(session, '')
+    } else if (!logIn(session, request)) close(session, '')
   }
 
   /** Returns whether the server accepted the login. */
-  private logIn(session: Session, request: string): boolean {
-    const { host, control, sessionsByPid } = this
+  function logIn(session: Session, request: string): boolean {
     const pairs = renameSettings(request.slice(8)).matchAll(/([^\0]+)\0([^\0]*)\0/g)
     const {
       user = '',
@@ -178,7 +169,7 @@ export class Sessions {
     // A role that `setup` has created has its own rights and row-level security.
     const roles = `select rolname from pg_authid where rolcanlogin and rolname = ${quote(user)}`
     const [role = 'postgres'] = execute(control, roles)
-    const { stream, greeting } = this.connect({ ...parameters, user: role })
+    const { stream, greeting } = connect({ ...parameters, user: role })
     const key = greeting.find((message) => message[0] === 'K')
     const number = sessionsByPid.size + 1
     const hideKey = (message: string) =>
@@ -188,35 +179,34 @@ export class Sessions {
     if (key === undefined) return false
     Object.assign(session, { pid: readInt32(key, headerLength), number })
     sessionsByPid.set(session.pid, session)
-    this.readTimeouts(session, `select setseed(${host.random()});`)
-    this.setIdleTimeout(session)
+    readTimeouts(session, `select setseed(${host.random()});`)
+    setIdleTimeout(session)
     return true
   }
 
   /** Runs all that can run. Waiters that are no longer blocked go first. */
-  private settle(): void {
+  function settle(): void {
     for (;;) {
-      const all = [...this.sessions.values()]
+      const all = [...sessions.values()]
       const free: Session[] = []
       for (const session of all)
-        if (session.isStopped && this.listBlockers(session).length === 0) free.push(session)
-        else if (session.listens) this.forwardNotifications(session)
+        if (session.isStopped && listBlockers(session).length === 0) free.push(session)
+        else if (session.listens) forwardNotifications(session)
       const next = all.find((session) => session.batch === null && findBatchEnd(session) >= 0)
-      if (free.length > 0) this.advance(free[Math.floor(this.host.random() * free.length)]!)
+      if (free.length > 0) advance(free[Math.floor(host.random() * free.length)]!)
       else if (next === undefined) return
-      else if (next.inbox[findBatchEnd(next)]!.message[0] !== 'X') this.startBatch(next)
-      else this.close(next, 'the connection ends')
+      else if (next.inbox[findBatchEnd(next)]!.message[0] !== 'X') startBatch(next)
+      else close(next, 'the connection ends')
     }
   }
 
-  private startBatch(session: Session): void {
-    const { host } = this
+  function startBatch(session: Session): void {
     const received = session.inbox.splice(0, findBatchEnd(session) + 1)
     const batch = new Batch(received[0]!.offset)
     const isAlone = session.status === 'I'
     try {
       for (const { message } of received) batch.add(message, session.statements, host.isSetup)
-      batch.finish(isAlone && !host.isSetup, session.isSkipping, this.hasVirtualOids)
+      batch.finish(isAlone && !host.isSetup, session.isSkipping, hasVirtualOids)
     } catch (error) {
       throw locate(error, session, batch)
     }
@@ -224,12 +214,12 @@ export class Sessions {
     session.listens ||= batch.words.some((words) => /\blisten\b/.test(words))
     session.setsTimeouts ||= batch.settings.size > 0
     Object.assign(session, { batch, isReady: false })
-    this.advance(session, batch.requests.join(''))
+    advance(session, batch.requests.join(''))
     if (!session.isStopped) return
     // A statement that does not wait takes no virtual time.
-    this.setTimeout(session, 'statement_timeout', () => {
+    setTimeout(session, 'statement_timeout', () => {
       if (session.batch === batch && session.isStopped)
-        this.cancel(session, '57014', 'statement timeout')
+        cancel(session, '57014', 'statement timeout')
     })
   }
 
@@ -237,13 +227,13 @@ export class Sessions {
    * Lets one backend run until it has answered or waits for a lock.
    * @param cancellation Replaces the error of a backend that was interrupted.
    */
-  private advance(session: Session, requests = '', cancellation?: string): void {
+  function advance(session: Session, requests = '', cancellation?: string): void {
     const { stream, batch } = session as { stream: MessageStream; batch: Batch }
     // A waiter may repeat its report until it has the lock.
     let isInOldWait = session.isStopped
     session.stepCount++
-    this.writeClock(session)
-    this.setStopped(session, false)
+    writeClock(session)
+    setStopped(session, false)
     if (requests !== '') stream.write(requests)
     try {
       while (batch.awaitedCount > 0) {
@@ -254,52 +244,52 @@ export class Sessions {
           const text = readField(message, 'M')
           if (/^process \d+ acquired /.test(text)) isInOldWait = false
           else if (!isInOldWait && /^process \d+ (still waiting|avoided deadlock)/.test(text))
-            if (this.stopIfBlocked(session)) return
+            if (stopIfBlocked(session)) return
           continue
         }
         if (type === 'Z') Object.assign(session, { status: message[headerLength], isReady: true })
         if (type === 'E' || type === 'Z') session.isSkipping = type === 'E'
         if (type === 'E' && /due to \w+ timeout/.test(readField(message, 'M')))
           throw refuseComputedTimeout()
-        const reply = type === 'E' ? (cancellation ?? message) : this.hidePid(message)
-        batch.addReply(reply, this.firstOid)
+        const reply = type === 'E' ? (cancellation ?? message) : hidePid(message)
+        batch.addReply(reply, firstOid)
       }
     } catch (error) {
       throw locate(error, session, batch)
     }
-    if (batch.holdsCommit) this.delayCommit(session, batch)
-    else this.reply(session, batch)
+    if (batch.holdsCommit) delayCommit(session, batch)
+    else reply(session, batch)
   }
 
-  private delayCommit(session: Session, batch: Batch): void {
+  function delayCommit(session: Session, batch: Batch): void {
     Object.assign(batch, { holdsCommit: false, awaitedCount: Infinity })
-    this.report(session, 'uncommitted')
-    this.host.after(commitDelay, () => {
-      this.advance(session, frame('S'))
-      this.settle()
+    report(session, 'uncommitted')
+    host.after(commitDelay, () => {
+      advance(session, frame('S'))
+      settle()
     })
   }
 
-  private reply(session: Session, batch: Batch): void {
+  function reply(session: Session, batch: Batch): void {
     const { connection, status } = session
-    this.hasVirtualOids ||= batch.hasVirtualOids
-    this.host.send(connection, batch.replies.join(''))
-    this.report(session, 'reply')
+    hasVirtualOids ||= batch.hasVirtualOids
+    host.send(connection, batch.replies.join(''))
+    report(session, 'reply')
     session.batch = null
     // A failed transaction has already undone its settings, and refuses SHOW.
     if (status === 'E') session.timeouts = session.sessionTimeouts
-    else if (session.setsTimeouts && session.isReady) this.readTimeouts(session)
-    if (session.isReady) this.setIdleTimeout(session)
+    else if (session.setsTimeouts && session.isReady) readTimeouts(session)
+    if (session.isReady) setIdleTimeout(session)
   }
 
-  private report(
+  function report(
     { connection, batch, status }: Session,
     type: Activity['type'],
     blockers?: string[],
   ) {
     // A batch may only prepare a statement.
     if (batch!.hasOutcome || blockers)
-      this.host.report?.({
+      host.report?.({
         ...batch!.describe(),
         connection,
         type,
@@ -308,40 +298,40 @@ export class Sessions {
       })
   }
 
-  private stopIfBlocked(session: Session): boolean {
-    const blockers = this.listBlockers(session)
+  function stopIfBlocked(session: Session): boolean {
+    const blockers = listBlockers(session)
     if (blockers.length === 0) return false
-    this.setStopped(session, true)
+    setStopped(session, true)
     const { stepCount } = session
-    this.report(session, 'wait', blockers)
-    this.setTimeout(session, 'lock_timeout', () => {
-      if (session.stepCount === stepCount) this.cancel(session, '55P03', 'lock timeout')
+    report(session, 'wait', blockers)
+    setTimeout(session, 'lock_timeout', () => {
+      if (session.stepCount === stepCount) cancel(session, '55P03', 'lock timeout')
     })
     return true
   }
 
-  private listBlockers({ pid }: Session): string[] {
-    const pids = execute(this.control, `select unnest(pg_blocking_pids(${pid}))`)
-    return pids.flatMap((other) => this.sessionsByPid.get(Number(other))?.connection ?? []).sort()
+  function listBlockers({ pid }: Session): string[] {
+    const pids = execute(control, `select unnest(pg_blocking_pids(${pid}))`)
+    return pids.flatMap((other) => sessionsByPid.get(Number(other))?.connection ?? []).sort()
   }
 
-  private setStopped(session: Session, isStopped: boolean): void {
+  function setStopped(session: Session, isStopped: boolean): void {
     if (session.isStopped === isStopped) return
     session.isStopped = isStopped
     // For the shell that ends the server.
-    const stopped = [...this.sessions.values()].filter((other) => other.isStopped)
-    writeFileSync(`${this.folder}/stopped`, stopped.map(({ pid }) => pid).join(' '))
+    const stopped = [...sessions.values()].filter((other) => other.isStopped)
+    writeFileSync(`${folder}/stopped`, stopped.map(({ pid }) => pid).join(' '))
     process.kill(session.pid, isStopped ? 'SIGSTOP' : 'SIGCONT')
   }
 
-  private cancel(session: Session, code: string, reason: string): void {
+  function cancel(session: Session, code: string, reason: string): void {
     process.kill(session.pid, 'SIGINT')
     const error = createError('ERROR', code, `canceling statement due to ${reason}`)
-    this.advance(session, '', error)
+    advance(session, '', error)
   }
 
   /** SHOW takes no snapshot, so it does not disturb the transaction. */
-  private readTimeouts(session: Session, firstSql = ''): void {
+  function readTimeouts(session: Session, firstSql = ''): void {
     const sql = firstSql + timeoutNames.map((name) => `show ${settingPrefix}${name};`).join('')
     const values = execute(session.stream!, sql).slice(-timeoutNames.length)
     session.timeouts = new Map(timeoutNames.map((name, index) => [name, values[index]]))
@@ -350,45 +340,44 @@ export class Sessions {
       throw refuse('transaction_timeout', 'Use idle_in_transaction_session_timeout.')
   }
 
-  private setTimeout(session: Session, name: string, expire: () => void): void {
+  function setTimeout(session: Session, name: string, expire: () => void): void {
     const delay = parseTimeout(session.batch?.settings.get(name) ?? session.timeouts.get(name))
     if (delay > 0)
-      this.host.after(delay, () => {
+      host.after(delay, () => {
         expire()
-        this.settle()
+        settle()
       })
   }
 
-  private setIdleTimeout(session: Session): void {
+  function setIdleTimeout(session: Session): void {
     const { stepCount, status, connection } = session
     const [name, code, reason] =
       status === 'I'
         ? ['idle_session_timeout', '57P05', 'idle-session timeout']
         : ['idle_in_transaction_session_timeout', '25P03', 'idle-in-transaction timeout']
-    this.setTimeout(session, name, () => {
+    setTimeout(session, name, () => {
       if (session.stepCount !== stepCount) return
-      this.host.send(
-        connection,
-        createError('FATAL', code, `terminating connection due to ${reason}`),
-      )
-      this.close(session, `${name} ends the connection`)
+      host.send(connection, createError('FATAL', code, `terminating connection due to ${reason}`))
+      close(session, `${name} ends the connection`)
     })
   }
 
   /** The reply to Sync follows all notifications of the commits so far. */
-  private forwardNotifications({ stream, connection, isReady, status }: Session) {
+  function forwardNotifications({ stream, connection, isReady, status }: Session) {
     if (!isReady || status !== 'I') return
     stream!.write(frame('S'))
     const notifications = readUntilReady(stream!).filter((message) => message[0] === 'A')
     if (notifications.length > 0)
-      this.host.send(connection, notifications.map((message) => this.hidePid(message)).join(''))
+      host.send(connection, notifications.map((message) => hidePid(message)).join(''))
   }
 
-  private hidePid(message: string): string {
+  function hidePid(message: string): string {
     if (message[0] !== 'A') return message
-    const sender = this.sessionsByPid.get(readInt32(message, headerLength))
+    const sender = sessionsByPid.get(readInt32(message, headerLength))
     return frame('A', int32(sender?.number ?? 0) + message.slice(headerLength + 4))
   }
+
+  return { clockFile, startRun, writeClock, receive, disconnect, endAll }
 }
 
 function findBatchEnd({ inbox }: Session): number {

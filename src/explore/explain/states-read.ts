@@ -3,7 +3,7 @@
 // ordinary runs pay nothing, and the violation and its stored forms do not change.
 
 import type { Property, WatchedNodes } from '../../simulator/checkers/property.ts'
-import { sortBy,  getOrCreate, groupBy  } from '../../simulator/data/collections.ts'
+import { getOrCreate, groupBy, sortBy } from '../../simulator/data/collections.ts'
 import { classify, isObject } from '../../simulator/data/kind.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'

@@ -151,10 +151,8 @@ function createHistoryDiagrams(
 }
 
 /** Finds the nodes that are absent at the start. */
-function findLateNodes(
-  scenario: Scenario,
-  nodes: readonly NodeId[],
-  journal: Journal) { const late = new Map<NodeId, RecordedNode['comes']>()
+function findLateNodes(scenario: Scenario, nodes: readonly NodeId[], journal: Journal) {
+  const late = new Map<NodeId, RecordedNode['comes']>()
   for (const id of nodes) if (scenario.nodes[id]!.isLater) late.set(id, 'never')
   if (late.size > 0)
     for (const { kind, node } of journal)

@@ -43,30 +43,22 @@ const checkpointCheckInterval = 512
  * Gives the states of all nodes after any step of a run, by re-executing from the nearest
  * checkpoint.
  */
-export class Rewinder {
-  private readonly scenario: Scenario
-  private readonly plan: Plan
-  private readonly cache = new Map<number, readonly NodeSnapshot[]>()
-  private readonly checkpoints = new Checkpoints<Simulation>(checkpointCount)
-  /** The run that has advanced furthest. Only this one takes checkpoints. */
-  private readonly furthestRun: PositionedRun
-  /** The run at the most recently requested step. */
-  private cursor: PositionedRun
+export function createRewinder(scenario: Scenario, plan: Plan) {
+  const cache = new Map<number, readonly NodeSnapshot[]>()
+  const checkpoints = new Checkpoints<Simulation>(checkpointCount)
 
-  constructor(scenario: Scenario, plan: Plan) {
-    this.scenario = scenario
-    this.plan = plan
-    this.furthestRun = this.startRun()
-    this.cursor = this.furthestRun
-  }
+  /** The run that has advanced furthest. Only this one takes checkpoints. */
+  const furthestRun = startRun()
+  /** The run at the most recently requested step. */
+  let cursor = furthestRun
 
   /** Returns all nodes after `steps` steps; 0 is right after boot. */
-  getSnapshots(steps: number): readonly NodeSnapshot[] {
-    const cached = this.cache.get(steps)
+  function getSnapshots(steps: number): readonly NodeSnapshot[] {
+    const cached = cache.get(steps)
     if (cached) return cached
-    const snapshots = this.seek(steps).hosts.map(takeSnapshot)
-    if (this.cache.size >= cacheSize) this.cache.delete(this.cache.keys().next().value!)
-    this.cache.set(steps, snapshots)
+    const snapshots = seek(steps).hosts.map(takeSnapshot)
+    if (cache.size >= cacheSize) cache.delete(cache.keys().next().value!)
+    cache.set(steps, snapshots)
     return snapshots
   }
 
@@ -74,36 +66,37 @@ export class Rewinder {
    * Applies `select` to a node's live state after `steps` steps. It must not retain any part of the
    * state.
    */
-  peek<Result>(steps: number, node: number, select: (state: unknown) => Result): Result {
-    return select(this.seek(steps).hosts[node]!.state)
+  function peek<Result>(steps: number, node: number, select: (state: unknown) => Result): Result {
+    return select(seek(steps).hosts[node]!.state)
   }
 
-  private seek(steps: number): Simulation {
-    if (this.furthestRun.steps <= steps) this.cursor = this.furthestRun
+  function seek(steps: number): Simulation {
+    if (furthestRun.steps <= steps) cursor = furthestRun
     else {
-      const nearest = this.checkpoints.findLatest(({ position }) => position <= steps)
-      const isCursorUnusable = this.cursor === this.furthestRun || this.cursor.steps > steps
-      if (isCursorUnusable || (nearest !== null && nearest.position > this.cursor.steps))
-        this.cursor =
-          nearest === null
-            ? this.startRun()
-            : { simulation: nearest.resume(), steps: nearest.position }
+      const nearest = checkpoints.findLatest(({ position }) => position <= steps)
+      const isCursorUnusable = cursor === furthestRun || cursor.steps > steps
+      if (isCursorUnusable || (nearest !== null && nearest.position > cursor.steps))
+        cursor =
+          nearest === null ? startRun() : { simulation: nearest.resume(), steps: nearest.position }
     }
-    const { cursor, furthestRun } = this
     for (;;) {
       const taken = cursor.simulation.steps(Math.min(checkpointCheckInterval, steps - cursor.steps))
       if (taken === 0) return cursor.simulation
       cursor.steps += taken
-      if (cursor === furthestRun) this.checkpoints.takeIfDue(cursor.steps, cursor.simulation)
+      if (cursor === furthestRun) checkpoints.takeIfDue(cursor.steps, cursor.simulation)
     }
   }
 
-  private startRun(): PositionedRun {
-    const simulation = new Simulation(this.scenario, { plan: this.plan, rewindable: true })
+  function startRun(): PositionedRun {
+    const simulation = new Simulation(scenario, { plan, rewindable: true })
     boot(simulation)
     return { simulation, steps: 0 }
   }
+
+  return { getSnapshots, peek }
 }
+
+export type Rewinder = ReturnType<typeof createRewinder>
 
 /** A run, and how many steps it has taken. */
 interface PositionedRun {

@@ -19,8 +19,6 @@ export interface Trail {
   readonly told?: readonly string[]
 }
 
-
-
 const charsPerHash = 3
 
 /** Computes at most `hashesMax` prefix hashes of a recorded run. */

@@ -6,7 +6,7 @@ import {
 } from '../exercises/site-parts.ts'
 import { AttemptRunner } from './attempt-runner.ts'
 import { loadChunk } from './chunk-loader.ts'
-import { Lesson } from './lesson.ts'
+import { createLesson, type Lesson } from './lesson.ts'
 import { ProgressStore } from './progress-store.ts'
 
 /** State of the course site. The URL fragment selects the current exercise. */
@@ -50,7 +50,7 @@ export class Classroom {
     try {
       const chunk = exercise && (await loadChunk<SiteExercise>(getExerciseChunkName(name)))
       if (decodeURIComponent(location.hash.slice(1)) !== name) return
-      this.lesson.value = chunk ? new Lesson(name, chunk, this.store, this.attemptRunner) : null
+      this.lesson.value = chunk ? createLesson(name, chunk, this.store, this.attemptRunner) : null
       scrollTo(0, 0)
     } catch (error) {
       this.loadError.value = (error as Error).message

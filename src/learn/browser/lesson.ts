@@ -5,56 +5,53 @@ import type { AttemptRunner } from './attempt-runner.ts'
 import type { ProgressStore } from './progress-store.ts'
 
 /** State of the open exercise. */
-export class Lesson {
-  readonly name: string
-  readonly exercise: SiteExercise
+export function createLesson(
+  name: string,
+  exercise: SiteExercise,
+  store: ProgressStore,
+  attemptRunner: AttemptRunner,
+) {
+  const attempt = signal<Attempt | null>(null)
+  const isRunning = signal(false)
+
   /** The editor's contents. */
-  readonly text
-  readonly attempt = signal<Attempt | null>(null)
-  readonly isRunning = signal(false)
-  readonly isDone
-  readonly hintsRevealed
-  private readonly store: ProgressStore
-  private readonly attemptRunner: AttemptRunner
+  const text = signal(store.getAnswer(name) ?? exercise.start)
+  const isDone = computed(() => store.progress.value.done.includes(name))
+  const hintsRevealed = computed(() => store.progress.value.hints[name] ?? 0)
 
-  constructor(
-    name: string,
-    exercise: SiteExercise,
-    store: ProgressStore,
-    attemptRunner: AttemptRunner,
-  ) {
-    this.name = name
-    this.exercise = exercise
-    this.store = store
-    this.attemptRunner = attemptRunner
-    this.text = signal(store.getAnswer(name) ?? exercise.start)
-    this.isDone = computed(() => store.progress.value.done.includes(name))
-    this.hintsRevealed = computed(() => store.progress.value.hints[name] ?? 0)
+  function setText(newText: string): void {
+    text.value = newText
+    store.saveAnswer(name, newText === exercise.start ? null : newText)
   }
 
-  setText(text: string): void {
-    this.text.value = text
-    this.store.saveAnswer(this.name, text === this.exercise.start ? null : text)
+  function revealHint(): void {
+    store.recordHints(name, hintsRevealed.value + 1)
   }
 
-  revealHint(): void {
-    this.store.recordHints(this.name, this.hintsRevealed.value + 1)
-  }
+  async function run(): Promise<void> {
+    isRunning.value = true
 
-  async run(): Promise<void> {
-    this.isRunning.value = true
-    const { judge: graderScript } = this.exercise
-    const answer = this.text.value
     try {
-      const attempt = await this.attemptRunner.run({ judge: graderScript, answer })
-      this.attempt.value = attempt
-      if (attempt.verdict.passed) this.store.markDone([this.name])
+      attempt.value = await attemptRunner.run({ judge: exercise.judge, answer: text.value })
+      if (attempt.value.verdict.passed) store.markDone([name])
     } finally {
-      this.isRunning.value = false
+      isRunning.value = false
     }
   }
 
-  stop(): void {
-    this.attemptRunner.stop()
+  return {
+    name,
+    exercise,
+    text,
+    attempt,
+    isRunning,
+    isDone,
+    hintsRevealed,
+    setText,
+    revealHint,
+    run,
+    stop: () => attemptRunner.stop(),
   }
 }
+
+export type Lesson = ReturnType<typeof createLesson>

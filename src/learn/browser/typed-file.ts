@@ -1,10 +1,6 @@
 import { createSystem, createVirtualTypeScriptEnvironment } from '@typescript/vfs'
 import type ts from 'typescript-6'
 
-
-
-
-
 const path = '/answer.ts'
 
 /**
@@ -79,10 +75,7 @@ export class TypedFile {
   }
 
   /** The type and documentation of the symbol at `offset`. */
-  quickInfo(
-    text: string,
-    offset: number,
-  ) {
+  quickInfo(text: string, offset: number) {
     const found = this.syncText(text).getQuickInfoAtPosition(path, offset)
     if (!found) return null
     const { start, length } = found.textSpan

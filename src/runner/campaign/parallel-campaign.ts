@@ -83,67 +83,56 @@ export interface GenerationResult {
  * are added in seed order, and only then does the campaign decide which results count. The outcome
  * is therefore independent of how the work was divided.
  */
-export class ParallelCampaign {
-  readonly loaded: LoadedScenario
+export function createParallelCampaign(
+  loaded: LoadedScenario,
+  dispatcher: Dispatcher,
+  options: CampaignOptions,
+) {
   /** Number of seeds added so far. */
-  seeds = 0
-  private readonly dispatcher: Dispatcher
-  private readonly options: CampaignOptions
-  private readonly finished = new AbortController()
-  private readonly signal: AbortSignal
-  private readonly novelty: NoveltyEstimator | null
+  let seedCount = 0
+  const finished = new AbortController()
   /**
    * Partial sums of decreasing size. Metrics are stored per seed, so merging every batch into one
    * total would take quadratic time.
    */
-  private readonly partialSums: Batch[] = []
+  const partialSums: Batch[] = []
   /** The identities of the failures found so far. */
-  private readonly foundFailures = new Set<string>()
+  const foundFailures = new Set<string>()
   /** The hang or nondeterminism that ended the campaign, if any. */
-  runError: RunError | null = null
-  private slowProperty: string | null = null
-  private warnings: readonly string[] | undefined
+  let runError: RunError | null = null
+  let slowProperty: string | null = null
+  let warnings: readonly string[] | undefined
   /** Whether new coverage has become unlikely enough to stop (see `untilQuiet`). */
-  private isSaturated = false
+  let isSaturated = false
 
-  constructor(loaded: LoadedScenario, dispatcher: Dispatcher, options: CampaignOptions) {
-    this.loaded = loaded
-    this.dispatcher = dispatcher
-    this.options = options
-    this.novelty = options.untilQuiet === null ? null : new NoveltyEstimator()
-    this.signal = AbortSignal.any([options.signal, this.finished.signal])
-    setMaxListeners(0, this.signal)
-  }
-
-  /** True once further generations would be discarded. */
-  get isFinished(): boolean {
-    return this.finished.signal.aborted
-  }
+  const novelty = options.untilQuiet === null ? null : new NoveltyEstimator()
+  const signal = AbortSignal.any([options.signal, finished.signal])
+  setMaxListeners(0, signal)
 
   /** Runs a generation's seeds, then its guided runs. */
-  async run(generation: Generation): Promise<GenerationResult> {
-    const seeds = await this.runRange(generation.seeds)
-    return { seeds, guided: await this.runGuided(generation, seeds) }
+  async function run(generation: Generation): Promise<GenerationResult> {
+    const seeds = await runRange(generation.seeds)
+    return { seeds, guided: await runGuided(generation, seeds) }
   }
 
   /**
    * Runs a range of seeds or, if `isGuided` is set, of guided run indices. Then checks for shared
    * memory those that took a path before any other, also of the `earlier` ranges.
    */
-  async runRange(
+  async function runRange(
     seeds: SeedRange,
     isGuided = false,
     earlier: readonly RangeFindings[] = [],
   ): Promise<RangeFindings> {
-    const { file, scenario } = this.loaded
-    const { until, checkDeterminism, stall, progress, watchEvery = 0 } = this.options
+    const { file, scenario } = loaded
+    const { until, checkDeterminism, stall, progress, watchEvery = 0 } = options
     const workItem = {
       ...{ file, seeds, isGuided, checkDeterminism, stall, nodes: Object.keys(scenario.nodes) },
       firstSeed: seeds.first,
-      watchEvery: this.novelty === null ? watchEvery : 1,
+      watchEvery: novelty === null ? watchEvery : 1,
       ...(until !== undefined && { until }),
     }
-    const findings = await this.dispatcher.run(scenario, workItem, this.signal, (increment) =>
+    const findings = await dispatcher.run(scenario, workItem, signal, (increment) =>
       progress(increment, file),
     )
     if (findings.runError !== null) return findings
@@ -154,7 +143,7 @@ export class ParallelCampaign {
       if (!checkedRuns.add(visit)) continue
       const only = { first: Number(visit.id), last: Number(visit.id) }
       const repetition = { ...workItem, seeds: only, isRepetition: true }
-      const { runError } = await this.dispatcher.run(scenario, repetition, this.signal, () => {})
+      const { runError } = await dispatcher.run(scenario, repetition, signal, () => {})
       if (runError !== null) return { ...findings, runError }
     }
     return { ...findings, firstVisits: checkedRuns.firstVisits }
@@ -164,20 +153,20 @@ export class ParallelCampaign {
    * Executes a generation's guided runs, stopping at the first failure. Their budget depends on the
    * generation's seeds.
    */
-  async runGuided(
+  async function runGuided(
     { firstGuidedRun }: Generation,
     seeds: RangeFindings,
   ): Promise<RangeFindings | null> {
-    if (firstGuidedRun === null || this.options.strategy !== 'adversary') return null
-    const { scenario } = this.loaded
+    if (firstGuidedRun === null || options.strategy !== 'adversary') return null
+    const { scenario } = loaded
     const isPassing = ({ batch, runError }: RangeFindings) =>
       batch.failed === 0 && runError === null
     let guidedResults = concatFindings(scenario, [])
     while (
       isPassing(seeds) &&
       isPassing(guidedResults) &&
-      this.foundFailures.size === 0 &&
-      !this.signal.aborted
+      foundFailures.size === 0 &&
+      !signal.aborted
     ) {
       const { games, eventsOfGames } = guidedResults.batch
       const count = countAffordableGuidedRuns(scenario, { ...seeds.batch, games, eventsOfGames })
@@ -185,7 +174,7 @@ export class ParallelCampaign {
       const first = firstGuidedRun + games
       guidedResults = concatFindings(scenario, [
         guidedResults,
-        await this.runRange({ first, last: first + count - 1 }, true, [seeds, guidedResults]),
+        await runRange({ first, last: first + count - 1 }, true, [seeds, guidedResults]),
       ])
     }
     return guidedResults
@@ -195,48 +184,64 @@ export class ParallelCampaign {
    * Adds the next generation and returns the part that counts. Guided runs are discarded once any
    * property has failed.
    */
-  add({ seeds, guided }: GenerationResult): Batch {
-    const { novelty, partialSums, options } = this
+  function add({ seeds, guided }: GenerationResult): Batch {
     // A discovery is the coverage of one run.
     for (const discovery of seeds.discoveries) novelty?.add(discovery)
-    const isComplete = seeds.runError === null && !this.signal.aborted
-    this.isSaturated =
+    const isComplete = seeds.runError === null && !signal.aborted
+    isSaturated =
       isComplete && novelty !== null && novelty.nextRunProbability <= options.untilQuiet!
-    const counted = guided === null || this.foundFailures.size > 0 ? [seeds] : [seeds, guided]
-    const { batch, runError, slowProperty, warnings } = concatFindings(
-      this.loaded.scenario,
-      counted,
-    )
-    this.runError = runError
-    this.slowProperty ??= slowProperty ?? null
-    this.warnings ??= warnings
-    this.seeds += batch.seeds
+    const counted = guided === null || foundFailures.size > 0 ? [seeds] : [seeds, guided]
+    const findings = concatFindings(loaded.scenario, counted)
+    const { batch } = findings
+    runError = findings.runError
+    slowProperty ??= findings.slowProperty ?? null
+    warnings ??= findings.warnings
+    seedCount += batch.seeds
     partialSums.push(batch)
     while (partialSums.length > 1 && 2 * partialSums.at(-1)!.seeds >= partialSums.at(-2)!.seeds)
       partialSums.push(mergeBatches(...partialSums.splice(-2)))
     for (const failure of firstFailures(batch)) {
-      if (!this.foundFailures.has(identifyFailure(failure)))
-        options.onFailure?.(failure, this.loaded)
-      this.foundFailures.add(identifyFailure(failure))
+      if (!foundFailures.has(identifyFailure(failure))) options.onFailure?.(failure, loaded)
+      foundFailures.add(identifyFailure(failure))
     }
-    if (this.isSaturated || runError !== null) this.finished.abort()
+    if (isSaturated || runError !== null) finished.abort()
     return batch
   }
 
   /** @param requestedSeeds the number of seeds at which the campaign is complete */
-  async outcome(requestedSeeds: number): Promise<ScenarioOutcome> {
-    const { loaded, novelty, runError, slowProperty, warnings = [] } = this
+  async function outcome(requestedSeeds: number): Promise<ScenarioOutcome> {
     return {
       ...loaded,
-      batch: mergeBatches(emptyBatch(loaded.scenario), ...this.partialSums),
+      batch: mergeBatches(emptyBatch(loaded.scenario), ...partialSums),
       slowProperty,
-      warnings,
-      runError: runError === null ? null : await describeRunError(runError, loaded, this.options),
-      complete: this.isSaturated || this.seeds >= requestedSeeds,
+      warnings: warnings ?? [],
+      runError: runError === null ? null : await describeRunError(runError, loaded, options),
+      complete: isSaturated || seedCount >= requestedSeeds,
       novelty,
     }
   }
+
+  return {
+    loaded,
+    get seeds() {
+      return seedCount
+    },
+    get runError() {
+      return runError
+    },
+    /** True once further generations would be discarded. */
+    get isFinished(): boolean {
+      return finished.signal.aborted
+    },
+    run,
+    runRange,
+    runGuided,
+    add,
+    outcome,
+  }
 }
+
+export type ParallelCampaign = ReturnType<typeof createParallelCampaign>
 
 async function describeRunError(
   runError: RunError,

@@ -11,8 +11,9 @@ import {
 } from './generations.ts'
 import {
   type CampaignOptions,
+  createParallelCampaign,
   type GenerationResult,
-  ParallelCampaign,
+  type ParallelCampaign,
   type ScenarioOutcome,
 } from './parallel-campaign.ts'
 
@@ -45,7 +46,7 @@ export async function* runScenarios(
   const dispatcher = new Dispatcher(options.workers)
   function* generations(): Generator<ScheduledGeneration> {
     for (const loaded of scenarios) {
-      const campaign = new ParallelCampaign(loaded, dispatcher, options)
+      const campaign = createParallelCampaign(loaded, dispatcher, options)
       for (const generation of splitIntoGenerations(
         seeds,
         untilQuiet === null ? SEEDS_PER_GENERATION : SEEDS_PER_SATURATION_CHECK,

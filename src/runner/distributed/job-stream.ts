@@ -64,56 +64,47 @@ export function listOpenRuns(redis: Redis): Promise<string[]> {
  * each job to one worker and lets another claim it when its lease expires. Blocking methods take a
  * dedicated connection.
  */
-export class JobStream {
-  readonly id: string
-  private readonly redis: Redis
-  private readonly codeKey: string
-  private readonly jobsKey: string
-  private readonly messagesKey: string
+export function createJobStream(redis: Redis, id: string) {
   /** The XAUTOCLAIM cursor for the next scan for expired leases. */
-  private cursor = '0-0'
+  let cursor = '0-0'
 
-  constructor(redis: Redis, id: string) {
-    this.id = id
-    this.redis = redis
-    this.codeKey = `lightcone:${id}:code`
-    this.jobsKey = `lightcone:${id}:jobs`
-    this.messagesKey = `lightcone:${id}:messages`
-  }
+  const codeKey = `lightcone:${id}:code`
+  const jobsKey = `lightcone:${id}:jobs`
+  const messagesKey = `lightcone:${id}:messages`
 
   // Coordinator side
 
   /** Replaces the run's jobs, regardless of what Redis currently holds. */
-  async publish(codeVersion: CodeVersion, jobs: readonly Job[]): Promise<void> {
-    const transaction = this.redis
+  async function publish(codeVersion: CodeVersion, jobs: readonly Job[]): Promise<void> {
+    const transaction = redis
       .multi()
-      .del(this.jobsKey)
-      .xgroup('CREATE', this.jobsKey, CONSUMER_GROUP, '0', 'MKSTREAM')
-    for (const job of jobs) transaction.xadd(this.jobsKey, '*', 'job', toJson(job))
-    await execute(this.withExpiry(transaction.set(this.codeKey, toJson(codeVersion))))
+      .del(jobsKey)
+      .xgroup('CREATE', jobsKey, CONSUMER_GROUP, '0', 'MKSTREAM')
+    for (const job of jobs) transaction.xadd(jobsKey, '*', 'job', toJson(job))
+    await execute(withExpiry(transaction.set(codeKey, toJson(codeVersion))))
   }
 
-  async add(job: Job): Promise<void> {
-    await this.redis.xadd(this.jobsKey, 'NOMKSTREAM', '*', 'job', toJson(job))
+  async function add(job: Job): Promise<void> {
+    await redis.xadd(jobsKey, 'NOMKSTREAM', '*', 'job', toJson(job))
   }
 
   /**
    * Extends the expiry of the run's keys. Returns the number of unfinished jobs, or `null` if the
    * keys are gone.
    */
-  async refreshExpiry(): Promise<number | null> {
+  async function refreshExpiry(): Promise<number | null> {
     const [keys, length] = await execute(
-      this.withExpiry(this.redis.multi().exists(this.codeKey, this.jobsKey).xlen(this.jobsKey)),
+      withExpiry(redis.multi().exists(codeKey, jobsKey).xlen(jobsKey)),
     )
     return keys === 2 ? (length as number) : null
   }
 
   /** Returns the workers' messages, blocking for up to one heartbeat if there are none. */
-  async receiveMessages(blockingConnection: Redis): Promise<Message[]> {
+  async function receiveMessages(blockingConnection: Redis): Promise<Message[]> {
     const popped = await blockingConnection.blmpop(
       HEARTBEAT_MS / 1000,
       1,
-      this.messagesKey,
+      messagesKey,
       'LEFT',
       'COUNT',
       100,
@@ -121,35 +112,37 @@ export class JobStream {
     return (popped?.[1] ?? []).flatMap((text) => fromJson<Message>(text) ?? [])
   }
 
-  async remove(): Promise<void> {
-    await execute(
-      this.redis.multi().srem(RUNS_KEY, this.id).del(this.codeKey, this.jobsKey, this.messagesKey),
-    )
+  async function remove(): Promise<void> {
+    await execute(redis.multi().srem(RUNS_KEY, id).del(codeKey, jobsKey, messagesKey))
   }
 
-  private withExpiry(commands: ChainableCommander): ChainableCommander {
+  function withExpiry(commands: ChainableCommander): ChainableCommander {
     return commands
-      .pexpire(this.codeKey, RETENTION_MS)
-      .pexpire(this.jobsKey, RETENTION_MS)
-      .sadd(RUNS_KEY, this.id)
+      .pexpire(codeKey, RETENTION_MS)
+      .pexpire(jobsKey, RETENTION_MS)
+      .sadd(RUNS_KEY, id)
       .pexpire(RUNS_KEY, RETENTION_MS)
   }
 
   // Worker side
 
   /** Returns whether the run still exists. Removes an expired run from the set of open runs. */
-  async isOpen(): Promise<boolean> {
-    if (await this.redis.exists(this.codeKey)) return true
-    await this.redis.srem(RUNS_KEY, this.id)
+  async function isOpen(): Promise<boolean> {
+    if (await redis.exists(codeKey)) return true
+    await redis.srem(RUNS_KEY, id)
     return false
   }
 
-  async codeVersion(): Promise<CodeVersion | null> {
-    return fromJson((await this.redis.get(this.codeKey)) ?? '')
+  async function codeVersion(): Promise<CodeVersion | null> {
+    return fromJson((await redis.get(codeKey)) ?? '')
   }
 
   /** Claims undelivered jobs, blocking for up to one heartbeat if there are none. */
-  async claimNew(blockingConnection: Redis, worker: string, count: number): Promise<ClaimedJob[]> {
+  async function claimNew(
+    blockingConnection: Redis,
+    worker: string,
+    count: number,
+  ): Promise<ClaimedJob[]> {
     const read = await blockingConnection.xreadgroup(
       'GROUP',
       CONSUMER_GROUP,
@@ -159,33 +152,37 @@ export class JobStream {
       'BLOCK',
       HEARTBEAT_MS,
       'STREAMS',
-      this.jobsKey,
+      jobsKey,
       '>',
     )
     return parseEntries((read as [string, StreamEntries][] | null)?.[0]?.[1] ?? [])
   }
 
   /** Claims jobs whose lease has expired. */
-  async claimExpired(worker: string, count: number): Promise<ClaimedJob[]> {
-    const claimed = await this.redis.xautoclaim(
-      this.jobsKey,
+  async function claimExpired(worker: string, count: number): Promise<ClaimedJob[]> {
+    const claimed = await redis.xautoclaim(
+      jobsKey,
       CONSUMER_GROUP,
       worker,
       LEASE_MS,
-      this.cursor,
+      cursor,
       'COUNT',
       count,
     )
-    const [cursor, entries] = claimed as [string, StreamEntries]
-    this.cursor = cursor
+    const [nextCursor, entries] = claimed as [string, StreamEntries]
+    cursor = nextCursor
     return parseEntries(entries)
   }
 
   /** Sets the leases of the given entries to expire `durationMs` from now. */
-  async setLease(worker: string, entries: readonly string[], durationMs: number): Promise<void> {
+  async function setLease(
+    worker: string,
+    entries: readonly string[],
+    durationMs: number,
+  ): Promise<void> {
     if (entries.length > 0)
-      await this.redis.xclaim(
-        this.jobsKey,
+      await redis.xclaim(
+        jobsKey,
         CONSUMER_GROUP,
         worker,
         0,
@@ -197,20 +194,35 @@ export class JobStream {
   }
 
   /** @param completedEntry a job's entry to acknowledge and delete in the same transaction */
-  async sendMessage(message: Message, completedEntry?: string): Promise<void> {
-    const transaction = this.redis
+  async function sendMessage(message: Message, completedEntry?: string): Promise<void> {
+    const transaction = redis
       .multi()
-      .rpush(this.messagesKey, toJson(message))
-      .pexpire(this.messagesKey, RETENTION_MS)
+      .rpush(messagesKey, toJson(message))
+      .pexpire(messagesKey, RETENTION_MS)
     await execute(
       completedEntry === undefined
         ? transaction
-        : transaction
-            .xack(this.jobsKey, CONSUMER_GROUP, completedEntry)
-            .xdel(this.jobsKey, completedEntry),
+        : transaction.xack(jobsKey, CONSUMER_GROUP, completedEntry).xdel(jobsKey, completedEntry),
     )
   }
+
+  return {
+    id,
+    publish,
+    add,
+    refreshExpiry,
+    receiveMessages,
+    remove,
+    isOpen,
+    codeVersion,
+    claimNew,
+    claimExpired,
+    setLease,
+    sendMessage,
+  }
 }
+
+export type JobStream = ReturnType<typeof createJobStream>
 
 function parseEntries(entries: StreamEntries): ClaimedJob[] {
   return entries.map(([entry, [, text]]) => ({ entry, job: fromJson<Job>(text)! }))

@@ -10,9 +10,9 @@ import type { ScenarioFile } from '../loader/scenario-files.ts'
 import type { WorkItem, WorkResult } from '../workers/run-worker.ts'
 import { computeCodeVersion } from './code-version.ts'
 import {
+  createJobStream,
   HEARTBEAT_MS,
   type Job,
-  JobStream,
   LEASE_MS,
   type Message,
   type ShrinkRequest,
@@ -55,7 +55,7 @@ const GRACE_HEARTBEATS = 3
 export async function openQueueWorkers({ url, files, wait, session }: QueueOptions) {
   const codeVersion = await computeCodeVersion(files)
   const redis = await connectToRedis(url)
-  const stream = new JobStream(redis, randomBytes(6).toString('hex'))
+  const stream = createJobStream(redis, randomBytes(6).toString('hex'))
   let blockingConnection: Redis
   try {
     const major = /redis_version:(\d+)/.exec(await redis.info('server'))?.[1]

@@ -11,7 +11,7 @@ import { didYouMean } from '../../simulator/kernel/nearest.ts'
 import { pinParameters } from '../../simulator/simulation/scenario/parameters.ts'
 import { isScenario, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { browserModules, libraryRoot, publicModules } from '../package-paths.ts'
-import { type LoadedModule, ModuleLoader } from './module-loader.ts'
+import { createModuleLoader, type LoadedModule } from './module-loader.ts'
 import { findSingleScenarioFile, type ScenarioFile } from './scenario-files.ts'
 import { redirectUserConsole } from './user-console.ts'
 
@@ -19,7 +19,7 @@ import { redirectUserConsole } from './user-console.ts'
  * Runs each file once in this thread. It shares Node's cache, in case a package requires the file
  * too.
  */
-const sharedLoader = new ModuleLoader(
+const sharedLoader = createModuleLoader(
   libraryRequire.cache as unknown as Record<string, LoadedModule>,
 )
 
@@ -74,7 +74,7 @@ export async function loadScenario(file: ScenarioFile, loader = sharedLoader): P
  */
 export async function loadFreshScenario(file: ScenarioFile): Promise<Scenario | null> {
   try {
-    return isSelfContained(file.path) ? await loadScenario(file, new ModuleLoader()) : null
+    return isSelfContained(file.path) ? await loadScenario(file, createModuleLoader()) : null
   } catch {
     // The file has changed and no longer loads. The worker thread will report the error.
     return null
@@ -214,9 +214,7 @@ function firstLine(error: unknown): string {
 }
 
 /** Returns the innermost location in user code that appears in an error's message or stack. */
-function findUserSourceLocation(
-  error: unknown,
-) {
+function findUserSourceLocation(error: unknown) {
   const errorText = error instanceof Error ? `${error.message}\n${error.stack}` : ''
   for (const [, path, position] of errorText.matchAll(
     /((?:\/|[A-Z]:\\)[^()\n]+?):(\d+:\d+)\)?$/gm,

@@ -92,8 +92,10 @@ async function readHistoryFile(
 }
 
 async function* receiveChunks(port: MessagePort): AsyncGenerator<Uint8Array> {
-  for await (const [chunk] of on(port, 'message')) { if (chunk === null) return port.close()
- yield chunk }
+  for await (const [chunk] of on(port, 'message')) {
+    if (chunk === null) return port.close()
+    yield chunk
+  }
 }
 
 function prefixWithPath(path: string, { message }: UsageError): UsageError {

@@ -16,7 +16,7 @@ import {
 } from './async-calls.ts'
 import { formatCallSite } from './call-sites.ts'
 import { EventNotes, type EventRef, formatAction } from './event-notes.ts'
-import { FileActivity } from './file-activity.ts'
+import { createFileActivity } from './file-activity.ts'
 import { formatData, SocketActivity } from './socket-activity.ts'
 
 const describers = new WeakMap<object, ProgramDescriber>()
@@ -29,7 +29,7 @@ export function findDescriber(instance: NodeInstance): ProgramDescriber | null {
 /** Describes the events of one node, through all of its processes. */
 export class ProgramDescriber implements EventDescriber {
   readonly notes = new EventNotes()
-  readonly files = new FileActivity(this.notes, () =>
+  readonly files = createFileActivity(this.notes, () =>
     Math.max(this.instance.busyUntil, this.instance.environment.now),
   )
   readonly sockets: SocketActivity

@@ -18,10 +18,10 @@ import {
 import { createStrictGlobal } from '../realm/strict-global.ts'
 import { createAddonError, createCodedError } from '../system-error.ts'
 import type { Compiled } from './compiler.ts'
-import { type CommonJsModule, createModuleClass, type ModuleClass } from './module-class.ts'
+import { type CommonJsModule, createModuleClass } from './module-class.ts'
 import type { ExternalPackage, ProjectImage, SourceFile } from './project-image.ts'
 
-interface ModuleInstance extends CommonJsModule {
+export interface ModuleInstance extends CommonJsModule {
   readonly parent: ModuleInstance | null
   /** An ES module's namespace object, created when an importer needs all its exports. */
   namespace?: Exports
@@ -54,114 +54,96 @@ interface ModuleEnvironment {
 }
 
 /** The modules that one process has loaded. */
-export class ProgramModules {
-  /** The process's `Module` class. */
-  readonly moduleClass: ModuleClass
-  private readonly environment: ModuleEnvironment
+export function createProgramModules(environment: ModuleEnvironment) {
   /** The files that have been resolved, by the path that the program sees. */
-  private readonly sources = new Map<string, SourceFile>()
-  private readonly cache: Record<string, ModuleInstance>
-  private readonly global: object
+  const sources = new Map<string, SourceFile>()
+  let main: ModuleInstance | null = null
+  let lastImport: ImportResult | null = null
+
+  const { global } = environment
+  /** The process's `Module` class. */
+  const moduleClass = createModuleClass({
+    load: requireModule,
+    resolveFilename: (specifier, parent, _isMain, options) =>
+      resolveFilename(specifier, parent, options?.paths),
+    runFile,
+    compile: runText,
+  })
+  const cache = moduleClass._cache
+  const defaultCompile = moduleClass.prototype._compile
   /** A proxy of `global` that throws a ReferenceError for missing properties. */
-  private readonly strictGlobal: object
-  private readonly defaultCompile: unknown
-  private main: ModuleInstance | null = null
-  private lastImport: ImportResult | null = null
+  const strictGlobal = createStrictGlobal(global)
 
-  constructor(environment: ModuleEnvironment) {
-    const { global } = environment
-    this.environment = environment
-    this.global = global
-    this.moduleClass = createModuleClass({
-      load: (specifier, parent) => this.require(specifier, parent),
-      resolveFilename: (specifier, parent, _isMain, options) =>
-        this.resolveFilename(specifier, parent, options?.paths),
-      runFile: (module, filename) => this.runFile(module, filename),
-      compile: (module, text, filename) => this.runText(module, text, filename),
-    })
-    this.cache = this.moduleClass._cache
-    this.defaultCompile = this.moduleClass.prototype._compile
-    this.strictGlobal = createStrictGlobal(global)
-  }
-
-  /** True while the entry module is suspended at a top-level await. */
-  get hasUnsettledAwait(): boolean {
-    return this.main?.evaluation !== undefined && !this.main.loaded
-  }
-
-  load(source: SourceFile, parent: ModuleInstance | null = null): ModuleInstance {
+  function load(source: SourceFile, parent: ModuleInstance | null = null): ModuleInstance {
     const { virtualPath, externalPackage } = source
-    const cached = this.cache[virtualPath]
+    const cached = cache[virtualPath]
     if (cached !== undefined) return cached
-    if (externalPackage !== null) this.environment.onExternalPackage?.(externalPackage)
-    this.sources.set(virtualPath, source)
-    const instance: ModuleInstance = new this.moduleClass(parent ? virtualPath : '.', parent)
+    if (externalPackage !== null) environment.onExternalPackage?.(externalPackage)
+    sources.set(virtualPath, source)
+    const instance: ModuleInstance = new moduleClass(parent ? virtualPath : '.', parent)
     instance.filename = virtualPath
-    this.main ??= instance
-    this.cache[virtualPath] = instance
+    main ??= instance
+    cache[virtualPath] = instance
     try {
-      const { _extensions: handlers } = this.moduleClass
+      const { _extensions: handlers } = moduleClass
       const handler = handlers[posix.extname(virtualPath)] ?? handlers['.js']!
       handler(instance, virtualPath)
       if (instance.evaluation === undefined) instance.loaded = true
     } catch (error) {
-      delete this.cache[virtualPath]
+      delete cache[virtualPath]
       throw error
     }
     return instance
   }
 
   /** Returns the `require` function of a file, which need not exist. */
-  createRequire(filename: string): unknown {
-    const source = this.getSource(filename)
-    this.sources.set(source.virtualPath, source)
-    return this.bindRequire(new this.moduleClass(source.virtualPath, null))
+  function createRequire(filename: string): unknown {
+    const source = getSource(filename)
+    sources.set(source.virtualPath, source)
+    return bindRequire(new moduleClass(source.virtualPath, null))
   }
 
-  private bindRequire(module: CommonJsModule): unknown {
-    const { moduleClass } = this
+  function bindRequire(module: CommonJsModule): unknown {
     const require = (specifier: string) => module.require(specifier)
     require.resolve = (specifier: string, options?: object) =>
       moduleClass._resolveFilename(specifier, module, false, options)
-    require.cache = this.cache
+    require.cache = cache
     require.extensions = moduleClass._extensions
-    require.main = this.main
+    require.main = main
     return require
   }
 
-  private getSource(filename: string): SourceFile {
-    const { image } = this.environment
-    return this.sources.get(filename) ?? image.source(image.realPath(filename))
+  function getSource(filename: string): SourceFile {
+    const { image } = environment
+    return sources.get(filename) ?? image.source(image.realPath(filename))
   }
 
   /** Runs a file, or hands its text to the hook that wants to transform it. */
-  private runFile(module: CommonJsModule, filename: string): void {
-    const source = this.getSource(filename)
+  function runFile(module: CommonJsModule, filename: string): void {
+    const source = getSource(filename)
     const { compiled } = source
-    const isHooked = Reflect.get(module, '_compile') !== this.defaultCompile
-    if (!isHooked || compiled.isModule || filename.endsWith('.json'))
-      this.run(module, source, compiled)
+    const isHooked = Reflect.get(module, '_compile') !== defaultCompile
+    if (!isHooked || compiled.isModule || filename.endsWith('.json')) run(module, source, compiled)
     else Object(module)._compile(readFileSync(source.path, 'utf8'), filename)
   }
 
-  private runText(module: CommonJsModule, text: string, filename: string): void {
-    const source = this.getSource(filename)
+  function runText(module: CommonJsModule, text: string, filename: string): void {
+    const source = getSource(filename)
     module.filename ||= filename
-    this.run(module, source, source.compileText(text))
+    run(module, source, source.compileText(text))
   }
 
-  private run(instance: ModuleInstance, source: SourceFile, compiled: Compiled): void {
+  function run(instance: ModuleInstance, source: SourceFile, compiled: Compiled): void {
     const { virtualPath, folder } = source
     const { run, isModule, hasTopLevelAwait } = compiled
-    const load = (specifier: unknown) => this.import(source, String(specifier), instance)
+    const load = (specifier: unknown) => importModule(source, String(specifier), instance)
     // As in Node, `import()` evaluates the module asynchronously, after the calling code has
     // finished.
     const loadLater = (specifier: unknown) =>
       EmulatedPromise.resolve(String(specifier)).then((text) =>
         load(text).then((namespace) => namespace),
       )
-    const resolve = (specifier: string) =>
-      `file://${this.find(source, specifier, 'import').virtualPath}`
+    const resolve = (specifier: string) => `file://${find(source, specifier, 'import').virtualPath}`
     const meta = () => ({
       url: `file://${virtualPath}`,
       filename: virtualPath,
@@ -173,7 +155,7 @@ export class ProgramModules {
     const body = run.call(
       isModule ? undefined : exports,
       exports,
-      this.bindRequire(instance),
+      bindRequire(instance),
       instance,
       virtualPath,
       folder,
@@ -182,20 +164,19 @@ export class ProgramModules {
       load,
       loadLater,
       meta,
-      this.environment.runtime,
-      this.global,
-      this.strictGlobal,
+      environment.runtime,
+      global,
+      strictGlobal,
     ) as Coroutine
-    if (isModule)
-      this.evaluate(instance, hasTopLevelAwait ? track(body, '') : body, 'next', undefined)
+    if (isModule) evaluate(instance, hasTopLevelAwait ? track(body, '') : body, 'next', undefined)
   }
 
-  private require(specifier: string, parent: CommonJsModule | null): unknown {
-    const filename = this.moduleClass._resolveFilename(specifier, parent)
-    const builtin = filename.startsWith('/') ? undefined : this.environment.getBuiltin(filename)
+  function requireModule(specifier: string, parent: CommonJsModule | null): unknown {
+    const filename = moduleClass._resolveFilename(specifier, parent)
+    const builtin = filename.startsWith('/') ? undefined : environment.getBuiltin(filename)
     if (builtin !== undefined) return builtin
     if (filename.endsWith('.node')) throw createAddonError(filename)
-    const { exports, evaluation } = this.load(this.getSource(filename), parent ?? this.main)
+    const { exports, evaluation } = load(getSource(filename), parent ?? main)
     if (evaluation === undefined) return exports
     throw createCodedError(
       'ERR_REQUIRE_ASYNC_MODULE',
@@ -204,34 +185,32 @@ export class ProgramModules {
   }
 
   /** @param folders where to resolve from, instead of the parent's folder */
-  private resolveFilename(
+  function resolveFilename(
     specifier: string,
     parent: CommonJsModule | null,
     folders?: readonly string[],
   ): string {
-    const importer = this.getSource((parent ?? this.main!).filename)
-    if (this.getBuiltin(importer, specifier) !== undefined) return specifier
-    const bases = folders?.map((folder) => this.getSource(posix.resolve('/', folder, 'index.js')))
+    const importer = getSource((parent ?? main!).filename)
+    if (getBuiltin(importer, specifier) !== undefined) return specifier
+    const bases = folders?.map((folder) => getSource(posix.resolve('/', folder, 'index.js')))
     const from = bases?.find((base) => base.resolve(specifier, 'require')) ?? bases?.[0] ?? importer
-    const source = this.find(from, specifier, 'require')
-    this.sources.set(source.virtualPath, source)
+    const source = find(from, specifier, 'require')
+    sources.set(source.virtualPath, source)
     return source.virtualPath
   }
 
   /** A replacement gets the original when it imports the module that it replaces. */
-  private findReplacement(from: SourceFile, specifier: string): SourceFile | undefined {
-    const replacement = this.environment.replacements?.get(specifier.replace(/^node:/, ''))
+  function findReplacement(from: SourceFile, specifier: string): SourceFile | undefined {
+    const replacement = environment.replacements?.get(specifier.replace(/^node:/, ''))
     return replacement === from ? undefined : replacement
   }
 
-  private getBuiltin(from: SourceFile, specifier: string): unknown {
-    return this.findReplacement(from, specifier)
-      ? undefined
-      : this.environment.getBuiltin(specifier)
+  function getBuiltin(from: SourceFile, specifier: string): unknown {
+    return findReplacement(from, specifier) ? undefined : environment.getBuiltin(specifier)
   }
 
-  private find(from: SourceFile, specifier: string, kind: ImportKind): SourceFile {
-    const source = this.findReplacement(from, specifier) ?? from.resolve(specifier, kind)
+  function find(from: SourceFile, specifier: string, kind: ImportKind): SourceFile {
+    const source = findReplacement(from, specifier) ?? from.resolve(specifier, kind)
     if (source !== null) return source
     throw createCodedError(
       `${kind === 'import' ? 'ERR_' : ''}MODULE_NOT_FOUND`,
@@ -239,13 +218,17 @@ export class ProgramModules {
     )
   }
 
-  private import(from: SourceFile, specifier: string, parent: ModuleInstance): EmulatedPromise {
+  function importModule(
+    from: SourceFile,
+    specifier: string,
+    parent: ModuleInstance,
+  ): EmulatedPromise {
     const promise = createPendingPromise()
     try {
-      const builtin = this.getBuiltin(from, specifier)
-      const source = builtin === undefined ? this.find(from, specifier, 'import') : undefined
+      const builtin = getBuiltin(from, specifier)
+      const source = builtin === undefined ? find(from, specifier, 'import') : undefined
       if (source?.path.endsWith('.node')) throw createAddonError(source.virtualPath)
-      const instance = source && this.load(source, parent)
+      const instance = source && load(source, parent)
       const exports = instance === undefined ? builtin : instance.exports
       const { importedNames, honoursEsModule = false } = from.compiled
       const namespace =
@@ -253,7 +236,7 @@ export class ProgramModules {
           ? getNamespace(instance, !importedNames?.[specifier])
           : wrapCommonJs(exports, honoursEsModule)
       resolveWith(promise, instance?.evaluation?.then(() => namespace) ?? namespace)
-      this.lastImport = { promise, instance, namespace }
+      lastImport = { promise, instance, namespace }
     } catch (error) {
       rejectWith(promise, error)
     }
@@ -261,7 +244,7 @@ export class ProgramModules {
   }
 
   /** Runs an ES module until it finishes or has to suspend. */
-  private evaluate(
+  function evaluate(
     instance: ModuleInstance,
     body: Coroutine,
     method: 'next' | 'throw',
@@ -270,10 +253,10 @@ export class ProgramModules {
     let step = body[method](input)
     for (
       ;
-      !step.done && this.lastImport !== null && step.value === this.lastImport.promise;
-      step = body.next(this.lastImport.namespace)
+      !step.done && lastImport !== null && step.value === lastImport.promise;
+      step = body.next(lastImport.namespace)
     ) {
-      const other = this.lastImport.instance
+      const other = lastImport.instance
       if (other?.evaluation === undefined || other.loaded || waitsFor(other, instance)) continue
       instance.waitingFor = other
       break
@@ -287,7 +270,7 @@ export class ProgramModules {
     const resume = (next: typeof method) => (value: unknown) => {
       instance.waitingFor = undefined
       try {
-        this.evaluate(instance, body, next, value)
+        evaluate(instance, body, next, value)
       } catch (error) {
         rejectWith(instance.evaluation!, error)
       }
@@ -300,6 +283,16 @@ export class ProgramModules {
         (importer === other || isLoading(importer, other) || waitsFor(importer.waitingFor, other))
       )
     }
+  }
+
+  return {
+    moduleClass,
+    /** True while the entry module is suspended at a top-level await. */
+    get hasUnsettledAwait(): boolean {
+      return main?.evaluation !== undefined && !main.loaded
+    },
+    load,
+    createRequire,
   }
 }
 

@@ -12,7 +12,6 @@ import { contentsOf, filesAt } from '../hdfs/contents.ts'
 import { dataNode } from '../hdfs/data-node/data-node.ts'
 import { nameNode } from '../hdfs/name-node/name-node.ts'
 import type { BatchMaster } from './master-state.ts'
-import type { Records } from './records.ts'
 
 function getStates<State>(nodes: WatchedNodes, kind: NodeKind<State>): State[] {
   return filterByKind(nodes, kind).map(({ state }) => state)
@@ -21,10 +20,7 @@ function getStates<State>(nodes: WatchedNodes, kind: NodeKind<State>): State[] {
 /**
  * The files of an HDFS directory with their records; `null` if all replicas of a block are lost.
  */
-export function readOutputParts(
-  nodes: WatchedNodes,
-  path: string,
-) {
+export function readOutputParts(nodes: WatchedNodes, path: string) {
   const owningNameNode = getStates(nodes, nameNode).find((state) => filesAt(state, path).length > 0)
   if (owningNameNode === undefined) return []
   const dataNodes = getStates(nodes, dataNode)

@@ -121,7 +121,7 @@ export function PlaybackControls() {
           >
             +
           </Button>
-          <Button title="Show the whole run (0)" onClick={() => viewer.viewport.fit()}>
+          <Button title="Show the whole run (0)" onClick={() => viewer.viewport.showAll()}>
             All
           </Button>
           <Button

@@ -4,7 +4,14 @@ import { isNodeEvent } from '../model/timeline.ts'
 import type { MenuTarget } from '../model/what-if/change-options.ts'
 import { landmarkKinds } from './paint/paint-events.ts'
 import { findFoldAt } from './paint/paint-folds.ts'
-import { type FlightPath, computeFlightPath, entryToX, getOpacity, type Scene, xToPosition } from './scene.ts'
+import {
+  computeFlightPath,
+  entryToX,
+  type FlightPath,
+  getOpacity,
+  type Scene,
+  xToPosition,
+} from './scene.ts'
 
 /**
  * The object under the pointer: an event (`entry` is its index in the run's log), a message
@@ -84,11 +91,7 @@ function findNearestFlight(scene: Scene, x: number, y: number): Flight | null {
   return best
 }
 
-function distanceToSegment(
-  x: number,
-  y: number,
-  { x0, y0, x1, y1 }: FlightPath
-): number {
+function distanceToSegment(x: number, y: number, { x0, y0, x1, y1 }: FlightPath): number {
   const dx = x1 - x0
   const dy = y1 - y0
   const squared = dx * dx + dy * dy

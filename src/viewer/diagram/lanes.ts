@@ -1,5 +1,5 @@
-import { sortBy } from '../../simulator/data/collections.ts'
 import type { RecordedNode } from '../../explore/recording/recording.ts'
+import { sortBy } from '../../simulator/data/collections.ts'
 import type { Band } from '../model/fault-bands.ts'
 
 /** The user's ordering and hiding of lanes, by node id. */
@@ -42,8 +42,10 @@ export function layOutLanes(
     const { id, client } = nodes[node]!
     return first.includes(id) ? first.indexOf(id) - first.length : client ? 1 : 0
   }
-  const shown = nodes.flatMap(({ id, comes }, node) => (hidden.has(id) || comes === 'never' ? [] : node))
-const order = sortBy(shown, rank)
+  const shown = nodes.flatMap(({ id, comes }, node) =>
+    hidden.has(id) || comes === 'never' ? [] : node,
+  )
+  const order = sortBy(shown, rank)
   const laneSpacing = Math.max(
     minPitch,
     Math.min(160, (availableHeight - headroom - 12) / Math.max(1, order.length)),

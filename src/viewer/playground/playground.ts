@@ -7,7 +7,7 @@ import { deserialize, serialize } from '../../simulator/data/serialize.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import type { MenuAnchor } from '../controls/menu-anchor.ts'
-import { Viewer } from '../viewer.ts'
+import { createViewer, type Viewer } from '../viewer.ts'
 
 /** What a link holds. */
 interface SharedState {
@@ -154,7 +154,7 @@ export class Playground {
       const plan = session.getPlan(violation?.at)
       const stop = () => performance.now() > deadline
       const trace = this.playable.createTrace(session, plan, violation?.property ?? null, stop)
-      this.viewer.value = new Viewer(trace)
+      this.viewer.value = createViewer(trace)
     })
   }
 

@@ -3,8 +3,9 @@ import { withoutMetrics } from '../../../explore/batch.ts'
 import { Dispatcher } from '../../../runner/campaign/dispatcher.ts'
 import {
   type CampaignOptions,
+  createParallelCampaign,
   type GenerationResult,
-  ParallelCampaign,
+  type ParallelCampaign,
   type ScenarioOutcome,
 } from '../../../runner/campaign/parallel-campaign.ts'
 import { saveIfNew } from '../../../runner/campaign/saved-failures.ts'
@@ -87,7 +88,7 @@ export const runContinuously: RunMode = async (
   const entriesByScenario = groupBy(entries, ({ scenario }) => scenario)
   const logs = new Map(
     codeVersions.map(({ name, code }, index) => [
-      new ParallelCampaign(scenarios[index]!, dispatcher, campaignOptions),
+      createParallelCampaign(scenarios[index]!, dispatcher, campaignOptions),
       new ScenarioLog({ scenario: name, code, ...common }, entriesByScenario.get(name) ?? []),
     ]),
   )

@@ -22,7 +22,7 @@ import { exportRun } from '../../../runner/reports/run-export.ts'
 import { sum, sumBy } from '../../../simulator/data/collections.ts'
 import { pluralize } from '../../../simulator/kernel/number-format.ts'
 import { formatTime, type Micros, parseTime } from '../../../simulator/kernel/time.ts'
-import { type Plan, planOf } from '../../../simulator/simulation/scenario/plan.ts'
+import { planOf } from '../../../simulator/simulation/scenario/plan.ts'
 import { getMessage, hasOwnMessage } from '../../../simulator/trace/violation-text.ts'
 import { createInterruptSignal, type ExitCode, exitCodes, STDOUT_CLOSED } from '../../exit-codes.ts'
 import { parseExportTarget } from '../../options/export-target.ts'
@@ -309,10 +309,7 @@ const GAVE_UP = 'given up'
  * Picks the run to report or export: the first failure, else an expected violation, else the first
  * run.
  */
-function selectRunToShow(
-  outcomes: readonly ScenarioOutcome[],
-  first: number,
-) {
+function selectRunToShow(outcomes: readonly ScenarioOutcome[], first: number) {
   const failed = outcomes.find(({ batch }) => batch.failures.length > 0)
   const { file, scenario, batch } = failed ?? outcomes[0]!
   const failure = batch.failures[0] ?? batch.shown[0]

@@ -6,7 +6,7 @@ import { Dispatcher } from '../../../runner/campaign/dispatcher.ts'
 import { countSeeds, type Generation } from '../../../runner/campaign/generations.ts'
 import {
   type CampaignOptions,
-  ParallelCampaign,
+  createParallelCampaign,
 } from '../../../runner/campaign/parallel-campaign.ts'
 import { computeCodeVersion } from '../../../runner/distributed/code-version.ts'
 import { formatFailureLine } from '../../../runner/distributed/queue-workers.ts'
@@ -53,7 +53,7 @@ export const runShard: RunMode = async (
   let failed = 0
   let code: ExitCode = exitCodes.ok
   for (const [scenarioIndex, loaded] of scenarios.entries()) {
-    const campaign = new ParallelCampaign(loaded, dispatcher, campaignOptions)
+    const campaign = createParallelCampaign(loaded, dispatcher, campaignOptions)
     for (const generation of getShardGenerations(shardingPlan, scenarioIndex, index)) {
       if (campaign.isFinished || signal.aborted) break
       const result = await campaign.run(generation)

@@ -4,7 +4,7 @@
 
 import { without } from '../../../problems/node-lists.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
-import { type Block, type BlockId, packetsUpTo, toBlockVersion } from '../blocks.ts'
+import { type BlockId, packetsUpTo, toBlockVersion } from '../blocks.ts'
 import type { DataNodeCommand, ReplicaReport } from '../messages.ts'
 import type { Rules } from '../rules.ts'
 import { stopWriter } from './pipeline.ts'

@@ -186,10 +186,7 @@ function paintArrowhead(
 }
 
 /** The positions of the messages in flight at `time`, for animation. */
-export function locateInFlight(
-  scene: Scene,
-  time: number,
-) {
+export function locateInFlight(scene: Scene, time: number) {
   const x = timeToX(scene, time)
   return scene.run.flightIndex
     .at(time)

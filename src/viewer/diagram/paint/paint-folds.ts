@@ -3,8 +3,6 @@ import { formatCount } from '../../../simulator/kernel/number-format.ts'
 import type { Fold } from '../../model/folds.ts'
 import { getOpacity, positionToX, type Scene } from '../scene.ts'
 
-
-
 /** In pixels. */
 const [maxHeight, minWidth] = [16, 4]
 

@@ -1,5 +1,4 @@
 import { getEpochHue } from '../../model/hues.ts'
-import type { LaneMark } from '../../model/lane-marks.ts'
 import { positionToX, type Scene, timeToX } from '../scene.ts'
 import type { Labels } from './labels.ts'
 
@@ -44,8 +43,6 @@ export function labelLanes(scene: Scene, labels: Labels): void {
       labels.write(text, from + 4, to, y, mark.isEmphasized ? colours.ink : colours.muted)
     }
 }
-
-
 
 /** The visible role segments of a node's lane, in pixels. */
 function listRoleSegments(scene: Scene, node: number) {
