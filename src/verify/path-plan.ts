@@ -230,7 +230,7 @@ class ConnectionPins {
       arrivalTimes.push(now)
       return
     }
-    const reason = type === 'break' ? 'timed out' : (message as Disconnected).reason
+    const reason = (message as Disconnected | undefined)?.reason ?? 'timed out'
     if (reason !== 'closed') stream.failure = { at: now, reason }
     // Segments superseded by a newer connection arrive before the close, and are discarded.
     else while (arrivalTimes.length < sendTimes.length) arrivalTimes.push(now)

@@ -2,6 +2,7 @@ import type { AnyMessage, Connection, NodeId } from '../simulator/node/context.t
 import { fsyncTimer } from '../simulator/simulation/scenario/timer-pins.ts'
 import { type Action, actions, isMessageStep } from './states/action.ts'
 import type { LocalStates } from './states/nodes/local-states.ts'
+import { createDisconnected } from './states/nodes/model-connections.ts'
 
 /**
  * The kind of a model-checker step. `begin`: a node boots. `tick`: time advances. `synced`: an
@@ -87,8 +88,10 @@ export function decodeAction(
     const [timerName, file] = timers.values[detail]!.split('\n') as [string, string]
     return { type: timerName === fsyncTimer ? 'synced' : 'writeBack', node: to, file }
   }
-  if (type === actions.break)
-    return { type: 'break', node: to, over: timers.values[detail]!.split('\n')[1]! }
+  if (type === actions.break) {
+    const [, over, reason] = timers.values[detail]!.split('\n') as [string, string, 'reset'?]
+    return { type: 'break', node: to, over, ...(reason && { message: createDisconnected(reason) }) }
+  }
   const name = stepTypes[type]!
   if (isMessageStep(type)) {
     const { from, message, call, over, brings } = envelopes.values[detail]!

@@ -9,7 +9,7 @@ import type { Happening } from '../../verify/step.ts'
 export function formatStep({ type, node, from, message, timer, file, over }: Happening): string {
   if (type === 'tick') return 'time passes'
   if (type === 'accept') return `connection ${over} reaches ${node}`
-  if (type === 'break') return `connection ${over} breaks at ${node}`
+  if (type === 'break') return `connection ${over} ${message ? 'is reset' : 'breaks'} at ${node}`
   if (type === 'disconnect')
     return `connection ${over} ends at ${node}: ${getDisconnectReason(message)}`
   if (message !== undefined)

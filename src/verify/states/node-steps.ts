@@ -275,7 +275,10 @@ export class NodeSteps {
           this.add(local.timers.types[timer]!, node, timer)
       // A connection failure is modelled as a pseudo-timer of each open connection.
       if (budgets.connectionBreaksSlot >= 0)
-        for (const timer of local.locals.listConnectionBreakTimers(before))
+        for (const timer of local.locals.listConnectionBreakTimers(
+          before,
+          Array.from(messages, (id) => local.envelopes.values[id]!),
+        ))
           this.add(actions.break, node, timer)
       if (budgets.crashesSlot >= 0 && budgets.crashable[node]!) this.add(actions.crash, node, none)
     } else this.add(actions.restart, node, none)

@@ -204,6 +204,6 @@ export class ModelConnections {
   }
 }
 
-function createDisconnected(reason: Disconnected['reason']): Disconnected {
+export function createDisconnected(reason: Disconnected['reason']): Disconnected {
   return { type: 'disconnected', reason }
 }

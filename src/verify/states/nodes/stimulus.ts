@@ -41,7 +41,11 @@ export function prepareInput(
   // A label is a timer's name, then a newline and its key (here a connection or file), if any.
   const [name, key = '', keyType] = label.split('\n') as [string, string?, string?]
   if (name === breakTimer)
-    return receive(getPeer(key, ctx.self), ctx.connections!.end(key, 'timed out'), key)
+    return receive(
+      getPeer(key, ctx.self),
+      ctx.connections!.end(key, keyType === 'reset' ? keyType : 'timed out'),
+      key,
+    )
   ctx.effects.timers.delete(label)
   if (!isDiskTimer(label))
     return { type: 'timeout', name, key: keyType === 'number' ? (Number(key) as never) : key }

@@ -141,11 +141,17 @@ export class LocalStateTable extends Interned<LocalState> {
 
   /**
    * Returns one pseudo-timer for each open connection (in `ends`) of a node. Firing it breaks the
-   * connection.
+   * connection, and the node's end times out. A peer whose `close` is among the `pending` segments
+   * can time out without being notified, so a second pseudo-timer resets that connection.
    */
-  listConnectionBreakTimers(local: number): number[] {
-    const open = Object.keys(this.values[local]!.ends?.open ?? {})
-    return open.sort().map((connection) => this.timers.intern(`${breakTimer}\n${connection}`))
+  listConnectionBreakTimers(local: number, pending: readonly Envelope[]): number[] {
+    const open = Object.keys(this.values[local]!.ends?.open ?? {}).sort()
+    const closing = open.filter((connection) =>
+      pending.some(({ over, brings }) => over === connection && brings === 'close'),
+    )
+    return [...open, ...closing.map((connection) => `${connection}\nreset`)].map((key) =>
+      this.timers.intern(`${breakTimer}\n${key}`),
+    )
   }
 }
 

@@ -118,6 +118,14 @@ describe('in a search, a connection', () => {
     expect(outcomes('++', { breaks: 2 })).toContain('timed out timed out|')
   })
 
+  it('can be reset by a peer that closed it, and whose last segments were lost', () => {
+    const { violations } = verify(
+      scenario({ ...talk('+a-', { breaks: 1 }), holds: [never('|reset')] }),
+    )
+    expect(violations).toMatchObject([{ replays: true }])
+    expect(outcomes('+a-', { breaks: 0 })).not.toContain('|reset')
+  })
+
   it('gets a reply or ends even if its peer stays down, and need not break', () => {
     const verifyReply = (script: string, bounds: VerifyBounds<'n1' | 'n2'>) => {
       const holds = [eventually('n1 hears something', talker, ([n1]) => n1!.heard.length > 0)]
