@@ -123,13 +123,15 @@ function decidesWithin(
         const late = [...openVotes.values()].filter((vote) => getWaitStart(vote) + within < now)
         return `no decision within ${formatTime(within)}: ${describeBlockedVotes(late, nodes)}`
       }
+      const changed = (node: NodeView, now: Micros) => {
+        const message = checkDeadline(now)
+        if (message === null) trackNode(node, now)
+        return message
+      }
       return {
-        changed(node, now) {
-          const message = checkDeadline(now)
-          if (message !== null) return message
-          trackNode(node, now)
-          return null
-        },
+        changed,
+        // A process that has left the cluster is not running.
+        regrouped: changed,
         // Called when the scenario's faults stop.
         healed(now) {
           if (startsWhenFaultsStop) faultsStoppedAt = now

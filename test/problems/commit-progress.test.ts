@@ -53,6 +53,7 @@ function monitorProperty(property: Property) {
       alice.up = up
       return monitor.changed!(alice, now)
     },
+    leave: (now: number) => monitor.regrouped?.(Object.assign(alice, { up: false }), now),
     healed: (now: number) => monitor.healed!(now),
     ended: (at: number) => monitor.ended!({ at, history: [], notes: new Map() }),
   }
@@ -70,6 +71,11 @@ describe('non-blocking', () => {
     const run = monitorProperty(nonBlocking(processes, { within: 100 }))
     run.take(10, yes)
     expect(run.ended(500)).toBe(message)
+  })
+
+  it('does not wait for a process that has left the cluster', () => {
+    const run = monitorProperty(nonBlocking(processes, { within: 100 }))
+    expect([run.take(10, yes), run.leave(20), run.ended(500)]).toEqual([null, null, null])
   })
 
   it('passes a timely decision, and stays undecided about a vote whose deadline has not passed', () => {
