@@ -12,7 +12,7 @@ type Mutations = Record<string, [right: string, wrong: string, notices: string][
 const raftMutations: Mutations = {
   'persistent-state': [["'votedFor', ", '', 'votes are kept']],
   'consistency-check': [['!== prevLogTerm', '=== undefined', 'log matching']],
-  'delete-conflicts': [['splice(index - 1)', 'splice(index - 1, 1)', 'state machine safety']],
+  'delete-conflicts': [['splice(index - 1)', 'splice(index - 1, 1)', 'log matching']],
   'grant-vote': [
     [' && isFree', '', 'votes are kept'],
     [' && isUpToDate(server, lastLogIndex, lastLogTerm)', '', 'leader completeness'],

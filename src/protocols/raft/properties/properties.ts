@@ -14,9 +14,12 @@ import { eventually } from '../../../simulator/checkers/eventually.ts'
 import {
   type Answer,
   createKindProperty,
+  createMemoryProperty,
+  filterByKind,
   type NodeView,
   type Property,
 } from '../../../simulator/checkers/property.ts'
+import { clone } from '../../../simulator/data/clone.ts'
 import { formatValue } from '../../../simulator/data/format.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { NodeId, NodeKind } from '../../../simulator/node/context.ts'
@@ -25,6 +28,7 @@ import { isMajority, listServers } from '../membership/configuration.ts'
 import { raft } from '../raft.ts'
 import type { Server } from '../state.ts'
 import {
+  createLogComparison,
   createServerChangeDetector,
   createVoteChangeDetector,
   dirtyBits,
@@ -143,16 +147,63 @@ function createLogMatching(kind: NodeKind<RaftState>): Property {
         const entry = entryAt(server, index)!
         if (observed.terms[index] === entry.term) return true
         observed.terms[index] = entry.term
-        const previous = termAt(server, index - 1) ?? null
-        const termEntries = (entries[entry.term] ??= [])
-        const first = (termEntries[index] ??= { entry, previous, by: id })
-        if (!isSameEntry(first.entry, entry))
-          return `${id} has ${formatValue(entry)} at index ${index}, where ${first.by} has ${formatValue(first.entry)} of the same term`
-        if (first.previous !== previous)
-          return `before ${formatValue(entry)} at index ${index}, ${id} has an entry of term ${previous}, and ${first.by} one of term ${first.previous}`
+        const result = matchEntry(entries, server, id, index, entry)
+        if (result !== true) return result
       }
       return true
     },
+  )
+}
+
+/**
+ * Log Matching for any implementation. `raft()` only truncates and appends immutable entries,
+ * whereas others may overwrite or mutate an entry anywhere in the log. The model checker compares
+ * the whole log after each step. A run compares it from the first entry that was replaced or given
+ * another term, and finds other mutations at its end.
+ */
+function createWholeLogMatching(kind: NodeKind<RaftState>): Property {
+  const matchFrom = (entries: ObservedEntry[][], { id, state }: NodeView<RaftState>, first = 0) => {
+    for (let offset = state.log.length - 1; offset >= first; offset--) {
+      const index = getSnapshotIndex(state) + offset + 1
+      const result = matchEntry(entries, state, id, index, state.log[offset]!, clone)
+      if (result !== true) return result
+    }
+    return true
+  }
+  const create = (findFirstChange?: ReturnType<typeof createLogComparison>) =>
+    createMemoryProperty('log matching', [kind.kind], {
+      memory: (): ObservedEntry[][] => [],
+      observer: () => (entries, _server, node) =>
+        matchFrom(
+          entries,
+          node as NodeView<RaftState>,
+          findFirstChange?.(node as NodeView<RaftState>),
+        ),
+      ending: (nodes) => (entries) =>
+        filterByKind(nodes, kind)
+          .map((node) => matchFrom(entries, node))
+          .find((result) => result !== true) ?? true,
+    })
+  return { ...create(), monitor: (nodes) => create(createLogComparison()).monitor(nodes) }
+}
+
+/** Compares an entry and its predecessor's term with the first observed at that term and index. */
+function matchEntry(
+  entries: ObservedEntry[][],
+  server: RaftState,
+  id: NodeId,
+  index: number,
+  entry: Entry,
+  copy?: (entry: Entry) => Entry,
+): Answer {
+  const previous = termAt(server, index - 1) ?? null
+  const termEntries = (entries[entry.term] ??= [])
+  const first = (termEntries[index] ??= { entry: copy?.(entry) ?? entry, previous, by: id })
+  if (!isSameEntry(first.entry, entry))
+    return `${id} has ${formatValue(entry)} at index ${index}, where ${first.by} has ${formatValue(first.entry)} of the same term`
+  return (
+    first.previous === previous ||
+    `before ${formatValue(entry)} at index ${index}, ${id} has an entry of term ${previous}, and ${first.by} one of term ${first.previous}`
   )
 }
 
@@ -331,7 +382,7 @@ export function raftProperties(kind: NodeKind<RaftState>): readonly Property[] {
   return [
     createElectionSafety(kind),
     createLeaderAppendOnly(kind),
-    createLogMatching(kind),
+    createWholeLogMatching(kind),
     createLeaderCompleteness(kind),
     createStateMachineSafety(kind),
     createVotesAreKept(kind),
@@ -369,7 +420,8 @@ export function everyServerCatchesUp(options: { readonly within?: Micros } = {})
     'every server catches up',
     raft,
     (servers, nodes) => {
-      const leader = servers.findLast(({ role }) => role.type === 'leader')
+      // A deposed leader may not know it yet, and is itself behind.
+      const leader = servers.toSorted((a, b) => a.currentTerm - b.currentTerm).findLast(isLeader)
       if (leader === undefined) return 'nobody leads'
       const members = listServers(getCurrentConfiguration(leader))
       const lagging = nodes.filter(

@@ -1,3 +1,4 @@
+import type { NodeView } from '../../../simulator/checkers/property.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import type { News } from '../../../simulator/node/instance/dirty-tracker.ts'
 import { type LogView, lastIndex, lastTerm } from '../log.ts'
@@ -43,30 +44,13 @@ class ServerChangeDetector implements News {
   private role = ''
   private lastLogIndex = -1
   private lastLogTerm = -1
-  // Fast path: if these are identical to their values at the previous call, the role and the log
-  // are unchanged.
-  private previousRole: RaftState['role'] | null = null
-  private previousSnapshot: RaftState['snapshot'] | null = null
-  private previousLastEntry: RaftState['log'][number] | null = null
-  private previousLogLength = -1
 
-  /** Returns the dirty mask of the changes since the previous call. */
+  /**
+   * Returns the dirty mask of the changes since the previous call. It compares values, because a
+   * handler may mutate the role, the last entry or the snapshot in place.
+   */
   of(state: unknown): number {
     const server = state as RaftState
-    const { log } = server
-    const last = log.length > 0 ? log[log.length - 1]! : null
-    const mayHaveChanged =
-      server.role !== this.previousRole ||
-      last !== this.previousLastEntry ||
-      log.length !== this.previousLogLength ||
-      server.commitIndex !== this.commitIndex ||
-      server.lastApplied !== this.lastApplied ||
-      server.currentTerm !== this.term ||
-      server.snapshot !== this.previousSnapshot
-    return mayHaveChanged ? this.computeDirtyMask(server, last) : 0
-  }
-
-  private computeDirtyMask(server: RaftState, last: RaftState['log'][number] | null): number {
     const role = getRoleName(server)
     const end = lastIndex(server)
     const endTerm = lastTerm(server)
@@ -81,10 +65,6 @@ class ServerChangeDetector implements News {
     this.lastLogTerm = endTerm
     this.commitIndex = server.commitIndex
     this.lastApplied = server.lastApplied
-    this.previousRole = server.role
-    this.previousSnapshot = server.snapshot
-    this.previousLastEntry = last
-    this.previousLogLength = server.log.length
     return this.role === 'leader' ? dirtyMask | onLeader(dirtyMask) : dirtyMask
   }
 }
@@ -107,3 +87,27 @@ class VoteChangeDetector implements News {
 }
 
 export const createVoteChangeDetector = () => new VoteChangeDetector()
+
+/**
+ * Returns a function that finds the first offset in a server's `log` at which the entry object, its
+ * term or its index has changed since the previous call, or else the log's length.
+ */
+export function createLogComparison(): (node: NodeView<RaftState>) => number {
+  const logs: { entries: object[]; terms: number[]; snapshotIndex: number }[] = []
+  return ({ index, state }) => {
+    const { log } = state
+    const snapshotIndex = getSnapshotIndex(state)
+    if (logs[index]?.snapshotIndex !== snapshotIndex)
+      logs[index] = { entries: [], terms: [], snapshotIndex }
+    const { entries, terms } = logs[index]
+    let first = 0
+    while (first < log.length && log[first] === entries[first] && log[first]!.term === terms[first])
+      first++
+    entries.length = first
+    for (let offset = first; offset < log.length; offset++) {
+      entries.push(log[offset]!)
+      terms[offset] = log[offset]!.term
+    }
+    return first
+  }
+}

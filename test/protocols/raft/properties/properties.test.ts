@@ -4,17 +4,22 @@ import countsVotesAsAList from '../../../../scenarios/raft/bugs/counts-votes-as-
 import matchIndexFromLastRequest from '../../../../scenarios/raft/bugs/match-index-from-last-request.ts'
 import type { Property, RaftServer, Scenario } from '../../../../src/lightcone.ts'
 import {
+  defineNode,
   electionSafety,
+  everyServerCatchesUp,
   leaderAppendOnly,
   leaderCompleteness,
   logMatching,
   raft,
   raftSafety,
   raftStateMachineSafety,
+  scenario,
   simulate,
+  verify,
 } from '../../../../src/lightcone.ts'
 import type { Entry } from '../../../../src/protocols/raft/messages.ts'
 import { resolveRaftOptions } from '../../../../src/protocols/raft/options.ts'
+import { raftProperties } from '../../../../src/protocols/raft/properties/properties.ts'
 import { newServer } from '../../../../src/protocols/raft/raft.ts'
 import type { Role } from '../../../../src/protocols/raft/state.ts'
 
@@ -134,8 +139,8 @@ test('state machine safety: entries are compared as data, whether or not they ar
 test.each([commitsOlderTermByCount, countsVotesAsAList, matchIndexFromLastRequest])(
   'skipping unchanged servers does not change the results of the Figure 3 properties: $title',
   { tags: 'slow' },
-  (scenario) => {
-    const watched: Scenario = { ...scenario, holds: [], violates: raftSafety }
+  (buggy) => {
+    const watched: Scenario = { ...buggy, holds: [], violates: raftSafety }
     const always = raftSafety.map(({ news: _, ...property }) => property)
     const atAnyNews = raftSafety.map(({ reads: _reads, unread: _unread, ...property }) => property)
     for (let seed = 1; seed <= 20; seed++) {
@@ -152,3 +157,51 @@ test.each([commitsOlderTermByCount, countsVotesAsAList, matchIndexFromLastReques
     }
   },
 )
+
+const createOwnServer = () => ({
+  role: { type: 'follower' },
+  currentTerm: 2,
+  votedFor: null,
+  log: [1, 1, 1].map((term) => ({ term, command: 'a' })),
+  commitIndex: 0,
+  lastApplied: 0,
+})
+
+test.each<[string, string, (server: ReturnType<typeof createOwnServer>) => unknown]>([
+  ['election safety', 'a role that is mutated', ({ role }) => (role.type = 'leader')],
+  ['log matching', 'an overwritten entry', ({ log }) => (log[1] = { term: 2, command: 'a' })],
+  ['log matching', 'another command', ({ log }) => (log[2] = { term: 1, command: 'b' })],
+  ['log matching', 'a mutated term', ({ log }) => (log[0]!.term = 2)],
+  ['log matching', 'a mutated command', ({ log }) => (log[0]!.command = 'b')],
+])('%s of another implementation detects %s', (property, _, edit) => {
+  const server = defineNode<ReturnType<typeof createOwnServer>, never, object, 'edit'>('server', {
+    initial: createOwnServer,
+    boot: (_state, ctx) => ctx.after(1, 'edit'),
+    timeout: {
+      edit(state) {
+        edit(state)
+      },
+    },
+  })
+  const edited = scenario({
+    title: 'Two servers change their states',
+    nodes: { n1: server(), n2: server() },
+    until: 10,
+    holds: raftProperties(server),
+    verify: {},
+  })
+  expect(simulate(edited, { seed: 1 }).violations).toMatchObject([{ property }])
+  expect(verify(edited).violations).toMatchObject([{ property, replays: true }])
+})
+
+test('servers must catch up with the latest leader, and not with a deposed one', () => {
+  const ids = ['n1', 'n2']
+  const nodes = ids.map((id, index) => {
+    const state = newServer(resolveRaftOptions({ members: ids }))
+    Object.assign(state, { role: leaderRole, currentTerm: 2 - index, lastApplied: 2 - index })
+    return { id, index, kind: raft.kind, up: true, state }
+  })
+  const monitor = everyServerCatchesUp().monitor(nodes)
+  monitor.healed!(0)
+  expect(monitor.ended!({ at: 1, history: [], notes: new Map() })).toMatch(/n2 has applied 1 of 2/)
+})
