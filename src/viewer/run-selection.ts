@@ -1,6 +1,5 @@
 import { computed, signal } from '@preact/signals'
 import type { LiveScenario } from '../explore/recording/live-scenario.ts'
-import type { NodeSnapshot } from '../explore/recording/rewinder.ts'
 import { groupBy } from '../simulator/data/collections.ts'
 import { serialize } from '../simulator/data/serialize.ts'
 import type { Plan } from '../simulator/simulation/scenario/plan.ts'
@@ -86,7 +85,7 @@ export function createRunSelection({
    * All nodes' states after `step` simulation steps (0 is right after boot); `null` if the run
    * cannot be replayed. A step handles one event, and may write several entries to the event log.
    */
-  function getStatesAfter(step: number): readonly NodeSnapshot[] | null {
+  function getStatesAfter(step: number) {
     return run.value.rewinder?.getSnapshots(step) ?? null
   }
 

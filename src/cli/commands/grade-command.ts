@@ -3,7 +3,7 @@ import { shippedCourse } from '../../learn/grading/bundled-course.ts'
 import { findCopiedSolutions } from '../../learn/grading/copied-solution.ts'
 import { readCourse, selectExercises } from '../../learn/grading/course-folder.ts'
 import type { ExerciseFolder } from '../../learn/grading/exercise-folder.ts'
-import { type GradedAnswer, listGrades, type StudentGrades } from '../../learn/grading/gradebook.ts'
+import { type GradedAnswer, listGrades } from '../../learn/grading/gradebook.ts'
 import { type GradeOptions, Grader, type LabParts } from '../../learn/grading/grader.ts'
 import { SandboxPool } from '../../learn/grading/sandbox-pool.ts'
 import { readSubmissions, type Submission } from '../../learn/grading/submissions.ts'
@@ -69,7 +69,11 @@ export async function gradeCommand(
   if (signal.aborted) return exitCodes.interrupted
   const students = submissions.map(({ student }) => listGrades(student, parts, graded))
   if (!options.json) console.log(`\n${formatStudentTable(students)}`)
-  writeOutputFiles(students, options, Date.now() - startTime)
+  const { csv, junit, gradescope } = options
+  const write = (path: string, text: string) => writeFileAtomically(path, text, 'the grades')
+  if (csv !== undefined) write(csv, formatGradesAsCsv(students))
+  if (junit !== undefined) write(junit, formatGradesAsJunit(students, Date.now() - startTime))
+  if (gradescope !== undefined) write(gradescope, formatGradesForGradescope(students[0]!))
   for (const name of strayFiles)
     console.error(`Warning: ${name} is not graded: it is neither a folder nor a zip file.`)
   for (const submission of submissions)
@@ -157,17 +161,6 @@ function checkOutputFiles(options: GradeCommandOptions, submissions: readonly Su
     throw new UsageError(
       `Expected one student's answers for --gradescope, got ${submissions.length} students. Name one student's folder, or use --csv.`,
     )
-}
-
-function writeOutputFiles(
-  students: readonly StudentGrades[],
-  { csv, junit, gradescope }: GradeCommandOptions,
-  elapsedMs: number,
-): void {
-  const write = (path: string, text: string) => writeFileAtomically(path, text, 'the grades')
-  if (csv !== undefined) write(csv, formatGradesAsCsv(students))
-  if (junit !== undefined) write(junit, formatGradesAsJunit(students, elapsedMs))
-  if (gradescope !== undefined) write(gradescope, formatGradesForGradescope(students[0]!))
 }
 
 function toJsonRecord({ student, exercise, attempt: { verdict, printed } }: GradedAnswer) {

@@ -148,19 +148,14 @@ export function formatResult(outcome: ScenarioOutcome, { saved }: TableOptions):
   const statisticalViolations = scenario.violates
     .map(({ name }) => name)
     .filter((name) => verdict.judgements[name]?.answer === 'violated')
-  if (parts.length === 0 && !hasProperties(scenario))
-    parts.push('no property is checked, only that no handler throws; list properties under holds')
-  if (parts.length === 0)
-    parts.push(
-      formatPassed(scenario.holds.length, [
-        ...batch.shown.map(({ property }) => property),
-        ...statisticalViolations,
-      ]),
-    )
-  return parts.join('; ')
-}
-
-function formatPassed(holdingCount: number, expectedViolations: readonly string[]): string {
+  const expectedViolations = [
+    ...batch.shown.map(({ property }) => property),
+    ...statisticalViolations,
+  ]
+  if (parts.length > 0) return parts.join('; ')
+  if (!hasProperties(scenario))
+    return 'no property is checked, only that no handler throws; list properties under holds'
+  const holdingCount = scenario.holds.length
   const holds = `${holdingCount} ${holdingCount === 1 ? 'property holds' : 'properties hold'}`
   return expectedViolations.length === 0
     ? holds

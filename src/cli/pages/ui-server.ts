@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -44,7 +44,7 @@ export async function openUiServer(port: number) {
    * @param seed defaults to the previous seed
    */
   function show(html: string, seed = version.seed): void {
-    version = { page: createHash('sha256').update(html).digest('hex'), seed }
+    version = { page: hash('sha256', html), seed }
     currentHtml = `${html}<script type="module">${createReloadScript(version)}</script>\n`
     for (const client of clients) notify(client)
   }

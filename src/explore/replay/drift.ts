@@ -36,31 +36,17 @@ export function findDrift({ trail }: FailureRecord, events: Journal): Drift | nu
     from,
     Math.min(sharedEvents + rangeLength, Math.max(events.length, trail.events)),
   )
-  return {
-    from,
-    to,
-    saved,
-    now: currentLines,
-    sentence: describeDrift(sharedEvents, to, trail.events, saved, currentLines),
-  }
-}
 
-function describeDrift(
-  shared: number,
-  to: number,
-  savedLength: number,
-  saved: readonly string[],
-  currentLines: readonly string[],
-): string {
-  const from = shared + 1
   const location =
     from === to
       ? `The runs diverge at event #${from}`
       : `The runs diverge within events #${from} to #${to}`
-  const savedText = shared >= savedLength ? 'the saved run had ended' : quoteEvents('it was', saved)
+  const savedText =
+    sharedEvents >= trail.events ? 'the saved run had ended' : quoteEvents('it was', saved)
   const currentText =
     currentLines.length === 0 ? 'now the run ends' : quoteEvents('now it is', currentLines)
-  return `${location}: ${[savedText, currentText].filter((part) => part !== null).join(', ')}.`
+  const sentence = `${location}: ${[savedText, currentText].filter((part) => part !== null).join(', ')}.`
+  return { from, to, saved, now: currentLines, sentence }
 }
 
 function quoteEvents(prefix: string, events: readonly string[]): string | null {

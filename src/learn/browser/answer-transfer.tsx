@@ -47,7 +47,7 @@ async function importAnswers(
   return importedTitles
 }
 
-async function readUploads(uploads: readonly File[]): Promise<[path: string, bytes: Uint8Array][]> {
+async function readUploads(uploads: readonly File[]) {
   const files = await Promise.all(
     uploads.map(async (file): Promise<[string, Uint8Array][]> => {
       const bytes = new Uint8Array(await file.arrayBuffer())

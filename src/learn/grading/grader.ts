@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Exercise, Grading, Verdict } from '../exercises/exercise.ts'
@@ -56,7 +56,7 @@ export class Grader {
     { salt: secret, effort = EXPLAIN_EVENT_BUDGET, part, signal }: GradeOptions = {},
   ): Promise<Attempt> {
     // Only a digest enters the sandbox, so that nothing that comes out can contain the secret.
-    const salt = secret === undefined ? null : createHash('sha256').update(secret).digest('hex')
+    const salt = secret === undefined ? null : hash('sha256', secret)
     const judge = await this.getJudge(exercise)
     const parts = await this.getParts(exercise, part)
     const answer = files instanceof Error ? files : await compileAnswer(files).catch(toError)

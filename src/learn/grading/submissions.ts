@@ -57,11 +57,7 @@ export function readSubmissions(
 }
 
 /** Matches files to exercises. `isWorkspace`: an answer is where only one student's can be. */
-function findAnswers(
-  uploads: Uploads,
-  course: CourseFolder,
-  exercises: readonly ExerciseFolder[],
-): Omit<Submission, 'student'> & { readonly isWorkspace: boolean } {
+function findAnswers(uploads: Uploads, course: CourseFolder, exercises: readonly ExerciseFolder[]) {
   const answers = new Map<ExerciseFolder, AnswerFiles | Error>()
   const warnings: string[] = []
   let isWorkspace = false

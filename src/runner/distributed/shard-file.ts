@@ -1,7 +1,7 @@
 // Reads and writes the result files of `run --shard`, which messages call "parts". Each is a header
 // line followed by one line per slice of seeds.
 
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import type { StrategyName } from '../../explore/guided/strategy-names.ts'
 import { fingerprint } from '../../simulator/data/fingerprint.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -67,10 +67,10 @@ export function serializeShardResult(
 }
 
 function computeChecksum(data: unknown): string {
-  return createHash('sha256')
-    .update(fingerprint(JSON.parse(toJson(data ?? null)), () => 'a part'))
-    .digest('hex')
-    .slice(0, 16)
+  return hash(
+    'sha256',
+    fingerprint(JSON.parse(toJson(data ?? null)), () => 'a part'),
+  ).slice(0, 16)
 }
 
 /** Returns a key that identifies a slice within its run. */

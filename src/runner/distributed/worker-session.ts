@@ -8,7 +8,6 @@ import { LocalWorkers } from '../campaign/local-workers.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { runInWorker } from '../threads/thread-task.ts'
 import type { ExplainTask, ShrinkProgress } from '../workers/explain-worker.ts'
-import type { WorkResult } from '../workers/run-worker.ts'
 import { type CodeVersion, findMatchingFiles } from './code-version.ts'
 import {
   type ClaimedJob,
@@ -136,7 +135,7 @@ export function startWorkerSession(
     }
   }
 
-  async function execute(job: Job): Promise<WorkResult | ShrinkResult> {
+  async function execute(job: Job) {
     const file = files[job.scenario]!
     const result = await ('run' in job
       ? localWorkers.run({ ...job.run, file }, signal)

@@ -12,7 +12,7 @@ import {
   parseChoice,
 } from '../history/history-models.ts'
 import { decodeText } from '../text-stream.ts'
-import { defineWorker, type ThreadTask } from '../threads/thread-task.ts'
+import { defineWorker } from '../threads/thread-task.ts'
 
 export interface CheckHistoryTask extends HistoryCheckOptions {
   /** Path of the history file. Used only in messages if `input` is set. */
@@ -33,36 +33,34 @@ export interface HistoryCheckResult extends HistoryVerdict {
 }
 
 /** Reads and checks a history. Posts the verdict early if it is known before its explanation. */
-export default defineWorker(
-  async (task: CheckHistoryTask & ThreadTask): Promise<HistoryCheckResult> => {
-    const { path, end, port } = task
-    const checker = createHistoryChecker(task)
-    const stop = () => Date.now() > end
-    const check = (history: ParsedHistory, reportsEarly: boolean): HistoryCheckResult => {
-      const operations = history.length
-      if (operations === 0) {
-        const explanation = 'The history has no client operations to check.'
-        return { verdict: 'unknown', explanation, details: {}, operations }
-      }
-      const onEarlyVerdict = (result: HistoryVerdict) => {
-        if (reportsEarly) port.postMessage({ ...result, operations })
-      }
-      try {
-        return { ...checker(history, { stop, onEarlyVerdict }), operations }
-      } catch (error) {
-        throw error instanceof UsageError ? prefixWithPath(path, error) : error
-      }
+export default defineWorker<CheckHistoryTask, HistoryCheckResult>(async (task) => {
+  const { path, end, port } = task
+  const checker = createHistoryChecker(task)
+  const stop = () => Date.now() > end
+  const check = (history: ParsedHistory, reportsEarly: boolean): HistoryCheckResult => {
+    const operations = history.length
+    if (operations === 0) {
+      const explanation = 'The history has no client operations to check.'
+      return { verdict: 'unknown', explanation, details: {}, operations }
     }
-    const parsed = await readHistoryFile(task)
-    if (!(parsed instanceof AmbiguousOrderError)) return check(parsed, true)
-    // Slightly out-of-order timestamps rarely matter, so require `--order` only if the two orders
-    // give different verdicts.
-    const byFile = check(parsed.byFile, false)
-    if (parsed.byTime !== null && check(parsed.byTime, false).verdict === byFile.verdict)
-      return byFile
-    throw prefixWithPath(path, parsed)
-  },
-)
+    const onEarlyVerdict = (result: HistoryVerdict) => {
+      if (reportsEarly) port.postMessage({ ...result, operations })
+    }
+    try {
+      return { ...checker(history, { stop, onEarlyVerdict }), operations }
+    } catch (error) {
+      throw error instanceof UsageError ? prefixWithPath(path, error) : error
+    }
+  }
+  const parsed = await readHistoryFile(task)
+  if (!(parsed instanceof AmbiguousOrderError)) return check(parsed, true)
+  // Slightly out-of-order timestamps rarely matter, so require `--order` only if the two orders
+  // give different verdicts.
+  const byFile = check(parsed.byFile, false)
+  if (parsed.byTime !== null && check(parsed.byTime, false).verdict === byFile.verdict)
+    return byFile
+  throw prefixWithPath(path, parsed)
+})
 
 /** Streams the file, so that the whole text is never in memory. */
 async function readHistoryFile(

@@ -12,7 +12,7 @@ import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import type { RunSummary } from '../threads/run-summary.ts'
-import { defineScenarioWorker, type ScenarioTask, type ThreadTask } from '../threads/thread-task.ts'
+import { defineScenarioWorker, type ScenarioTask } from '../threads/thread-task.ts'
 
 /** A run to compare, identified by a seed or a saved failure. */
 export type ComparedRun = { readonly seed: string } | { readonly failure: FailureRecord }
@@ -39,7 +39,7 @@ export interface DiffResult {
 }
 
 /** Records both runs and finds their first divergence. */
-export default defineScenarioWorker((scenario, task: DiffTask & ThreadTask): DiffResult => {
+export default defineScenarioWorker<DiffTask, DiffResult>((scenario, task) => {
   const { a, b, context, vitals } = task
   // A violation ends a run, so both must check the same properties: the saved failure's, if there
   // is one.

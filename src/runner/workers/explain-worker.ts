@@ -8,7 +8,7 @@ import type { Micros } from '../../simulator/kernel/time.ts'
 import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import { explainWithinBudget } from '../reports/budgeted-explanation.ts'
-import { defineScenarioWorker, type ThreadTask } from '../threads/thread-task.ts'
+import { defineScenarioWorker } from '../threads/thread-task.ts'
 import { watchdogLayout } from '../threads/watchdog.ts'
 import type { RunReference } from './replay-worker.ts'
 
@@ -36,55 +36,53 @@ export interface ShrinkProgress {
  * Shrinks and explains a failure. Returns `null` if no property (for a saved failure, its property)
  * is violated.
  */
-export default defineScenarioWorker(
-  (scenario, task: ExplainTask & ThreadTask): Explanation | null => {
-    const { file, seed, also, alone, budget, vitals, port } = task
-    const failure =
-      task.failure &&
-      replayWithOriginal(
-        task.failure,
-        (record) => replay(scenario, record, { vitals }),
-        isStillFailing,
-      ).failure
-    const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
-    const plan = failure?.plan ?? planOf(scenario, seed!)
-    // The `vitals` option receives the watchdog's progress counters.
-    const violated = simulate(checkedScenario, { plan, vitals }).violations.map(
-      ({ property }) => property,
+export default defineScenarioWorker<ExplainTask, Explanation | null>((scenario, task) => {
+  const { file, seed, also, alone, budget, vitals, port } = task
+  const failure =
+    task.failure &&
+    replayWithOriginal(
+      task.failure,
+      (record) => replay(scenario, record, { vitals }),
+      isStillFailing,
+    ).failure
+  const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
+  const plan = failure?.plan ?? planOf(scenario, seed!)
+  // The `vitals` option receives the watchdog's progress counters.
+  const violated = simulate(checkedScenario, { plan, vitals }).violations.map(
+    ({ property }) => property,
+  )
+  const property = task.property ?? violated[0]
+  if (property === undefined) return null
+  if (!violated.includes(property))
+    throw new UsageError(
+      `Expected --property to be one that ${failure ? 'the failure' : `seed ${seed}`} of ${file.name} violates (${violated.join(', ') || 'none'}), got '${property}'.`,
     )
-    const property = task.property ?? violated[0]
-    if (property === undefined) return null
-    if (!violated.includes(property))
-      throw new UsageError(
-        `Expected --property to be one that ${failure ? 'the failure' : `seed ${seed}`} of ${file.name} violates (${violated.join(', ') || 'none'}), got '${property}'.`,
-      )
-    let lastReportTime = Date.now()
-    let latest: ShrinkProgress = {
-      size: measurePlan(scenario, plan, 0),
-      trials: 0,
-      isAnalysing: false,
-    }
-    const report = (progress: ShrinkProgress) => {
-      if (Date.now() - lastReportTime < 100) return
-      lastReportTime = Date.now()
-      port.postMessage(progress)
-    }
-    const fails = (other: Plan) =>
-      simulate(checkedScenario, { plan: other, vitals }).violations.some(
-        (violation) => violation.property === property,
-      )
-    // A plan with its own `network` is already shrunk, so the user wants exactly this failure.
-    const isAlone = alone || plan.network !== undefined
-    return explainWithinBudget(scenario, plan, property, {
-      budget,
-      vitals,
-      others: isAlone ? undefined : also.map((other) => planOf(scenario, other)).filter(fails),
-      isInterrupted: () => Atomics.load(vitals, watchdogLayout.stopOffset) === 1,
-      onAnalysisStep: () => report({ ...latest, isAnalysing: true }),
-      progress: (size, trials) => {
-        latest = { size, trials, isAnalysing: false }
-        report(latest)
-      },
-    })
-  },
-)
+  let lastReportTime = Date.now()
+  let latest: ShrinkProgress = {
+    size: measurePlan(scenario, plan, 0),
+    trials: 0,
+    isAnalysing: false,
+  }
+  const report = (progress: ShrinkProgress) => {
+    if (Date.now() - lastReportTime < 100) return
+    lastReportTime = Date.now()
+    port.postMessage(progress)
+  }
+  const fails = (other: Plan) =>
+    simulate(checkedScenario, { plan: other, vitals }).violations.some(
+      (violation) => violation.property === property,
+    )
+  // A plan with its own `network` is already shrunk, so the user wants exactly this failure.
+  const isAlone = alone || plan.network !== undefined
+  return explainWithinBudget(scenario, plan, property, {
+    budget,
+    vitals,
+    others: isAlone ? undefined : also.map((other) => planOf(scenario, other)).filter(fails),
+    isInterrupted: () => Atomics.load(vitals, watchdogLayout.stopOffset) === 1,
+    onAnalysisStep: () => report({ ...latest, isAnalysing: true }),
+    progress: (size, trials) => {
+      latest = { size, trials, isAnalysing: false }
+      report(latest)
+    },
+  })
+})

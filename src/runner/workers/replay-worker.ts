@@ -9,7 +9,7 @@ import { Simulation } from '../../simulator/simulation/simulation.ts'
 import { formatTranscript } from '../../simulator/trace/transcript.ts'
 import { type ExportTarget, writeExport } from '../reports/export-file.ts'
 import { type RunSummary, toRunSummary } from '../threads/run-summary.ts'
-import { defineScenarioWorker, type ScenarioTask, type ThreadTask } from '../threads/thread-task.ts'
+import { defineScenarioWorker, type ScenarioTask } from '../threads/thread-task.ts'
 
 /** Names a run of a scenario. */
 export interface RunReference extends ScenarioTask {
@@ -54,51 +54,49 @@ export interface NodeSnapshot {
 const LINES_PER_MESSAGE = 1_000
 
 /** Runs a seed or saved failure and posts its transcript in batches of lines. */
-export default defineScenarioWorker(
-  async (scenario, task: ReplayTask & ThreadTask): Promise<ReplayResult> => {
-    const { seed, failure, until = null, exportTo = null, vitals, port } = task
-    const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
-    const plan = failure?.plan ?? task.explicitPlan ?? planOf(scenario, seed!)
-    // The `vitals` option receives the watchdog's progress counters.
-    const simulation = new Simulation(checkedScenario, {
-      plan,
-      record: true,
-      vitals,
-    })
-    if (until !== null) runTo(simulation, until)
-    // Serializing drops a state's functions, which cannot be posted to another thread.
-    const nodes =
-      until === null
-        ? null
-        : simulation.hosts.map(({ id, up, state }) => ({
-            id,
-            up,
-            state: deserialize(serialize(state ?? null)),
-          }))
-    const run = until === null ? simulation.run() : simulation.finish()
-    const { violations, endedAt } = run
-    if (task.transcript) {
-      let lines: string[] = []
-      for (const line of formatTranscript(run.trace!.events)) {
-        if (lines.push(line) < LINES_PER_MESSAGE) continue
-        port.postMessage(lines.join('\n'))
-        lines = []
-      }
-      if (lines.length > 0) port.postMessage(lines.join('\n'))
+export default defineScenarioWorker<ReplayTask, ReplayResult>(async (scenario, task) => {
+  const { seed, failure, until = null, exportTo = null, vitals, port } = task
+  const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
+  const plan = failure?.plan ?? task.explicitPlan ?? planOf(scenario, seed!)
+  // The `vitals` option receives the watchdog's progress counters.
+  const simulation = new Simulation(checkedScenario, {
+    plan,
+    record: true,
+    vitals,
+  })
+  if (until !== null) runTo(simulation, until)
+  // Serializing drops a state's functions, which cannot be posted to another thread.
+  const nodes =
+    until === null
+      ? null
+      : simulation.hosts.map(({ id, up, state }) => ({
+          id,
+          up,
+          state: deserialize(serialize(state ?? null)),
+        }))
+  const run = until === null ? simulation.run() : simulation.finish()
+  const { violations, endedAt } = run
+  if (task.transcript) {
+    let lines: string[] = []
+    for (const line of formatTranscript(run.trace!.events)) {
+      if (lines.push(line) < LINES_PER_MESSAGE) continue
+      port.postMessage(lines.join('\n'))
+      lines = []
     }
-    // Advance the event counter, so that the watchdog does not take a long export for a hang.
-    if (exportTo !== null) await writeExport(run, exportTo, () => vitals[0]!++)
-    const drift = failure ? classifyReplay(failure, run, until !== null).drift : null
-    return {
-      ...toRunSummary(run),
-      nodes,
-      drift: drift?.sentence ?? null,
-      causes: task.transcript
-        ? violations.map((violation) => describeCause(scenario, plan, violation, vitals))
-        : [],
-      script: formatScript(scenario, plan),
-      dueFaults: plan.faults.filter(({ at }) => at <= endedAt).length,
-      lines: run.trace!.events.length,
-    }
-  },
-)
+    if (lines.length > 0) port.postMessage(lines.join('\n'))
+  }
+  // Advance the event counter, so that the watchdog does not take a long export for a hang.
+  if (exportTo !== null) await writeExport(run, exportTo, () => vitals[0]!++)
+  const drift = failure ? classifyReplay(failure, run, until !== null).drift : null
+  return {
+    ...toRunSummary(run),
+    nodes,
+    drift: drift?.sentence ?? null,
+    causes: task.transcript
+      ? violations.map((violation) => describeCause(scenario, plan, violation, vitals))
+      : [],
+    script: formatScript(scenario, plan),
+    dueFaults: plan.faults.filter(({ at }) => at <= endedAt).length,
+    lines: run.trace!.events.length,
+  }
+})

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { type RenderTask, runAndRenderReport } from '../reports/run-page.ts'
-import { defineScenarioWorker, type ThreadTask } from '../threads/thread-task.ts'
+import { defineScenarioWorker } from '../threads/thread-task.ts'
 
 export interface ReportTask extends RenderTask {
   /** Output path. */
@@ -12,17 +12,15 @@ export interface ReportTask extends RenderTask {
 export type ReportResult = string | null
 
 /** Executes a run and writes its HTML report. `vitals` receives the watchdog's counters. */
-export default defineScenarioWorker(
-  async (scenario, task: ReportTask & ThreadTask): Promise<ReportResult> => {
-    const { target, vitals } = task
-    const { html, problem } = await runAndRenderReport(scenario, task, { vitals })
-    try {
-      writeFileSync(target, html)
-    } catch (error) {
-      throw new UsageError(
-        `Expected --report to name a file that can be written, got '${target}': ${(error as Error).message}.`,
-      )
-    }
-    return problem
-  },
-)
+export default defineScenarioWorker<ReportTask, ReportResult>(async (scenario, task) => {
+  const { target, vitals } = task
+  const { html, problem } = await runAndRenderReport(scenario, task, { vitals })
+  try {
+    writeFileSync(target, html)
+  } catch (error) {
+    throw new UsageError(
+      `Expected --report to name a file that can be written, got '${target}': ${(error as Error).message}.`,
+    )
+  }
+  return problem
+})

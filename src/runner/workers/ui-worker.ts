@@ -6,7 +6,7 @@ import { simulate } from '../../simulator/simulation/simulate.ts'
 import { countSeeds, type SeedRange } from '../campaign/generations.ts'
 import { loadFreshScenario, loadScenario } from '../loader/scenario-loader.ts'
 import { runAndRenderReport } from '../reports/run-page.ts'
-import { defineWorker, type ScenarioTask, type ThreadTask } from '../threads/thread-task.ts'
+import { defineWorker, type ScenarioTask } from '../threads/thread-task.ts'
 
 export interface UiTask extends ScenarioTask {
   readonly seeds: SeedRange
@@ -24,7 +24,7 @@ export interface UiResult {
 }
 
 /** Runs seeds until one fails, and renders its report. */
-export default defineWorker(async (task: UiTask & ThreadTask): Promise<UiResult> => {
+export default defineWorker<UiTask, UiResult>(async (task) => {
   const { file, seeds, shownSeed, vitals } = task
   const freshScenario = await loadFreshScenario(file)
   const scenario = freshScenario ?? (await loadScenario(file))

@@ -3,7 +3,7 @@ import type { MessagePort } from 'node:worker_threads'
 import { activities, runAsActivity } from '../../simulator/kernel/activity.ts'
 import type { JoinRequest, ShardCommand } from '../../verify/shards/protocol.ts'
 import { createShardedSearch } from '../../verify/verify.ts'
-import { defineScenarioWorker, type ScenarioTask, type ThreadTask } from '../threads/thread-task.ts'
+import { defineScenarioWorker, type ScenarioTask } from '../threads/thread-task.ts'
 import type { SearchSettings } from '../verify/parallel-search.ts'
 import { postReply, sharedMemory } from '../verify/shard-link.ts'
 
@@ -17,20 +17,18 @@ export interface ShardTask extends ScenarioTask {
  * Holds one shard of a model-checking search and executes the coordinator's commands until the
  * thread is terminated. The `vitals` option receives the watchdog's progress counters.
  */
-export default defineScenarioWorker(
-  async (scenario, task: ShardTask & ThreadTask): Promise<never> => {
-    const { search, link, vitals } = task
-    const nextMessage = async () => ((await once(link, 'message')) as [unknown])[0]
-    const { shard } = createShardedSearch(scenario, { ...search, vitals })
-    const joinRequest = nextMessage()
-    link.postMessage('ready')
-    shard.join((await joinRequest) as JoinRequest, sharedMemory)
-    for (;;) {
-      const command = (await nextMessage()) as ShardCommand
-      postReply(
-        link,
-        runAsActivity(activities.events, () => shard.execute(command)),
-      )
-    }
-  },
-)
+export default defineScenarioWorker<ShardTask, never>(async (scenario, task) => {
+  const { search, link, vitals } = task
+  const nextMessage = async () => ((await once(link, 'message')) as [unknown])[0]
+  const { shard } = createShardedSearch(scenario, { ...search, vitals })
+  const joinRequest = nextMessage()
+  link.postMessage('ready')
+  shard.join((await joinRequest) as JoinRequest, sharedMemory)
+  for (;;) {
+    const command = (await nextMessage()) as ShardCommand
+    postReply(
+      link,
+      runAsActivity(activities.events, () => shard.execute(command)),
+    )
+  }
+})

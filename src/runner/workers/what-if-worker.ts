@@ -8,7 +8,7 @@ import { applyWhatIf, type WhatIf } from '../../explore/replay/what-if.ts'
 import { planOf } from '../../simulator/simulation/scenario/plan.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import { type RunSummary, toRunSummary } from '../threads/run-summary.ts'
-import { defineScenarioWorker, type ThreadTask } from '../threads/thread-task.ts'
+import { defineScenarioWorker } from '../threads/thread-task.ts'
 import type { RunReference } from './replay-worker.ts'
 
 export interface WhatIfTask extends RunReference {
@@ -38,7 +38,7 @@ export interface WhatIfResult {
 }
 
 /** Runs the original and the modified plan, and compares them. */
-export default defineScenarioWorker((scenario, task: WhatIfTask & ThreadTask): WhatIfResult => {
+export default defineScenarioWorker<WhatIfTask, WhatIfResult>((scenario, task) => {
   const { file, seed, failure, change, vitals } = task
   const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
   const plan = failure?.plan ?? planOf(scenario, seed!)

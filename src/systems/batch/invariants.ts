@@ -17,13 +17,12 @@ import type { NodeId, NodeKind } from '../../simulator/node/context.ts'
 import type { HdfsMessage } from '../hdfs/messages.ts'
 import { nameNode } from '../hdfs/name-node/name-node.ts'
 import { findEntry } from '../hdfs/name-node/namespace.ts'
-import type { NameNode } from '../hdfs/name-node/state.ts'
 import type { BatchMaster } from './master-state.ts'
 import type { BatchMessage, BatchTask, Report } from './messages.ts'
 import type { BatchWorker } from './worker-state.ts'
 
 /** The NameNode of the highest epoch, if it is the Active: it has every acknowledged edit. */
-function findNewestActive(nodes: WatchedNodes): NameNode | undefined {
+function findNewestActive(nodes: WatchedNodes) {
   const [newest] = sortBy(filterByKind(nodes, nameNode), ({ state }) => -state.epoch)
   return newest?.state.role === 'active' ? newest.state : undefined
 }

@@ -5,7 +5,7 @@ import type { NodeId } from '../../simulator/node/context.ts'
 import { buildMerkleTree, findDifferingLeaves, leafForKey } from './merkle-tree.ts'
 import { applyWrite, checkRingEpoch, isReplica, purgeTombstones } from './replica.ts'
 import { isSystemKey } from './ring.ts'
-import { digestRow, latestDeletionTime, type Row } from './rows.ts'
+import { digestRow, latestDeletionTime } from './rows.ts'
 import { type CassandraNode, type Ctx, getLayout, type Handlers, type Repair } from './state.ts'
 
 function beginRound(
@@ -106,7 +106,7 @@ function collectRowsInLeaves(
   primary: NodeId,
   other: NodeId,
   ctx: Ctx,
-): Readonly<Record<string, Row>> {
+) {
   const placement = getLayout(state.ring!, ctx)
   const rows = Object.entries(state.rows).filter(([key]) => {
     const { natural } = placement.replicasOf(key)

@@ -5,21 +5,18 @@ const epochFields = ['currentTerm', 'term', 'ballot', 'view', 'epoch'] as const
 
 /** The term, ballot, view or epoch of a message or state, as a string; empty if it has none. */
 export function getEpoch(value: unknown): string {
-  if (!isObject(value)) return ''
-  const fields = value as Readonly<Record<string, unknown>>
-  for (const name of epochFields) {
-    const epoch = toEpochNumber(fields[name])
-    if (epoch !== null) return String(epoch)
-  }
-  return ''
+  const name = findEpochField(value)
+  return name === undefined ? '' : String(toEpochNumber(Object(value)[name]))
+}
+
+function findEpochField(value: unknown): string | undefined {
+  return epochFields.find((name) => toEpochNumber(Object(value)[name]) !== null)
 }
 
 /** The name of the epoch field in these messages; `null` if there is none. */
 export function findEpochName(messages: Iterable<unknown>): string | null {
   for (const message of messages) {
-    if (!isObject(message)) continue
-    const fields = message as Readonly<Record<string, unknown>>
-    const name = epochFields.find((name) => toEpochNumber(fields[name]) !== null)
+    const name = findEpochField(message)
     if (name !== undefined) return name === 'currentTerm' ? 'term' : name
   }
   return null

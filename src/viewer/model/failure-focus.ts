@@ -2,6 +2,7 @@
 // its `entry` indexes the run's event log, and it is important if it has any `reasons`.
 
 import type { FailureStep } from '../../explore/recording/report-origin.ts'
+import { sortBy } from '../../simulator/data/collections.ts'
 import type { ShownRun } from './shown-run.ts'
 import { isNodeEvent, type Timeline } from './timeline.ts'
 
@@ -56,12 +57,9 @@ function selectSteps(steps: readonly FailureStep[], timeline: Timeline): Failure
   const isImportant = (step: FailureStep) =>
     step === failure || (step.reasons.length > 0 && timeline.kind(step.entry) !== 'lost')
   const important = steps.flatMap((step, index) => (isImportant(step) ? index : []))
-  return steps
-    .map((step, index) => ({
-      step,
-      distance: Math.min(...important.map((other) => Math.abs(other - index))),
-    }))
-    .sort((a, b) => a.distance - b.distance)
+  const getDistance = (index: number) =>
+    Math.min(...important.map((other) => Math.abs(other - index)))
+  return sortBy(steps.keys(), getDistance)
     .slice(0, Math.max(important.length, contextStepsMin))
-    .map(({ step }) => step)
+    .map((index) => steps[index]!)
 }

@@ -2,13 +2,6 @@ import type { History } from '../../simulator/checkers/history.ts'
 import type { DrawnLinearization } from '../../simulator/checkers/history-diagram.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 
-/** An operation and a time at which it may have taken effect. */
-interface LinearizationPoint {
-  readonly operationIndex: number
-  readonly text: string
-  readonly at: Micros
-}
-
 /**
  * Picks a time for each operation between its invocation and return, in linearization order
  * (Herlihy & Wing 1990). Each is midway through its feasible interval, to spread them out.
@@ -17,7 +10,7 @@ export function computeLinearizationPoints(
   { operations }: DrawnLinearization,
   history: History,
   end: Micros,
-): LinearizationPoint[] {
+) {
   const latest = computeLatestTimes(operations, history, end)
   let earliest = 0
   return operations.map(({ place, text }, index) => {

@@ -20,8 +20,7 @@ export function EventTable() {
     const { timeline } = viewer.run.value
     // Per entry (index in the event log): 0 if it is causally unrelated to the selected event.
     const cone = viewer.display.hidesOutside.value ? viewer.cone.value : null
-    const entries =
-      viewer.matches.value ?? Array.from({ length: timeline.length }, (_, entry) => entry)
+    const entries = viewer.matches.value ?? [...timeline.times.keys()]
     return cone === null ? entries : entries.filter((entry) => cone[entry] !== 0)
   })
   const measure = () => {

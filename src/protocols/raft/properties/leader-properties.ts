@@ -10,7 +10,6 @@ import {
   type NodeView,
   type Property,
 } from '../../../simulator/checkers/property.ts'
-import type { NodeId } from '../../../simulator/node/context.ts'
 import { configurationAt, getCurrentConfiguration, termAt } from '../log.ts'
 import { isMajority, isVoter } from '../membership/configuration.ts'
 import { raft } from '../raft.ts'
@@ -142,11 +141,7 @@ export const majoritiesCommit: Property = {
  * Returns the servers that have the leader's entry at `index`, or may have had it before a later
  * term or a snapshot.
  */
-function findPossibleHolders(
-  index: number,
-  leader: Server,
-  servers: readonly NodeView<Server>[],
-): NodeId[] {
+function findPossibleHolders(index: number, leader: Server, servers: readonly NodeView<Server>[]) {
   const term = termAt(leader, index)
   return servers.flatMap(({ id, state }) => {
     const mayHaveHad =

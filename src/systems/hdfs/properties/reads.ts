@@ -35,9 +35,7 @@ function getRecordsRead({ input, output }: HdfsOperation): readonly unknown[] | 
  * Groups operations by path, skipping paths at or below one that is renamed, deleted or
  * overwritten.
  */
-function groupByFile(
-  history: History<HdfsRequest, HdfsAnswer>,
-): [path: string, operations: HdfsOperation[]][] {
+function groupByFile(history: History<HdfsRequest, HdfsAnswer>) {
   const files = new Map<string, HdfsOperation[]>()
   const changed = new Set<string>()
   for (const operation of history) {

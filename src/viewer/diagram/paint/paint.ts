@@ -43,7 +43,8 @@ const tickSpacing = 96
 function paintAxis(context: CanvasRenderingContext2D, scene: Scene): void {
   const { axis, view, width, lanes, colours } = scene
   context.textAlign = 'left'
-  for (const { at, label } of computeTicks(axis, view, Math.max(2, width / tickSpacing))) {
+  for (const at of computeTicks(axis, view, Math.max(2, width / tickSpacing))) {
+    const label = formatTime(axis.kind === 'time' ? at : axis.timeAt(at))
     const x = Math.round(positionToX(scene, at)) + 0.5
     context.strokeStyle = colours.line
     context.lineWidth = 1
@@ -56,23 +57,18 @@ function paintAxis(context: CanvasRenderingContext2D, scene: Scene): void {
   }
 }
 
-interface Tick {
-  readonly at: number
-  readonly label: string
-}
-
 /** Round positions in view, about `count` of them: steps of 1, 2 or 5 times a power of ten. */
-function computeTicks(axis: Axis, { from, to }: VisibleRange, count: number): Tick[] {
-  const rough = Math.max((to - from) / Math.max(1, count), 1)
+function computeTicks(axis: Axis, { from, to }: VisibleRange, count: number): number[] {
+  const rough = Math.max((to - from) / count, 1)
   let step = 1
   while (step * 10 <= rough) step *= 10
   const size = [1, 2, 5, 10].find((factor) => step * factor >= rough)! * step
-  const ticks: Tick[] = []
+  const ticks: number[] = []
   for (
     let at = Math.max(0, Math.ceil(from / size) * size);
     at <= Math.min(to, axis.end);
     at += size
   )
-    ticks.push({ at, label: formatTime(axis.kind === 'time' ? at : axis.timeAt(at)) })
+    ticks.push(at)
   return ticks
 }
