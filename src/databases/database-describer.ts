@@ -8,11 +8,7 @@ import { getConnectionLogs } from '../runtime/describe/connection-log.ts'
 import { increment } from '../simulator/data/collections.ts'
 import { formatTime, type Micros, ms } from '../simulator/kernel/time.ts'
 import { parseConnection } from '../simulator/node/connection.ts'
-import type {
-  CommandList,
-  EventDescriber,
-  EventDescription,
-} from '../simulator/node/event-describer.ts'
+import type { CommandList, EventDescription } from '../simulator/node/event-describer.ts'
 import type { NodeInstance } from '../simulator/node/instance/node-instance.ts'
 import type { Activity } from './driver.ts'
 
@@ -48,56 +44,49 @@ function formatConnection(connection: string): string {
 
 const getClient = ({ connection }: Entry) => parseConnection(connection).initiator
 
-export class DatabaseDescriber implements EventDescriber {
-  private readonly instance: NodeInstance
-  private readonly version: string
-  private readonly entries: Entry[] = []
-  private readonly latestEntries = new Map<string, Entry>()
-  private readonly sentLengths = new Map<string, number>()
+export function createDatabaseDescriber(instance: NodeInstance, version: string) {
+  const entries: Entry[] = []
+  const latestEntries = new Map<string, Entry>()
+  const sentLengths = new Map<string, number>()
   /** The activities of the event that has not been described yet. */
-  private activities: Activity[] = []
+  const undescribed: Activity[] = []
 
-  constructor(instance: NodeInstance, version: string) {
-    this.instance = instance
-    this.version = version
-  }
-
-  addReply(connection: string, length: number): void {
-    increment(this.sentLengths, connection, length)
-  }
-
-  readonly addActivity = (activity: Activity): void => {
+  const addActivity = (activity: Activity): void => {
     const { connection, type, outcome } = activity
-    const at = this.instance.environment.now
-    const previous = this.latestEntries.get(connection)
-    const reply = { at, end: this.sentLengths.get(connection) ?? 0 }
-    this.activities.push(activity)
+    const at = instance.environment.now
+    const previous = latestEntries.get(connection)
+    const reply = { at, end: sentLengths.get(connection) ?? 0 }
+    undescribed.push(activity)
     if (
       previous?.type === 'uncommitted' &&
       previous.reply === undefined &&
       previous.outcome === outcome
     )
-      Object.assign(previous, { reply, isOverlapped: previous !== this.entries.at(-1) })
+      Object.assign(previous, { reply, isOverlapped: previous !== entries.at(-1) })
     else {
-      this.entries.push({
+      entries.push({
         ...activity,
         at,
         isResumed: previous?.type === 'wait',
         ...(type === 'reply' && { reply }),
       })
-      this.latestEntries.set(connection, this.entries.at(-1)!)
+      latestEntries.set(connection, entries.at(-1)!)
     }
   }
 
-  describe({ kind }: { readonly kind: string }): EventDescription {
-    const { id, environment } = this.instance
+  function addReply(connection: string, length: number): void {
+    increment(sentLengths, connection, length)
+  }
+
+  function describe({ kind }: { readonly kind: string }): EventDescription {
+    const { id, environment } = instance
     if (kind === 'crash') {
       const outcome = 'all open transactions are rolled back'
       const notice = { type: 'notice', command: `${id} crashes`, outcome, isError: true } as const
-      this.entries.push({ ...notice, connection: '', offset: 0, at: environment.now })
+      entries.push({ ...notice, connection: '', offset: 0, at: environment.now })
     }
     if (kind !== 'deliver' && kind !== 'timeout') return { hidesState: true }
-    const activities = this.activities.splice(0)
+    const activities = undescribed.splice(0)
     const texts = activities.map(
       (activity) => `${formatConnection(activity.connection)}: ${formatActivity(activity)}`,
     )
@@ -107,16 +96,16 @@ export class DatabaseDescriber implements EventDescriber {
     return { text, label, isRoutine: !isAnomaly, isAnomaly, isIo: true, hidesState: true }
   }
 
-  listPending(): string[] {
-    return [...this.latestEntries.values()].flatMap((entry) =>
+  function listPending(): string[] {
+    return [...latestEntries.values()].flatMap((entry) =>
       entry.type === 'wait' && entry.blockers
         ? `a lock in \`${entry.command}\` of ${formatConnection(entry.connection)}`
         : [],
     )
   }
 
-  listCommands(isImportant: (text: string) => boolean): CommandList {
-    const rows = this.entries.map((entry, index) => ({ ...entry, ...this.review(entry), index }))
+  function listCommands(isImportant: (text: string) => boolean): CommandList {
+    const rows = entries.map((entry, index) => ({ ...entry, ...review(entry), index }))
     const times = formatTimeColumn(rows.map(({ at }) => at))
     const names = alignRight(rows.map(({ connection }) => formatConnection(connection)))
     const lines = rows.map(({ isLost, blockers, isError, index, text }) => {
@@ -125,13 +114,13 @@ export class DatabaseDescriber implements EventDescriber {
     })
     const shown = selectRows(rows, isImportant)
     const briefLines = lines.filter((_, index) => shown.has(rows[index]!))
-    return { node: this.instance.id, version: this.version, lines, briefLines }
+    return { node: instance.id, version, lines, briefLines }
   }
 
   /** Adds what the client's side of the connection knows about a command. */
-  private review(entry: Entry): Review {
+  function review(entry: Entry): Review {
     const { connection, offset, type, at, reply, isOverlapped, isResumed } = entry
-    const { environment } = this.instance
+    const { environment } = instance
     const log = getConnectionLogs(environment).get(connection)
     const write = type === 'notice' ? undefined : log?.writes.find(({ end }) => end > offset)
     const read = reply && log?.reads.find(({ end }) => end >= reply.end)
@@ -157,7 +146,11 @@ export class DatabaseDescriber implements EventDescriber {
       isUnusual: Boolean(isLost || sentLate || readLate || entry.isError || entry.blockers),
     }
   }
+
+  return { addReply, addActivity, describe, listPending, listCommands }
 }
+
+export type DatabaseDescriber = ReturnType<typeof createDatabaseDescriber>
 
 /**
  * Chooses whole transactions, by how likely they are to matter, and otherwise those nearest to an

@@ -14,7 +14,7 @@ import type { NodeDefinition, NodeSpec } from '../simulator/node/definition.ts'
 import type { NodeInstance } from '../simulator/node/instance/node-instance.ts'
 import * as is from '../simulator/options/checks.ts'
 import type { SimulatedEnvironment } from '../simulator/simulation/loop/simulated-environment.ts'
-import { DatabaseDescriber } from './database-describer.ts'
+import { createDatabaseDescriber, type DatabaseDescriber } from './database-describer.ts'
 import { createHost, type DriverHost, QueryError, type ServerType } from './driver.ts'
 import type { RunningServer } from './message-stream.ts'
 
@@ -164,7 +164,7 @@ export function createDatabaseNode(type: ServerType, server: RunningServer): Nod
     on: new Map(packetTypes.map((packetType) => [packetType, receive])),
     timeout: new Map([['server', onTimer]]),
     createDescriber: (instance: NodeInstance) =>
-      (findRun(instance).describer = new DatabaseDescriber(instance, version)),
+      (findRun(instance).describer = createDatabaseDescriber(instance, version)),
   }
   const spec = { kind, definition: definition as unknown as NodeDefinition, options: {} }
   return Object.defineProperty(spec, 'query', { value: query })

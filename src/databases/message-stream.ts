@@ -19,51 +19,51 @@ export const readTimeoutSeconds = 120
 const blockingWriteMax = 4_096
 const buffer = Buffer.allocUnsafe(65_536)
 
-export class MessageStream {
-  private readonly socket: Socket & { _handle?: { fd: number; setBlocking(on: boolean): void } }
-  private readonly readCounter: Int32Array
-  private readonly measure: (bytes: string) => number
-  private unread = ''
-  private unsent = ''
+export function createMessageStream(
+  server: RunningServer,
+  socketName: string,
+  /** Returns the length of the first message in some bytes; 0 if it is incomplete. */
+  measure: (bytes: string) => number,
+) {
+  let unread = ''
+  let unsent = ''
 
-  /** @param measure Returns the length of the first message in some bytes; 0 if it is incomplete. */
-  constructor(server: RunningServer, socketName: string, measure: (bytes: string) => number) {
-    // A Unix socket connects at once. If that fails, so does the first transfer.
-    this.socket = connect(`${server.folder}/${socketName}`).pause()
-    this.socket.on('error', () => {})
-    this.readCounter = server.readCounter
-    this.measure = measure
-  }
+  // A Unix socket connects at once. If that fails, so does the first transfer.
+  const socket: Socket & { _handle?: { fd: number; setBlocking(on: boolean): void } } = connect(
+    `${server.folder}/${socketName}`,
+  ).pause()
+  socket.on('error', () => {})
+  const { readCounter } = server
 
   /** The bytes are sent by the next `read` or `poll`. */
-  write(bytes: string): void {
-    this.unsent += bytes
+  function write(bytes: string): void {
+    unsent += bytes
   }
 
-  read(): string {
+  function read(): string {
     let length: number
-    while ((length = this.measure(this.unread)) === 0) this.requireOpen(this.transfer(true))
-    const message = this.unread.slice(0, length)
-    this.unread = this.unread.slice(length)
+    while ((length = measure(unread)) === 0) requireOpen(transfer(true))
+    const message = unread.slice(0, length)
+    unread = unread.slice(length)
     return message
   }
 
   /** Returns whether a reply has begun to arrive. */
-  poll(): boolean {
-    this.requireOpen(this.transfer(false))
-    return this.unread !== ''
+  function poll(): boolean {
+    requireOpen(transfer(false))
+    return unread !== ''
   }
 
   /** Waits until the server has closed its end. */
-  close(): void {
-    while (this.transfer(true));
-    this.socket.destroy()
+  function close(): void {
+    while (transfer(true));
+    socket.destroy()
   }
 
-  private requireOpen(isOpen: boolean): void {
+  function requireOpen(isOpen: boolean): void {
     if (isOpen) return
     throw new Error(
-      this.readCounter[0]! < 0
+      readCounter[0]! < 0
         ? `A command took more than ${readTimeoutSeconds} s of real time. Look for an endless loop in a function or a script.`
         : 'The server closed a connection unexpectedly.',
     )
@@ -73,25 +73,29 @@ export class MessageStream {
    * Writes and reads once, and returns whether the connection is open. A long write must not block,
    * because the server stops reading while it waits for a lock or for room for its replies.
    */
-  private transfer(mayBlock: boolean): boolean {
-    const handle = this.socket._handle
+  function transfer(mayBlock: boolean): boolean {
+    const handle = socket._handle
     if (!handle) return false
-    handle.setBlocking(mayBlock && this.unsent.length <= blockingWriteMax)
-    this.readCounter[0]!++
+    handle.setBlocking(mayBlock && unsent.length <= blockingWriteMax)
+    readCounter[0]!++
     try {
-      const chunk = this.unsent.slice(0, buffer.length)
+      const chunk = unsent.slice(0, buffer.length)
       if (chunk !== '')
-        this.unsent = this.unsent.slice(attempt(() => writeSync(handle.fd, chunk, null, 'latin1')))
+        unsent = unsent.slice(attempt(() => writeSync(handle.fd, chunk, null, 'latin1')))
       const length = attempt(() => readSync(handle.fd, buffer))
-      this.unread += buffer.toString('latin1', 0, length ?? 0)
+      unread += buffer.toString('latin1', 0, length ?? 0)
       return length !== 0
     } catch {
       return false
     } finally {
-      this.readCounter[0]!++
+      readCounter[0]!++
     }
   }
+
+  return { write, read, poll, close }
 }
+
+export type MessageStream = ReturnType<typeof createMessageStream>
 
 /** Returns `undefined` if the call would block, or a signal interrupted it. */
 function attempt(call: () => number): number | undefined {

@@ -10,7 +10,7 @@ import { getOutput } from './builtins/standard-streams.ts'
 import { getImmediates } from './builtins/timers.ts'
 import { ProgramDescriber } from './describe/program-describer.ts'
 import { EmulatedProcess } from './emulated-process.ts'
-import { Volume } from './files/volume.ts'
+import { createVolume } from './files/volume.ts'
 import type { LaunchConfig } from './launch.ts'
 import { hashProgram } from './loader/program-hash.ts'
 import { taskKinds } from './loop/task-queue.ts'
@@ -74,7 +74,7 @@ export function createProgramNode<State>(
 
   function boot(state: unknown, ctx: SimulatedContext): void {
     const { disk, environment } = ctx.instance
-    disk.mounted ??= new Volume(ctx.instance, launch)
+    disk.mounted ??= createVolume(ctx.instance, launch)
     for (const [index, { at }] of signals.entries())
       if (at >= environment.now) ctx.after(at - environment.now, 'signal', `${index}`)
     start(state, ctx)

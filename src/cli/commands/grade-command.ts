@@ -5,7 +5,7 @@ import { readCourse, selectExercises } from '../../learn/grading/course-folder.t
 import type { ExerciseFolder } from '../../learn/grading/exercise-folder.ts'
 import { type GradedAnswer, listGrades } from '../../learn/grading/gradebook.ts'
 import { type GradeOptions, Grader, type LabParts } from '../../learn/grading/grader.ts'
-import { SandboxPool } from '../../learn/grading/sandbox-pool.ts'
+import { createSandboxPool } from '../../learn/grading/sandbox-pool.ts'
 import { readSubmissions, type Submission } from '../../learn/grading/submissions.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { createInterruptSignal, type ExitCode, exitCodes } from '../exit-codes.ts'
@@ -50,7 +50,7 @@ export async function gradeCommand(
   const { submissions, strayFiles } = readSubmissions(folder, course, exercises, { expectsOne })
   checkOutputFiles(options, submissions)
 
-  const sandboxes = new SandboxPool({ jobs })
+  const sandboxes = createSandboxPool({ jobs })
   const grader = new Grader(sandboxes)
   const signal = createInterruptSignal()
   const parts = new Map<ExerciseFolder, LabParts>()

@@ -11,7 +11,7 @@ import { writeSite } from '../../learn/grading/course-site.ts'
 import { validateExercise } from '../../learn/grading/course-validation.ts'
 import type { ExerciseFolder } from '../../learn/grading/exercise-folder.ts'
 import { Grader } from '../../learn/grading/grader.ts'
-import { SandboxPool } from '../../learn/grading/sandbox-pool.ts'
+import { createSandboxPool } from '../../learn/grading/sandbox-pool.ts'
 import {
   findRevealedSolutions,
   removeEarlierSolutions,
@@ -57,7 +57,7 @@ export async function learnCommand(
   if (options.part !== undefined && named?.isLab !== true)
     throw new UsageError('Expected --part to follow the name of a lab: learn labs/raft --part A.')
   requireReportName(options.report)
-  const sandboxes = new SandboxPool({
+  const sandboxes = createSandboxPool({
     jobs: parseJobs(options.jobs),
     reuse: options.check === true,
   })
@@ -115,7 +115,7 @@ async function exportCourse(
   folder: string,
 ): Promise<ExitCode> {
   const exercises = removeEarlierSolutions(selectExercises(course, names))
-  const sandboxes = new SandboxPool({ jobs: 1, reuse: true })
+  const sandboxes = createSandboxPool({ jobs: 1, reuse: true })
   await writeStudentCopy(course, exercises, folder, new Grader(sandboxes)).finally(() =>
     sandboxes.end(),
   )

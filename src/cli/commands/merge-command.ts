@@ -2,7 +2,11 @@ import { readdirSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { isFile, isFolder } from '../../corpus/project.ts'
 import { countAffordableGuidedRuns } from '../../explore/guided/guided-run-budget.ts'
-import { concatFindings, Dispatcher, type RangeFindings } from '../../runner/campaign/dispatcher.ts'
+import {
+  concatFindings,
+  createDispatcher,
+  type RangeFindings,
+} from '../../runner/campaign/dispatcher.ts'
 import { countSeeds } from '../../runner/campaign/generations.ts'
 import { LocalWorkers } from '../../runner/campaign/local-workers.ts'
 import {
@@ -21,7 +25,7 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { parseOptionalJobs } from '../options/jobs.ts'
 import { loadFoundFiles } from '../options/scenario-arguments.ts'
-import { type ReportingOptions, RunSession } from './run/run-session.ts'
+import { createRunSession, type ReportingOptions } from './run/run-session.ts'
 
 interface MergeCommandOptions extends ReportingOptions {
   readonly jobs?: string
@@ -41,7 +45,7 @@ export async function mergeCommand(
     throw new UsageError(
       `--report and --export repeat a run, but these parts are from lightcone ${run.engine}; merge them with that release, or leave the option out.`,
     )
-  const session = new RunSession({
+  const session = createRunSession({
     ...options,
     ...(run.strict && { strict: true }),
     ...(runsNothing && { runsNothing, corpus: false }),
@@ -58,7 +62,7 @@ export async function mergeCommand(
     session.warn(`These are the results of lightcone ${run.engine}; nothing is run for them.`)
   const shardingPlan = { ...run, scenarios: scenarios.length }
   const { signal, stall } = session
-  const dispatcher = new Dispatcher(workers)
+  const dispatcher = createDispatcher(workers)
   const progress = session.createProgressReporter({
     runs: scenarios.length * countSeeds(run.seeds),
   })

@@ -37,63 +37,57 @@ const commandLengthMax = 220
 const valueLengthMax = 40
 const rowsShownMax = 3
 
-export class Batch {
+export function createBatch(offset: number) {
   /** What to send to the server. */
-  readonly requests: string[] = []
+  const requests: string[] = []
   /** What to send to the client. */
-  readonly replies: string[] = []
+  const replies: string[] = []
   /** The words of each SQL statement that it parses. */
-  readonly words: string[] = []
-  readonly settings = new Map<string, string | undefined>()
-  /** The position of its first byte in all that the client has sent. */
-  readonly offset: number
+  const words: string[] = []
+  const settings = new Map<string, string | undefined>()
   /** The replies still to come before a Flush is answered; otherwise ReadyForQuery ends it. */
-  awaitedCount = Infinity
+  let awaitedCount = Infinity
   /** Whether its Sync is held back, so that it commits a little after it has run. */
-  holdsCommit = false
-  private readonly calls: { sql: string; values: (string | null)[] }[] = []
+  let holdsCommit = false
+  const calls: { sql: string; values: (string | null)[] }[] = []
   /** Format the result of each statement. */
-  private readonly outcomes: (() => string)[] = []
-  private rows: string[] = []
-  private statement: Statement = { sql: '', columns: [] }
+  const outcomes: (() => string)[] = []
+  let rows: string[] = []
+  let statement: Statement = { sql: '', columns: [] }
   /** For each Describe of a statement: `null` if it is the client's, or else the values to check. */
-  private readonly describes: ((string | null)[] | null)[] = []
-  private hidesDescription = false
+  const describes: ((string | null)[] | null)[] = []
+  let hidesDescription = false
   /** Whether a simple query was converted to the extended protocol, which can pause before Sync. */
-  private isConverted = false
+  let isConverted = false
 
-  constructor(offset: number) {
-    this.offset = offset
-  }
-
-  add(message: string, statements: Map<string, Statement>, isSetup: boolean): void {
+  function add(message: string, statements: Map<string, Statement>, isSetup: boolean): void {
     const type = message[0]!
     if (type === 'Q' || type === 'P') {
       const [first = '', second = ''] = readStrings(message)
       const [name, sql] = type === 'Q' ? ['', first] : [`${first}\0`, second]
-      this.statement = { sql, columns: [] }
-      if (type === 'Q') this.calls.push({ sql, values: [] })
-      else statements.set(first, this.statement)
-      const { text, statements: words, settings } = rewriteSql(sql, isSetup)
-      this.words.push(...words)
-      for (const [setting, value] of settings) this.settings.set(setting, value)
+      statement = { sql, columns: [] }
+      if (type === 'Q') calls.push({ sql, values: [] })
+      else statements.set(first, statement)
+      const rewritten = rewriteSql(sql, isSetup)
+      words.push(...rewritten.statements)
+      for (const [setting, value] of rewritten.settings) settings.set(setting, value)
       const rest = message.slice(headerLength + name.length + sql.length)
-      this.requests.push(frame(type, name + text + rest))
+      requests.push(frame(type, name + rewritten.text + rest))
       return
     }
     if (type === 'B') {
       const { name, values } = readBind(message)
-      this.statement = statements.get(name) ?? this.statement
-      this.calls.push({ sql: this.statement.sql, values })
-      if (/set_config/i.test(this.statement.sql) && timeoutNames.some((it) => values.includes(it)))
+      statement = statements.get(name) ?? statement
+      calls.push({ sql: statement.sql, values })
+      if (/set_config/i.test(statement.sql) && timeoutNames.some((it) => values.includes(it)))
         throw refuseComputedTimeout()
       // Only the server knows whether a value such as `now` is a time.
       if (values.some((value) => relativeTime.test(value ?? ''))) {
-        this.describes.push(values)
-        this.requests.push(frame('D', `S${name}\0`))
+        describes.push(values)
+        requests.push(frame('D', `S${name}\0`))
       }
-    } else if (type === 'D' && message[headerLength] === 'S') this.describes.push(null)
-    this.requests.push(message)
+    } else if (type === 'D' && message[headerLength] === 'S') describes.push(null)
+    requests.push(message)
   }
 
   /**
@@ -101,53 +95,53 @@ export class Batch {
    * @param mayHoldCommit Whether it runs outside a transaction.
    * @param isSkipping Whether the server ignores all messages until Sync, after an error.
    */
-  finish(mayHoldCommit: boolean, isSkipping: boolean, hasVirtualOids: boolean): void {
-    const { requests, words } = this
+  function finish(mayHoldCommit: boolean, isSkipping: boolean, hasVirtualOids: boolean): void {
     if (hasVirtualOids && requests.some((request) => virtualOid.test(request)))
       throw refuse('The OID of a table or type that the run created', 'Create it in setup.')
-    this.isConverted =
+    isConverted =
       mayHoldCommit &&
       requests[0]![0] === 'Q' &&
       words.length === 1 &&
       /^(select|insert|update|delete|merge|with)\b/.test(words[0]!)
-    if (this.isConverted)
+    if (isConverted)
       requests.splice(0, 1, ...encodeStatement(readStrings(requests[0]!)[0]!), frame('S'))
-    this.holdsCommit =
+    holdsCommit =
       mayHoldCommit &&
       requests.at(-1)![0] === 'S' &&
       requests.some((request) => request[0] === 'E') &&
-      !/^(begin|start)\b/i.test(this.statement.sql)
-    if (this.holdsCommit) requests.splice(-1, 1, frame('H'))
-    if (requests.at(-1)![0] === 'H') this.awaitedCount = isSkipping ? 0 : requests.length - 1
+      !/^(begin|start)\b/i.test(statement.sql)
+    if (holdsCommit) requests.splice(-1, 1, frame('H'))
+    if (requests.at(-1)![0] === 'H') awaitedCount = isSkipping ? 0 : requests.length - 1
+  }
+
+  /** Expects the replies to the Sync that was held back. */
+  function releaseCommit(): void {
+    holdsCommit = false
+    awaitedCount = Infinity
   }
 
   /** @param firstOid The ids from this one on were allocated in this run. */
-  addReply(message: string, firstOid: number): void {
+  function addReply(message: string, firstOid: number): void {
     const type = message[0]!
-    if ('123TnCIs'.includes(type)) this.awaitedCount--
-    if (type === 'Z' || (type === 'E' && this.awaitedCount < Infinity)) this.awaitedCount = 0
-    const values = type === 't' ? this.describes.shift() : null
+    if ('123TnCIs'.includes(type)) awaitedCount--
+    if (type === 'Z' || (type === 'E' && awaitedCount < Infinity)) awaitedCount = 0
+    const values = type === 't' ? describes.shift() : null
     for (const [index, value] of values?.entries() ?? [])
       if (relativeTime.test(value ?? '') && timeTypes.includes(readInt32(message, 7 + 4 * index)))
         throw refuse(`The time ${quote(value!)}`, 'Pass a Date, or write now() in the statement.')
-    if (values) this.hidesDescription = true
-    else if (this.hidesDescription) this.hidesDescription = false
-    else if (!(this.isConverted && '12n'.includes(type)))
-      this.replies.push(this.normalize(message, firstOid))
+    if (values) hidesDescription = true
+    else if (hidesDescription) hidesDescription = false
+    else if (!(isConverted && '12n'.includes(type))) replies.push(normalize(message, firstOid))
   }
 
-  get hasVirtualOids(): boolean {
-    return this.replies.some((reply) => reply[0] === 'D' && virtualOid.test(reply))
-  }
-
-  private normalize(message: string, firstOid: number): string {
+  function normalize(message: string, firstOid: number): string {
     const toVirtual = (oid: number) => (oid < firstOid ? oid : oid - firstOid + virtualOidStart)
     const mapOid = (bytes: string) => int32(toVirtual(readInt32(bytes, 0)))
     const count = message.slice(headerLength, 7)
     const items = message.slice(7)
     switch (message[0]) {
       case 'T': {
-        this.statement.columns = readColumns(message)
+        statement.columns = readColumns(message)
         const mapColumn = (_: string, ...[name, table, position, type, rest]: string[]) =>
           `${name!.replace(settingPrefix, '')}\0${mapOid(table!)}${position}${mapOid(type!)}${rest}`
         return frame('T', count + items.replace(columnPattern, mapColumn))
@@ -155,7 +149,7 @@ export class Batch {
       case 't':
         return frame('t', count + items.replace(/.{4}/gs, mapOid))
       case 'D': {
-        const { columns, sql } = this.statement
+        const { columns, sql } = statement
         // Drivers that read the list of types may cast its ids to integers.
         const isOid = (type = 0) =>
           type === oidType || (type === intType && /\bpg_type\b/.test(sql))
@@ -165,28 +159,28 @@ export class Batch {
             : value
         const hasOids = columns.some(({ type }) => isOid(type))
         const row = hasOids ? frame('D', encodeValues(readValues(message).map(mapValue))) : message
-        this.rows.push(row)
+        rows.push(row)
         return row
       }
       case 'E': {
         const code = readField(message, 'C')
-        this.outcomes.push(() => `ERROR ${code} ${readField(message, 'M')}`)
+        outcomes.push(() => `ERROR ${code} ${readField(message, 'M')}`)
         // The details of deadlocks and serialization failures name processes and transactions.
         const isKept = (field: string) => field[0] !== 'D' || !code.startsWith('40')
         return frame('E', readStrings(message).filter(isKept).join('\0'))
       }
       case 'C':
       case 's':
-        this.outcomes.push(formatResult.bind(null, message, this.rows, this.statement.columns))
-        this.rows = []
+        outcomes.push(formatResult.bind(null, message, rows, statement.columns))
+        rows = []
     }
     return message
   }
 
   /** The statements with their values in place. */
-  formatCommand(): string {
-    const calls = this.calls.length > 0 ? this.calls : [{ sql: this.statement.sql, values: [] }]
-    const texts = calls.flatMap(({ sql, values }) => [
+  function formatCommand(): string {
+    const shown = calls.length > 0 ? calls : [{ sql: statement.sql, values: [] }]
+    const texts = shown.flatMap(({ sql, values }) => [
       ...tokenize(sql).map(({ type, text }) => {
         if (/^\$\d+$/.test(text) && values.length > 0)
           return formatValue(values[Number(text.slice(1)) - 1] ?? null)
@@ -198,21 +192,45 @@ export class Batch {
     return formatBytes(text, commandLengthMax)
   }
 
-  get hasOutcome(): boolean {
-    return this.outcomes.length > 0
-  }
-
-  describe() {
-    const { offset, outcomes, calls } = this
-    const command = this.formatCommand()
+  function describe() {
+    const command = formatCommand()
     const outcome = formatBytes(outcomes.map((format) => format()).join('; '), commandLengthMax)
-    const isError = this.replies.some((reply) => reply[0] === 'E')
+    const isError = replies.some((reply) => reply[0] === 'E')
     const mayWrite = /\b(insert|(?<!for |key )update|delete|merge|call|truncate)\b|advisory/i
     const isWrite =
       calls.some(({ sql }) => mayWrite.test(sql)) && !/^(0 rows|[A-Z]+ 0$)/.test(outcome)
     return { command, outcome, offset, isWrite, isError }
   }
+
+  return {
+    requests,
+    replies,
+    words,
+    settings,
+    /** The position of its first byte in all that the client has sent. */
+    offset,
+    get awaitedCount() {
+      return awaitedCount
+    },
+    get holdsCommit() {
+      return holdsCommit
+    },
+    add,
+    finish,
+    releaseCommit,
+    addReply,
+    get hasVirtualOids(): boolean {
+      return replies.some((reply) => reply[0] === 'D' && virtualOid.test(reply))
+    },
+    formatCommand,
+    get hasOutcome(): boolean {
+      return outcomes.length > 0
+    },
+    describe,
+  }
 }
+
+export type Batch = ReturnType<typeof createBatch>
 
 export const refuseComputedTimeout = (): Error =>
   refuse('A timeout whose name is computed', 'Name it in SET or set_config.')

@@ -8,7 +8,7 @@ import { getOrCreate } from '../../simulator/data/collections.ts'
 import { ms } from '../../simulator/kernel/time.ts'
 import { type Activity, type DriverHost, refuse } from '../driver.ts'
 import type { MessageStream } from '../message-stream.ts'
-import { Batch, refuseComputedTimeout, type Statement } from './batch.ts'
+import { type Batch, createBatch, refuseComputedTimeout, type Statement } from './batch.ts'
 import { quote } from './catalog.ts'
 import {
   closeConnection,
@@ -202,7 +202,7 @@ export function createSessions(
 
   function startBatch(session: Session): void {
     const received = session.inbox.splice(0, findBatchEnd(session) + 1)
-    const batch = new Batch(received[0]!.offset)
+    const batch = createBatch(received[0]!.offset)
     const isAlone = session.status === 'I'
     try {
       for (const { message } of received) batch.add(message, session.statements, host.isSetup)
@@ -262,7 +262,7 @@ export function createSessions(
   }
 
   function delayCommit(session: Session, batch: Batch): void {
-    Object.assign(batch, { holdsCommit: false, awaitedCount: Infinity })
+    batch.releaseCommit()
     report(session, 'uncommitted')
     host.after(commitDelay, () => {
       advance(session, frame('S'))

@@ -15,7 +15,7 @@ import {
   refuse,
   type ServerType,
 } from '../driver.ts'
-import { MessageStream, type RunningServer } from '../message-stream.ts'
+import { createMessageStream, type MessageStream, type RunningServer } from '../message-stream.ts'
 import { createPrelude, privateDatabase, sweepScript, translatedCommands } from './prelude.ts'
 import { encodeCommand, encodeString, measure, parse, type RespValue } from './resp.ts'
 
@@ -106,7 +106,7 @@ export const redisType: ServerType = {
 }
 
 function createDriver(server: RunningServer, host: DriverHost): Driver {
-  const connect = () => new MessageStream(server, redisType.socketName, measure)
+  const connect = () => createMessageStream(server, redisType.socketName, measure)
   const control = connect()
   const commands = execute(control, 'COMMAND') as [string, number, ...string[][]][]
   const listCommands = (test: (name: string, traits: unknown[]) => boolean) =>

@@ -68,7 +68,7 @@ export function computeCausalSlice(
   )
   // `isReal` marks a Node.js program.
   const nodeJsProgramCount = listPrograms(scenario).length
-  const replayer = new EffectReplayer()
+  const replayer = createEffectReplayer()
   const knownNames = new Set(candidates.map(({ name }) => name))
   const expectedMessage = omitHistoryPositions(violation.message)
   let workSpent = 0
@@ -156,7 +156,7 @@ export function runWithSuppression(
   {
     messages = 'trusted',
     vitals,
-    replayer = new EffectReplayer(),
+    replayer = createEffectReplayer(),
     knownNames,
     eventsMax = Infinity,
   }: {
@@ -274,38 +274,38 @@ interface RecordedEffects {
  * event. This class repeats the sends and random draws that it made for that event in the first
  * run.
  */
-class EffectReplayer {
-  private readonly effectsByEvent = new Map<string, RecordedEffects>()
-  private currentSends: SendArguments[] | null = null
-  private isRecordingDone = false
+function createEffectReplayer() {
+  const effectsByEvent = new Map<string, RecordedEffects>()
+  let currentSends: SendArguments[] | null = null
+  let isRecordingDone = false
 
   /** Marks the end of a run. Only the first run is recorded. */
-  finish(): void {
-    this.isRecordingDone = true
+  function finish(): void {
+    isRecordingDone = true
   }
 
-  recordSend(send: SendArguments): void {
-    this.currentSends?.push(send)
+  function recordSend(send: SendArguments): void {
+    currentSends?.push(send)
   }
 
   /** Runs an event's handler (`body`), and records its effects or, if suppressed, repeats them. */
-  handle<Result>(
+  function handle<Result>(
     instance: NodeInstance,
     eventName: string,
     isSuppressed: boolean,
     body: () => Result,
   ): Result {
     const streams = [instance.ctx.random, instance.disk.random]
-    const effects = this.effectsByEvent.get(eventName)
-    this.currentSends = this.isRecordingDone ? null : []
+    const effects = effectsByEvent.get(eventName)
+    currentSends = isRecordingDone ? null : []
     // `unheard` runs `body` without passing the event on to the program.
     const result = isSuppressed ? instance.spec.definition.unheard!(body) : body()
-    if (this.currentSends !== null)
-      this.effectsByEvent.set(eventName, {
-        sent: this.currentSends,
+    if (currentSends !== null)
+      effectsByEvent.set(eventName, {
+        sent: currentSends,
         streams: streams.map((stream) => ({ ...stream })),
       })
-    this.currentSends = null
+    currentSends = null
     if (effects === undefined) return result
     // Skip connections: they have their own random streams, and may not exist in this run.
     for (const [, to, ...rest] of isSuppressed ? effects.sent : [])
@@ -313,4 +313,8 @@ class EffectReplayer {
     for (const [index, stream] of streams.entries()) Object.assign(stream, effects.streams[index])
     return result
   }
+
+  return { finish, recordSend, handle }
 }
+
+type EffectReplayer = ReturnType<typeof createEffectReplayer>

@@ -19,7 +19,7 @@ import type { TraceEvent } from '../../simulator/trace/journal.ts'
 import { describeStateChanges, detailedStyle } from '../../simulator/trace/state-changes.ts'
 import { describeThrow } from '../../simulator/trace/violation-text.ts'
 import {
-  EffectRecorder,
+  createEffectRecorder,
   type Effects,
   getMessage,
   listPendingTimers,
@@ -138,7 +138,7 @@ function annotate(
   const lastRequests = new Map<string, Send>()
   /** The journal entries that have been annotated. */
   const events: TraceEvent[] = []
-  const effects = new EffectRecorder(
+  const effects = createEffectRecorder(
     plan,
     plan.nodes ?? Object.keys(scenario.nodes),
     findCurrentEvent,

@@ -4,11 +4,7 @@ import type { Micros } from '../../simulator/kernel/time.ts'
 import type { AnyMessage, Delay } from '../../simulator/node/context.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
-import {
-  fsyncTimer,
-  PinnedTimers,
-  type TimerPolicy,
-} from '../../simulator/simulation/scenario/timer-pins.ts'
+import { fsyncTimer, PinnedTimers } from '../../simulator/simulation/scenario/timer-pins.ts'
 import type { TraceEvent } from '../../simulator/trace/journal.ts'
 
 /** A message that an event sent. */
@@ -52,68 +48,64 @@ export interface Effects {
 const stacksMax = 2_000
 
 /** Records the messages that each event of a run sends, and the timers that it sets and cancels. */
-export class EffectRecorder implements TimerPolicy {
-  private readonly effects = new Map<number, Effects>()
+export function createEffectRecorder(
+  plan: Plan,
+  nodes: readonly string[],
+  /** Returns the event that a node is handling. */
+  findCurrentEvent: (node: string) => TraceEvent,
+) {
+  const effects = new Map<number, Effects>()
   /** By the object that travels through the network. */
-  private readonly sends = new Map<unknown, Send[]>()
-  private readonly timerSettings = new Map<string, TimerSetting[]>()
+  const sends = new Map<unknown, Send[]>()
+  const timerSettings = new Map<string, TimerSetting[]>()
   /** Each node's timers after its latest event. */
-  private readonly pendingTimers = new Map<string, ReadonlyMap<string, Micros>>()
+  const pendingTimers = new Map<string, ReadonlyMap<string, Micros>>()
+  let stackCount = 0
+
   /** The timer delays that the plan fixes. */
-  private readonly pinnedTimers: PinnedTimers
-  private readonly findCurrentEvent: (node: string) => TraceEvent
-  private stackCount = 0
+  const pinnedTimers = new PinnedTimers(plan.timers ?? [], nodes)
 
-  /** @param findCurrentEvent Returns the event that a node is handling. */
-  constructor(
-    plan: Plan,
-    nodes: readonly string[],
-    findCurrentEvent: (node: string) => TraceEvent,
-  ) {
-    this.pinnedTimers = new PinnedTimers(plan.timers ?? [], nodes)
-    this.findCurrentEvent = findCurrentEvent
-  }
-
-  getEffects(index: number): Effects {
-    return getOrCreate(this.effects, index, () => ({
+  function getEffects(index: number): Effects {
+    return getOrCreate(effects, index, () => ({
       sends: [],
       timersSet: [],
       timersCancelled: [],
     }))
   }
 
-  findSend(message: unknown, from: string | null, to: string | null): Send | undefined {
-    return this.sends.get(message)?.findLast((send) => send.from === from && (send.to ?? to) === to)
+  function findSend(message: unknown, from: string | null, to: string | null): Send | undefined {
+    return sends.get(message)?.findLast((send) => send.from === from && (send.to ?? to) === to)
   }
 
-  listTimerSettings(node: string, timer: string, key: string): readonly TimerSetting[] {
-    return this.timerSettings.get(`${node} ${formatTimerLabel(timer, key)}`) ?? []
+  function listTimerSettings(node: string, timer: string, key: string): readonly TimerSetting[] {
+    return timerSettings.get(`${node} ${formatTimerLabel(timer, key)}`) ?? []
   }
 
   /** @param message The object that travels through the network. */
-  recordSend(sender: NodeInstance, to: number, message: AnyMessage): Send {
-    const needsStack = sender.generator !== null && this.stackCount++ < stacksMax
+  function recordSend(sender: NodeInstance, to: number, message: AnyMessage): Send {
+    const needsStack = sender.generator !== null && stackCount++ < stacksMax
     const send = {
-      step: this.findCurrentEvent(sender.id).index,
+      step: findCurrentEvent(sender.id).index,
       from: sender.id,
       to: sender.environment.nodes[to] ?? null,
       message: cloneGraph(message).copy,
       stack: needsStack ? new Error('sent').stack : undefined,
     }
-    this.getEffects(send.step).sends.push(send)
-    appendTo(this.sends, message, send)
+    getEffects(send.step).sends.push(send)
+    appendTo(sends, message, send)
     return send
   }
 
   /** Records which timer a timeout event is for. Call it before the handler runs. */
-  recordTimeout({ id, timers, generator }: NodeInstance, { index, detail }: TraceEvent): void {
-    const setting = this.listTimerSettings(id, String(detail), timers.getKey(timers.firingId)).at(
-      -1,
-    )
-    this.getEffects(index).timerFired = setting
+  function recordTimeout(
+    { id, timers, generator }: NodeInstance,
+    { index, detail }: TraceEvent,
+  ): void {
+    const setting = listTimerSettings(id, String(detail), timers.getKey(timers.firingId)).at(-1)
+    getEffects(index).timerFired = setting
     if (setting === undefined) return
     setting.firedIn = index
-    const callee = this.getEffects(setting.step).sends.at(-1)?.to ?? 'a connection'
+    const callee = getEffects(setting.step).sends.at(-1)?.to ?? 'a connection'
     const waits = { answer: `call to ${callee}`, answers: 'gather', receive: 'receive' }
     setting.wait = waits[generator?.waitType as keyof typeof waits]
   }
@@ -122,36 +114,53 @@ export class EffectRecorder implements TimerPolicy {
    * Records the timers that an event cancelled or, in a crash, lost.
    * @param isConsecutive Whether this was also called after the node's previous event.
    */
-  recordCancellations(instance: NodeInstance, index: number, isConsecutive: boolean): void {
-    if (!isConsecutive) this.pendingTimers.delete(instance.id)
-    const { timersCancelled, timerFired } = this.getEffects(index)
+  function recordCancellations(
+    instance: NodeInstance,
+    index: number,
+    isConsecutive: boolean,
+  ): void {
+    if (!isConsecutive) pendingTimers.delete(instance.id)
+    const { timersCancelled, timerFired } = getEffects(index)
     const remaining = listPendingTimers(instance)
-    for (const label of this.pendingTimers.get(instance.id)?.keys() ?? [])
+    for (const label of pendingTimers.get(instance.id)?.keys() ?? [])
       if (!remaining.has(label) && label !== timerFired?.label) timersCancelled.push(label)
-    this.pendingTimers.set(instance.id, remaining)
+    pendingTimers.set(instance.id, remaining)
   }
 
   /** Called whenever a node sets a timer. Returns the delay to use, in µs. */
-  next(node: string, timer: string, key: string, delay: Micros, _range: Delay): Micros {
-    const pinnedDelay = this.pinnedTimers.next(node, timer, key, delay)
-    this.recordTimer(node, formatTimerLabel(timer, key), pinnedDelay)
+  function next(node: string, timer: string, key: string, delay: Micros, _range: Delay): Micros {
+    const pinnedDelay = pinnedTimers.next(node, timer, key, delay)
+    recordTimer(node, formatTimerLabel(timer, key), pinnedDelay)
     return pinnedDelay
   }
 
   /** Called whenever a node starts an fsync. Returns its duration in µs, if the plan fixes it. */
-  sync(node: string, file: string): Micros | null {
-    const duration = this.pinnedTimers.sync(node, file)
-    this.recordTimer(node, formatTimerLabel(fsyncTimer, file), duration ?? 0)
+  function sync(node: string, file: string): Micros | null {
+    const duration = pinnedTimers.sync(node, file)
+    recordTimer(node, formatTimerLabel(fsyncTimer, file), duration ?? 0)
     return duration
   }
 
-  private recordTimer(node: string, label: string, delay: Micros): void {
-    const { index, at } = this.findCurrentEvent(node)
+  function recordTimer(node: string, label: string, delay: Micros): void {
+    const { index, at } = findCurrentEvent(node)
     const setting = { step: index, label, at, delay }
-    this.getEffects(index).timersSet.push(setting)
-    appendTo(this.timerSettings, `${node} ${label}`, setting)
+    getEffects(index).timersSet.push(setting)
+    appendTo(timerSettings, `${node} ${label}`, setting)
+  }
+
+  return {
+    getEffects,
+    findSend,
+    listTimerSettings,
+    recordSend,
+    recordTimeout,
+    recordCancellations,
+    next,
+    sync,
   }
 }
+
+export type EffectRecorder = ReturnType<typeof createEffectRecorder>
 
 /** Returns the time that each of a node's timers has left, in µs, by its label. */
 export function listPendingTimers({ timers, localNow }: NodeInstance): Map<string, Micros> {

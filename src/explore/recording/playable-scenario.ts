@@ -10,7 +10,7 @@ import { listDelays } from '../shrink/scenario-limits.ts'
 import { toExplainedFailure } from './explained-failure.ts'
 import { liveScenario } from './live-scenario.ts'
 import type { Action, Edit } from './plan-edits.ts'
-import { PlaySession, type ScriptItem } from './play-session.ts'
+import { createPlaySession, type PlaySession, type ScriptItem } from './play-session.ts'
 
 /** An action with the text of its button. */
 export interface Offer {
@@ -64,7 +64,7 @@ export function createPlayableScenario(
         ...(lecture && { operations: {} }),
         ...(bug !== undefined && { parameters: { bug } }),
       }
-      return new PlaySession(scenario, plan, edits)
+      return createPlaySession(scenario, plan, edits)
     },
     /** The median delay in µs of the first messages of a seed, to two digits; 10 ms without any. */
     measureLatency(): Micros {

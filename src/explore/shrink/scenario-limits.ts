@@ -8,7 +8,7 @@ import { getOrCreate } from '../../simulator/data/collections.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { filterByGeneratorBudgets } from '../../simulator/faults/admission.ts'
 import type { TimedFault } from '../../simulator/faults/fault.ts'
-import type { FaultGenerator, FaultOutlook, Span } from '../../simulator/faults/generator.ts'
+import type { Span } from '../../simulator/faults/generator.ts'
 import { faultLabel } from '../../simulator/faults/label.ts'
 import { Random } from '../../simulator/kernel/random.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
@@ -60,62 +60,56 @@ class RangeRecorder extends Random {
 }
 
 /** Decides which simplifications of a plan its scenario could have produced. */
-export class ScenarioLimits {
-  private readonly scenario: Scenario
-  private readonly generators: readonly FaultGenerator[]
-  /** What the fault generators know about the scenario, such as its nodes. */
-  private readonly context: FaultOutlook
-  private readonly nodes: readonly string[]
-  private readonly network: Network
-  /** The latency range of links that have no latency of their own. */
-  private readonly latencyRange: Span
-  /** Whether some link has its own latency or delivers in order. */
-  private readonly hasSpecialLinks: boolean
+export function createScenarioLimits(scenario: Scenario) {
   /** Each client's shortest pause before an operation, in µs. Filled on demand. */
-  private readonly thinkTimeMins = new Map<string, Micros>()
+  const thinkTimeMins = new Map<string, Micros>()
 
-  constructor(scenario: Scenario) {
-    const { network, faults } = scenario
-    const locations = Object.values(getNodeLocations(scenario))
-    this.scenario = scenario
-    this.generators = faults.filter((source) => 'generate' in source)
-    this.context = getFaultContext(scenario)
-    this.nodes = Object.keys(scenario.nodes)
-    this.network = new Network(this.nodes, network, 'limits', locations)
-    this.latencyRange = getLatencyRange(network.latency ?? defaultLink.latency)
-    this.hasSpecialLinks =
-      network.topology !== undefined ||
-      network.links !== undefined ||
-      network.order === 'fifo' ||
-      new Set(locations.map(({ machine }) => machine)).size < locations.length
-  }
+  const { network, faults } = scenario
+  const locations = Object.values(getNodeLocations(scenario))
+  const generators = faults.filter((source) => 'generate' in source)
+  /** What the fault generators know about the scenario, such as its nodes. */
+  const context = getFaultContext(scenario)
+  const nodes = Object.keys(scenario.nodes)
+  const links = new Network(nodes, network, 'limits', locations)
+  /** The latency range of links that have no latency of their own. */
+  const latencyRange = getLatencyRange(network.latency ?? defaultLink.latency)
+  /** Whether some link has its own latency or delivers in order. */
+  const hasSpecialLinks =
+    network.topology !== undefined ||
+    network.links !== undefined ||
+    network.order === 'fifo' ||
+    new Set(locations.map(({ machine }) => machine)).size < locations.length
 
   /** Whether the scenario prescribes this fault with this time, so that neither may change. */
-  isScripted({ at, fault }: TimedFault): boolean {
+  function isScripted({ at, fault }: TimedFault): boolean {
     if (fault.type === 'delay' && fault.where !== undefined) return true
-    return this.scenario.faults.some(
+    return scenario.faults.some(
       (source) => 'at' in source && source.at === at && equal(source.fault, fault),
     )
   }
 
   /** Whether the fault at `index` of a schedule may be replaced by `variant`. */
-  allowsFault(schedule: readonly TimedFault[], index: number, variant: TimedFault): boolean {
+  function allowsFault(
+    schedule: readonly TimedFault[],
+    index: number,
+    variant: TimedFault,
+  ): boolean {
     const current = schedule[index]!
     // Reducing an outage to one of its nodes removes the faults of the others.
     if (variant.fault.type !== current.fault.type) return true
-    if (this.isScripted(current)) return false
+    if (isScripted(current)) return false
     return (
-      this.allowsTimes(current, variant) &&
-      this.countOverBudget(schedule.with(index, variant)) <= this.countOverBudget(schedule)
+      allowsTimes(current, variant) &&
+      countOverBudget(schedule.with(index, variant)) <= countOverBudget(schedule)
     )
   }
 
   /** Whether a pin (a message's fixed arrival times) may be replaced by `variant`. */
-  allowsPin(current: Pin, variant: Pin): boolean {
-    const from = this.nodes.indexOf(current.from)
-    const to = this.nodes.indexOf(current.to)
-    const latency = this.network.getOwnLatency(from, to)
-    const range = latency === null ? this.latencyRange : getLatencyRange(latency)
+  function allowsPin(current: Pin, variant: Pin): boolean {
+    const from = nodes.indexOf(current.from)
+    const to = nodes.indexOf(current.to)
+    const latency = links.getOwnLatency(from, to)
+    const range = latency === null ? latencyRange : getLatencyRange(latency)
     return (
       variant.arrivals.length < current.arrivals.length ||
       variant.arrivals.every((delay, copy) => isNoFurtherOut(delay, current.arrivals[copy]!, range))
@@ -123,23 +117,21 @@ export class ScenarioLimits {
   }
 
   /** Whether a client's workload could pause as briefly before an operation as `variant` does. */
-  allowsOperation(client: string, variant: unknown): boolean {
-    const min = getOrCreate(this.thinkTimeMins, client, () =>
-      findThinkTimeMin(this.scenario, client),
-    )
+  function allowsOperation(client: string, variant: unknown): boolean {
+    const min = getOrCreate(thinkTimeMins, client, () => findThinkTimeMin(scenario, client))
     return (getThinkTime(variant) ?? min) >= min
   }
 
   /** Returns a network without randomness, which keeps the scenario's special links. */
-  createNetwork(latency: Micros, pins: readonly Pin[] = []): PinnedNetwork {
-    return { latency, pins, ...(this.hasSpecialLinks && { keepsLinks: true }) }
+  function createNetwork(latency: Micros, pins: readonly Pin[] = []): PinnedNetwork {
+    return { latency, pins, ...(hasSpecialLinks && { keepsLinks: true }) }
   }
 
   /**
    * Returns constant latencies to try in µs: round values within the range that the run used. A
    * slower network could violate properties that hold in the scenario.
    */
-  listFixedLatencies(sent: readonly SentMessage[]): readonly Micros[] {
+  function listFixedLatencies(sent: readonly SentMessage[]): readonly Micros[] {
     const delays = listDelays(sent)
     const [min = 0, max = ms(1)] = [delays[0], delays.at(-1)]
     const round = [ms(1), ms(5), ms(10), ms(20), ms(50)].filter(
@@ -147,29 +139,29 @@ export class ScenarioLimits {
     )
     const median = delays[delays.length >> 1]!
     const candidates = round.length > 0 ? round : [roundDownToMs(median) || median]
-    return [...new Set(candidates.map((latency) => this.clampLatency(latency)))]
+    return [...new Set(candidates.map((latency) => clampLatency(latency)))]
   }
 
   /** Returns the median delay in µs, in whole milliseconds if the scenario allows that. */
-  computeMedianLatency(sent: readonly SentMessage[]): Micros {
+  function computeMedianLatency(sent: readonly SentMessage[]): Micros {
     const delays = listDelays(sent)
     const median = delays[delays.length >> 1] ?? 0
-    return this.clampLatency(Math.max(1, Math.round(median / ms(1))) * ms(1))
+    return clampLatency(Math.max(1, Math.round(median / ms(1))) * ms(1))
   }
 
-  private clampLatency(latency: Micros): Micros {
-    const [min, max] = this.latencyRange
+  function clampLatency(latency: Micros): Micros {
+    const [min, max] = latencyRange
     return Math.min(max, Math.max(min, latency))
   }
 
   /** Checks a fault's duration (`lasts`) and added delay (`by`) against its possible generators. */
-  private allowsTimes({ fault: current }: TimedFault, { fault: variant }: TimedFault): boolean {
-    const sources = this.generators.filter(({ kinds }) => kinds.includes(faultLabel(current)))
+  function allowsTimes({ fault: current }: TimedFault, { fault: variant }: TimedFault): boolean {
+    const sources = generators.filter(({ kinds }) => kinds.includes(faultLabel(current)))
     if (sources.length === 0) return true
     const getTime = (fault: object, field: string) =>
       (fault as Record<string, Micros | undefined>)[field] ?? Infinity
     return sources.some((generator) => {
-      const ranges = generator.ranges?.(current, this.context) ?? {}
+      const ranges = generator.ranges?.(current, context) ?? {}
       return (['lasts', 'by'] as const).every((field) => {
         const time = getTime(current, field)
         return isNoFurtherOut(getTime(variant, field), time, ranges[field] ?? [time, time])
@@ -178,11 +170,23 @@ export class ScenarioLimits {
   }
 
   /** Counts the faults that exceed a generator's limit on nodes that are down at once. */
-  private countOverBudget(schedule: readonly TimedFault[]): number {
-    const admitted = filterByGeneratorBudgets(this.generators, schedule, this.context)
+  function countOverBudget(schedule: readonly TimedFault[]): number {
+    const admitted = filterByGeneratorBudgets(generators, schedule, context)
     return schedule.length - admitted.length
   }
+
+  return {
+    isScripted,
+    allowsFault,
+    allowsPin,
+    allowsOperation,
+    createNetwork,
+    listFixedLatencies,
+    computeMedianLatency,
+  }
 }
+
+export type ScenarioLimits = ReturnType<typeof createScenarioLimits>
 
 /** Whether `value` is within the range, or between the range and `current`. */
 export function isNoFurtherOut(value: Micros, current: Micros, [min, max]: Span): boolean {

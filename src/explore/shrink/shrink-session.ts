@@ -5,7 +5,7 @@ import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { createControlCheck } from './control-check.ts'
 import { measurePlan, type PlanSize } from './plan-size.ts'
-import { ScenarioLimits } from './scenario-limits.ts'
+import { createScenarioLimits } from './scenario-limits.ts'
 import { createShrinker } from './shrinker.ts'
 import { createRecurrenceError, TrialLog, TrialRunner } from './trial-runner.ts'
 
@@ -47,97 +47,100 @@ export interface ShrinkOptions {
   readonly others?: (stop: () => boolean) => readonly Plan[]
 }
 
-/** Resumable shrinking of one plan. Interruptions do not change the result. */
-export class ShrinkSession {
+/**
+ * Resumable shrinking of one plan. Interruptions do not change the result.
+ * @throws UsageError when the plan does not violate the property.
+ */
+export function createShrinkSession(
+  scenario: Scenario,
+  plan: Plan,
+  property: string,
+  options: ShrinkOptions,
+) {
   /** Whether the plan is minimal. */
-  isDone = false
+  let isDone = false
+  const trialLog = new TrialLog()
+
+  const { vitals } = options
+  // Rebuild the scenario with the parameter values that the plan (the run's inputs) records.
+  scenario = selectVariant(scenario, plan)
+  const initialRun = new TrialRunner(scenario, property, vitals).run(plan, { recordSent: true })
+  if (initialRun === null) throw createRecurrenceError(property)
+  const { sent = [], violations } = initialRun
+  const violation = violations.find((candidate) => candidate.property === property)!
   /** Identifies the failure that every candidate must reproduce. */
-  readonly identity: string
-  private readonly original: Plan
-  private readonly options: ShrinkOptions
-  private readonly trials: TrialRunner
-  private readonly control
-  private readonly trialLog = new TrialLog()
-  private readonly measure: (plan: Plan) => PlanSize
-  private readonly startAttempt
-  private shrinker
+  const identity = identifyFailure(violation)
 
-  /** @throws UsageError when the plan does not violate the property. */
-  constructor(scenario: Scenario, plan: Plan, property: string, options: ShrinkOptions) {
-    const { vitals } = options
-    // Rebuild the scenario with the parameter values that the plan (the run's inputs) records.
-    scenario = selectVariant(scenario, plan)
-    const initialRun = new TrialRunner(scenario, property, vitals).run(plan, { recordSent: true })
-    if (initialRun === null) throw createRecurrenceError(property)
-    const { sent = [], violations } = initialRun
-    const violation = violations.find((candidate) => candidate.property === property)!
-    this.identity = identifyFailure(violation)
-    this.original = plan
-    this.options = options
-    this.trials = new TrialRunner(scenario, violation, vitals)
-    const limits = new ScenarioLimits(scenario)
-    // Constant message latencies to try instead of the random network.
-    const fixedLatencies = limits.listFixedLatencies(sent)
-    const network = limits.createNetwork(fixedLatencies[0]!)
-    // Without its faults a run may be much busier, or may never settle.
-    const eventLimit = 10 * initialRun.events + 10_000
-    this.control = createControlCheck(scenario, plan, violation, network, eventLimit, vitals)
-    // Only the count is retained, since the messages may be large.
-    const messageCount = sent.length
-    const failing = { plan, at: violation.at }
-    this.measure = (each) => measurePlan(scenario, each, messageCount)
-    this.startAttempt = (shouldStop: () => boolean) =>
-      createShrinker(
-        scenario,
-        limits,
-        failing,
-        fixedLatencies,
-        this.trials,
-        this.control,
-        this.trialLog,
-        shouldStop,
-        (better) => options.progress?.(this.measure(better), this.trials.count),
-      )
-    this.shrinker = this.startAttempt(() => true)
-  }
-
-  get trialCount(): number {
-    return this.trials.count
-  }
-
-  /** Number of faults, operations, and fixed message and timer delays in the current plan. */
-  get scriptLength(): number {
-    const { faults, operations, pins } = this.measure(this.shrinker.plan)
-    return faults + operations + pins + (this.shrinker.plan.timers?.length ?? 0)
-  }
+  const trials = new TrialRunner(scenario, violation, vitals)
+  const limits = createScenarioLimits(scenario)
+  // Constant message latencies to try instead of the random network.
+  const fixedLatencies = limits.listFixedLatencies(sent)
+  const network = limits.createNetwork(fixedLatencies[0]!)
+  // Without its faults a run may be much busier, or may never settle.
+  const eventLimit = 10 * initialRun.events + 10_000
+  const control = createControlCheck(scenario, plan, violation, network, eventLimit, vitals)
+  // Only the count is retained, since the messages may be large.
+  const messageCount = sent.length
+  const failing = { plan, at: violation.at }
+  const measure = (each: Plan) => measurePlan(scenario, each, messageCount)
+  const startAttempt = (shouldStop: () => boolean) =>
+    createShrinker(
+      scenario,
+      limits,
+      failing,
+      fixedLatencies,
+      trials,
+      control,
+      trialLog,
+      shouldStop,
+      (better) => options.progress?.(measure(better), trials.count),
+    )
+  let shrinker = startAttempt(() => true)
 
   /**
    * Continues until the plan is minimal, `stop` returns true, or the total cost reaches `budget`
    * events.
    */
-  resume(budget = Infinity): void {
-    const { trials, control, trialLog, options } = this
+  function resume(budget = Infinity): void {
     const { stop = () => false } = options
-    if (this.isDone || trials.cost + control.getCost() >= budget) return
+    if (isDone || trials.cost + control.getCost() >= budget) return
     trialLog.rewind()
-    this.shrinker = this.startAttempt(() => trials.cost + control.getCost() >= budget || stop())
-    this.shrinker.shrink()
-    this.isDone = !this.shrinker.isStopped && !stop()
+    shrinker = startAttempt(() => trials.cost + control.getCost() >= budget || stop())
+    shrinker.shrink()
+    isDone = !shrinker.isStopped && !stop()
   }
 
-  getResult(): Shrunk {
-    const { original, trials, shrinker, isDone } = this
+  function getResult(): Shrunk {
     shrinker.dropRedundantEndTime()
-    const { plan } = shrinker
+    const shrunk = shrinker.plan
     return {
       property: trials.property,
-      from: original,
-      plan,
-      run: trials.record(plan),
-      before: this.measure(original),
-      after: this.measure(plan),
+      from: plan,
+      plan: shrunk,
+      run: trials.record(shrunk),
+      before: measure(plan),
+      after: measure(shrunk),
       trials: trials.count,
       minimal: isDone,
     }
   }
+
+  return {
+    get isDone() {
+      return isDone
+    },
+    identity,
+    get trialCount(): number {
+      return trials.count
+    },
+    /** Number of faults, operations, and fixed message and timer delays in the current plan. */
+    get scriptLength(): number {
+      const { faults, operations, pins } = measure(shrinker.plan)
+      return faults + operations + pins + (shrinker.plan.timers?.length ?? 0)
+    },
+    resume,
+    getResult,
+  }
 }
+
+export type ShrinkSession = ReturnType<typeof createShrinkSession>

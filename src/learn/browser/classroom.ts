@@ -7,53 +7,50 @@ import {
 import { AttemptRunner } from './attempt-runner.ts'
 import { loadChunk } from './chunk-loader.ts'
 import { createLesson, type Lesson } from './lesson.ts'
-import { ProgressStore } from './progress-store.ts'
+import { createProgressStore } from './progress-store.ts'
 
 /** State of the course site. The URL fragment selects the current exercise. */
-export class Classroom {
-  readonly contents: SiteContents
-  readonly exercises
-  readonly store: ProgressStore
+export function createClassroom(contents: SiteContents) {
   /** `null` while the table of contents is shown or an exercise is loading. */
-  readonly lesson = signal<Lesson | null>(null)
-  readonly loadError = signal<string | null>(null)
-  readonly doneCount
-  private readonly attemptRunner = new AttemptRunner()
+  const lesson = signal<Lesson | null>(null)
+  const loadError = signal<string | null>(null)
+  const attemptRunner = new AttemptRunner()
 
-  constructor(contents: SiteContents) {
-    this.contents = contents
-    this.exercises = contents.topics.flatMap((topic) =>
-      topic.exercises.map((exercise) => ({ ...exercise, topic: topic.title })),
-    )
-    this.store = new ProgressStore(contents.title)
-    this.doneCount = computed(() => {
-      const { done } = this.store.progress.value
-      return this.exercises.filter(({ name }) => done.includes(name)).length
-    })
-    addEventListener('hashchange', () => this.route())
-    this.route()
-  }
+  const exercises = contents.topics.flatMap((topic) =>
+    topic.exercises.map((exercise) => ({ ...exercise, topic: topic.title })),
+  )
+  const store = createProgressStore(contents.title)
+  const doneCount = computed(() => {
+    const { done } = store.progress.value
+    return exercises.filter(({ name }) => done.includes(name)).length
+  })
+  addEventListener('hashchange', route)
+  route()
 
   /** The first unsolved exercise after `index`, wrapping around; `null` if all are solved. */
-  findNextUnsolved(index: number) {
-    const { done } = this.store.progress.value
-    const candidates = [...this.exercises.slice(index + 1), ...this.exercises.slice(0, index + 1)]
+  function findNextUnsolved(index: number) {
+    const { done } = store.progress.value
+    const candidates = [...exercises.slice(index + 1), ...exercises.slice(0, index + 1)]
     return candidates.find(({ name }) => !done.includes(name)) ?? null
   }
 
-  private async route(): Promise<void> {
+  async function route(): Promise<void> {
     const name = decodeURIComponent(location.hash.slice(1))
-    const exercise = this.exercises.find((candidate) => candidate.name === name)
-    this.lesson.value?.stop()
-    this.loadError.value = null
-    document.title = exercise ? `${exercise.title} – ${this.contents.title}` : this.contents.title
+    const exercise = exercises.find((candidate) => candidate.name === name)
+    lesson.value?.stop()
+    loadError.value = null
+    document.title = exercise ? `${exercise.title} – ${contents.title}` : contents.title
     try {
       const chunk = exercise && (await loadChunk<SiteExercise>(getExerciseChunkName(name)))
       if (decodeURIComponent(location.hash.slice(1)) !== name) return
-      this.lesson.value = chunk ? createLesson(name, chunk, this.store, this.attemptRunner) : null
+      lesson.value = chunk ? createLesson(name, chunk, store, attemptRunner) : null
       scrollTo(0, 0)
     } catch (error) {
-      this.loadError.value = (error as Error).message
+      loadError.value = (error as Error).message
     }
   }
+
+  return { contents, exercises, store, lesson, loadError, doneCount, findNextUnsolved }
 }
+
+export type Classroom = ReturnType<typeof createClassroom>

@@ -1,14 +1,14 @@
 import { render } from 'preact'
 import type { SiteContents } from '../exercises/site-parts.ts'
 import { loadChunk } from './chunk-loader.ts'
-import { Classroom } from './classroom.ts'
+import { type Classroom, createClassroom } from './classroom.ts'
 import { ContentsPage } from './contents-page.tsx'
 import { LessonPage } from './lesson-page.tsx'
 import './style/page.css'
 
 const root = document.getElementById('page')!
 loadChunk<SiteContents>('contents').then(
-  (contents) => render(<Page classroom={new Classroom(contents)} />, root),
+  (contents) => render(<Page classroom={createClassroom(contents)} />, root),
   (error: Error) => {
     root.textContent = `This page cannot be shown: ${error.message}`
   },

@@ -4,52 +4,51 @@ import { type Progress, progressFormat } from '../exercises/progress.ts'
 const emptyProgress: Progress = { format: progressFormat, done: [], hints: {} }
 
 /** A student's answers and progress: in `localStorage` if available, otherwise in memory. */
-export class ProgressStore {
+export function createProgressStore(course: string) {
+  const progress = signal(emptyProgress)
+
+  const prefix = `lightcone: ${course}: `
+  const persistent = tryLocalStorage()
   /** Whether the data survives closing the page. */
-  readonly isPersistent: boolean
-  readonly progress = signal(emptyProgress)
-  private readonly storage: Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>
-  private readonly prefix: string
+  const isPersistent = persistent !== null
+  const storage = persistent ?? new MemoryStorage()
+  readProgress()
+  // Another tab may update the progress.
+  addEventListener('storage', readProgress)
 
-  constructor(course: string) {
-    this.prefix = `lightcone: ${course}: `
-    const persistent = tryLocalStorage()
-    this.isPersistent = persistent !== null
-    this.storage = persistent ?? new MemoryStorage()
-    this.readProgress()
-    // Another tab may update the progress.
-    addEventListener('storage', () => this.readProgress())
-  }
-
-  getAnswer(exercise: string): string | null {
-    return this.storage.getItem(this.prefix + exercise)
+  function getAnswer(exercise: string): string | null {
+    return storage.getItem(prefix + exercise)
   }
 
   /** Passing `null` deletes the answer. */
-  saveAnswer(exercise: string, text: string | null): void {
-    if (text === null) this.storage.removeItem(this.prefix + exercise)
-    else this.storage.setItem(this.prefix + exercise, text)
+  function saveAnswer(exercise: string, text: string | null): void {
+    if (text === null) storage.removeItem(prefix + exercise)
+    else storage.setItem(prefix + exercise, text)
   }
 
-  markDone(exercises: readonly string[]): void {
-    this.saveProgress({ done: [...new Set([...this.progress.value.done, ...exercises])] })
+  function markDone(exercises: readonly string[]): void {
+    saveProgress({ done: [...new Set([...progress.value.done, ...exercises])] })
   }
 
-  recordHints(exercise: string, count: number): void {
-    const { hints } = this.progress.value
-    this.saveProgress({ hints: { ...hints, [exercise]: Math.max(hints[exercise] ?? 0, count) } })
+  function recordHints(exercise: string, count: number): void {
+    const { hints } = progress.value
+    saveProgress({ hints: { ...hints, [exercise]: Math.max(hints[exercise] ?? 0, count) } })
   }
 
-  private saveProgress(changed: Partial<Progress>): void {
-    this.progress.value = { ...this.progress.value, ...changed }
-    this.storage.setItem(`${this.prefix}progress`, JSON.stringify(this.progress.value))
+  function saveProgress(changed: Partial<Progress>): void {
+    progress.value = { ...progress.value, ...changed }
+    storage.setItem(`${prefix}progress`, JSON.stringify(progress.value))
   }
 
-  private readProgress(): void {
-    const text = this.storage.getItem(`${this.prefix}progress`)
-    if (text !== null) this.progress.value = JSON.parse(text)
+  function readProgress(): void {
+    const text = storage.getItem(`${prefix}progress`)
+    if (text !== null) progress.value = JSON.parse(text)
   }
+
+  return { isPersistent, progress, getAnswer, saveAnswer, markDone, recordHints }
 }
+
+export type ProgressStore = ReturnType<typeof createProgressStore>
 
 /** `null` if the browser has storage disabled. */
 function tryLocalStorage(): Storage | null {

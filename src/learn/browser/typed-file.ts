@@ -10,59 +10,51 @@ const path = '/answer.ts'
 type AnyCompiler = Parameters<typeof createVirtualTypeScriptEnvironment>[2]
 
 /** A TypeScript language service over a single in-memory file. */
-export class TypedFile {
-  private readonly compiler: typeof ts
-  private readonly environment: {
-    readonly languageService: ts.LanguageService
-    readonly updateFile: (path: string, text: string) => void
-  }
-  private text = ' '
+export function createTypedFile(compiler: typeof ts, files: Readonly<Record<string, string>>) {
+  let currentText = ' '
 
-  constructor(compiler: typeof ts, files: Readonly<Record<string, string>>) {
-    this.compiler = compiler
-    const system = createSystem(new Map([...Object.entries(files), [path, this.text]]))
-    this.environment = createVirtualTypeScriptEnvironment(
-      system,
-      [path],
-      compiler as unknown as AnyCompiler,
-      {
-        target: compiler.ScriptTarget.ES2023,
-        module: compiler.ModuleKind.ESNext,
-        moduleResolution: compiler.ModuleResolutionKind.Bundler,
-        lib: ['lib.es2023.d.ts'],
-        types: [],
-        strict: true,
-        noEmit: true,
-        skipLibCheck: true,
-        allowImportingTsExtensions: true,
-        paths: {
-          lightcone: ['/lightcone/lightcone.d.ts'],
-          'lightcone/course': ['/lightcone/course.d.ts'],
-          'lightcone/*': ['/lightcone/entries/*.d.ts'],
-        },
+  const system = createSystem(new Map([...Object.entries(files), [path, currentText]]))
+  const environment = createVirtualTypeScriptEnvironment(
+    system,
+    [path],
+    compiler as unknown as AnyCompiler,
+    {
+      target: compiler.ScriptTarget.ES2023,
+      module: compiler.ModuleKind.ESNext,
+      moduleResolution: compiler.ModuleResolutionKind.Bundler,
+      lib: ['lib.es2023.d.ts'],
+      types: [],
+      strict: true,
+      noEmit: true,
+      skipLibCheck: true,
+      allowImportingTsExtensions: true,
+      paths: {
+        lightcone: ['/lightcone/lightcone.d.ts'],
+        'lightcone/course': ['/lightcone/course.d.ts'],
+        'lightcone/*': ['/lightcone/entries/*.d.ts'],
       },
-    )
-  }
+    },
+  )
 
-  getDiagnostics(text: string) {
-    const service = this.syncText(text)
+  function getDiagnostics(text: string) {
+    const service = syncText(text)
     return [...service.getSyntacticDiagnostics(path), ...service.getSemanticDiagnostics(path)].map(
       ({ start = 0, length = 0, messageText }) => ({
         from: start,
         to: start + length,
-        message: this.compiler.flattenDiagnosticMessageText(messageText, '\n'),
+        message: compiler.flattenDiagnosticMessageText(messageText, '\n'),
       }),
     )
   }
 
-  getCompletions(text: string, offset: number) {
-    const completions = this.syncText(text).getCompletionsAtPosition(path, offset, {})
+  function getCompletions(text: string, offset: number) {
+    const completions = syncText(text).getCompletionsAtPosition(path, offset, {})
     return (completions?.entries ?? []).map(({ name, kind }) => ({ label: name, type: kind }))
   }
 
   /** The type and documentation of a completion item. */
-  describeCompletion(text: string, offset: number, name: string): string {
-    const found = this.syncText(text).getCompletionEntryDetails(
+  function describeCompletion(text: string, offset: number, name: string): string {
+    const found = syncText(text).getCompletionEntryDetails(
       path,
       offset,
       name,
@@ -71,18 +63,18 @@ export class TypedFile {
       {},
       undefined,
     )
-    return found ? this.formatInfo(found) : ''
+    return found ? formatInfo(found) : ''
   }
 
   /** The type and documentation of the symbol at `offset`. */
-  quickInfo(text: string, offset: number) {
-    const found = this.syncText(text).getQuickInfoAtPosition(path, offset)
+  function quickInfo(text: string, offset: number) {
+    const found = syncText(text).getQuickInfoAtPosition(path, offset)
     if (!found) return null
     const { start, length } = found.textSpan
-    return { from: start, to: start + length, description: this.formatInfo(found) }
+    return { from: start, to: start + length, description: formatInfo(found) }
   }
 
-  private formatInfo({
+  function formatInfo({
     displayParts,
     documentation,
   }: Pick<ts.QuickInfo, 'displayParts' | 'documentation'>): string {
@@ -91,9 +83,13 @@ export class TypedFile {
     return `${joinParts(displayParts)}\n\n${joinParts(documentation)}`.trim()
   }
 
-  private syncText(text: string): ts.LanguageService {
-    if (text !== this.text) this.environment.updateFile(path, text || ' ')
-    this.text = text
-    return this.environment.languageService
+  function syncText(text: string): ts.LanguageService {
+    if (text !== currentText) environment.updateFile(path, text || ' ')
+    currentText = text
+    return environment.languageService
   }
+
+  return { getDiagnostics, getCompletions, describeCompletion, quickInfo }
 }
+
+export type TypedFile = ReturnType<typeof createTypedFile>

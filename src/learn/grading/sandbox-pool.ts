@@ -11,57 +11,56 @@ export interface PoolOptions {
 }
 
 /** Runs scripts in sandboxes, in the order in which they are submitted. */
-export class SandboxPool {
-  private readonly reuse: boolean
-  private freeSlots: number
-  private readonly waiting: (() => void)[] = []
-  private readonly idle: Promise<Sandbox>[] = []
+export function createSandboxPool({ jobs, reuse = false }: PoolOptions) {
+  const waiting: (() => void)[] = []
+  const idle: Promise<Sandbox>[] = []
 
-  constructor({ jobs, reuse = false }: PoolOptions) {
-    this.freeSlots = jobs
-    this.reuse = reuse
-  }
+  let freeSlots = jobs
 
   /**
    * Runs a script as {@link Sandbox.run} does.
    * @throws Error also if `signal` aborts, and GraderError if no sandbox starts.
    */
-  async run(script: string, cpuSecondsMax: number, signal?: AbortSignal): Promise<string> {
-    if (this.freeSlots > 0) this.freeSlots--
-    else await new Promise<void>((resolve) => this.waiting.push(resolve))
+  async function run(script: string, cpuSecondsMax: number, signal?: AbortSignal): Promise<string> {
+    if (freeSlots > 0) freeSlots--
+    else await new Promise<void>((resolve) => waiting.push(resolve))
     let sandbox: Sandbox | undefined
     const stop = () => sandbox?.stop()
     try {
       signal?.throwIfAborted()
-      sandbox = await (this.idle.pop() ?? Sandbox.start()).catch(throwStartError)
+      sandbox = await (idle.pop() ?? Sandbox.start()).catch(throwStartError)
       signal?.throwIfAborted()
       signal?.addEventListener('abort', stop)
       return await sandbox.run(script, cpuSecondsMax)
     } finally {
       signal?.removeEventListener('abort', stop)
-      if (this.reuse && sandbox?.isAlive) this.idle.push(Promise.resolve(sandbox))
+      if (reuse && sandbox?.isAlive) idle.push(Promise.resolve(sandbox))
       else stop()
-      const next = this.waiting.shift()
-      if (next === undefined) this.freeSlots++
+      const next = waiting.shift()
+      if (next === undefined) freeSlots++
       else next()
     }
   }
 
   /** Starts a sandbox in advance, so that the engine is loaded before the next script. */
-  prepare(): void {
-    if (this.idle.length > 0) return
+  function prepare(): void {
+    if (idle.length > 0) return
     const starting = Sandbox.start()
     // A failure to start is reported when the sandbox is used.
     starting.catch(() => {})
-    this.idle.push(starting)
+    idle.push(starting)
   }
 
   /** Stops the idle sandboxes. */
-  async end(): Promise<void> {
-    for (const result of await Promise.allSettled(this.idle.splice(0)))
+  async function end(): Promise<void> {
+    for (const result of await Promise.allSettled(idle.splice(0)))
       if (result.status === 'fulfilled') result.value.stop()
   }
+
+  return { run, prepare, end }
 }
+
+export type SandboxPool = ReturnType<typeof createSandboxPool>
 
 function throwStartError({ message }: Error): never {
   throw new GraderError(

@@ -36,29 +36,22 @@ const RUN_ERROR_PROPERTIES: Readonly<Record<RunError['type'], string>> = {
  * Tracks one scenario in the log that `run --for` keeps across invocations: its next seeds, and the
  * results not yet written.
  */
-export class ScenarioLog {
-  private readonly header: EntryHeader
-  private readonly coverage: CoverageSketch
-  nextSeed: number
-  private generationSize = FIRST_GENERATION_SIZE
-  private pending = createPendingEntry()
+export function createScenarioLog(
+  header: EntryHeader,
+  /** The scenario's entries for all code versions, so changed code also gets new seeds. */
+  previousEntries: readonly LogEntry[],
+) {
+  let generationSize = FIRST_GENERATION_SIZE
+  let pending = createPendingEntry()
 
-  /**
-   * @param previousEntries the scenario's entries for all code versions, so changed code also gets
-   *   new seeds
-   */
-  constructor(header: EntryHeader, previousEntries: readonly LogEntry[]) {
-    this.header = header
-    this.coverage = new CoverageSketch(previousEntries)
-    this.nextSeed =
-      (mergeRanges(previousEntries.flatMap(({ seeds }) => seeds)).at(-1)?.last ?? 0) + 1
-  }
+  const coverage = new CoverageSketch(previousEntries)
+  let nextSeed = (mergeRanges(previousEntries.flatMap(({ seeds }) => seeds)).at(-1)?.last ?? 0) + 1
 
-  nextGeneration(): Generation {
-    const first = this.nextSeed
-    this.nextSeed += this.generationSize
-    this.generationSize = Math.min(SEEDS_PER_GENERATION, 2 * this.generationSize)
-    return createLaterGeneration({ first, last: this.nextSeed - 1 })
+  function nextGeneration(): Generation {
+    const first = nextSeed
+    nextSeed += generationSize
+    generationSize = Math.min(SEEDS_PER_GENERATION, 2 * generationSize)
+    return createLaterGeneration({ first, last: nextSeed - 1 })
   }
 
   /**
@@ -66,8 +59,11 @@ export class ScenarioLog {
    * coverage points (`situations`) of each sampled run.
    * @param batch the counted results of these seeds and their guided runs
    */
-  add({ done, discoveries }: RangeFindings, batch: Batch, runError: RunError | null): void {
-    const { pending, coverage } = this
+  function add(
+    { done, discoveries }: RangeFindings,
+    batch: Batch,
+    runError: RunError | null,
+  ): void {
     pending.seeds.push(...done)
     pending.hash.merge(batch.hash)
     for (const counter of ['games', 'events', 'failed'] as const) pending[counter] += batch[counter]
@@ -96,7 +92,7 @@ export class ScenarioLog {
    * Adds failures that span all seeds: statistical properties, missing expected violations and
    * unreached `sometimes` properties.
    */
-  addVerdict({ scenario, batch, complete }: ScenarioOutcome): void {
+  function addVerdict({ scenario, batch, complete }: ScenarioOutcome): void {
     if (!complete) return
     const { violated, judgements, notShown, notReached } = evaluateBatch(scenario, batch)
     const failedProperties = [
@@ -105,17 +101,17 @@ export class ScenarioLog {
       ...notReached.map((name) => `some seed reaches ${name}`),
     ]
     for (const property of failedProperties)
-      this.pending.failures.set(property, { property, seed: ALL_SEEDS, count: 0 })
+      pending.failures.set(property, { property, seed: ALL_SEEDS, count: 0 })
   }
 
   /** Returns the results added since the last flush as an entry, or `null` if there are none. */
-  flush(at: string): LogEntry | null {
-    const { seeds, hash, failures, situations, ...counts } = this.pending
+  function flush(at: string): LogEntry | null {
+    const { seeds, hash, failures, situations, ...counts } = pending
     if (seeds.length + failures.size === 0) return null
-    this.pending = createPendingEntry()
+    pending = createPendingEntry()
     return {
       at,
-      ...this.header,
+      ...header,
       seeds: mergeRanges(seeds),
       ...counts,
       hash: hash.digest(),
@@ -123,7 +119,19 @@ export class ScenarioLog {
       situations,
     }
   }
+
+  return {
+    get nextSeed() {
+      return nextSeed
+    },
+    nextGeneration,
+    add,
+    addVerdict,
+    flush,
+  }
 }
+
+export type ScenarioLog = ReturnType<typeof createScenarioLog>
 
 function createPendingEntry() {
   const failures = new Map<string, LoggedFailure>()

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path'
 import { groupAdjacent } from '../../simulator/data/collections.ts'
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
-import { Dispatcher, type Workers } from './dispatcher.ts'
+import { createDispatcher, type Dispatcher, type Workers } from './dispatcher.ts'
 import {
   countSeeds,
   type Generation,
@@ -43,7 +43,7 @@ export async function* runScenarios(
   options: RunOptions,
 ): AsyncGenerator<ScenarioOutcome> {
   const { seeds, signal, untilQuiet } = options
-  const dispatcher = new Dispatcher(options.workers)
+  const dispatcher = createDispatcher(options.workers)
   function* generations(): Generator<ScheduledGeneration> {
     for (const loaded of scenarios) {
       const campaign = createParallelCampaign(loaded, dispatcher, options)

@@ -6,32 +6,30 @@ import { SourceMapper } from './source-locations.ts'
 import { findSourcePosition } from './stack-traces.ts'
 
 /** Finds the source location of a function. V8 exposes it only through the inspector. */
-export class SourceLocator {
-  private readonly session = new Session()
-  private readonly scripts = new Map<string, { url: string; sourceMapURL?: string | undefined }>()
-  private readonly sourceMapper = new SourceMapper()
+export function createSourceLocator() {
+  const session = new Session()
+  const scripts = new Map<string, { url: string; sourceMapURL?: string | undefined }>()
+  const sourceMapper = new SourceMapper()
 
-  constructor() {
-    this.session.connect()
-    this.session.on('Debugger.scriptParsed', ({ params }) => {
-      this.scripts.set(params.scriptId, params)
-    })
-    this.session.post('Debugger.enable')
-  }
+  session.connect()
+  session.on('Debugger.scriptParsed', ({ params }) => {
+    scripts.set(params.scriptId, params)
+  })
+  session.post('Debugger.enable')
 
   /**
    * Returns a location such as `lock.ts:12`, relative to the working directory, or `null` if it is
    * unknown.
    */
-  locate(handler: unknown): string | null {
+  function locate(handler: unknown): string | null {
     const globals = globalThis as { lightconeHandler?: unknown }
     globals.lightconeHandler = handler
     let result: string | null = null
     // In a same-thread session, the callbacks run before `post` returns.
-    this.session.post('Runtime.evaluate', { expression: 'lightconeHandler' }, (_error, found) => {
+    session.post('Runtime.evaluate', { expression: 'lightconeHandler' }, (_error, found) => {
       const objectId = found?.result.objectId
       if (objectId === undefined) return
-      this.session.post(
+      session.post(
         'Runtime.getProperties',
         { objectId, ownProperties: true },
         (_failed, properties) => {
@@ -39,13 +37,13 @@ export class SourceLocator {
             ({ name }) => name === '[[FunctionLocation]]',
           )
           const found = location?.value?.value as Location | undefined
-          const { url, sourceMapURL } = this.scripts.get(found?.scriptId ?? '') ?? {}
+          const { url, sourceMapURL } = scripts.get(found?.scriptId ?? '') ?? {}
           if (!found || !url) return
           const path = url.startsWith('file:') ? fileURLToPath(url) : url
           const generated = { line: found.lineNumber + 1, column: found.columnNumber + 1 }
           const { line, column } =
             applyInlineMap(sourceMapURL, generated) ?? findSourcePosition(path, generated)
-          result = this.sourceMapper.formatLocation(path, line - 1, column - 1)
+          result = sourceMapper.formatLocation(path, line - 1, column - 1)
         },
       )
     })
@@ -53,10 +51,14 @@ export class SourceLocator {
     return result
   }
 
-  close(): void {
-    this.session.disconnect()
+  function close(): void {
+    session.disconnect()
   }
+
+  return { locate, close }
 }
+
+export type SourceLocator = ReturnType<typeof createSourceLocator>
 
 /** Test runners compile the user's files, and embed the source map as a data URL. */
 function applyInlineMap(url: string | undefined, { line, column }: Position): Position | null {

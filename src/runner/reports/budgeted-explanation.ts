@@ -8,7 +8,7 @@ import { findOtherFailures } from '../../explore/shrink/other-failures.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { SourceLocator } from '../loader/function-locations.ts'
+import { createSourceLocator, type SourceLocator } from '../loader/function-locations.ts'
 import { readSourceLine } from '../loader/source-locations.ts'
 import { watchdogLayout } from '../threads/watchdog.ts'
 
@@ -67,7 +67,7 @@ export function explainWithinBudget(
     return explain(scenario, plan, property, {
       vitals,
       sourceOf: (handler) => {
-        locator ??= new SourceLocator()
+        locator ??= createSourceLocator()
         return locator.locate(handler)
       },
       readLine: readSourceLine,

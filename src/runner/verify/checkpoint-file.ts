@@ -85,17 +85,16 @@ export function writeCheckpoint(
     arrays: arrays.map(({ length }) => length),
   }
   const text = Buffer.from(`${JSON.stringify({ ...layout, ...header })}\n`)
-  writeFileAtomically(
-    path,
-    withDigest([
-      text,
-      values,
-      ...arrays.map(
-        ({ buffer, byteOffset, byteLength }) => new Uint8Array(buffer, byteOffset, byteLength),
-      ),
-    ]),
-    'the search',
-  )
+  const chunks = [
+    text,
+    values,
+    ...arrays.map(
+      ({ buffer, byteOffset, byteLength }) => new Uint8Array(buffer, byteOffset, byteLength),
+    ),
+  ]
+  const digest = createHash('sha256')
+  for (const bytes of chunks) digest.update(bytes)
+  writeFileAtomically(path, [...chunks, digest.digest()], 'the search')
 }
 
 /** @throws UsageError if the file is not a checkpoint. */
@@ -197,16 +196,6 @@ interface ArrayRef {
 }
 
 const MAX_READ_BYTES = 1 << 28
-
-/** Yields the chunks, then their SHA-256. */
-function* withDigest(chunks: readonly Uint8Array[]): Generator<Uint8Array> {
-  const digest = createHash('sha256')
-  for (const bytes of chunks) {
-    digest.update(bytes)
-    yield bytes
-  }
-  yield digest.digest()
-}
 
 function readAll(file: number, bytes: Uint8Array, position: number): void {
   for (let offset = 0; offset < bytes.length; ) {

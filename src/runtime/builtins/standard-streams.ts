@@ -10,34 +10,37 @@ import { stream } from './streams.ts'
 type Descriptor = 1 | 2
 
 /** Buffers a process's standard output and error, and emits them line by line. */
-class Output {
+function createOutput(owner: EmulatedProcess) {
   /** The first line of the latest write to standard error. */
-  lastErrorLine = ''
-  private readonly partialLines = { 1: '', 2: '' }
-  private readonly owner: EmulatedProcess
+  let lastErrorLine = ''
+  const partialLines = { 1: '', 2: '' }
 
-  constructor(owner: EmulatedProcess) {
-    this.owner = owner
-  }
-
-  write(descriptor: Descriptor, text: string): void {
+  function write(descriptor: Descriptor, text: string): void {
     const lines = text.split('\n')
-    lines[0] = this.partialLines[descriptor] + lines[0]
-    if (descriptor === 2) this.lastErrorLine = lines[0]
-    this.partialLines[descriptor] = lines.pop()!
-    const { host, launch, hasExited } = this.owner
+    lines[0] = partialLines[descriptor] + lines[0]
+    if (descriptor === 2) lastErrorLine = lines[0]
+    partialLines[descriptor] = lines.pop()!
+    const { host, launch, hasExited } = owner
     for (const line of lines)
       if (descriptor === 1 && launch.onLine && !hasExited) launch.onLine(line)
       else host.environment.print?.(host, `${descriptor === 1 ? 'stdout' : 'stderr'}: ${line}`)
   }
 
-  close(): void {
+  function close(): void {
     for (const descriptor of [1, 2] as const)
-      if (this.partialLines[descriptor] !== '') this.write(descriptor, '\n')
+      if (partialLines[descriptor] !== '') write(descriptor, '\n')
+  }
+
+  return {
+    get lastErrorLine() {
+      return lastErrorLine
+    },
+    write,
+    close,
   }
 }
 
-export const getOutput = perProcess((owner) => new Output(owner))
+export const getOutput = perProcess((owner) => createOutput(owner))
 
 function createOutputStream(fd: Descriptor): NodeJS.WritableStream {
   const decoder = new StringDecoder()

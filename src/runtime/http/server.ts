@@ -34,7 +34,8 @@ export class HttpServer extends Server {
   headersTimeout: number
   requestTimeout: number
   readonly _options: ServerOptions
-  readonly #serverConnections = new Set<ServerConnection>()
+  /** For each open connection, a function that says whether it is idle. */
+  readonly #serverConnections = new Map<Socket, () => boolean>()
   /** The creation time on the process's monotonic clock (`steadyNow`), in µs. */
   readonly #createdAt = currentProcess().steadyNow
 
@@ -48,7 +49,7 @@ export class HttpServer extends Server {
     for (const target of [optionsOrListener, listener])
       if (typeof target === 'function') this.on('request', target)
     this.on('connection', (socket) =>
-      this.#serverConnections.add(new ServerConnection(this, socket, this.#serverConnections)),
+      this.#serverConnections.set(socket, serveConnection(this, socket, this.#serverConnections)),
     )
   }
 
@@ -58,11 +59,11 @@ export class HttpServer extends Server {
   }
 
   closeAllConnections(): void {
-    for (const { socket } of this.#serverConnections) socket.destroy()
+    for (const socket of this.#serverConnections.keys()) socket.destroy()
   }
 
   closeIdleConnections(): void {
-    for (const { socket, isIdle } of this.#serverConnections) if (isIdle) socket.destroy()
+    for (const [socket, isIdle] of this.#serverConnections) if (isIdle()) socket.destroy()
   }
 
   override close(callback?: (error?: Error) => void): this {
@@ -84,113 +85,105 @@ const ERROR_STATUSES: Record<string, number> = {
   ERR_HTTP_REQUEST_TIMEOUT: 408,
 }
 
-/** The server side of one HTTP connection. */
-class ServerConnection {
-  readonly socket: Socket
+/** Serves one HTTP connection. Returns a function that says whether it is idle. */
+function serveConnection(
+  server: HttpServer,
+  socket: Socket,
+  connections: Map<Socket, unknown>,
+): () => boolean {
   /** Unfinished responses, in order. The first one owns the socket. */
-  private readonly responses: ServerResponse[] = []
-  private readonly owner = currentProcess()
-  private readonly server: HttpServer
-  private readonly connections: Set<ServerConnection>
-  private readonly parser: HttpParser
-  private request: IncomingMessage | null = null
-  private requestCount = 0
+  const responses: ServerResponse[] = []
+  const owner = currentProcess()
+  let request: IncomingMessage | null = null
+  let requestCount = 0
   /** Destroying the socket with an error emits that error again, so repeats are ignored. */
-  private lastError: Error | null = null
-  private isKeptAlive = false
+  let lastError: Error | null = null
+  let isKeptAlive = false
   /** Start time of the request that is still being received. */
-  private requestStartedAt: Micros | null = null
-  private requestTimeoutTask: Task | null = null
-  private readonly removeListeners: () => void
+  let requestStartedAt: Micros | null = null
+  let requestTimeoutTask: Task | null = null
 
-  constructor(server: HttpServer, socket: Socket, connections: Set<ServerConnection>) {
-    this.server = server
-    this.socket = socket
-    this.connections = connections
-    this.parser = new HttpParser(null, server._options.maxHeaderSize)
-    this.removeListeners = addListeners(socket, {
-      data: (bytes: Buffer) => this.read(bytes.toString('latin1')),
-      drain: () => this.responses[0]?._drained(),
-      end: () => this.end(),
-      error: (error: Error) => this.fail(error),
-      close: () => this.abort(),
-      timeout: () => {
-        const targets = [
-          this.request?.complete === false ? this.request : null,
-          this.responses[0],
-          server,
-        ]
-        if (!targets.map((target) => target?.emit('timeout', socket)).includes(true))
-          socket.destroy()
-      },
-    })
-    socket._parse = (bytes) => this.read(bytes)
-    if (server.timeout) socket.setTimeout?.(server.timeout)
-    this.armRequestTimeout()
+  const finish = (): void => {
+    const response = responses.shift()
+    if (response === undefined) return
+    response.detachSocket(socket)
+    jobs.ticks.push(closeMessage, response)
+    response.req._dump()
+    if (!response.shouldKeepAlive) socket.end(() => socket.destroy())
+    else if (responses.length > 0) responses[0]!.assignSocket(socket)
+    else if (server.keepAliveTimeout > 0) {
+      // Node.js waits one second longer than the timeout that it advertises.
+      socket.setTimeout?.(server.keepAliveTimeout + 1_000)
+      isKeptAlive = true
+    }
   }
 
-  get isIdle(): boolean {
-    return this.requestStartedAt === null && this.responses.every(({ finished }) => finished)
-  }
+  const parser = new HttpParser(null, server._options.maxHeaderSize)
+  const removeListeners = addListeners(socket, {
+    data: (bytes: Buffer) => read(bytes.toString('latin1')),
+    drain: () => responses[0]?._drained(),
+    end,
+    error: fail,
+    close: abort,
+    timeout: () => {
+      const targets = [request?.complete === false ? request : null, responses[0], server]
+      if (!targets.map((target) => target?.emit('timeout', socket)).includes(true)) socket.destroy()
+    },
+  })
+  socket._parse = read
+  if (server.timeout) socket.setTimeout?.(server.timeout)
+  armRequestTimeout()
 
-  private read(bytes: string): void {
-    const { parser, socket } = this
+  function read(bytes: string): void {
     parser.feed(bytes)
     for (let event = parser.next(); event !== null; event = parser.next())
-      if (event.kind === 'head') this.onRequestHead(event)
+      if (event.kind === 'head') onRequestHead(event)
       else if (event.kind === 'error')
-        this.fail(Object.assign(event.error, { rawPacket: Buffer.from(bytes, 'latin1') }))
+        fail(Object.assign(event.error, { rawPacket: Buffer.from(bytes, 'latin1') }))
       else if (event.kind === 'end') {
-        this.clearRequestTimeout()
-        completeMessage(this.request!, event.rawTrailers)
-      } else if (!this.request!.push(event.bytes)) socket.pause()
-    if (parser.isWithinMessage) this.armRequestTimeout()
+        clearRequestTimeout()
+        completeMessage(request!, event.rawTrailers)
+      } else if (!request!.push(event.bytes)) socket.pause()
+    if (parser.isWithinMessage) armRequestTimeout()
   }
 
-  private armRequestTimeout(): void {
-    const { owner, server } = this
-    const limit =
-      (this.request?.complete !== false && server.headersTimeout) || server.requestTimeout
-    this.requestStartedAt ??= owner.steadyNow
-    owner.tasks.cancel(this.requestTimeoutTask)
+  function armRequestTimeout(): void {
+    const limit = (request?.complete !== false && server.headersTimeout) || server.requestTimeout
+    requestStartedAt ??= owner.steadyNow
+    owner.tasks.cancel(requestTimeoutTask)
     if (limit > 0)
-      this.requestTimeoutTask = owner.schedule(
+      requestTimeoutTask = owner.schedule(
         'timer',
-        server._checkAfter(this.requestStartedAt + limit * 1_000) - owner.steadyNow,
+        server._checkAfter(requestStartedAt + limit * 1_000) - owner.steadyNow,
         () => {
           if (server.listening)
-            this.fail(createStacklessError('ERR_HTTP_REQUEST_TIMEOUT', 'Request timeout'))
+            fail(createStacklessError('ERR_HTTP_REQUEST_TIMEOUT', 'Request timeout'))
         },
       )
   }
 
-  private clearRequestTimeout(): void {
-    this.requestStartedAt = null
-    this.owner.tasks.cancel(this.requestTimeoutTask)
+  function clearRequestTimeout(): void {
+    requestStartedAt = null
+    owner.tasks.cancel(requestTimeoutTask)
   }
 
-  private onRequestHead(head: MessageHead): void {
-    const { server, socket } = this
-    if (this.isKeptAlive) socket.setTimeout?.(server.timeout)
-    this.isKeptAlive = false
-    const request = applyHead(
-      new (server._options.IncomingMessage ?? IncomingMessage)(socket),
-      head,
-    )
-    this.request = request
-    if (head.method === 'CONNECT') this.handOver('connect', request)
+  function onRequestHead(head: MessageHead): void {
+    if (isKeptAlive) socket.setTimeout?.(server.timeout)
+    isKeptAlive = false
+    request = applyHead(new (server._options.IncomingMessage ?? IncomingMessage)(socket), head)
+    if (head.method === 'CONNECT') handOver('connect', request)
     else if (head.fields.upgrades && server.listenerCount('upgrade') > 0)
-      this.handOver('upgrade', request)
+      handOver('upgrade', request)
     else {
       const response = new (server._options.ServerResponse ?? ServerResponse)(request)
       response.shouldKeepAlive = isKeepAlive(head)
       response._keepAliveTimeout = server.keepAliveTimeout
       response._maxRequestsPerSocket = server.maxRequestsPerSocket
       response.maxRequestsOnConnectionReached =
-        ++this.requestCount >= (server.maxRequestsPerSocket || Infinity)
-      response._finished = this.finish
-      if (this.responses.push(response) === 1) response.assignSocket(socket)
-      if (head.version !== '1.1' || this.shouldEmitRequest(request, response))
+        ++requestCount >= (server.maxRequestsPerSocket || Infinity)
+      response._finished = finish
+      if (responses.push(response) === 1) response.assignSocket(socket)
+      if (head.version !== '1.1' || shouldEmitRequest(request, response))
         server.emit('request', request, response)
     }
   }
@@ -199,16 +192,15 @@ class ServerConnection {
    * Handles a missing Host header, the request limit and `Expect`. Returns true if the `request`
    * event should follow.
    */
-  private shouldEmitRequest(request: IncomingMessage, response: ServerResponse): boolean {
-    const { server } = this
+  function shouldEmitRequest(request: IncomingMessage, response: ServerResponse): boolean {
     const { host, expect } = request.headers
     if (host === undefined && server._options.requireHostHeader !== false)
       response.writeHead(400, { Connection: 'close' }).end()
     else if (
       response.maxRequestsOnConnectionReached &&
-      this.requestCount > server.maxRequestsPerSocket
+      requestCount > server.maxRequestsPerSocket
     ) {
-      server.emit('dropRequest', request, this.socket)
+      server.emit('dropRequest', request, socket)
       response.writeHead(503).end()
     } else if (expect === undefined) return true
     else if (!/\b100-continue\b/i.test(`${expect}`)) {
@@ -224,58 +216,41 @@ class ServerConnection {
    * Passes the socket to the server's `upgrade` or `connect` listeners and stops parsing HTTP on
    * it.
    */
-  private handOver(event: string, request: IncomingMessage): void {
-    const { socket } = this
-    this.connections.delete(this)
-    this.clearRequestTimeout()
-    this.removeListeners()
+  function handOver(event: string, request: IncomingMessage): void {
+    connections.delete(socket)
+    clearRequestTimeout()
+    removeListeners()
     Object.assign(socket, { _parse: null, readableFlowing: null })
     Object.assign(request, { upgrade: true, complete: true }).push(null)
-    if (!this.server.emit(event, request, socket, this.parser.takeRemaining())) socket.destroy()
+    if (!server.emit(event, request, socket, parser.takeRemaining())) socket.destroy()
   }
 
-  private readonly finish = (): void => {
-    const { socket, responses, server } = this
-    const response = responses.shift()
-    if (response === undefined) return
-    response.detachSocket(socket)
-    jobs.ticks.push(closeMessage, response)
-    response.req._dump()
-    if (!response.shouldKeepAlive) socket.end(() => socket.destroy())
-    else if (responses.length > 0) responses[0]!.assignSocket(socket)
-    else if (server.keepAliveTimeout > 0) {
-      // Node.js waits one second longer than the timeout that it advertises.
-      socket.setTimeout?.(server.keepAliveTimeout + 1_000)
-      this.isKeptAlive = true
-    }
+  function end(): void {
+    const last = responses.at(-1)
+    if (parser.isWithinMessage) fail(createStacklessError('HPE_INVALID_EOF_STATE', 'Parse Error'))
+    else if (last && server.httpAllowHalfOpen) last.shouldKeepAlive = false
+    else socket.end()
   }
 
-  private end(): void {
-    const last = this.responses.at(-1)
-    if (this.parser.isWithinMessage)
-      this.fail(createStacklessError('HPE_INVALID_EOF_STATE', 'Parse Error'))
-    else if (last && this.server.httpAllowHalfOpen) last.shouldKeepAlive = false
-    else this.socket.end()
-  }
-
-  private fail(error: NodeJS.ErrnoException): void {
-    const { socket } = this
-    this.clearRequestTimeout()
-    if (error === this.lastError) return
-    this.lastError = error
-    if (this.server.emit('clientError', error, socket)) return
+  function fail(error: NodeJS.ErrnoException): void {
+    clearRequestTimeout()
+    if (error === lastError) return
+    lastError = error
+    if (server.emit('clientError', error, socket)) return
     const status = ERROR_STATUSES[`${error.code}`] ?? 400
-    if (socket.writable && !this.responses[0]?.headersSent)
+    if (socket.writable && !responses[0]?.headersSent)
       socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\n\r\n`)
     socket.destroy(error)
   }
 
-  private abort(): void {
-    this.connections.delete(this)
-    this.clearRequestTimeout()
-    for (const response of this.responses.splice(0)) {
+  function abort(): void {
+    connections.delete(socket)
+    clearRequestTimeout()
+    for (const response of responses.splice(0)) {
       response.req.destroy(createStacklessError('ECONNRESET', 'aborted'))
       closeMessage(response)
     }
   }
+
+  return () => requestStartedAt === null && responses.every(({ finished }) => finished)
 }

@@ -2,7 +2,7 @@ import type { LiveScenario } from '../../explore/recording/live-scenario.ts'
 import type { Recording } from '../../explore/recording/recording.ts'
 import type { Rewinder } from '../../explore/recording/rewinder.ts'
 import { type Band, computeBands } from './fault-bands.ts'
-import { FlightIndex } from './flight-index.ts'
+import { createFlightIndex, type FlightIndex } from './flight-index.ts'
 import { type Flight, reconstructFlights } from './flights.ts'
 import { listOperations, type ShownOperation } from './operations.ts'
 import { Timeline } from './timeline.ts'
@@ -38,7 +38,7 @@ export function createShownRun(
     recording,
     timeline,
     flights,
-    flightIndex: new FlightIndex(flights),
+    flightIndex: createFlightIndex(flights),
     bands: computeBands(timeline),
     operations: listOperations(timeline),
     live,

@@ -5,7 +5,7 @@ import { Page } from '../page.tsx'
 import { ActionMenu } from './action-menu.tsx'
 import { Clock, Header, handleKey, Requests } from './controls.tsx'
 import { LiveCluster } from './live-cluster.tsx'
-import { Playground } from './playground.ts'
+import { createPlayground, type Playground } from './playground.ts'
 import { SidePanel } from './side-panel.tsx'
 
 declare global {
@@ -18,7 +18,7 @@ const frameMsMax = 100
 
 const root = document.getElementById('page')!
 try {
-  const playground = new Playground(globalThis.lightconePlayable)
+  const playground = createPlayground(globalThis.lightconePlayable)
   playground.openLink()
   render(<PlaygroundPage playground={playground} />, root)
   addEventListener('keydown', (event) => handleKey(playground, event))

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { SourceLocator } from '../../../src/runner/loader/function-locations.ts'
+import { createSourceLocator } from '../../../src/runner/loader/function-locations.ts'
 import { loadScenario } from '../../../src/runner/loader/scenario-loader.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'lightcone-lines-'))
@@ -42,7 +42,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 describe('SourceLocator', () => {
   it("locates the handlers in a user's TypeScript file", { tags: 'slow' }, async () => {
     const { nodes } = await loadScenario({ name: 'echo', path })
-    const lines = new SourceLocator()
+    const lines = createSourceLocator()
     const { on } = nodes.n1!.definition
     const text = readFileSync(path, 'utf8').split('\n')
     for (const [type, begin] of [
@@ -57,7 +57,7 @@ describe('SourceLocator', () => {
   })
 
   it('returns null for anything but a function defined in a file', { tags: 'slow' }, () => {
-    const lines = new SourceLocator()
+    const lines = createSourceLocator()
     for (const thing of [null, 7, 'text', {}, Math.max]) expect(lines.locate(thing)).toBeNull()
     lines.close()
   })

@@ -2,14 +2,14 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { recordRun } from '../../../src/explore/recording/recording.ts'
 import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
-import { FlightIndex } from '../../../src/viewer/model/flight-index.ts'
+import { createFlightIndex } from '../../../src/viewer/model/flight-index.ts'
 import { reconstructFlights } from '../../../src/viewer/model/flights.ts'
 import { Timeline } from '../../../src/viewer/model/timeline.ts'
 import { rumourWorld } from '../../browser/rumour-world.ts'
 
 const timeline = new Timeline(recordRun(rumourWorld, planOf(rumourWorld, 1)))
 const flights = reconstructFlights(timeline)
-const index = new FlightIndex(flights)
+const index = createFlightIndex(flights)
 const aTime = fc.nat(timeline.end)
 
 it('finds the same messages as a linear scan', () => {
@@ -28,5 +28,5 @@ it('finds the same messages as a linear scan', () => {
 })
 
 it('finds nothing in an empty index', () => {
-  expect(new FlightIndex([]).at(0)).toEqual([])
+  expect(createFlightIndex([]).at(0)).toEqual([])
 })

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { withoutMetrics } from '../../../explore/batch.ts'
-import { Dispatcher } from '../../../runner/campaign/dispatcher.ts'
+import { createDispatcher } from '../../../runner/campaign/dispatcher.ts'
 import {
   type CampaignOptions,
   createParallelCampaign,
@@ -19,8 +19,9 @@ import {
   readCampaignLog,
 } from '../../../runner/campaign-log/log-file.ts'
 import {
+  createScenarioLog,
   FIRST_GENERATION_SIZE,
-  ScenarioLog,
+  type ScenarioLog,
 } from '../../../runner/campaign-log/scenario-progress.ts'
 import { computeCodeVersion } from '../../../runner/distributed/code-version.ts'
 import { formatFailureLine } from '../../../runner/distributed/queue-workers.ts'
@@ -62,7 +63,7 @@ export const runContinuously: RunMode = async (
   const signal = AbortSignal.any([settings.signal, timeUp.signal])
   const flushIntervalMs = Math.min(5 * MINUTE_MS, Math.max(1_000, durationMs / 100))
   let nextFlushTime = startTime
-  const dispatcher = new Dispatcher(workers)
+  const dispatcher = createDispatcher(workers)
   const campaignOptions: CampaignOptions = {
     ...settings,
     signal,
@@ -89,7 +90,7 @@ export const runContinuously: RunMode = async (
   const logs = new Map(
     codeVersions.map(({ name, code }, index) => [
       createParallelCampaign(scenarios[index]!, dispatcher, campaignOptions),
-      new ScenarioLog({ scenario: name, code, ...common }, entriesByScenario.get(name) ?? []),
+      createScenarioLog({ scenario: name, code, ...common }, entriesByScenario.get(name) ?? []),
     ]),
   )
   const flush = () => {

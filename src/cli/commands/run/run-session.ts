@@ -27,7 +27,7 @@ import { getMessage, hasOwnMessage } from '../../../simulator/trace/violation-te
 import { createInterruptSignal, type ExitCode, exitCodes, STDOUT_CLOSED } from '../../exit-codes.ts'
 import { parseExportTarget } from '../../options/export-target.ts'
 import { getSeedArgs } from '../../options/parameters.ts'
-import { parseReporters, type ReporterOptions, type Reporters } from '../../options/reporters.ts'
+import { parseReporters, type ReporterOptions } from '../../options/reporters.ts'
 import { console, writeJsonLine } from '../../output/console.ts'
 import { summarizeMetrics } from '../../output/metrics-report.ts'
 import { ProgressLine } from '../../output/progress-line.ts'
@@ -69,85 +69,77 @@ interface RunScope {
 /**
  * The steps common to all run modes: replaying saved failures, showing progress, printing the
  * report and choosing the exit code.
+ * @throws UsageError for invalid options.
  */
-export class RunSession {
-  /** Watchdog timeout, in wall-clock ms. */
-  readonly stall: number
+export function createRunSession(options: ReportingOptions) {
   /** The outcomes of the saved failures that `begin` replayed. */
-  readonly replayed: SavedOutcome[] = []
-  private readonly controller = new AbortController()
-  readonly signal: AbortSignal = this.controller.signal
-  private readonly options: ReportingOptions
-  private readonly exportTo: ReturnType<typeof parseExportTarget>
-  private readonly progressLine = new ProgressLine()
-  private readonly reporters: Reporters
-  private readonly startTime = Date.now()
-  private scenarios: readonly LoadedScenario[] = []
-  private unreadable: readonly UnreadableFile[] = []
+  const replayed: SavedOutcome[] = []
+  const controller = new AbortController()
+  const signal: AbortSignal = controller.signal
+  const progressLine = new ProgressLine()
+  const startTime = Date.now()
+  let scenarios: readonly LoadedScenario[] = []
+  let unreadable: readonly UnreadableFile[] = []
 
-  /** @throws UsageError for invalid options. */
-  constructor(options: ReportingOptions) {
-    this.options = options
-    this.exportTo = parseExportTarget(options)
-    this.stall = parseTime(options.stall) / 1000
-    requireReportName(options.report)
-    this.reporters = parseReporters(options)
-  }
+  const exportTo = parseExportTarget(options)
+  /** Watchdog timeout, in wall-clock ms. */
+  const stall = parseTime(options.stall) / 1000
+  requireReportName(options.report)
+  const reporters = parseReporters(options)
 
   /** Replays the saved failures. From this point on, Ctrl-C still produces a report. */
-  async begin(scenarios: readonly LoadedScenario[]): Promise<void> {
-    const { options } = this
+  async function begin(selected: readonly LoadedScenario[]): Promise<void> {
     const corpus =
       options.corpus === false ? { saved: [], unreadable: [] } : readCorpus(options.corpus)
-    this.scenarios = scenarios
-    this.unreadable = corpus.unreadable
-    createInterruptSignal(this.controller)
+    scenarios = selected
+    unreadable = corpus.unreadable
+    createInterruptSignal(controller)
     for (const loaded of scenarios) {
-      if (this.signal.aborted) break
+      if (signal.aborted) break
       const saved = await selectSavedFailures(corpus.saved, loaded.file)
       if (saved.length === 0) continue
-      this.progressLine.show(
+      progressLine.show(
         () => `${pluralize(saved.length, 'saved failure')} first: ${loaded.file.name}`,
       )
-      const savedOutcomes = await replaySavedFailures(loaded, saved, this.stall)
-      for (const outcome of savedOutcomes) this.printJsonLine({ type: 'saved', ...outcome })
-      this.replayed.push(...savedOutcomes)
+      const savedOutcomes = await replaySavedFailures(loaded, saved, stall)
+      for (const outcome of savedOutcomes) printJsonLine({ type: 'saved', ...outcome })
+      replayed.push(...savedOutcomes)
     }
   }
 
   /** Stops the run and reports the completed work. The exit code will not be 0. */
-  giveUp(reason: string): void {
-    this.warn(reason)
-    this.controller.abort(GAVE_UP)
+  function giveUp(reason: string): void {
+    warn(reason)
+    controller.abort(GAVE_UP)
   }
 
   /** Treats SIGTERM, which job schedulers send, like Ctrl-C. */
-  handleSigterm(): void {
-    process.once('SIGTERM', () => this.controller.abort())
+  function handleSigterm(): void {
+    process.once('SIGTERM', () => controller.abort())
   }
 
   /** Prints a message to standard error immediately, outside the report. */
-  warn(text: string): void {
-    this.progressLine.clear()
+  function warn(text: string): void {
+    progressLine.clear()
     console.error(text)
   }
 
   /** Prints report text, to standard error if standard output carries JSON or XML. */
-  printReport(text: string): void {
-    this.progressLine.clear()
-    if (this.options.json || this.reporters.junit?.path === null) console.error(text)
+  function printReport(text: string): void {
+    progressLine.clear()
+    if (options.json || reporters.junit?.path === null) console.error(text)
     else console.log(text)
   }
 
   /** Does nothing unless `--json` is set. */
-  printJsonLine(value: object): void {
-    if (this.options.json) writeJsonLine(value)
+  function printJsonLine(value: object): void {
+    if (options.json) writeJsonLine(value)
   }
 
   /**
    * Returns a callback that updates the progress line toward a number of runs or a duration in ms.
    */
-  createProgressReporter(
+  function createProgressReporter(
     goal: { readonly runs: number } | { readonly time: number },
   ): (increment: Batch, file: ScenarioFile) => void {
     const startTime = Date.now()
@@ -158,7 +150,7 @@ export class RunSession {
       done += increment.seeds
       failed += increment.failed
       faultCount += sum(Object.values(increment.faults))
-      this.progressLine.show(() => {
+      progressLine.show(() => {
         const elapsedMs = Math.max(1, Date.now() - startTime)
         const remainingMs =
           'runs' in goal
@@ -171,12 +163,11 @@ export class RunSession {
   }
 
   /** Waits for the outcomes, saves new failures, prints the report and returns the exit code. */
-  async conclude(
+  async function conclude(
     pending: AsyncIterable<ScenarioOutcome>,
     { seeds, until }: RunScope,
   ): Promise<ExitCode> {
-    const { options, stall, replayed, unreadable, signal: interrupted } = this
-    const scenarioCount = this.scenarios.length
+    const scenarioCount = scenarios.length
     const outcomes: ScenarioOutcome[] = []
     const elapsedMs: number[] = []
     let previousTime = Date.now()
@@ -187,17 +178,14 @@ export class RunSession {
       previousTime += elapsedMs.at(-1)!
       // After an interruption, a scenario may have finished its seeds but not the guided
       // runs that follow them.
-      const outcome = interrupted.aborted
-        ? { ...receivedOutcome, complete: false }
-        : receivedOutcome
+      const outcome = signal.aborted ? { ...receivedOutcome, complete: false } : receivedOutcome
       outcomes.push(outcome)
-      if (outcome.slowProperty)
-        this.warn(describeSlowProperty(outcome.file.name, outcome.slowProperty))
-      for (const warning of outcome.warnings) this.warn(`${outcome.file.name}: ${warning}`)
+      if (outcome.slowProperty) warn(describeSlowProperty(outcome.file.name, outcome.slowProperty))
+      for (const warning of outcome.warnings) warn(`${outcome.file.name}: ${warning}`)
       if (options.json) printJson(outcome, replayed)
     }
-    this.progressLine.clear()
-    const mayRun = !interrupted.aborted && !options.runsNothing
+    progressLine.clear()
+    const mayRun = !signal.aborted && !options.runsNothing
     const replayWarnings = mayRun ? await checkFailuresReproduce(outcomes, { until, stall }) : []
     const failures = outcomes.map((outcome, index) => {
       const saved =
@@ -226,9 +214,9 @@ export class RunSession {
     const isComplete =
       outcomes.length === scenarioCount && outcomes.every(({ complete }) => complete)
     const verdictCode = computeExitCode(outcomes, replayed, unreadable, strict)
-    const code = adjustExitCodeIfIncomplete(interrupted, verdictCode, isComplete)
+    const code = adjustExitCodeIfIncomplete(signal, verdictCode, isComplete)
     const report: RunReport = {
-      scenarios: this.scenarios,
+      scenarios,
       outcomes,
       failures,
       saved: replayed,
@@ -239,15 +227,15 @@ export class RunSession {
       code,
     }
     // A pass is printed only once nothing can go wrong. A failure is printed first, so it is not lost.
-    const writeFiles = () => this.writeRunFiles(outcomes, { seeds, until })
+    const writeFiles = () => writeRunFiles(outcomes, { seeds, until })
     const written = code === exitCodes.ok ? await writeFiles() : null
-    this.runReporters(report)
-    this.printReport(`${formatRunDetails(report)}\n\n${formatRunTotals(report)}`.trimStart())
+    runReporters(report)
+    printReport(`${formatRunDetails(report)}\n\n${formatRunTotals(report)}`.trimStart())
     const { page, exported } = written ?? (await writeFiles())
-    if (page !== undefined) this.printReport(page)
+    if (page !== undefined) printReport(page)
     if (exported !== undefined) console.error(exported)
     const done = sumBy(outcomes, ({ batch }) => batch.seeds)
-    if (interrupted.aborted && !isComplete)
+    if (signal.aborted && !isComplete)
       console.error(
         `Stopped: ${done}${seeds ? ` of ${scenarioCount * countSeeds(seeds)}` : ''} runs were done.`,
       )
@@ -255,8 +243,7 @@ export class RunSession {
   }
 
   /** Writes the files of `--report` and `--export`, and returns the message about each. */
-  private async writeRunFiles(outcomes: readonly ScenarioOutcome[], { seeds, until }: RunScope) {
-    const { options, stall, exportTo } = this
+  async function writeRunFiles(outcomes: readonly ScenarioOutcome[], { seeds, until }: RunScope) {
     const messages: { page?: string; exported?: string } = {}
     if (outcomes.length === 0) return messages
     const shown = selectRunToShow(outcomes, seeds?.first ?? 1)
@@ -274,17 +261,33 @@ export class RunSession {
     return messages
   }
 
-  private runReporters(report: RunReport): void {
-    const { junit, githubActions } = this.reporters
+  function runReporters(report: RunReport): void {
+    const { junit, githubActions } = reporters
     if (junit === null && !githubActions) return
     const results = listTestResults(report)
-    if (githubActions) for (const line of formatAnnotations(results)) this.printReport(line)
+    if (githubActions) for (const line of formatAnnotations(results)) printReport(line)
     if (junit === null) return
-    const xml = formatJunit(results, Date.now() - this.startTime)
+    const xml = formatJunit(results, Date.now() - startTime)
     if (junit.path === null) process.stdout.write(xml)
     else writeFileAtomically(junit.path, xml, 'the JUnit report')
   }
+
+  return {
+    stall,
+    replayed,
+    signal,
+    begin,
+    giveUp,
+    handleSigterm,
+    warn,
+    printReport,
+    printJsonLine,
+    createProgressReporter,
+    conclude,
+  }
 }
+
+export type RunSession = ReturnType<typeof createRunSession>
 
 /**
  * Returns a scenario's saved failures, except those found with other values than `--param` sets.

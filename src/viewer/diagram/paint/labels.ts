@@ -8,36 +8,34 @@ interface Box {
 }
 
 /** Places text labels without overlap. A label that does not fit is omitted. */
-export class Labels {
-  private readonly context: CanvasRenderingContext2D
-  private readonly colours: Colours
-  private readonly occupied: Box[] = []
-
-  constructor(context: CanvasRenderingContext2D, colours: Colours) {
-    this.context = context
-    this.colours = colours
-  }
+export function createLabels(context: CanvasRenderingContext2D, colours: Colours) {
+  const occupied: Box[] = []
 
   /** Keeps labels out of a rectangle. */
-  reserve(left: number, top: number, width: number, height: number): void {
-    this.occupied.push({ left, top, right: left + width, bottom: top + height })
+  function reserve(left: number, top: number, width: number, height: number): void {
+    occupied.push({ left, top, right: left + width, bottom: top + height })
   }
 
   /**
    * Writes text centred on `y`, at the leftmost free position between `from` and `to`. Returns
    * whether it fit.
    */
-  write(text: string, from: number, to: number, y: number, colour = this.colours.muted): boolean {
-    const { context, colours } = this
+  function write(
+    text: string,
+    from: number,
+    to: number,
+    y: number,
+    colour = colours.muted,
+  ): boolean {
     const height = colours.fontSize + 2
     context.font = `${colours.fontSize}px system-ui, sans-serif`
     const width = context.measureText(text).width
     const top = y - height / 2
     for (let left = from; left + width <= to; ) {
-      const other = this.findOverlap({ left, top, right: left + width, bottom: top + height })
+      const other = findOverlap({ left, top, right: left + width, bottom: top + height })
       if (other === undefined) {
-        this.reserve(left - 3, top, width + 6, height)
-        this.paint(text, left, y, colour)
+        reserve(left - 3, top, width + 6, height)
+        paint(text, left, y, colour)
         return true
       }
       left = other.right + 2
@@ -46,7 +44,7 @@ export class Labels {
   }
 
   /** Writes text along a line, near its midpoint. Returns whether it fit. */
-  writeAlong(
+  function writeAlong(
     text: string,
     x0: number,
     y0: number,
@@ -54,7 +52,6 @@ export class Labels {
     y1: number,
     colour: string,
   ): boolean {
-    const { context, colours } = this
     context.font = `${colours.fontSize - 1}px system-ui, sans-serif`
     const width = context.measureText(text).width
     const length = Math.hypot(x1 - x0, y1 - y0)
@@ -78,23 +75,23 @@ export class Labels {
           bottom: centreY + half,
         })
       }
-      if (boxes.some((box) => this.findOverlap(box))) continue
-      this.occupied.push(...boxes)
+      if (boxes.some((box) => findOverlap(box))) continue
+      occupied.push(...boxes)
       context.save()
       context.translate(x, y)
       // Keep the text upright.
       const angle = Math.atan2(dy, dx)
       context.rotate(Math.abs(angle) > Math.PI / 2 + 0.01 ? angle + Math.PI : angle)
       context.textAlign = 'center'
-      this.paint(text, 0, 0, colour)
+      paint(text, 0, 0, colour)
       context.restore()
       return true
     }
     return false
   }
 
-  private findOverlap(box: Box): Box | undefined {
-    return this.occupied.find(
+  function findOverlap(box: Box): Box | undefined {
+    return occupied.find(
       (other) =>
         other.left < box.right &&
         other.right > box.left &&
@@ -104,8 +101,7 @@ export class Labels {
   }
 
   /** Outlines the text in the background colour, so that lines do not cross the letters. */
-  private paint(text: string, x: number, y: number, colour: string): void {
-    const { context, colours } = this
+  function paint(text: string, x: number, y: number, colour: string): void {
     context.lineJoin = 'round'
     context.lineWidth = 4
     context.strokeStyle = colours.surface
@@ -113,4 +109,8 @@ export class Labels {
     context.fillStyle = colour
     context.fillText(text, x, y)
   }
+
+  return { reserve, write, writeAlong }
 }
+
+export type Labels = ReturnType<typeof createLabels>
