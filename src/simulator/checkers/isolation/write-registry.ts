@@ -26,8 +26,8 @@ export interface WriteRegistry {
   writer(value: number): number
   /** Returns a failed writer of a value id, or `NO_TRANSACTION`. */
   failedWriter(value: number): number
-  /** Whether its writer later wrote the same key again. */
-  isIntermediate(value: number): boolean
+  /** Maps the id of each intermediate value to the one that its writer wrote to that key next. */
+  readonly nextWrites: ReadonlyMap<number, number>
   /** A message about the first value written twice to the same key, or `null`. */
   readonly duplicateWrite: string | null
 }
@@ -39,7 +39,7 @@ export function registerWrites(transactions: Transactions): WriteRegistry {
   const keyById: number[] = []
   const writers: number[] = []
   const failedWriters: number[] = []
-  const intermediate: boolean[] = []
+  const nextWrites = new Map<number, number>()
   let duplicateWrite: string | null = null
 
   const find = (keyIndex: number, written: unknown) => ids[keyIndex]!.get(toIdentity(written))
@@ -53,7 +53,6 @@ export function registerWrites(transactions: Transactions): WriteRegistry {
     keyById.push(keyIndex)
     writers.push(NO_TRANSACTION)
     failedWriters.push(NO_TRANSACTION)
-    intermediate.push(false)
     return newId
   }
 
@@ -74,7 +73,7 @@ export function registerWrites(transactions: Transactions): WriteRegistry {
       }
       writers[written] = transaction
       const previousWrite = lastWrite.get(keyIndex)
-      if (previousWrite !== undefined) intermediate[previousWrite] = true
+      if (previousWrite !== undefined) nextWrites.set(previousWrite, written)
       lastWrite.set(keyIndex, written)
     }
   }
@@ -86,7 +85,7 @@ export function registerWrites(transactions: Transactions): WriteRegistry {
     keys: keyById,
     writer: (written) => writers[written]!,
     failedWriter: (written) => failedWriters[written]!,
-    isIntermediate: (written) => intermediate[written]!,
+    nextWrites,
     duplicateWrite,
   }
 }

@@ -20,7 +20,7 @@ export function findListAnomalies(
       ? inferInitialLengths(transactions, registry, versions, findings)
       : checkInitialLists(transactions, versions, initial, findings)
   findInvalidReads(transactions, registry, versions, initialLengths, findings)
-  findIncompatibleOrders(transactions, versions, findings)
+  findIncompatibleOrders(transactions, registry, versions, findings)
   findDirtyUpdates(transactions, registry, versions, findings)
   findInternalAnomalies(transactions, findings)
   const toVersionId = ({ prefix, list }: ListRead) =>
@@ -131,7 +131,7 @@ function findInvalidReads(
     const last = list.length === 0 ? undefined : registry.find(key, list.at(-1))
     if (
       last !== undefined &&
-      registry.isIntermediate(last) &&
+      registry.nextWrites.has(last) &&
       registry.writer(last) !== transaction
     ) {
       const writer = registry.writer(last)
@@ -184,9 +184,13 @@ function findInvalidReads(
   }
 }
 
-/** Finds reads that no single order of appends explains. Reports one per key. */
+/**
+ * Finds reads that no single order of appends explains (one per key), and reads that contradict the
+ * order of one transaction's appends, which forms no cycle.
+ */
 function findIncompatibleOrders(
   transactions: Transactions,
+  registry: WriteRegistry,
   versions: ListVersions,
   findings: Findings,
 ): void {
@@ -203,6 +207,22 @@ function findIncompatibleOrders(
         `No order of appends to ${formatItem(transactions.keys[key])} shows both ${formatItem(list)} and ${formatItem(longest.list)}.`,
       ),
     )
+  }
+  for (const [previous, element] of registry.nextWrites) {
+    const index = versions.indexOf(element)
+    const previousIndex = versions.indexOf(previous)
+    if (index !== -1 && (previousIndex === -1 || previousIndex > index))
+      findings.add('incompatible-order', () =>
+        describeFinding(
+          transactions,
+          [
+            versions.orders[registry.keys[element]!]!.longest!.transaction,
+            registry.writer(element),
+          ],
+          "incompatible-order: a read omits or reorders one transaction's appends.",
+          `T1 read ${formatItem(registry.values[element])} without ${formatItem(registry.values[previous])} before it, which T2 had appended first.`,
+        ),
+      )
   }
 }
 

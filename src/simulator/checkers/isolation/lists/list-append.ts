@@ -9,9 +9,11 @@ import {
   isolationChecks,
   resolveSettings,
 } from '../check.ts'
+import { forbids, isAtLeast } from '../consistency-model.ts'
 import { type EdgeExplainer, formatItem } from '../explanations.ts'
 import type { IsolationResult } from '../findings.ts'
 import { DependencyGraphBuilder, RW, WR, WW } from '../graph/dependency-graph.ts'
+import { checkVersionOrders } from '../solver/version-search.ts'
 import { parseTransactions, type Transactions, WRITE } from '../transaction.ts'
 import { NO_TRANSACTION, registerWrites, type WriteRegistry } from '../write-registry.ts'
 import { findListAnomalies } from './list-anomalies.ts'
@@ -33,11 +35,18 @@ export function checkListAppend(history: History, options: IsolationOptions = {}
   const versions = inferListVersions(transactions, registry)
   findListAnomalies(transactions, registry, versions, options.initial, settings.findings)
   const graph = buildListGraph(history.length, registry, versions)
-  return checkCycles(
-    transactions,
-    graph,
-    createEdgeExplainer(transactions, registry, versions),
-    settings,
+  const explainEdge = createEdgeExplainer(transactions, registry, versions)
+  const collectUnread = () =>
+    versions.orders.map(({ unread }, key) => ({ key, writers: unread, readers: new Map() }))
+  // No read orders the last appends to a list. Under serializability any order without a cycle
+  // extends to them, but a level that allows some cycles and no concurrent writers may allow none.
+  const { level } = settings
+  const needsSearch =
+    !forbids(level, 'G2-item') && (forbids(level, 'G-single') || isAtLeast(level, 'update-atomic'))
+  return checkCycles(transactions, graph, explainEdge, settings, () =>
+    needsSearch
+      ? checkVersionOrders(transactions, collectUnread, graph, settings, () => explainEdge)
+      : null,
   )
 }
 
@@ -146,7 +155,8 @@ function createEdgeExplainer(
         return `${fromName} read ${name} as ${formatItem(read.list)} and so missed ${toName}'s append of ${appended}`
       }
     }
-    assert(false, `no data dependency leads from operation ${from} to operation ${to}`)
+    assert(kind === WW, `no data dependency leads from operation ${from} to operation ${to}`)
+    return 'they appended to one list in an order that no read shows, and every order has a cycle'
   }
 }
 

@@ -5,13 +5,11 @@ import type { History } from '../../history.ts'
 import {
   checkCycles,
   createUncheckableResult,
-  findProvenLevel,
-  findSufficientRequirement,
   type IsolationOptions,
   isolationChecks,
   resolveSettings,
 } from '../check.ts'
-import { describeCycle, type EdgeExplainer, formatItem } from '../explanations.ts'
+import { type EdgeExplainer, formatItem } from '../explanations.ts'
 import type { IsolationResult } from '../findings.ts'
 import type { Order } from '../graph/cycle-search.ts'
 import {
@@ -23,8 +21,8 @@ import {
   WR,
   WW,
 } from '../graph/dependency-graph.ts'
-import { addRealTimeOrder, createPrecedenceTest } from '../graph/session-order.ts'
-import { findUnavoidableCycle, searchVersions } from '../solver/version-search.ts'
+import { createPrecedenceTest } from '../graph/session-order.ts'
+import { checkVersionOrders } from '../solver/version-search.ts'
 import { parseTransactions, type Transactions } from '../transaction.ts'
 import { NO_TRANSACTION, registerWrites, type WriteRegistry } from '../write-registry.ts'
 import { checkCommitOrder } from './commit-order.ts'
@@ -128,47 +126,15 @@ export function checkReadWriteRegister(
   )
   const createExplainer = (versionOrder: VersionOrder) =>
     createEdgeExplainer(transactions, registry, accessesByKey, versionOrder)
-  // Searches for a version order that satisfies the level. Returns why that is undecided, or
-  // `null`.
-  const search = (): string | null => {
-    const { level } = settings
-    const requirement = findSufficientRequirement(level)
-    // Any version order that is consistent with the dependencies avoids G0 and G1c.
-    if (requirement.base === 'G0' || requirement.base === 'G1c') return null
-    const keys = collectKeyVersions(history, accessesByKey, versionAccesses.writer)
-    if (requirement.order !== REALTIME) {
-      // Try real-time order first: most databases follow it anyway, and the search is faster.
-      const realTimeGraph = graph.copy()
-      addRealTimeOrder(realTimeGraph, history)
-      const budgetShare = { left: budget.left / 2 }
-      const { status } = searchVersions(
-        history,
-        keys,
-        realTimeGraph,
-        { ...requirement, order: REALTIME },
-        budgetShare,
-      )
-      if (status === 'possible') return null
-    }
-    const searchResult = searchVersions(history, keys, graph, requirement, budget)
-    if (searchResult.status === 'possible') return null
-    if (searchResult.status === 'unknown')
-      return `The history satisfies ${findProvenLevel(settings)}, but whether some order of the versions satisfies ${level} was not decided; more effort, or an assumption about single keys, may decide it.`
-    const { name, cycle, versions } = findUnavoidableCycle(
-      history,
-      keys,
-      graph,
-      requirement,
-      searchResult,
+  const collectVersions = () => collectKeyVersions(history, accessesByKey, versionAccesses.writer)
+  const search = () =>
+    checkVersionOrders(transactions, collectVersions, graph, settings, (versions, levelOrder) =>
+      createExplainer(
+        order.withSteps(toVersionSteps(versions, accessesByKey, history, levelOrder)),
+      ),
     )
-    const steps = toVersionSteps(versions, accessesByKey, history, requirement.order)
-    findings.add(name, () =>
-      describeCycle(transactions, name, cycle, createExplainer(order.withSteps(steps))),
-    )
-    return null
-  }
   const checkAxioms = (): boolean => {
-    const keys = collectKeyVersions(history, accessesByKey, versionAccesses.writer)
+    const keys = collectVersions()
     const observations = new Observations(history, accessesByKey, keys, versionAccesses.writer)
     const input = {
       transactions,

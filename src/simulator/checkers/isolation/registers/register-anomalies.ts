@@ -104,7 +104,7 @@ export function findRegisterAnomalies(
       } else if (
         writer !== NO_TRANSACTION &&
         writer !== transaction &&
-        registry.isIntermediate(version)
+        registry.nextWrites.has(version)
       ) {
         findings.add('G1b', () =>
           describeFinding(

@@ -1,13 +1,26 @@
 import { appendTo, mapToIndexes } from '../../../data/collections.ts'
 import type { History } from '../../history.ts'
-import { ORDERS, type Requirement } from '../check.ts'
+import {
+  findProvenLevel,
+  findSufficientRequirement,
+  ORDERS,
+  type Requirement,
+  type Settings,
+} from '../check.ts'
 import { type ConsistencyModel, forbids } from '../consistency-model.ts'
+import { describeCycle, type EdgeExplainer } from '../explanations.ts'
 import type { Cycle } from '../graph/cycle.ts'
 import { findCycles, type NamedCycle } from '../graph/cycle-detection.ts'
-import { type CycleClass, type SearchBudget, toAnomalyName } from '../graph/cycle-search.ts'
-import { type DependencyGraphBuilder, RW, WW } from '../graph/dependency-graph.ts'
-import { createPrecedenceTest } from '../graph/session-order.ts'
+import {
+  type CycleClass,
+  type Order,
+  type SearchBudget,
+  toAnomalyName,
+} from '../graph/cycle-search.ts'
+import { type DependencyGraphBuilder, REALTIME, RW, WW } from '../graph/dependency-graph.ts'
+import { addRealTimeOrder, createPrecedenceTest } from '../graph/session-order.ts'
 import { addVersionEdges, type KeyVersions, type VersionOrders } from '../registers/observations.ts'
+import type { Transactions } from '../transaction.ts'
 import { ChoiceSolver, type Literal, type Refinement } from './choice-solver.ts'
 import { TransactionPoints } from './transaction-points.ts'
 import { VersionComparisons } from './version-comparisons.ts'
@@ -19,6 +32,53 @@ interface VersionSearchResult {
   readonly orders: VersionOrders
   /** If impossible: a set of transactions whose versions alone have no valid order. */
   readonly culprits: ReadonlySet<number>
+}
+
+/**
+ * Searches for a version order that satisfies the level, and adds a cycle to the findings if there
+ * is none. Returns why that is undecided, or `null`.
+ */
+export function checkVersionOrders(
+  transactions: Transactions,
+  collectVersions: () => readonly KeyVersions[],
+  graph: DependencyGraphBuilder,
+  settings: Settings,
+  createExplainer: (versions: VersionOrders, order: Order) => EdgeExplainer,
+): string | null {
+  const history = transactions.operations
+  const { level, budget, findings } = settings
+  const requirement = findSufficientRequirement(level)
+  // Any version order that is consistent with the dependencies avoids G0 and G1c.
+  if (requirement.base === 'G0' || requirement.base === 'G1c') return null
+  const keys = collectVersions()
+  if (requirement.order !== REALTIME) {
+    // Try real-time order first: most databases follow it anyway, and the search is faster.
+    const realTimeGraph = graph.copy()
+    addRealTimeOrder(realTimeGraph, history)
+    const { status } = searchVersions(
+      history,
+      keys,
+      realTimeGraph,
+      { ...requirement, order: REALTIME },
+      { left: budget.left / 2 },
+    )
+    if (status === 'possible') return null
+  }
+  const searchResult = searchVersions(history, keys, graph, requirement, budget)
+  if (searchResult.status === 'possible') return null
+  if (searchResult.status === 'unknown')
+    return `The history satisfies ${findProvenLevel(settings)}, but whether some order of the versions satisfies ${level} was not decided; more effort, or an assumption about single keys, may decide it.`
+  const { name, cycle, versions } = findUnavoidableCycle(
+    history,
+    keys,
+    graph,
+    requirement,
+    searchResult,
+  )
+  findings.add(name, () =>
+    describeCycle(transactions, name, cycle, createExplainer(versions, requirement.order)),
+  )
+  return null
 }
 
 /**
@@ -153,7 +213,7 @@ const SEARCH_BUDGET = 10_000_000
  * avoids anything worse. In a requirement, `base` is the least severe class of forbidden cycles,
  * and `order` the transaction order added to the graph: none (0), session or real-time.
  */
-export function findUnavoidableCycle(
+function findUnavoidableCycle(
   history: History,
   keys: readonly KeyVersions[],
   knownGraph: DependencyGraphBuilder,

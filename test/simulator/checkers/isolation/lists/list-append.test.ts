@@ -25,6 +25,8 @@ describe('each anomaly is found in a minimal history, and not in a near-identica
     ['dirty-update', ['failed ax1', 'ax2', 'rx1,2'], ['info ax1', 'ax2', 'rx1,2']],
     ['duplicate-elements', ['ax1', 'rx1,1'], ['ax1', 'rx1']],
     ['incompatible-order', ['ax1', 'ax2', 'rx1', 'rx2'], ['ax1', 'ax2', 'rx1', 'rx1,2']],
+    ['incompatible-order', ['ax1 ax2', 'rx2'], ['ax1 ax2', 'rx1,2']],
+    ['incompatible-order', ['ax1 ax2', 'ax3', 'rx2,1,3'], ['ax1 ax2', 'ax3', 'rx1,2,3']],
     ['garbage-read', ['rx', 'rx7'], ['rx', 'ax7', 'rx7']],
   ])('%s: %j, but not %j', (name, lines, twin) => {
     expect(names(check(concurrently(...lines), 'serializable'))).toContain(name)
@@ -390,4 +392,15 @@ it('a hole in a list does not stand for an appended element', () => {
   const [append, read] = inSequence('ax1', 'rx1')
   const history = [append, { ...read, output: [['r', 'x', new Array(1)]] }]
   expect(check(history, 'strict-serializable').verdict).toBe('invalid')
+})
+
+it('writers of one list cannot miss each other, even if no read orders their appends', () => {
+  const history = concurrently('rx ay1 az1', 'ry ax1 az2')
+  for (const level of ['consistent-view', 'snapshot-isolation']) {
+    expect(check(history, level).counts).toHaveProperty('G-single')
+    expect(check(concurrently('rx ay1 az1', 'ry ax1'), level).verdict).toBe('valid')
+  }
+  expect(check(history, 'parallel-snapshot-isolation').verdict).toBe('unknown')
+  for (const level of ['cursor-stability', 'prefix'])
+    expect(check(history, level).verdict).toBe('valid')
 })
