@@ -1,7 +1,7 @@
 // A user may extend a built-in model by spreading it, as in `{ ...queueModel(), step }`. The copy
 // inherits hints that describe the original, and that would decide a history without its `step`.
 
-import { readName } from '../models/operation-names.ts'
+import { OperationNameError, readName } from '../models/operation-names.ts'
 import { impossible, type Model } from './model.ts'
 
 /** The key under which a built-in model and its copies keep the original members. */
@@ -63,7 +63,7 @@ function isImplemented<State, Input, Output>(
   const { f } = Object(input)
   // A built-in name is refused only for its fields, so naming it shows nothing.
   const isNamed =
-    String(error).includes('rename it') && String(copy.step).split(/['"`]/).includes(f)
+    error instanceof OperationNameError && String(copy.step).split(/['"`]/).includes(f)
   // An update that is passed on is ignored, whereas a read may still be adjusted.
   return isPassedOn(f)
     ? isNamed && output !== undefined

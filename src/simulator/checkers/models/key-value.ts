@@ -81,7 +81,7 @@ function specializeForAppends(
   let longest = initial
   for (const { input, output, outcome } of operations) {
     if (input.f === 'write') return undefined
-    if (input.f !== 'read' || outcome !== 'ok' || output === undefined) continue
+    if (input.f === 'append' || outcome !== 'ok' || output === undefined) continue
     const list = (output ?? initial) as KeyValueState
     if (typeof list !== typeof initial) return undefined
     if (list.length > longest.length) longest = list

@@ -70,7 +70,8 @@ export function multiRegister(
         ([f, , value]) =>
           (f as string) === 'read' || isReadOperation({ f, value }, undefined, 'r', ['w']),
       ).length > 0,
-    key: (input) => [...new Set(input.value.map(([, key]) => key))],
+    // The state is a record, in which `1` and `'1'` name the same register.
+    key: (input) => [...new Set(input.value.map(([, key]) => (`${+key}` === key ? +key : key)))],
     isRead: (input) => input.value.every(([f]) => f === 'r'),
     describeOperation: (input, output) =>
       (output ?? input.value)

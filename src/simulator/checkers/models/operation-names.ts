@@ -1,6 +1,9 @@
 import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
 
+/** Refuses an operation for its name, rather than for its fields. */
+export class OperationNameError extends UsageError {}
+
 /**
  * Returns whether an operation is a read. Models take any name that is not one of their updates for
  * a read, so that `get` works too.
@@ -29,7 +32,7 @@ export function isReadOperation(
     if (value === undefined || value === null) return readName.test(f)
     if (output !== undefined) return true
   }
-  throw new UsageError(
+  throw new OperationNameError(
     `Expected the f of an operation to be one of ${[read, ...updates].join(', ')}, got ${formatValue(input)}; rename it in the call that records it.`,
   )
 }

@@ -13,5 +13,5 @@ export type QueueInput =
       readonly drain?: readonly [drain: string, index: number]
     }
 
-/** A `dequeue` returns the value, or `null` if the queue was empty. */
+/** A `dequeue` returns the value, or `null` if the queue was empty, so do not enqueue `null`. */
 export type QueueOutput = unknown

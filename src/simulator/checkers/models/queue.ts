@@ -119,7 +119,7 @@ function specialize(
     name: 'queue',
     initial: () => '',
     step(queued, input, output) {
-      if (input.f === 'dequeue') {
+      if (input.f !== 'enqueue') {
         if (output === null) return queued === '' ? queued : impossible
         if (queued === '') return output === undefined ? queued : impossible
         if (output !== undefined && queued.charCodeAt(0) !== values.intern(output) + 1)

@@ -3,6 +3,7 @@ import {
   checkLinearizability,
   counterModel,
   keyValueModel,
+  multiRegisterModel,
   mutexModel,
   queueModel,
   registerModel,
@@ -131,4 +132,26 @@ it('takes a hole in a list for a missing element', () => {
     check(keyValueModel, ...appends, { f: 'read', output: ['a', 'b'] }, { f: 'read', output })
   expect([read(['a', 'b']), read(new Array(2))]).toEqual(['linearizable', 'not-linearizable'])
   expect(read({ 0: 'a', 1: 'b', length: 2 })).toBe('not-linearizable')
+})
+
+it('checks a dequeue under another name when values repeat', () => {
+  const enqueues = [1, 1, 2].map((value) => ({ f: 'enqueue', value }))
+  const pop = (...outputs) =>
+    check(queueModel, ...enqueues, ...outputs.map((output) => ({ f: 'pop', output })))
+  expect([pop(1, 1, 2), pop(2)]).toEqual(['linearizable', 'not-linearizable'])
+})
+
+it('reads appended values under another name', () => {
+  const get = (output) => check(keyValueModel, { f: 'append', value: 1 }, { f: 'get', output })
+  expect([get([1]), get([2])]).toEqual(['linearizable', 'not-linearizable'])
+})
+
+it('takes a number and its string for one register of a transaction', () => {
+  const read = (value) =>
+    check(
+      multiRegisterModel,
+      { f: 'txn', value: [['w', 1, 5]] },
+      { f: 'txn', value: [['r', '1', null]], output: [['r', '1', value]] },
+    )
+  expect([read(5), read(null)]).toEqual(['linearizable', 'not-linearizable'])
 })
