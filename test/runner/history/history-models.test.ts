@@ -126,6 +126,19 @@ it('a drain takes the elements of a queue in their order', () => {
   )
 })
 
+it.each(['[1]', '[]'])('a drain that returns %s has lost the last element', (drained) => {
+  const enqueued = [...operation('enqueue', '1'), ...operation('enqueue', '2')]
+  expect(checkHistory('queue', [...enqueued, ...operation('drain', 'nil', drained)]).verdict).toBe(
+    'invalid',
+  )
+})
+
+it('the result of contains may equal its argument', () => {
+  const found = operation('contains', 'true')
+  expect(checkHistory('set', found).verdict).toBe('invalid')
+  expect(checkHistory('set', [...operation('add', 'true'), ...found]).verdict).toBe('valid')
+})
+
 it('a history without completed operations is unknown', () => {
   expect(
     checkHistory('register', ['{:process 0, :type :invoke, :f :write, :value 4}']).verdict,

@@ -23,9 +23,10 @@ interface OperationSource {
 }
 
 /**
- * Replaces each Jepsen `drain` (dequeue until empty, and return the items) by one dequeue per item,
- * and renumbers the positions. The dequeues all span the drain's interval, because other operations
- * may come between them; their relative order is recorded in their inputs.
+ * Replaces each Jepsen `drain` (dequeue until empty, and return the items) by one dequeue per item
+ * and one that finds the queue empty, and renumbers the positions. The dequeues all span the drain's
+ * interval, because other operations may come between them; the order of those that return an item
+ * is recorded in their inputs.
  */
 export function expandDrains(
   operations: History<ParsedInput, unknown>,
@@ -62,14 +63,14 @@ function splitIntoDequeues(
       returnLine,
       `expected a drain to return a list, got ${quoteValue(drain.output)}.`,
     )
-  return drain.output.map((value, itemIndex) => ({
+  return [...drain.output, null].map((value, itemIndex) => ({
     ...drain,
     process: `${drain.process}/${itemIndex + 1}`,
     input: {
       ...drain.input,
       f: 'dequeue',
       value: null,
-      drain: [`${drain.process}@${drain.invoked}`, itemIndex],
+      ...(value !== null && { drain: [`${drain.process}@${drain.invoked}`, itemIndex] }),
     },
     output: value,
   }))

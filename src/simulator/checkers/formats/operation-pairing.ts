@@ -396,7 +396,7 @@ function toOperation(draft: OperationDraft, independent: boolean): Operation<Par
     },
     outcome: type === 'ok' ? 'ok' : type === 'fail' ? 'failed' : 'indeterminate',
     ...(type === 'ok' && {
-      output: output ?? (isQuery(f) || !equal(value, argument) ? value : null),
+      output: output ?? (isQuery(f) || f === 'contains' || !equal(value, argument) ? value : null),
     }),
     invoked,
     returned,

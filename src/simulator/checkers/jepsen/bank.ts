@@ -32,8 +32,8 @@ export function checkBank(
     ([, { input, outcome }]) => input.f === 'read' && outcome === 'ok',
   )
   const readBalances = reads.map(([, { output }]) => toBalances(output))
-  const expected =
-    parseInitial(initial) ?? readBalances.find((balances) => Number.isFinite(sumBalances(balances)))
+  const firstRead = readBalances.find((balances) => Number.isFinite(sumBalances(balances)))
+  const expected = parseInitial(initial) ?? firstRead
   const createUnknownVerdict = (explanation: string): HistoryVerdict => ({
     verdict: 'unknown',
     explanation,
@@ -44,7 +44,9 @@ export function checkBank(
       'No read showed the balances, so this history could not have shown an error.',
     )
   const total = typeof expected === 'number' ? expected : sumBalances(expected)
-  const accounts = typeof expected === 'number' ? undefined : new Set(Object.keys(expected))
+  // A total names no accounts, so the first read does, as without `initial`.
+  const namedBalances = typeof expected === 'number' ? firstRead : expected
+  const accounts = namedBalances && new Set(Object.keys(namedBalances))
   for (const { input } of history) {
     if (input.f !== 'transfer') continue
     const { from, to } = toBalances(input.value)

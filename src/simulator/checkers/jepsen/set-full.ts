@@ -12,9 +12,11 @@ type Reads = number[]
 interface Element {
   readonly value: unknown
   readonly reads: Reads
+  /** The position of the first invocation of an add that did not fail. */
+  addedAt: number
   /**
    * The earliest-returning operation that proves the element is present (its add, or a read), and
-   * the position of its return.
+   * the position of its return. Both are `INITIALLY` for an initial element.
    */
   known: { readonly operationIndex: number; readonly returnPosition: number } | undefined
   lastPresent: number
@@ -22,12 +24,13 @@ interface Element {
 }
 
 const NEVER = -1
+const INITIALLY = -1
 
 /**
  * Jepsen's `set-full` checker. An element is lost if it was known to be present and is missing from
  * the final reads. It is stale if it was missing only temporarily, which is an error only for a
- * linearizable set. Unless `initial` lists the initial contents, elements that were never added are
- * assumed to be those.
+ * linearizable set. Unless `initial` lists the initial contents, elements that are read without an
+ * add that could explain them are assumed to be those.
  */
 export function checkSetFull(
   history: History<ParsedInput, unknown>,
@@ -41,23 +44,32 @@ export function checkSetFull(
     getOrCreate(readsBySet, fingerprint(key ?? null), () => [])
   const toElementId = ({ key }: ParsedInput, value: unknown) => fingerprint([key ?? null, value])
   const elements = new Map<string, Element>()
-  for (const [operationIndex, { input, outcome, returned }] of history.entries()) {
-    if (input.f === 'read' && outcome === 'ok') getReads(input).push(operationIndex)
-    if (input.f !== 'add') continue
-    const { value } = input
-    // A retry adds the value again; the earliest acknowledgement counts.
-    const element = getOrCreate(elements, toElementId(input, value), () => ({
+  const getElement = (input: ParsedInput, value: unknown) =>
+    getOrCreate(elements, toElementId(input, value), () => ({
       value,
       reads: getReads(input),
+      addedAt: Infinity,
       known: undefined,
       lastPresent: NEVER,
       lastAbsent: NEVER,
     }))
+  for (const [operationIndex, { input, outcome, invoked, returned }] of history.entries()) {
+    if (input.f === 'read' && outcome === 'ok') {
+      getReads(input).push(operationIndex)
+      for (const value of initial ?? []) {
+        const element = getElement(input, value)
+        element.addedAt = INITIALLY
+        element.known = { operationIndex: INITIALLY, returnPosition: INITIALLY }
+      }
+    }
+    if (input.f !== 'add') continue
+    // A retry adds the value again; the earliest acknowledgement counts.
+    const element = getElement(input, input.value)
+    if (outcome !== 'failed') element.addedAt = Math.min(element.addedAt, invoked)
     if (outcome === 'ok' && returned! < (element.known?.returnPosition ?? Infinity))
       element.known = { operationIndex, returnPosition: returned! }
   }
   const duplicated = new Set<unknown>()
-  const initialIds = new Set(initial?.map((value) => fingerprint(value)))
   const neverAdded = new Map<string, unknown>()
   for (const [readIndex, operationIndex] of [...readsBySet.values()].flatMap((reads) => [
     ...reads.entries(),
@@ -69,10 +81,8 @@ export function checkSetFull(
       if (seen.has(id)) duplicated.add(value)
       seen.add(id)
       const element = elements.get(id)
-      if (element === undefined) {
-        if (!initialIds.has(fingerprint(value))) neverAdded.set(id, value)
-        continue
-      }
+      if (element === undefined || returned! < element.addedAt) neverAdded.set(id, value)
+      if (element === undefined) continue
       if (element.known === undefined || returned! < element.known.returnPosition)
         element.known = { operationIndex, returnPosition: returned! }
       if (element.lastPresent < readIndex - 1) element.lastAbsent = readIndex - 1
@@ -103,7 +113,7 @@ export function checkSetFull(
   }
 
   const describeMiss = ({ value, known, lastAbsent, reads }: Element) =>
-    `${formatValue(value)} was there when ${nameOperation(history, known!.operationIndex)} returned, but ${nameOperation(history, reads[lastAbsent]!)}, invoked later, did not read it.`
+    `${formatValue(value)} was there ${known!.operationIndex === INITIALLY ? 'at the start' : `when ${nameOperation(history, known!.operationIndex)} returned`}, but ${nameOperation(history, reads[lastAbsent]!)}, invoked later, did not read it.`
   const errors: string[] = []
   const reportMisses = (heading: string, found: readonly Element[]) => {
     if (found.length > 0)
@@ -118,7 +128,7 @@ export function checkSetFull(
     errors.push(`Duplicated within one read: ${formatValue([...duplicated].slice(0, 3))}.`)
   const neverAddedText = formatValue([...neverAdded.values()].slice(0, 3))
   if (neverAdded.size > 0 && initial !== undefined)
-    errors.push(`Read, but never added: ${neverAddedText}.`)
+    errors.push(`Read, but not added by then: ${neverAddedText}.`)
   if (errors.length > 0) return { verdict: 'invalid', explanation: errors.join('\n'), details }
   if (stable.length === 0)
     return {

@@ -56,20 +56,24 @@ export function checkOrderedSequential(
     count++
     if (examples.length < examplesMax) examples.push(describe())
   }
-  checkOrder(history, operations, report)
-  checkValues(history, operations, toIdentity(initial), report)
+  const zxidsSeen = checkOrder(history, operations, report)
+  checkValues(history, operations, zxidsSeen, toIdentity(initial), report)
   const hasRead = operations.some(({ zxid, reads }) => zxid !== null && reads.length > 0)
   return { verdict: count > 0 ? 'invalid' : hasRead ? 'valid' : 'unknown', count, examples }
 }
 
 type Report = (describe: () => string) => void
 
-/** Checks that zxids respect real time and never decrease for a client. */
+/**
+ * Checks that zxids respect real time and never decrease for a client.
+ * @returns for each operation, the highest zxid that any client had seen when it was invoked.
+ */
 function checkOrder(
   history: History,
   operations: readonly ParsedStoreOperation[],
   report: Report,
-): void {
+): number[] {
+  const zxidsSeen: number[] = []
   const describeAt = (index: number) => describeOperation(history, operations, index)
   const returns = sortBy(
     operations.flatMap(({ zxid }, operationIndex) =>
@@ -99,6 +103,7 @@ function checkOrder(
       if (isWrite && (highestWritten === undefined || completed.zxid > highestWritten.zxid))
         highestWritten = completed
     }
+    zxidsSeen.push(highestSeen?.zxid ?? -Infinity)
     if (zxid === null) continue
     const previousOfClient = latestByProcess.get(process)
     latestByProcess.set(process, { zxid, operationIndex })
@@ -128,6 +133,7 @@ function checkOrder(
           `${describeAt(operationIndex)} does not reach ${describeAt(priorWrite.operationIndex)}, which completed before it began.`,
       )
   }
+  return zxidsSeen
 }
 
 /**
@@ -143,6 +149,7 @@ interface KeyEvent extends ZxidObservation {
 function checkValues(
   history: History,
   operations: readonly ParsedStoreOperation[],
+  zxidsSeen: readonly number[],
   initial: Identity,
   report: Report,
 ): void {
@@ -176,6 +183,8 @@ function checkValues(
         if (
           isValueKnown ||
           writer === undefined ||
+          // Like any write, it follows all that was seen before its invocation.
+          zxid <= zxidsSeen[writer]! ||
           history[writer]!.invoked > history[operationIndex]!.returned!
         ) {
           const previousEvent = lastEvent

@@ -275,18 +275,19 @@ describe("Jepsen's drain", () => {
         .join('\n'),
     )
 
-  it('expands to one dequeue per item, each spanning the drain', () => {
+  it('expands to one dequeue per item and an empty one, each spanning the drain', () => {
     const history = drained({ type: 'ok', value: [1, 2] })
     expect(history.map(({ process, input }) => `${process} ${input.f}`)).toEqual([
       '0 enqueue',
       '1 enqueue',
       '2/1 dequeue',
       '2/2 dequeue',
+      '2/3 dequeue',
       '0 dequeue',
     ])
     const positions = history.flatMap(({ invoked, returned }) => [invoked, returned])
     expect([...positions].sort((a, b) => a! - b!)).toEqual(
-      Array.from({ length: 10 }, (_, index) => index),
+      Array.from({ length: 12 }, (_, index) => index),
     )
     expect(checkLinearizability(history as History<QueueInput>, queue()).verdict).toBe(
       'linearizable',

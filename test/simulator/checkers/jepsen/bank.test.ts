@@ -31,6 +31,7 @@ describe('a bank', () => {
     ['account 0 is overdrawn', ['{0 -3, 1 103}']],
     ['account 1 has no balance', ['{0 50, 1 50}', '{0 100, 1 nil}']],
     ['there is no account 2', ['{0 50, 1 50}', '{0 50, 1 40, 2 10}']],
+    ['there is no account 2', ['{0 50, 1 50}', '{0 50, 1 40, 2 10}'], { initial: 100 }],
   ])('is invalid if %s', (message, reads, options) => {
     const { verdict, explanation } = checkReads(reads, options)
     expect(verdict).toBe('invalid')

@@ -3,12 +3,12 @@ import { readHistory } from '../../../../src/simulator/checkers/formats/history-
 import { checkSetFull } from '../../../../src/simulator/checkers/jepsen/set-full.ts'
 
 /** Events such as `1 invoke add 7`, or `2 ok read [7]`, a process each. */
-function checkEvents(events: readonly string[], linearizable = false) {
+function checkEvents(events: readonly string[], linearizable = false, initial?: unknown[]) {
   const lines = events.map((event) => {
     const [process, type, f, ...value] = event.split(' ')
     return `{:process ${process}, :type :${type}, :f :${f}, :value ${value.join(' ') || 'nil'}}`
   })
-  return checkSetFull(readHistory(lines.join('\n')), { linearizable })
+  return checkSetFull(readHistory(lines.join('\n')), { linearizable, initial })
 }
 
 const added = ['0 invoke add 7', '0 ok add 7']
@@ -67,4 +67,18 @@ it.each(['info', 'fail'])('a retry that ends with %s does not undo an acknowledg
   const retry = ['2 invoke add 7', `2 ${type} add 7`]
   expect(checkEvents([...added, ...retry, ...read('[]')]).verdict).toBe('invalid')
   expect(checkEvents([...added, ...retry, ...read('[7]')]).verdict).toBe('valid')
+})
+
+it('an initial element can be lost', () => {
+  expect(checkEvents([...added, ...read('[5 7]')], false, [5]).verdict).toBe('valid')
+  expect(checkEvents([...added, ...read('[7]')], false, [5]).details.lost).toEqual([5])
+})
+
+it.each([
+  ['failed', ['0 invoke add 7', '0 fail add 7', ...read('[7]')]],
+  ['began later', [...read('[7]'), ...added]],
+])('an add that %s does not explain a read', (_what, events) => {
+  expect(checkEvents(events, false, []).verdict).toBe('invalid')
+  expect(checkEvents(events, false, [7]).verdict).toBe('valid')
+  expect(checkEvents(events).explanation).toContain('assumes')
 })

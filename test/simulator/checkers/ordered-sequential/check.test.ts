@@ -146,3 +146,9 @@ it('a response must have a zxid', () => {
     checkOperations({ process: 'b', input: { f: 'read', key: '/a' }, output: 1 }),
   ).toThrow('{ zxid: 7 }, got 1')
 })
+
+it('an indeterminate write follows the writes that returned before it began', () => {
+  const writes = [write('a', 1, 1), write('a', 2, 5), write('b', 3, 0, indeterminate)]
+  expect(checkOperations(...writes, read('c', 3, 4)).verdict).toBe('invalid')
+  expect(checkOperations(...writes, read('c', 3, 6)).verdict).toBe('valid')
+})
