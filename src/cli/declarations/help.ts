@@ -1,8 +1,6 @@
 // The layout of `--help`: commands and options grouped by task, and examples. The reference in
 // docs/command-line.md is generated from the same declarations.
-
 import type { Command, Help, Option } from 'commander'
-import { sortBy } from '../../simulator/data/collections.ts'
 import { runFlagGroups } from './run-flags.ts'
 
 const MAX_WIDTH = 80
@@ -146,8 +144,9 @@ function sortByGroups<Item>(
   getName: (item: Item) => string | undefined,
 ): Item[] {
   const names = Object.values(groups ?? {}).flatMap((group) => group.split(' '))
-  return sortBy(items, (item) => {
+  const rank = (item: Item) => {
     const index = names.indexOf(getName(item) ?? '')
     return index === -1 ? names.length : index
-  })
+  }
+  return items.toSorted((a, b) => rank(a) - rank(b))
 }
