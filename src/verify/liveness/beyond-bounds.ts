@@ -5,6 +5,8 @@ import type { StepGraph } from './step-graph.ts'
 
 /** How many states beyond the bounds are examined for one goal. */
 const statesMax = 10_000
+/** How much memory they may add, besides doubling the tables. A log may grow with every step. */
+const addedBytesMax = 8_000_000
 
 /**
  * Whether a goal becomes false when the executions that `timeouts` or `within` cut off go on,
@@ -28,6 +30,7 @@ export function failsBeyondBounds(
   }
   for (const state of cutOffStates) add(graph.getVector(state))
   const sizeMax = queue.size + statesMax
+  const bytesMax = 2 * system.bytes + addedBytesMax
   const found = ({ vector }: NextState) => {
     const { type } = system.action
     if (!isFault(type) && type !== actions.restart) add(vector.subarray(0, nodeCount))
@@ -37,7 +40,8 @@ export function failsBeyondBounds(
     for (const vector of queue.values()) {
       heartbeat()
       if (check(vector) !== null) return true
-      if (queue.size < sizeMax) system.expand(vector, 0, 0, 0, { found, stayed() {} })
+      if (queue.size < sizeMax && system.bytes < bytesMax)
+        system.expand(vector, 0, 0, 0, { found, stayed() {} })
     }
   } catch (error) {
     // A bound may exist to keep the search away from what cannot be model-checked.

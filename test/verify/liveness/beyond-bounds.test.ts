@@ -96,6 +96,26 @@ describe('eventuallyAlways in a bounded search', () => {
     expect(verifyCounter(({ count }) => count === 0, bounds).verdict).toBe('verified')
   })
 
+  it('stops early if the states grow with every step', () => {
+    const logger = defineNode('logger', {
+      initial: () => ({ log: [] }),
+      boot: (_state, ctx) => ctx.after(ms(1), 'tick'),
+      timeout: {
+        tick({ log }, ctx) {
+          log.push({ term: 1, index: log.length })
+          ctx.after(ms(1), 'tick')
+        },
+      },
+    })
+    const holds = [eventuallyAlways('logs', logger, ([{ log }]) => log.length > 0)]
+    const nodes = { n1: logger() }
+    const { verdict, handlerRuns } = verify(
+      scenario({ title: 'Log', nodes, until: seconds(1), holds, verify: { timeouts: 2 } }),
+    )
+    expect(verdict).toBe('verified')
+    expect(handlerRuns).toBeLessThan(1_000)
+  })
+
   it('checks no other property beyond the bounds', () => {
     const counts = new Set()
     const observer = alwaysWithMemory(
