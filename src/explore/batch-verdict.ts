@@ -123,10 +123,11 @@ function checkStatisticalProperties(
     if (judge === undefined) continue
     const { unit = '', runs = [] } = batch.properties[name]?.measured ?? {}
     // In a swarm, the bound may depend on the parameters that a seed draws.
-    const getJudge = (seed: string) =>
-      selectVariant(scenario, { parameters: drawParameters(scenario, seed) }).holds.find(
-        (property) => property.name === name,
-      )?.judge ?? judge
+    const getJudge = (seed: string) => {
+      const variant = selectVariant(scenario, { parameters: drawParameters(scenario, seed) })
+      const properties = [...variant.holds, ...variant.violates]
+      return properties.find((property) => property.name === name)?.judge ?? judge
+    }
     // The sentence for a fixed sample identifies the statistic and its bound.
     const groups = scenario.swarm
       ? [...groupBy(runs, ({ seed }) => getJudge(seed)([0], unit).sentence).values()]

@@ -74,15 +74,16 @@ const recorder = defineNode('recorder', {
 })
 
 it.each([
-  [10, 'holds'],
-  [40, 'violated'],
-])('holds each variant of a swarm to its own bound (%i)', (fastLatency, answer) => {
+  [10, 'holds', 'holds'],
+  [40, 'holds', 'violated'],
+  [40, 'violates', 'violated'],
+])('holds each variant of a swarm to its own bound (%i, %s)', (fastLatency, list, answer) => {
   const subject = scenario({ isFast: false }, ({ isFast }) => ({
     title: 'Swarm',
     swarm: { isFast: [false, true] },
     nodes: { a: recorder({ values: [isFast ? fastLatency : 40] }) },
     until: 10,
-    holds: [mean('in time', 'latency', { below: isFast ? 20 : 50 })],
+    [list]: [mean('in time', 'latency', { below: isFast ? 20 : 50 })],
   }))
   const campaign = new Campaign(subject)
   campaign.runSeeds(Array.from({ length: 20 }, (_, seed) => seed))
