@@ -217,7 +217,7 @@ export function createSessions(
     advance(session, batch.requests.join(''))
     if (!session.isStopped) return
     // A statement that does not wait takes no virtual time.
-    setTimeout(session, 'statement_timeout', () => {
+    startTimer(session, 'statement_timeout', () => {
       if (session.batch === batch && session.isStopped)
         cancel(session, '57014', 'statement timeout')
     })
@@ -304,7 +304,7 @@ export function createSessions(
     setStopped(session, true)
     const { stepCount } = session
     report(session, 'wait', blockers)
-    setTimeout(session, 'lock_timeout', () => {
+    startTimer(session, 'lock_timeout', () => {
       if (session.stepCount === stepCount) cancel(session, '55P03', 'lock timeout')
     })
     return true
@@ -340,7 +340,7 @@ export function createSessions(
       throw refuse('transaction_timeout', 'Use idle_in_transaction_session_timeout.')
   }
 
-  function setTimeout(session: Session, name: string, expire: () => void): void {
+  function startTimer(session: Session, name: string, expire: () => void): void {
     const delay = parseTimeout(session.batch?.settings.get(name) ?? session.timeouts.get(name))
     if (delay > 0)
       host.after(delay, () => {
@@ -355,7 +355,7 @@ export function createSessions(
       status === 'I'
         ? ['idle_session_timeout', '57P05', 'idle-session timeout']
         : ['idle_in_transaction_session_timeout', '25P03', 'idle-in-transaction timeout']
-    setTimeout(session, name, () => {
+    startTimer(session, name, () => {
       if (session.stepCount !== stepCount) return
       host.send(connection, createError('FATAL', code, `terminating connection due to ${reason}`))
       close(session, `${name} ends the connection`)

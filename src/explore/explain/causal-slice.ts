@@ -271,7 +271,7 @@ interface RecordedEffects {
 /**
  * Replays the side effects of events that are suppressed in reruns, to test whether a failure needs
  * them. A Node.js program's state cannot be rolled back, so the program never sees a suppressed
- * event. This class repeats the sends and random draws that it made for that event in the first
+ * event. The replayer repeats the sends and random draws that it made for that event in the first
  * run.
  */
 function createEffectReplayer() {

@@ -37,7 +37,10 @@ export function downsampleTrail({ events, every, hashes }: Trail, hashesMax: num
   return { events, every: every * factor, hashes: kept.join('') }
 }
 
-/** Finds where a run diverges from saved prefix hashes; `null` if it matches to the end. */
+/**
+ * Finds where a run diverges from saved prefix hashes; `null` if it matches to the end. The runs
+ * agree on the first `sharedEvents` events, and diverge within the next `rangeLength`.
+ */
 export function findDivergence(
   trail: Trail,
   events: Iterable<TraceEvent> & { readonly length: number },

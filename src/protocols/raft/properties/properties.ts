@@ -376,7 +376,8 @@ export const raftSafety: readonly Property[] = [
 
 /**
  * Returns `raftSafety`, `votesAreKept` and `commitIndexGrows` for your own Raft implementation. Its
- * state must use the field names of Figure 2.
+ * state must use the field names of Figure 2. Log entries are compared in full, so keep a server's
+ * own data, such as acknowledgements or an `applied` flag, outside them.
  */
 export function raftProperties(kind: NodeKind<RaftState>): readonly Property[] {
   return [
