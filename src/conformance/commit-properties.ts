@@ -21,6 +21,8 @@ interface TransactionOutputs {
   readonly prepared: Map<NodeId, AppendWork>
   /** Each node's first decision. */
   readonly decided: Map<NodeId, Decision>
+  /** The nodes that had prepared at the first decision. */
+  voters?: NodeId[]
 }
 
 type CommitHistory = History<
@@ -63,7 +65,9 @@ function recordOutput(outputs: RecordedOutputs, { node, value }: Output): Answer
   }
   if (!isNamed || (decision !== 'commit' && decision !== 'abort'))
     return `${node} output ${formatValue(value)}; expected { type: 'decided', transaction, decision: 'commit' or 'abort' }`
-  const { prepared, decided } = getTransaction(outputs, transaction)
+  const recorded = getTransaction(outputs, transaction)
+  const { prepared, decided } = recorded
+  recorded.voters ??= [...prepared.keys()]
   const conflict = [...decided].find(([, earlier]) => earlier !== decision)
   if (!decided.has(node)) {
     decided.set(node, decision)
@@ -110,7 +114,7 @@ export function commitNeedsAllVotes(): Property {
   return checkAtEnd('commit only if all voted yes', (outputs, history) => {
     const requests = new Map(history.map(({ input }) => [getRequestId(input), input]))
     const committedAs = new Map<string, string>()
-    for (const { id, prepared, decided } of outputs.transactions.values()) {
+    for (const { id, prepared, decided, voters } of outputs.transactions.values()) {
       const committer = [...decided].find(([, decision]) => decision === 'commit')?.[0]
       if (committer === undefined) continue
       const [someWork] = prepared.values()
@@ -122,6 +126,8 @@ export function commitNeedsAllVotes(): Property {
           return `${committer} decided to commit ${id}, although ${participant} cannot do its work`
         if (!equal(prepared.get(participant), work))
           return `${committer} decided to commit ${id}, which ${participant} has not prepared`
+        if (!voters!.includes(participant))
+          return `${id} was decided before ${participant} prepared it`
       }
       const earlier = committedAs.get(someWork!.id)
       if (earlier !== undefined)

@@ -30,9 +30,10 @@ function parseDeadline(
 
 /**
  * Creates the atomic commitment properties (Bernstein, Hadzilacos & Goodman 1987, §7.3) for a
- * protocol's processes.
+ * protocol's processes, which must only append steps, or lose the latest in a crash.
  */
-export function atomicCommitProperties(processes: readonly CommitProcess[]) {
+export function atomicCommitProperties(adapters: readonly CommitProcess[]) {
+  const processes = adapters.map((process) => ({ ...process, isAppendOnly: true }))
   return {
     agreement: commitAgreement(processes),
     noReversal: noReversal(processes),

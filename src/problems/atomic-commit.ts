@@ -51,7 +51,10 @@ export type CommitStep =
     }
   | { readonly type: Decision; readonly transaction: TransactionId }
 
-/** A process's steps in order, durable or not. A crash may lose the most recent ones. */
+/**
+ * A process's steps in order, durable or not. A crash may lose the most recent ones. A step that
+ * replaces another counts as a further step, so properties read all steps after every event.
+ */
 export interface CommitSteps {
   readonly length: number
   /** Returns `null` for an entry that is neither a yes vote nor a decision. */
@@ -63,6 +66,8 @@ export interface CommitProcess {
   readonly kind: string
   /** Returns the steps that a process has taken so far. */
   readonly steps: (state: unknown) => CommitSteps
+  /** @internal Whether steps are never replaced, so that only new ones need to be read. */
+  readonly isAppendOnly?: boolean
 }
 
 /**
@@ -76,38 +81,43 @@ export function commitProcess<State>(
   return { kind: kind.kind, steps: steps as (state: unknown) => CommitSteps }
 }
 
-/** Creates a reader that returns a node's steps since the previous call for that node. */
-export function createStepReader(
-  processes: readonly CommitProcess[],
-  nodes: WatchedNodes,
-): (node: NodeView) => CommitStep[] {
-  const read = createCursorStepReader(processes, nodes)
-  const seen: Record<NodeId, number> = {}
-  return (node) => read(seen, node)
-}
+/**
+ * What has been read from each node: the number of steps of an append-only process, or else the
+ * type and transaction of each step, in one flat list.
+ */
+export type StepCursors = Record<NodeId, number | string[]>
 
 /**
- * Like `createStepReader`, but the caller owns the cursors: `seen` holds the number of steps
- * already read from each node.
+ * Returns a node's steps from the first that differs from its cursor, and advances the cursor.
+ * Steps that have only moved are returned again.
  */
-export function createCursorStepReader(
+export function readSteps(
   processes: readonly CommitProcess[],
-  nodes: WatchedNodes,
-): (seen: Record<NodeId, number>, node: NodeView) => CommitStep[] {
-  const processById = new Map(
-    nodes.map(({ id, kind }) => [id, processes.find((process) => process.kind === kind)]),
-  )
-  return (seen, { id, state }) => {
-    const steps = processById.get(id)!.steps(state)
-    const newSteps: CommitStep[] = []
-    // A crash may have truncated the steps.
-    for (let index = Math.min(seen[id] ?? 0, steps.length); index < steps.length; index++) {
-      const step = steps.at(index)
-      if (step !== null) newSteps.push(step)
+  node: NodeView,
+  seen: StepCursors = {},
+): CommitStep[] {
+  const { id, kind, state } = node as WatchedNodes[number]
+  const process = processes.find((process) => process.kind === kind)!
+  const steps = process.steps(state)
+  const cursor = (seen[id] ??= process.isAppendOnly ? 0 : [])
+  const isCount = typeof cursor === 'number'
+  const newSteps: CommitStep[] = []
+  let end = 0
+  for (let index = isCount ? cursor : 0; index < steps.length; index++) {
+    const step = steps.at(index)
+    if (step === null) continue
+    if (!isCount) {
+      // This runs for every step after every event, so it must not allocate for an old step.
+      end += 2
+      if (cursor[end - 2] === step.type && cursor[end - 1] === step.transaction) continue
+      cursor.splice(end - 2, Infinity, step.type, step.transaction)
     }
-    seen[id] = steps.length
-    return newSteps
+    newSteps.push(step)
   }
+  // A crash may have truncated the steps.
+  if (isCount) seen[id] = steps.length
+  else cursor.length = end
+  return newSteps
 }
 
 /**
@@ -123,18 +133,17 @@ function alwaysByStep<Memory extends object>(
 ): Property {
   const kinds = processes.map(({ kind }) => kind)
   return createMemoryProperty(name, kinds, {
-    memory: () => ({ seen: {} as Record<NodeId, number>, of: createMemory() }),
-    observer(nodes) {
-      const read = createCursorStepReader(processes, nodes)
-      return ({ seen, of: memory }, _state, node) => {
+    memory: () => ({ seen: {} as StepCursors, of: createMemory() }),
+    observer:
+      () =>
+      ({ seen, of: memory }, _state, node) => {
         let result: Answer | null = null
-        for (const step of read(seen, node)) {
+        for (const step of readSteps(processes, node, seen)) {
           result = check(memory, step, node.id) ?? result
           if (result !== null && result !== true) return result
         }
         return result
-      }
-    },
+      },
   })
 }
 

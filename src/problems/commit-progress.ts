@@ -13,8 +13,7 @@ import * as is from '../simulator/options/checks.ts'
 import {
   type CommitProcess,
   type CommitStep,
-  createCursorStepReader,
-  createStepReader,
+  readSteps,
   type TransactionId,
 } from './atomic-commit.ts'
 
@@ -82,31 +81,27 @@ function decidesWithin(
       begin: (nodes) => createUnblockedCheck(processes, nodes, startsWhenFaultsStop),
     },
     monitor(nodes) {
-      const read = createStepReader(processes, nodes)
+      const seen = {}
       const openVotes = new Map<string, TimedVote>()
       let faultsStoppedAt: Micros | null = startsWhenFaultsStop ? null : 0
       let yesVoteCount = 0
       /** The earliest deadline of any open vote, in µs. */
       let nextDeadline = Infinity
-      // A crash can lose a decision that was not yet synced to disk, which reopens the vote. A lost
-      // vote stays open.
-      const rereadLog = (node: NodeView) => {
-        for (const vote of findOpenVotes(
-          node.id,
-          createCursorStepReader(processes, nodes)({}, node),
-        ))
-          openVotes.set(`${node.id}/${vote.transaction}`, { ...vote, since: null })
-      }
       const trackNode = (node: NodeView, now: Micros) => {
-        for (const step of read(node)) {
+        for (const step of readSteps(processes, node, seen)) {
           const key = `${node.id}/${step.transaction}`
           if (step.type !== 'yes') openVotes.delete(key)
           else {
             yesVoteCount++
-            openVotes.set(key, { ...toOpenVote(node.id, step), since: now })
+            // A vote that is read again keeps its deadline.
+            openVotes.set(key, { since: now, ...openVotes.get(key), ...toOpenVote(node.id, step) })
           }
         }
-        if (!node.up) rereadLog(node)
+        // A crash can lose a decision that was not yet synced to disk, which reopens the vote. A
+        // lost vote stays open.
+        if (!node.up)
+          for (const vote of findOpenVotes(processes, node))
+            openVotes.set(`${node.id}/${vote.transaction}`, { ...vote, since: null })
         for (const vote of openVotes.values())
           if (vote.voter === node.id) vote.since = node.up ? (vote.since ?? now) : null
         nextDeadline = findNextDeadline()
@@ -160,21 +155,20 @@ function createUnblockedCheck(
   nodes: WatchedNodes,
   onlyIfAllAreUp: boolean,
 ): () => Answer {
-  const read = createCursorStepReader(processes, nodes)
   const members = nodes.filter(({ kind }) => processes.some((process) => process.kind === kind))
   return () => {
     if (onlyIfAllAreUp && nodes.some(({ up }) => !up)) return true
     const openVotes = members
       .filter(({ up }) => up)
-      .flatMap((node) => findOpenVotes(node.id, read({}, node)))
+      .flatMap((node) => findOpenVotes(processes, node))
     return openVotes.length === 0 || describeBlockedVotes(openVotes, nodes)
   }
 }
 
-function findOpenVotes(voter: NodeId, steps: readonly CommitStep[]): OpenVote[] {
+function findOpenVotes(processes: readonly CommitProcess[], node: NodeView): OpenVote[] {
   const openVotes = new Map<TransactionId, OpenVote>()
-  for (const step of steps)
-    if (step.type === 'yes') openVotes.set(step.transaction, toOpenVote(voter, step))
+  for (const step of readSteps(processes, node))
+    if (step.type === 'yes') openVotes.set(step.transaction, toOpenVote(node.id, step))
     else openVotes.delete(step.transaction)
   return [...openVotes.values()]
 }

@@ -3,13 +3,14 @@ import {
   type NodeView,
   type Property,
 } from '../simulator/checkers/property.ts'
-import { fromKeys } from '../simulator/data/collections.ts'
+import { fromKeys, sum } from '../simulator/data/collections.ts'
 import { getField } from '../simulator/data/kind.ts'
 import type { NodeId } from '../simulator/node/context.ts'
 import {
   type CommitProcess,
   type CommitStep,
-  createCursorStepReader,
+  readSteps,
+  type StepCursors,
   type TransactionId,
 } from './atomic-commit.ts'
 import type { Balances } from './machines/bank.ts'
@@ -68,34 +69,30 @@ export function moneyConserved(
       promised: {},
       committed: {},
     }),
-    observer(nodes) {
-      const read = createCursorStepReader(processes, nodes)
-      return (totals, _state, node) => {
-        const balances = balancesOf(node)
-        const nodeTotal = balances === null ? 0 : sum(balances)
-        const before = totals.held[node.id]
-        totals.held[node.id] = nodeTotal
-        // A node's balances at its first observation are its initial balances.
-        if (before === undefined) totals.expected += nodeTotal
-        totals.total += nodeTotal - (before ?? 0)
-        // The node's new votes and decisions.
-        const steps = read(totals.seen, node)
-        for (const step of steps) totals.total += recordStep(totals, step, node.id)
-        const overdrawn = Object.entries(balances ?? {}).find(([, amount]) => amount < 0)
-        if (overdrawn) return `${overdrawn[0]} of ${node.id} holds ${overdrawn[1]}`
-        const { total, expected } = totals
-        if (total !== expected) return `the total balance is ${total}, expected ${expected}`
-        // `null` means that there was nothing to check.
-        return steps.length > 0 ? true : null
-      }
+    observer: () => (totals, _state, node) => {
+      const balances = balancesOf(node) ?? {}
+      const nodeTotal = sum(Object.values(balances))
+      const before = totals.held[node.id]
+      totals.held[node.id] = nodeTotal
+      // A node's balances at its first observation are its initial balances.
+      if (before === undefined) totals.expected += nodeTotal
+      totals.total += nodeTotal - (before ?? 0)
+      // The node's new votes and decisions.
+      const steps = readSteps(processes, node, totals.seen)
+      for (const step of steps) totals.total += recordStep(totals, step, node.id)
+      const overdrawn = Object.entries(balances).find(([, amount]) => amount < 0)
+      if (overdrawn) return `${overdrawn[0]} of ${node.id} holds ${overdrawn[1]}`
+      const { total, expected } = totals
+      if (total !== expected) return `the total balance is ${total}, expected ${expected}`
+      // `null` means that there was nothing to check.
+      return steps.length > 0 ? true : null
     },
   })
 }
 
 /** The memory of `moneyConserved`: a history variable that the nodes never see. */
 interface MoneyTotals {
-  /** The number of steps already read from each process. */
-  seen: Record<NodeId, number>
+  seen: StepCursors
   /** The sum of each node's balances. */
   held: Record<NodeId, number>
   /** The sum of all initial balances. */
@@ -112,8 +109,7 @@ function recordStep(totals: MoneyTotals, step: CommitStep, nodeId: NodeId): numb
   const { transaction } = step
   const { promised, committed } = totals
   if (step.type === 'yes') {
-    promised[transaction] ??= {}
-    const gains = promised[transaction]
+    const gains = (promised[transaction] ??= {})
     const before = gains[nodeId] ?? 0
     gains[nodeId] = computeNetGain(step.work)
     return committed[transaction] ? gains[nodeId] - before : 0
@@ -125,16 +121,10 @@ function recordStep(totals: MoneyTotals, step: CommitStep, nodeId: NodeId): numb
   if (committed[transaction]) return -ownGain
   if (step.type === 'abort') return 0
   committed[transaction] = true
-  return gains ? sum(gains) : 0
+  return sum(Object.values(gains ?? {}))
 }
 
 function computeNetGain(work: unknown): number {
   const { f, by } = (work ?? {}) as { readonly f?: string; readonly by?: Readonly<Balances> }
-  return f === 'move' && by !== undefined ? sum(by) : 0
-}
-
-function sum(balances: Readonly<Balances>): number {
-  let total = 0
-  for (const account in balances) total += balances[account]!
-  return total
+  return f === 'move' ? sum(Object.values(by ?? {})) : 0
 }

@@ -1,11 +1,17 @@
 import { alwaysWithMemory } from '../simulator/checkers/always-with-memory.ts'
+import { validateProperty } from '../simulator/checkers/arguments.ts'
 import {
   capture,
   equalsCapture,
   restoreCapture,
 } from '../simulator/checkers/changes/captured-state.ts'
 import { isTracked, withChangeTracking } from '../simulator/checkers/changes/change-tracking.ts'
-import type { Property } from '../simulator/checkers/property.ts'
+import {
+  createMemoryProperty,
+  filterByKind,
+  type NodeView,
+  type Property,
+} from '../simulator/checkers/property.ts'
 import { clone } from '../simulator/data/clone.ts'
 import { equal } from '../simulator/data/equal.ts'
 import { formatValue } from '../simulator/data/format.ts'
@@ -54,37 +60,67 @@ export interface AppliedLog<State> {
  * State machine safety: if a server has applied an entry at a given index, no other server ever
  * applies a different entry at that index (Ongaro & Ousterhout 2014, Figure 3). In Paxos terms,
  * this is agreement on every slot.
+ *
+ * Replacing or mutating an applied entry is a violation too. After each step, `verify` compares all
+ * entries. A run compares the latest 8 again, and all of them after a rollback and at its end.
  */
 export function stateMachineSafety<State>(
   kind: NodeKind<State>,
-  { lastApplied, entry }: AppliedLog<State>,
+  options: AppliedLog<State>,
 ): Property {
-  return alwaysWithMemory(
-    'state machine safety',
-    kind,
-    () => ({
-      /** The first entry applied at each log index, and `by` which server. */
-      chosen: [] as { entry: unknown; by: string }[],
+  const { monitor } = compareAppliedLogs(kind, options, 8)
+  return { ...compareAppliedLogs(kind, options, Infinity), monitor }
+}
+
+/**
+ * State machine safety. By default, it compares each entry only when it is applied, which suffices
+ * if entries are immutable and `lastApplied` decreases only in a crash.
+ * @param depth How many of the entries that a running server had already applied to compare again.
+ */
+export function compareAppliedLogs<State>(
+  kind: NodeKind<State>,
+  { lastApplied, entry }: AppliedLog<State>,
+  depth = 0,
+): Property {
+  const name = 'state machine safety'
+  validateProperty('alwaysWithMemory', name, kind)
+  const compare = (chosen: ChosenEntry[], { id, state }: NodeView<State>, after: number) => {
+    for (let index = Math.max(after, 0) + 1; index <= lastApplied(state); index++) {
+      const applied = entry(state, index)
+      if (applied === undefined) continue
+      const first = (chosen[index] ??= { entry: depth ? clone(applied) : applied, by: id })
+      if (!isSameEntry(first.entry, applied))
+        return `${id} applied ${formatValue(applied)} at index ${index}, where ${first.by} had applied ${formatValue(first.entry)}`
+    }
+    return true
+  }
+  return createMemoryProperty(name, [kind.kind], {
+    memory: () => ({
+      chosen: [] as ChosenEntry[],
       /** The last observed `lastApplied` of each server. */
       seen: [] as number[],
     }),
-    ({ chosen, seen }, state, { id, index: nodeIndex }) => {
-      const current = lastApplied(state)
-      const before = seen[nodeIndex] ?? 0
-      if (current === before) return true
-      seen[nodeIndex] = current
-      // A restarted server reapplies its log from the end of its snapshot.
-      for (let index = Math.min(before, current) + 1; index <= current; index++) {
-        const appliedEntry = entry(state, index)
-        if (appliedEntry === undefined) continue
-        const first = (chosen[index] ??= { entry: appliedEntry, by: id })
-        if (!isSameEntry(first.entry, appliedEntry))
-          return `${id} applied ${formatValue(appliedEntry)} at index ${index}, where ${first.by} had applied ${formatValue(first.entry)}`
-      }
-      return true
-    },
-  )
+    observer:
+      () =>
+      ({ chosen, seen }, state, node) => {
+        const current = lastApplied(state as State)
+        let after = seen[node.index] ?? 0
+        if (current !== after) seen[node.index] = current
+        // A crashed server may have lost its entries, and reapplies them when it restarts.
+        if (depth && node.up) after = current < after ? 0 : after - depth
+        return after >= current || compare(chosen, node as NodeView<State>, after)
+      },
+    ending:
+      (nodes) =>
+      ({ chosen }) =>
+        filterByKind(nodes, kind)
+          .map((node) => !depth || !node.up || compare(chosen, node, 0))
+          .find((result) => result !== true) ?? true,
+  })
 }
+
+/** The first entry applied at an index, and `by` which server. */
+type ChosenEntry = { entry: unknown; by: NodeId }
 
 /** Accessors for a server's state machine. */
 interface AppliedState<State> extends Pick<AppliedLog<State>, 'lastApplied'> {

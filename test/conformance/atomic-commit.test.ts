@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest'
+import { commitNeedsAllVotes } from '../../src/conformance/commit-properties.ts'
 import { atomicCommitSuite } from '../../src/entries/conformance.ts'
 import * as twoPhase from '../../src/entries/two-phase-commit.ts'
-import type { TransactionalResource } from '../../src/index.ts'
+import type { History, TransactionalResource } from '../../src/index.ts'
+import type { TraceMonitor } from '../../src/simulator/checkers/trace-property.ts'
 import naive, { coordinator, participant } from '../../templates/atomic-commit.ts'
 import { rewriteOutputs } from './outputs.ts'
 import { findViolation } from './runs.ts'
@@ -32,6 +34,20 @@ it('missing and contradictory outputs fail', () => {
   expect(
     findWithOutputs((value, { self }) => [self === 'n1' ? { ...value, decision: 'abort' } : value]),
   ).toBe('agreement')
+})
+
+it('a commit before the last vote fails, even if that vote is yes', () => {
+  const work = { id: 'c1.1', keys: ['x'], vote: 'yes' }
+  const monitor: TraceMonitor = commitNeedsAllVotes().monitor([])
+  const prepared = { type: 'prepared', transaction: 't', work }
+  for (const [node, value] of [
+    ['n1', prepared],
+    ['n1', { type: 'decided', transaction: 't', decision: 'commit' }],
+    ['n2', prepared],
+  ] as const)
+    monitor.onOutput!({ node, value, at: 0, incarnation: 0, part: '' })
+  const history = [{ input: { n1: work, n2: work } }] as unknown as History
+  expect(monitor.ended!({ at: 1, history, notes: new Map() })).toMatch(/before n2 prepared/)
 })
 
 it('two-phase commit fails if it is declared non-blocking', { tags: 'slow' }, () => {

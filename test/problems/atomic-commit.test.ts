@@ -7,6 +7,7 @@ import {
   commitProcess,
   noReversal,
 } from '../../src/problems/atomic-commit.ts'
+import { nonBlocking } from '../../src/problems/commit-progress.ts'
 import type { Property } from '../../src/simulator/checkers/property.ts'
 
 type Steps = { steps: CommitStep[] }
@@ -65,6 +66,25 @@ describe('the properties of atomic commitment (Bernstein, Hadzilacos & Goodman 1
       null,
       'alice decided to abort t, and later to commit it',
     ])
+  })
+
+  it('AC2 finds a decision that is changed in place', () => {
+    const decision = { ...commit }
+    const node = { id: 'bob', index: 0, kind: 'process', up: true, state: { steps: [decision] } }
+    const monitor = noReversal(processes).monitor([node])
+    expect(monitor.changed!(node, 0)).toBeNull()
+    decision.type = 'abort'
+    expect(monitor.changed!(node, 1)).toBe('bob decided to commit t, and later to abort it')
+  })
+
+  it('a vote keeps its deadline when the log before it is discarded', () => {
+    const steps: CommitStep[] = [{ ...abort, transaction: 'old' }, yes]
+    const node = { id: 'bob', index: 0, kind: 'process', up: true, state: { steps } }
+    const monitor = nonBlocking(processes, { within: 10 }).monitor([node])
+    monitor.changed!(node, 0)
+    steps.shift()
+    monitor.changed!(node, 9)
+    expect(monitor.changed!(node, 11)).toMatch(/bob is blocked on t/)
   })
 
   it('AC3 finds a commit without every yes, and says whose is missing', () => {

@@ -78,6 +78,21 @@ describe('money conserved', () => {
     ]).toEqual([null, null, null, null])
   })
 
+  it('counts a step once, even if it moves because the log before it is discarded', () => {
+    const commit: CommitStep = { type: 'commit', transaction: 't' }
+    const steps = [{ type: 'abort', transaction: 'old' } as const, yes(move('north', -20))]
+    const [north, south] = [steps, [yes(move('south', 20))]].map((steps, index) => {
+      const id = ['north', 'south'][index]!
+      return { id, index, kind: 'bank', up: true, state: { steps, balances: { [id]: 50 } } }
+    })
+    const monitor = property.monitor([north!, south!])
+    for (const node of [north!, south!]) monitor.changed!(node, 0)
+    Object.assign(north!.state, { steps: [...steps, commit], balances: { north: 30 } })
+    expect(monitor.changed!(north!, 1)).toBeNull()
+    north!.state.steps.shift()
+    expect(monitor.changed!(north!, 2)).toBeNull()
+  })
+
   it('finds money that left one bank and never reaches the other', () => {
     const step = banks()
     step('north', yes(move('north', -20)))

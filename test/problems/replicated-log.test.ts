@@ -43,7 +43,9 @@ import {
   setStore,
   setWorkload,
   simulate,
+  stateMachineSafety,
   uniform,
+  verify,
   type Workload,
 } from '../../src/lightcone.ts'
 import { cases } from '../cases.ts'
@@ -140,5 +142,57 @@ describe.each(Object.keys(protocols))('the replicated log of %s', (protocol) => 
       expect(history.length).toBeGreaterThan(30)
       expect(checkListAppend(history, { level: 'strict-serializable' }).verdict).toBe('valid')
     }
+  })
+})
+
+describe('state machine safety', () => {
+  type Server = { applied: ({ value: number } | undefined)[] }
+  type Edit = (applied: Server['applied']) => unknown
+
+  /** Two servers have applied 20 entries, and make one edit per step. */
+  function createScenario(edits: Edit[]) {
+    const server = defineNode<Server & { step: number }, never, object, 'edit'>('server', {
+      initial: () => ({ applied: Array.from({ length: 20 }, (_, value) => ({ value })), step: 0 }),
+      boot: (_state, ctx) => ctx.after(1, 'edit'),
+      timeout: {
+        edit(state, ctx) {
+          edits[state.step++]!(state.applied)
+          if (state.step < edits.length) ctx.after(1, 'edit')
+        },
+      },
+    })
+    const safety = stateMachineSafety(server, {
+      lastApplied: ({ applied }) => applied.length,
+      entry: ({ applied }, index) => applied[index - 1],
+    })
+    return scenario({
+      title: 'Servers edit what they have applied',
+      nodes: cluster(2, server()),
+      until: 10,
+      holds: [safety],
+      verify: {},
+    })
+  }
+  const compact: Edit = (applied) => applied.fill(undefined)
+
+  it.each<[string, ...Edit[]]>([
+    ['an old entry that is replaced', (applied) => (applied[0] = { value: -1 })],
+    ['a recent entry that is mutated', (applied) => (applied[15]!.value = -1), compact],
+    ['a rollback to other entries', (applied) => applied.splice(0, 20, { value: -1 }), compact],
+  ])('detects %s', (_name, ...edits) => {
+    const edited = createScenario(edits)
+    const property = 'state machine safety'
+    expect(simulate(edited, { seed: 1 }).violations).toMatchObject([{ property }])
+    expect(verify(edited).violations).toMatchObject([{ property, replays: true }])
+  })
+
+  it('accepts a rollback that reapplies the same entries, and a snapshot', () => {
+    const edited = createScenario([
+      (applied) => applied.splice(5),
+      (applied) => applied.push({ value: 5 }),
+      compact,
+    ])
+    expect(simulate(edited, { seed: 1 }).violations).toEqual([])
+    expect(verify(edited).violations).toEqual([])
   })
 })

@@ -1,6 +1,6 @@
 // The properties of viewstamped replication. Sections cite Liskov & Cowling (2012).
 
-import { isSameEntry, sameLogSameState, stateMachineSafety } from '../../problems/replicated-log.ts'
+import { compareAppliedLogs, isSameEntry, sameLogSameState } from '../../problems/replicated-log.ts'
 import { alwaysStep } from '../../simulator/checkers/always-step.ts'
 import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
 import { eventually } from '../../simulator/checkers/eventually.ts'
@@ -12,7 +12,7 @@ import { getOpNumber, type ViewstampedReplica } from './state.ts'
 import { viewstampedReplication } from './viewstamped-replication.ts'
 
 /** No two replicas execute different operations at the same op-number. */
-export const viewstampedStateMachineSafety = stateMachineSafety(viewstampedReplication, {
+export const viewstampedStateMachineSafety = compareAppliedLogs(viewstampedReplication, {
   lastApplied: ({ commitNumber }) => commitNumber,
   entry: ({ checkpoint, log }, opNumber) => log[opNumber - checkpoint.opNumber - 1],
 })

@@ -1,4 +1,4 @@
-import { sameLogSameState, stateMachineSafety } from '../../../problems/replicated-log.ts'
+import { compareAppliedLogs, sameLogSameState } from '../../../problems/replicated-log.ts'
 import { alwaysStepUncopied } from '../../../simulator/checkers/always-step.ts'
 import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
 import { eventually } from '../../../simulator/checkers/eventually.ts'
@@ -10,7 +10,7 @@ import { compareBallots, describeDecrease, formatBallot } from '../ballot.ts'
 import { multiPaxos } from './multi-paxos.ts'
 
 /** No two replicas apply different values in one slot. */
-export const multiPaxosStateMachineSafety = stateMachineSafety(multiPaxos, {
+export const multiPaxosStateMachineSafety = compareAppliedLogs(multiPaxos, {
   lastApplied: (server) => server.lastApplied,
   entry: ({ chosen, snapshot }, slot) => (slot <= snapshot.slot ? undefined : chosen[slot]),
 })

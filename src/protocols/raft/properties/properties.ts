@@ -4,9 +4,9 @@
 // exercising the property.
 
 import {
+  compareAppliedLogs,
   isSameEntry,
   sameLogSameState,
-  stateMachineSafety,
 } from '../../../problems/replicated-log.ts'
 import { alwaysStepUncopied } from '../../../simulator/checkers/always-step.ts'
 import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
@@ -287,7 +287,7 @@ function createStateMachineSafety(kind: NodeKind<RaftState>): Property {
   return {
     news: createServerChangeDetector,
     reads: dirtyBits.applied,
-    ...stateMachineSafety(kind, { lastApplied: (server) => server.lastApplied, entry: entryAt }),
+    ...compareAppliedLogs(kind, { lastApplied: (server) => server.lastApplied, entry: entryAt }),
   }
 }
 
