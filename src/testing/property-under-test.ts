@@ -2,8 +2,11 @@
 // hold), `violates` (expected to fail) and `reaches` (must occur in some run).
 
 import { listSkippedDistributions } from '../explore/batch-verdict.ts'
-import { takeAssumptionWarnings } from '../simulator/checkers/assumption-warnings.ts'
-import { bindProperties } from '../simulator/checkers/parts/part-properties.ts'
+import {
+  takeAssumptionWarnings,
+  warnOfAssumption,
+} from '../simulator/checkers/assumption-warnings.ts'
+import { bindProperties, listOriginals } from '../simulator/checkers/parts/part-properties.ts'
 import type { Property } from '../simulator/checkers/property.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { parseName } from '../simulator/kernel/nearest.ts'
@@ -87,6 +90,14 @@ export type PropertyOutcome = 'upheld' | 'violated' | 'undecided'
 export function getPropertyOutcome({ violations, verdict }: Run): PropertyOutcome {
   if (violations.length > 0) return 'violated'
   return verdict === 'passed' ? 'upheld' : 'undecided'
+}
+
+/** One run rarely exercises every property of a scenario, so any one of them is enough. */
+export function warnOfVacuousRun({ holds }: Scenario, { properties }: Run): void {
+  if (!properties.some((it) => it.exercised && holds.some(({ name }) => name === it.name)))
+    for (const property of holds.flatMap(listOriginals))
+      if (property !== noCrash)
+        warnOfAssumption(property, 'exercised', 'was not exercised in a run.')
 }
 
 export function printPropertyWarnings({ holds }: Scenario): void {

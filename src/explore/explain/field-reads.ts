@@ -8,7 +8,7 @@ import type {
   Property,
   WatchedNodes,
 } from '../../simulator/checkers/property.ts'
-import type { TraceMonitor } from '../../simulator/checkers/trace-property.ts'
+import type { TraceMonitor } from '../../simulator/checkers/trace-monitor.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Interceptor } from '../../simulator/simulation/interceptor.ts'

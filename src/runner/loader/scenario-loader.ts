@@ -56,7 +56,9 @@ export interface LoadedScenario {
  */
 export async function loadScenario(file: ScenarioFile, loader = sharedLoader): Promise<Scenario> {
   const path = formatPath(file.path)
-  if (isTest(file.path, readSource(file)))
+  const text = readSource(file)
+  refuseTestRunnerImport(file.path, text)
+  if (isTest(file.path, text))
     throw new UsageError(
       `Expected a scenario, got the test ${path}, which vitest runs:\n  ${packageRunner} vitest run ${quoteShellArgument(path)}`,
     )
@@ -101,6 +103,7 @@ function applyParameters(scenario: Scenario, { parameters }: ScenarioFile): Scen
  */
 export async function tryLoadScenario(file: ScenarioFile): Promise<Scenario | null> {
   const text = readSource(file)
+  refuseTestRunnerImport(file.path, text)
   if (isTest(file.path, text) || !(/\bscenario\s*\(/.test(text) || hasDefaultExport(text)))
     return null
   try {
@@ -153,13 +156,27 @@ function readSource({ path }: ScenarioFile): string {
   }
 }
 
+const testRunnerImport = /\bfrom\s*['"](?:vitest|node:test)['"]/
+const testFileName = /\.(?:test|spec)\.m?[jt]s$/
+
+/** @throws UsageError for a scenario that would be taken for a test, and so be skipped. */
+function refuseTestRunnerImport(path: string, text: string): void {
+  if (
+    testRunnerImport.test(text) &&
+    !testFileName.test(path) &&
+    /^export default scenario\(/m.test(text)
+  )
+    throw new UsageError(
+      `Expected the scenario ${formatPath(path)} not to import a test runner; use node:assert instead of expect.`,
+    )
+}
+
 /**
  * Returns true if the file imports a test runner, or is named like a test and has no default
  * export.
  */
 function isTest(path: string, text: string): boolean {
-  if (/\bfrom\s*['"](?:vitest|node:test)['"]/.test(text)) return true
-  return /\.(?:test|spec)\.m?[jt]s$/.test(path) && !hasDefaultExport(text)
+  return testRunnerImport.test(text) || (testFileName.test(path) && !hasDefaultExport(text))
 }
 
 function hasDefaultExport(text: string): boolean {

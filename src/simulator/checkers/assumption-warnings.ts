@@ -15,6 +15,8 @@ type Assumption =
   | 'sessions'
   | 'checkable'
   | 'samples'
+  | 'exercised'
+  | 'message types'
   | 'immutable states'
 
 /**

@@ -9,7 +9,7 @@ import {
   toViolationMessage,
   type WatchedNodes,
 } from './property.ts'
-import type { TraceMonitor } from './trace-property.ts'
+import type { TraceMonitor } from './trace-monitor.ts'
 
 /**
  * The checks of one run. Each returns `null` for an event that is irrelevant to it. A message is

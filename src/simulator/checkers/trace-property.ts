@@ -1,19 +1,20 @@
 import type { Bytes } from '../kernel/bytes.ts'
 import type { AnyMessage } from '../node/context.ts'
-import type { AnyRecord, Output, Send } from '../node/effects.ts'
+import type { AnyRecord, Output, Send, SendWithOrigin } from '../node/effects.ts'
 import * as is from '../options/checks.ts'
 import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import { formatMessage } from '../trace/message-text.ts'
 import { guardMemory } from './arguments.ts'
+import { warnOfAssumption } from './assumption-warnings.ts'
 import {
   type Answer,
   type Ending,
-  type Monitor,
   type Property,
   type Rule,
   requireAnswer,
   toViolationMessage,
 } from './property.ts'
+import type { TraceMonitor } from './trace-monitor.ts'
 
 /**
  * The callbacks of {@link traceProperty}. Each returns `true` if the property still holds, `false`
@@ -39,12 +40,6 @@ export interface TracePropertyOptions<
    * @defaultValue false
    */
   readonly liveness?: boolean
-}
-
-/** A monitor that also receives outputs and sent messages. */
-export interface TraceMonitor extends Monitor {
-  onOutput?(output: Output): string | null
-  onSend?(send: Send): string | null
 }
 
 const checkOptions = is.options<TracePropertyOptions<unknown>>(
@@ -105,7 +100,21 @@ export function traceProperty<
     }),
     ...(atEnd && { atEnd: (memory, ending) => toMessage(atEnd(memory, ending)) }),
   }
-  return {
+  const checkedTypes = new Set<string>()
+  /** A part's message has a prefixed type, which a comparison with its own type never matches. */
+  const warnOfUnprefixedType = (type: string) => {
+    if (checkedTypes.has(type)) return
+    checkedTypes.add(type)
+    const literals = String(onSend).split(/['"`]/)
+    const ownType = type.split('.').at(-1)!
+    if (literals.includes(ownType) && !literals.includes(type))
+      warnOfAssumption(
+        property,
+        'message types',
+        `names the type '${ownType}', but a part sends that message as '${type}'.`,
+      )
+  }
+  const property: Property = {
     name,
     type: liveness ? 'eventually' : 'always',
     // The node kinds whose state changes it observes: none.
@@ -126,6 +135,7 @@ export function traceProperty<
         }),
         ...(onSend && {
           onSend(send) {
+            if ((send as SendWithOrigin).part) warnOfUnprefixedType(send.message.type)
             const message = toMessage(count(onSend(memory, send)))
             return message === '' ? describeSend(send) : message
           },
@@ -136,6 +146,7 @@ export function traceProperty<
       }
     },
   }
+  return property
 }
 
 /** Formats a sent message: `n1 sent vote {term: 2} to n2`. */

@@ -6,6 +6,7 @@ import { parseToken } from '../../explore/replay/token.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import * as is from '../../simulator/options/checks.ts'
+import { refuseExtraArgument } from '../../simulator/options/extra-arguments.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
 import { isScenario, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
@@ -24,6 +25,7 @@ import {
   printPropertyWarnings,
   resolveProperty,
   warnOfSkippedDistributions,
+  warnOfVacuousRun,
   withOnlyProperty,
 } from '../property-under-test.ts'
 import { formatUndecided, replaySavedFailure } from '../saved-plans.ts'
@@ -81,6 +83,7 @@ export function toUphold(
   first?: Property | string | UpholdOptions,
   second?: UpholdOptions,
 ): MatcherResult {
+  refuseExtraArgument('toUphold', 3, arguments)
   const namesProperty = second !== undefined || !isOptions(first)
   const propertyOrName = namesProperty ? (first as Property | string) : null
   const options = checkUpholdOptions((namesProperty ? second : first) ?? {}, 'toUphold()')
@@ -136,7 +139,10 @@ function checkRun(
   // property.
   const checkedRun = wasChecked ? run : simulate(checked, getReplayOptions(run, scenario))
   const violated = findUnexpectedViolation(checked, checkedRun)
-  if (violated === undefined) printPropertyWarnings(checked)
+  if (violated === undefined) {
+    warnOfVacuousRun(checked, checkedRun)
+    printPropertyWarnings(checked)
+  }
   const subject = property === null ? 'its properties' : `'${property.name}'`
   if (checkedRun.verdict === 'undecided' || (checkedRun.isUndecided && violated === undefined))
     return { isMet: false, text: () => formatUndecided('The run') }

@@ -27,3 +27,16 @@ it('does not build a scenario with --param for each batch of runs', {
   expect(buildCount).toBeGreaterThan(0)
   expect(buildCount).toBeLessThanOrEqual(6)
 })
+
+it('refuses a scenario that imports vitest, instead of skipping it', { tags: 'slow' }, async () => {
+  const source = `import { defineNode, noCrash, scenario } from 'lightcone'
+const idle = defineNode('idle', { initial: () => ({}) })
+export default scenario({ title: 'Idle', nodes: { a: idle() }, until: 1, holds: [noCrash] })`
+  const importsVitest = `import { expect } from 'vitest'\n${source}`
+  command.write('folder/plain.ts', source)
+  command.write('folder/plain.test.ts', importsVitest)
+  const run = () => command.run(['run', 'folder', '--seeds', '1', '--no-corpus'])
+  expect((await run()).code).toBe(0)
+  command.write('folder/asserting.ts', importsVitest)
+  expect(await run()).toMatchObject({ code: 64, err: expect.stringContaining('use node:assert') })
+})

@@ -1,4 +1,15 @@
-import { always, alwaysStep, alwaysWithMemory, defineNode, each, traceProperty } from 'lightcone'
+import {
+  always,
+  alwaysStep,
+  alwaysWithMemory,
+  cluster,
+  defineNode,
+  each,
+  part,
+  scenario,
+  simulate,
+  traceProperty,
+} from 'lightcone'
 import { expect, it } from 'vitest'
 import { takeAssumptionWarnings } from '../../../src/simulator/checkers/assumption-warnings.ts'
 import { checkMistakes, lintPredicate } from '../../../src/simulator/checkers/predicate-lint.ts'
@@ -82,4 +93,20 @@ it.for([
 ])('a property warns of its predicate once (%#)', (property) => {
   expect(takeAssumptionWarnings([property])).toEqual([expect.stringContaining("'p' returns a")])
   expect(takeAssumptionWarnings([property])).toEqual([])
+})
+
+it.for([
+  [(_, { message }) => message.type !== 'vote', [expect.stringContaining("as 'election.vote'")]],
+  [(_, { message }) => message.type !== 'election.vote', []],
+  [(_, { message }) => message.type !== 'other', []],
+])("onSend warns if it names a part's message without the prefix (%#)", ([onSend, warnings]) => {
+  const voter = defineNode('voter', {
+    initial: () => ({}),
+    boot: (_state, ctx) => ctx.broadcast({ type: 'vote' }),
+    on: { vote() {} },
+  })
+  const host = defineNode('host', { initial: () => ({}), parts: [part('election', voter)] })
+  const holds = [traceProperty('p', { memory: () => ({}), onSend })]
+  simulate(scenario({ title: 'Votes', nodes: cluster(2, host()), until: 1, holds }), { seed: 1 })
+  expect(takeAssumptionWarnings(holds)).toEqual(warnings)
 })

@@ -300,6 +300,11 @@ describe('invalid use', () => {
       /Did you mean 'mutual exclusion'\?/,
     ],
     [
+      'a property after the options',
+      () => expect(lock).toUphold('no-crash', { seeds: 1 }, mutualExclusion),
+      /An extra argument/,
+    ],
+    [
       'a sometimes',
       () => expect(lock).toUphold(lockIsHeld),
       /write toHaveExercised\('a client holds the lock'\)/,

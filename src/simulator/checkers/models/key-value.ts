@@ -4,6 +4,7 @@ import * as is from '../../options/checks.ts'
 import type { Operation } from '../history.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
 import { markAsBuiltIn } from '../linearizability/model-copies.ts'
+import { normalizeKey } from './keys.ts'
 import { isReadOperation } from './operation-names.ts'
 
 /**
@@ -52,7 +53,7 @@ export function keyValue(
       return output === undefined || equal(output ?? initial, value) ? value : impossible
     },
     isObservation: (input, output) => isReadOperation(input, output, 'read', ['write', 'append']),
-    key: (input) => input.key ?? '',
+    key: (input) => normalizeKey(input.key),
     isRead: (input) => input.f === 'read',
     // Marks blind writes, whose result does not depend on the state.
     overwrites: (input) => input.f === 'write',

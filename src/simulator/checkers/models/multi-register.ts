@@ -5,6 +5,7 @@ import * as is from '../../options/checks.ts'
 import { invalidValue } from '../../options/messages.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
 import { markAsBuiltIn } from '../linearizability/model-copies.ts'
+import { normalizeKey } from './keys.ts'
 import { isReadOperation } from './operation-names.ts'
 
 /** Reads or writes one register. A read has the value `null` in the input. */
@@ -30,6 +31,13 @@ export interface MultiRegisterOptions {
 
 type Registers = { readonly [key: string]: unknown }
 
+/** The state is a record, in which `1` and `'1'` name the same register. */
+function toRegisterKey(key: Key): Key {
+  if (typeof key === 'number') return key
+  const name = String(normalizeKey(key))
+  return `${+name}` === name ? +name : name
+}
+
 /**
  * Several registers that are read and written together. Transactions without a register in common
  * are independent.
@@ -49,8 +57,9 @@ export function multiRegister(
       let after = registers
       for (const [i, [f, key, value]] of input.value.entries()) {
         const read: unknown = output?.[i] ?? []
-        if (f === 'w') after = { ...after, [key]: value }
-        else if (!Array.isArray(read) || String(read[1] ?? key) !== String(key))
+        const name = toRegisterKey(key)
+        if (f === 'w') after = { ...after, [name]: value }
+        else if (!Array.isArray(read) || toRegisterKey(read[1] ?? key) !== name)
           throw invalidValue(
             'a read in the output of a txn',
             `['r', ${formatValue(key)}, value]`,
@@ -58,7 +67,7 @@ export function multiRegister(
           )
         else if (
           output !== undefined &&
-          !equal(getField(after, String(key)) ?? null, read[2] ?? null)
+          !equal(getField(after, `${name}`) ?? null, read[2] ?? null)
         )
           return impossible
       }
@@ -70,8 +79,7 @@ export function multiRegister(
         ([f, , value]) =>
           (f as string) === 'read' || isReadOperation({ f, value }, undefined, 'r', ['w']),
       ).length > 0,
-    // The state is a record, in which `1` and `'1'` name the same register.
-    key: (input) => [...new Set(input.value.map(([, key]) => (`${+key}` === key ? +key : key)))],
+    key: (input) => [...new Set(input.value.map(([, key]) => toRegisterKey(key)))],
     isRead: (input) => input.value.every(([f]) => f === 'r'),
     describeOperation: (input, output) =>
       (output ?? input.value)

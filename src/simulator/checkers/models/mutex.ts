@@ -1,6 +1,7 @@
 import * as is from '../../options/checks.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
 import { markAsBuiltIn } from '../linearizability/model-copies.ts'
+import { normalizeKey } from './keys.ts'
 
 /**
  * Acquires or releases the lock `key`. If `owner` is given, only the holder can release it;
@@ -51,7 +52,7 @@ export function mutex(options: MutexOptions = {}): Model<MutexState, MutexInput,
       mayFail: (holder, { f, owner }) =>
         isRelease(f) ? !mayRelease(holder, owner) : holder !== false,
     }),
-    key: (input) => input.key ?? '',
+    key: (input) => normalizeKey(input.key),
     isRead: (input, output) => input.f === 'acquire' && output === false,
     describeOperation: ({ f, owner }, output) =>
       `${f}${owner === undefined ? '' : ` by ${owner}`}${output === false ? ', refused' : ''}`,

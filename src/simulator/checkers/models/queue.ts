@@ -6,6 +6,7 @@ import { impossible, type Model } from '../linearizability/model.ts'
 import { markAsBuiltIn } from '../linearizability/model-copies.ts'
 import { ValueInterner } from '../linearizability/value-interner.ts'
 import { withDrainOrder } from './drain-order.ts'
+import { normalizeKey } from './keys.ts'
 import { isReadOperation } from './operation-names.ts'
 import type { QueueInput, QueueOutput } from './queue-operations.ts'
 import { decideByOrder } from './queue-order.ts'
@@ -47,7 +48,7 @@ export function queue(options: QueueOptions = {}): QueueModel<readonly unknown[]
         ['enqueue'],
         /^(peek|front|size|length)$/.test(input.f),
       ),
-    key: (input) => input.key ?? '',
+    key: (input) => normalizeKey(input.key),
     isRead: (input, output) => input.f === 'dequeue' && output === null,
     // Decides most histories without a search.
     settle: decideByOrder,

@@ -3,6 +3,7 @@ import { formatValue } from '../../data/format.ts'
 import * as is from '../../options/checks.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
 import { markAsBuiltIn } from '../linearizability/model-copies.ts'
+import { normalizeKey } from './keys.ts'
 import { isReadOperation } from './operation-names.ts'
 
 /**
@@ -41,7 +42,7 @@ export function register(
       return output === undefined || equal(output, value) ? value : impossible
     },
     isObservation: (input, output) => isReadOperation(input, output, 'read', ['write']),
-    key: (input) => input.key ?? '',
+    key: (input) => normalizeKey(input.key),
     isRead: (input) => input.f === 'read',
     // Marks blind writes, whose result does not depend on the state.
     overwrites: (input) => input.f === 'write',

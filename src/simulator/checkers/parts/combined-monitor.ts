@@ -9,7 +9,7 @@ import {
   undecided,
   type WatchedNodes,
 } from '../property.ts'
-import type { TraceMonitor } from '../trace-property.ts'
+import type { TraceMonitor } from '../trace-monitor.ts'
 
 /** One of the monitors of a `CombinedMonitor`. It does its property's change detection. */
 export class InnerMonitor {

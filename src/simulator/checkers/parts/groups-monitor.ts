@@ -8,7 +8,7 @@ import {
   undecided,
   type WatchedNodes,
 } from '../property.ts'
-import type { TraceMonitor } from '../trace-property.ts'
+import type { TraceMonitor } from '../trace-monitor.ts'
 import { CombinedMonitor, InnerMonitor } from './combined-monitor.ts'
 import { createGroupPredicate } from './group-predicate.ts'
 import { type Member, mainGroup, PartGroups, type PropertyScope } from './groups.ts'

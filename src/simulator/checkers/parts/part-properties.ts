@@ -10,7 +10,7 @@ import {
   toViolationMessage,
   type WatchedNodes,
 } from '../property.ts'
-import type { TraceMonitor } from '../trace-property.ts'
+import type { TraceMonitor } from '../trace-monitor.ts'
 import { CombinedMonitor, InnerMonitor, prefixWithGroup } from './combined-monitor.ts'
 import { createGroupPredicate } from './group-predicate.ts'
 import { PartGroups, PartView, PropertyScope } from './groups.ts'

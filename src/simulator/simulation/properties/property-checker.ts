@@ -1,6 +1,6 @@
 import { nodeViewGuard } from '../../checkers/node-view-guard.ts'
 import { type Ending, type Property, undecided } from '../../checkers/property.ts'
-import type { TraceMonitor } from '../../checkers/trace-property.ts'
+import type { TraceMonitor } from '../../checkers/trace-monitor.ts'
 import { describeErrorOrigin } from '../../kernel/error-origin.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { mapPacked } from '../../kernel/map-packed.ts'

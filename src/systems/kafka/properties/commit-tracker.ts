@@ -8,7 +8,7 @@ import {
   toViolationMessage,
   type WatchedNodes,
 } from '../../../simulator/checkers/property.ts'
-import type { TraceMonitor } from '../../../simulator/checkers/trace-property.ts'
+import type { TraceMonitor } from '../../../simulator/checkers/trace-monitor.ts'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
 import { formatValue } from '../../../simulator/data/format.ts'
 import type { NodeKind } from '../../../simulator/node/context.ts'

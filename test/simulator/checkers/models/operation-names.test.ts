@@ -155,3 +155,25 @@ it('takes a number and its string for one register of a transaction', () => {
     )
   expect([read(5), read(null)]).toEqual(['linearizable', 'not-linearizable'])
 })
+
+const transaction = (f, key, value) => ({
+  f: 'txn',
+  value: [[f, key, value]],
+  output: [[f, key, value]],
+})
+
+it.for([
+  [registerModel, (key) => ({ f: 'write', key, value: 1 }), { f: 'read', output: 1 }],
+  [casRegisterModel, (key) => ({ f: 'write', key, value: 1 }), { f: 'read', output: 1 }],
+  [keyValueModel, (key) => ({ f: 'append', key, value: 1 }), { f: 'read', output: [1] }],
+  [counterModel, (key) => ({ f: 'add', key, value: 1 }), { f: 'read', output: 1 }],
+  [queueModel, (key) => ({ f: 'enqueue', key, value: 1 }), { f: 'dequeue', output: 1 }],
+  [mutexModel, (key) => ({ f: 'acquire', key }), { f: 'acquire', output: false }],
+  [multiRegisterModel, (key) => transaction('w', key, 1), null],
+])('compares composite keys by their contents (%#)', ([model, update, observation]) => {
+  const observe = (key) => (observation ? { ...observation, key } : transaction('r', key, 1))
+  for (const createKey of [(id) => ['users', id], (id) => ({ id }), BigInt]) {
+    expect(check(model, update(createKey(1)), observe(createKey(1)))).toBe('linearizable')
+    expect(check(model, update(createKey(1)), observe(createKey(2)))).toBe('not-linearizable')
+  }
+})

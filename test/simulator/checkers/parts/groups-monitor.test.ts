@@ -12,7 +12,7 @@ import {
 } from '../../../../src/index.ts'
 import type { Property } from '../../../../src/simulator/checkers/property.ts'
 import { createSendProperty } from '../../../../src/simulator/checkers/send-property.ts'
-import type { TraceMonitor } from '../../../../src/simulator/checkers/trace-property.ts'
+import type { TraceMonitor } from '../../../../src/simulator/checkers/trace-monitor.ts'
 
 type Message = { type: 'hello' | 'report' | 'own' }
 const on = { hello() {}, report() {}, own() {} }

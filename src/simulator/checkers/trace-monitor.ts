@@ -1,0 +1,8 @@
+import type { Output, Send } from '../node/effects.ts'
+import type { Monitor } from './property.ts'
+
+/** A monitor that also receives outputs and sent messages. */
+export interface TraceMonitor extends Monitor {
+  onOutput?(output: Output): string | null
+  onSend?(send: Send): string | null
+}
