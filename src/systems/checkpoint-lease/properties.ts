@@ -51,53 +51,6 @@ interface ObservedReplica {
   readonly checkpoint: { readonly lease: number; readonly endsAt: Micros } | null
 }
 
-/** The leases and checkpoints of one run. Each check returns a violation message, or `null`. */
-class LeaseHistory {
-  /** Lease `n` is at index `n - 1`. */
-  private readonly leases: Lease[] = []
-  /** The leases whose holders have completed a checkpoint. */
-  private readonly completed = new Set<number>()
-  private readonly replicas = new Map<string, ObservedReplica>()
-
-  checkNewLeases({ id, state }: ReplicaView): string | null {
-    for (const lease of getRaftServer(state).replica.machine as Lease[]) {
-      const known = this.leases[lease.number - 1]
-      if (known !== undefined && known.since !== lease.since)
-        return `${id} has a second lease with the number ${lease.number}`
-      this.leases[lease.number - 1] = lease
-      // A lease may be unknown, if it had expired by the time that it was applied.
-      const last = this.leases[lease.number - 2]
-      if (last !== undefined && lease.since < last.until && !this.completed.has(last.number))
-        return `lease ${lease.number} begins before lease ${last.number} is over`
-    }
-    return null
-  }
-
-  checkProgress({ id, state, options }: ReplicaView, now: Micros): string | null {
-    const { isTaking, executed, checkpointed } = state
-    const before = this.replicas.get(id) ?? { at: 0, checkpointed: 0, checkpoint: null }
-    let { checkpoint } = before
-    if (checkpoint !== null && (!isTaking || executed !== checkpoint.lease)) {
-      if (checkpointed >= checkpoint.lease && now >= checkpoint.endsAt)
-        this.completed.add(checkpoint.lease)
-      checkpoint = null
-    }
-    if (isTaking && checkpoint === null) {
-      checkpoint = { lease: executed, endsAt: before.at + options.takes }
-      const lease = this.leases[executed - 1]
-      if (lease?.holder !== id) return `${id} uses lease ${executed}, which it does not hold`
-      if (this.completed.has(executed)) return `${id} uses lease ${executed} a second time`
-      if (checkpoint.endsAt > lease.until) return `${id} cannot finish within lease ${executed}`
-    }
-    this.replicas.set(id, { at: now, checkpointed, checkpoint })
-    if (checkpointed < before.checkpointed)
-      return `${id} forgets that the checkpoint of lease ${before.checkpointed} is complete`
-    if (checkpointed > 0 && !this.completed.has(checkpointed))
-      return `${id} considers the checkpoint of lease ${checkpointed} complete, but it is not`
-    return null
-  }
-}
-
 /**
  * A lease begins only when its predecessor has expired or its checkpoint is complete. Only its
  * holder uses it, in time to finish, and not again after finishing. Replicas consider a checkpoint
@@ -108,13 +61,56 @@ export const checkpointsFollowLeases: Property = {
   type: 'always',
   kinds: [checkpointingReplica.kind],
   monitor() {
-    const history = new LeaseHistory()
+    /** Lease `n` is at index `n - 1`. */
+    const leases: Lease[] = []
+    /** The leases whose holders have completed a checkpoint. */
+    const completed = new Set<number>()
+    const replicas = new Map<string, ObservedReplica>()
+
+    function checkNewLeases({ id, state }: ReplicaView): string | null {
+      for (const lease of getRaftServer(state).replica.machine as Lease[]) {
+        const known = leases[lease.number - 1]
+        if (known !== undefined && known.since !== lease.since)
+          return `${id} has a second lease with the number ${lease.number}`
+        leases[lease.number - 1] = lease
+        // A lease may be unknown, if it had expired by the time that it was applied.
+        const last = leases[lease.number - 2]
+        if (last !== undefined && lease.since < last.until && !completed.has(last.number))
+          return `lease ${lease.number} begins before lease ${last.number} is over`
+      }
+      return null
+    }
+
+    function checkProgress({ id, state, options }: ReplicaView, now: Micros): string | null {
+      const { isTaking, executed, checkpointed } = state
+      const before = replicas.get(id) ?? { at: 0, checkpointed: 0, checkpoint: null }
+      let { checkpoint } = before
+      if (checkpoint !== null && (!isTaking || executed !== checkpoint.lease)) {
+        if (checkpointed >= checkpoint.lease && now >= checkpoint.endsAt)
+          completed.add(checkpoint.lease)
+        checkpoint = null
+      }
+      if (isTaking && checkpoint === null) {
+        checkpoint = { lease: executed, endsAt: before.at + options.takes }
+        const lease = leases[executed - 1]
+        if (lease?.holder !== id) return `${id} uses lease ${executed}, which it does not hold`
+        if (completed.has(executed)) return `${id} uses lease ${executed} a second time`
+        if (checkpoint.endsAt > lease.until) return `${id} cannot finish within lease ${executed}`
+      }
+      replicas.set(id, { at: now, checkpointed, checkpoint })
+      if (checkpointed < before.checkpointed)
+        return `${id} forgets that the checkpoint of lease ${before.checkpointed} is complete`
+      if (checkpointed > 0 && !completed.has(checkpointed))
+        return `${id} considers the checkpoint of lease ${checkpointed} complete, but it is not`
+      return null
+    }
+
     let checkCount = 0
     return {
       changed(node, now) {
         const replica = node as ReplicaView
         checkCount++
-        return history.checkNewLeases(replica) ?? history.checkProgress(replica, now)
+        return checkNewLeases(replica) ?? checkProgress(replica, now)
       },
       // The number of checks that could have failed.
       exercised: () => checkCount,

@@ -22,69 +22,6 @@ interface SentQueries {
   readonly open: Set<NodeId>
 }
 
-/** Checks the messages of one incarnation of the root. Methods return a violation, or `null`. */
-class RootAccount {
-  private readonly searches = new Map<string, SentQueries>()
-  /** The hedge budget that is left, recomputed from the messages. */
-  private credit: number
-  private readonly root: RootView
-
-  constructor(root: RootView) {
-    this.root = root
-    this.credit = (root.options.hedge?.burst ?? 0) * hedgeCost
-  }
-
-  addQuery(leaf: NodeId, query: Query): string | null {
-    const { state, options } = this.root
-    if (state.probation[leaf]?.probe === query.id) return null
-    const { queries, open } = this.searches.get(query.id) ?? this.addSearch(query.id)
-    const replicas = options.leaves.find((shard) => shard.includes(leaf))!
-    const untried = replicas.filter((replica) => !queries.has(replica))
-    if (queries.has(leaf)) return `the root sends ${query.id} to ${leaf} twice`
-    if (leaf in state.probation && untried.some((replica) => !(replica in state.probation)))
-      return `the root sends ${query.id} to ${leaf}, which is on probation`
-    queries.set(leaf, query)
-    open.add(leaf)
-    if (replicas.length - untried.length < (options.tied ? 2 : 1)) return null
-    this.credit -= hedgeCost
-    return this.credit >= 0 ? null : `the root hedges ${query.id} beyond its budget`
-  }
-
-  close(leaf: NodeId, id: string): void {
-    this.searches.get(id)?.open.delete(leaf)
-  }
-
-  checkState(): string | null {
-    const { state, options } = this.root
-    if (state.credit !== this.credit)
-      return `the root counts a hedge budget of ${state.credit}, and has ${this.credit}`
-    for (const [id, { queries, open }] of this.searches) {
-      const search = state.gatherings[id]
-      for (const [shard, replicas] of options.leaves.entries()) {
-        const abandoned = replicas.find((leaf) => open.has(leaf))
-        if (!search?.attempts[shard] && abandoned !== undefined)
-          return `the root no longer needs ${id} from ${abandoned}, and has not cancelled it`
-        const isTied = (leaf: NodeId) => queries.get(queries.get(leaf)?.twin ?? '')?.twin === leaf
-        if (!replicas.some(options.tied ? isTied : (leaf) => queries.has(leaf)))
-          return `the root has not sent the first requests of ${id} to shard ${shard + 1}`
-      }
-      if (search === undefined) this.searches.delete(id)
-      else if (search.attempts.every((targets) => targets === null))
-        return `the root keeps ${id}, although every shard has responded`
-    }
-    return null
-  }
-
-  private addSearch(id: string): SentQueries {
-    const { hedge, shards } = this.root.options
-    if (hedge !== null)
-      this.credit = Math.min(this.credit + shards * hedge.budget, hedge.burst * hedgeCost)
-    const search = { queries: new Map(), open: new Set<NodeId>() }
-    this.searches.set(id, search)
-    return search
-  }
-}
-
 /**
  * The root queries every shard, tries no leaf twice, avoids leaves on probation, pays for each
  * hedge, and cancels the requests that it no longer needs.
@@ -94,19 +31,73 @@ export const queriesAreAccountedFor = createSendProperty<SearchMessage>(
   [searchRoot],
   (nodes) => {
     const root = filterByKind(nodes, searchRoot)[0] as RootView
-    let account = new RootAccount(root)
+    // An upgrade may change the options.
+    const getInitialCredit = () => (root.options.hedge?.burst ?? 0) * hedgeCost
+    // Both describe the root's current incarnation.
+    const searches = new Map<string, SentQueries>()
+    /** The hedge budget that is left, recomputed from the messages. */
+    let credit = getInitialCredit()
+
+    function addQuery(leaf: NodeId, query: Query): string | null {
+      const { state, options } = root
+      if (state.probation[leaf]?.probe === query.id) return null
+      const { queries, open } = searches.get(query.id) ?? addSearch(query.id)
+      const replicas = options.leaves.find((shard) => shard.includes(leaf))!
+      const untried = replicas.filter((replica) => !queries.has(replica))
+      if (queries.has(leaf)) return `the root sends ${query.id} to ${leaf} twice`
+      if (leaf in state.probation && untried.some((replica) => !(replica in state.probation)))
+        return `the root sends ${query.id} to ${leaf}, which is on probation`
+      queries.set(leaf, query)
+      open.add(leaf)
+      if (replicas.length - untried.length < (options.tied ? 2 : 1)) return null
+      credit -= hedgeCost
+      return credit >= 0 ? null : `the root hedges ${query.id} beyond its budget`
+    }
+
+    function checkState(): string | null {
+      const { state, options } = root
+      if (state.credit !== credit)
+        return `the root counts a hedge budget of ${state.credit}, and has ${credit}`
+      for (const [id, { queries, open }] of searches) {
+        const search = state.gatherings[id]
+        for (const [shard, replicas] of options.leaves.entries()) {
+          const abandoned = replicas.find((leaf) => open.has(leaf))
+          if (!search?.attempts[shard] && abandoned !== undefined)
+            return `the root no longer needs ${id} from ${abandoned}, and has not cancelled it`
+          const isTied = (leaf: NodeId) => queries.get(queries.get(leaf)?.twin ?? '')?.twin === leaf
+          if (!replicas.some(options.tied ? isTied : (leaf) => queries.has(leaf)))
+            return `the root has not sent the first requests of ${id} to shard ${shard + 1}`
+        }
+        if (search === undefined) searches.delete(id)
+        else if (search.attempts.every((targets) => targets === null))
+          return `the root keeps ${id}, although every shard has responded`
+      }
+      return null
+    }
+
+    function addSearch(id: string): SentQueries {
+      const { hedge, shards } = root.options
+      if (hedge !== null) credit = Math.min(credit + shards * hedge.budget, hedge.burst * hedgeCost)
+      const search = { queries: new Map(), open: new Set<NodeId>() }
+      searches.set(id, search)
+      return search
+    }
+
     return {
       onMessage({ from, message }) {
-        if (message.type === 'partial') account.close(from, message.id)
+        if (message.type === 'partial') searches.get(message.id)?.open.delete(from)
         return null
       },
       onSend({ to, message }) {
-        if (message.type === 'cancel') account.close(to, message.id)
-        return message.type === 'query' ? (account.addQuery(to, message) ?? true) : null
+        if (message.type === 'cancel') searches.get(message.id)?.open.delete(to)
+        return message.type === 'query' ? (addQuery(to, message) ?? true) : null
       },
       onChange({ up }) {
-        if (!up) account = new RootAccount(root)
-        return account.checkState()
+        if (!up) {
+          searches.clear()
+          credit = getInitialCredit()
+        }
+        return checkState()
       },
     }
   },

@@ -35,27 +35,20 @@ export const simultaneousTimers: TimerStrategy = { distinctDelays: 1, unalignedO
 
 export const never = Infinity
 
-export class TacticDrawer {
-  readonly random: Random
-  readonly allowedFaults: AllowedFaults
+/** @param timeScale A guess at the protocol's timeouts, in µs. */
+export function createTacticDrawer(
+  random: Random,
+  allowedFaults: AllowedFaults,
+  timeScale: Micros,
+) {
   /** The network's median latency in µs. */
-  readonly latency: Micros
-  /** A guess at the protocol's timeouts, in µs. */
-  readonly timeScale: Micros
-
-  constructor(random: Random, allowedFaults: AllowedFaults, timeScale: Micros) {
-    this.random = random
-    this.allowedFaults = allowedFaults
-    this.latency = allowedFaults.deliveries.typicalLatency
-    this.timeScale = timeScale
-  }
+  const latency = allowedFaults.deliveries.typicalLatency
 
   /** Restarts shorter than a timeout, so that a node loses its volatile state in mid-exchange. */
-  drawRestarts(frequency: 'frequent' | 'rare'): NemesisStrategy {
-    const { random, latency, timeScale } = this
+  function drawRestarts(frequency: 'frequent' | 'rare'): NemesisStrategy {
     return {
-      steps: frequency === 'frequent' ? this.drawFrequentSteps(2, 7) : this.drawRareSteps(),
-      kinds: this.drawKinds(['crash'], ['crash'], ['crash', 'wipe'], ['crash', 'crash', 'pause']),
+      steps: frequency === 'frequent' ? drawFrequentSteps(2, 7) : drawRareSteps(),
+      kinds: drawKinds(['crash'], ['crash'], ['crash', 'wipe'], ['crash', 'crash', 'pause']),
       targets: ['actor'],
       durations: [Math.ceil(latency / 50), Math.ceil(latency * random.pick([0.2, 0.2, 0.2, 4]))],
       delayMax: latency * random.pick([0, 0, 0, 0, 3]),
@@ -78,16 +71,13 @@ export class TacticDrawer {
    * Faults that outlast a timeout, so that the other nodes move on without their target.
    * @param isMain Whether they are the main tactic, and therefore frequent and long.
    */
-  drawOutages(isMain: boolean): NemesisStrategy {
-    const { random, latency, timeScale } = this
+  function drawOutages(isMain: boolean): NemesisStrategy {
     // Larger clusters have more events per round, and must still make progress between faults.
-    const size = this.allowedFaults.context.nodes.length
+    const size = allowedFaults.context.nodes.length
     return {
       steps:
-        isMain || random.chance(1, 2)
-          ? this.drawFrequentSteps(size + 1, 10 * size)
-          : this.drawRareSteps(),
-      kinds: this.drawKinds(
+        isMain || random.chance(1, 2) ? drawFrequentSteps(size + 1, 10 * size) : drawRareSteps(),
+      kinds: drawKinds(
         ['isolation'],
         ['isolation'],
         ['isolation'],
@@ -115,9 +105,8 @@ export class TacticDrawer {
   }
 
   /** Returns `null` if the scenario allows only the partitions that it draws itself. */
-  drawLossyPartition(): LossyPartitionStrategy | null {
-    const { random, timeScale } = this
-    if (this.allowedFaults.deliveries.limitsPartitions) return null
+  function drawLossyPartition(): LossyPartitionStrategy | null {
+    if (allowedFaults.deliveries.limitsPartitions) return null
     return {
       sparesLinkOneIn: random.pick([0, 0, 3]),
       staggerMax: Math.floor(timeScale * random.pick([0, 0, 0, 0.5, 1.5])),
@@ -125,10 +114,9 @@ export class TacticDrawer {
   }
 
   /** Delays or loses half of the messages, for long enough that later ones overtake them. */
-  drawAsynchrony(): MessageRuleStrategy {
-    const { random, latency, timeScale } = this
+  function drawAsynchrony(): MessageRuleStrategy {
     return {
-      ...this.drawMessageRules(),
+      ...drawMessageRules(),
       scope: random.pick<RuleScope>(['class and link', 'message']),
       ruleOneIn: 2,
       actions: random.pick<MessageAction[]>([
@@ -142,8 +130,7 @@ export class TacticDrawer {
   }
 
   /** Selects one in `min` to `max` of the steps that change something. */
-  drawFrequentSteps(min: number, max: number): StepSelection {
-    const { random } = this
+  function drawFrequentSteps(min: number, max: number): StepSelection {
     const signals = random.pick<Signal[]>([['state', 'disk'], ['state', 'role', 'disk'], ['send']])
     const countsSends = signals.includes('send')
     return {
@@ -151,12 +138,11 @@ export class TacticDrawer {
       eligibleOneIn: countsSends ? 2 : 1,
       selectsOneIn: drawLogUniform(random, min, max),
       damping: 'none',
-      memory: this.timeScale,
+      memory: timeScale,
     }
   }
 
-  private drawRareSteps(): StepSelection {
-    const { random } = this
+  function drawRareSteps(): StepSelection {
     const signals = random.pick<Signal[]>([
       ['send'],
       ['send', 'disk', 'restart'],
@@ -170,12 +156,11 @@ export class TacticDrawer {
       eligibleOneIn: isUniform ? 1 : random.pick([1, 1, 3]),
       selectsOneIn: drawLogUniform(random, 2, 7),
       damping: isUniform ? 'recency' : random.pick(['first', 'count', 'recency'] as const),
-      memory: this.timeScale * random.pick([1, 4]),
+      memory: timeScale * random.pick([1, 4]),
     }
   }
 
-  drawMessageRules(): MessageRuleStrategy {
-    const { random, latency, timeScale } = this
+  function drawMessageRules(): MessageRuleStrategy {
     return {
       scope: random.pick<RuleScope>([
         'class and link',
@@ -198,12 +183,11 @@ export class TacticDrawer {
       ]),
       periodMax: timeScale * random.pick([1, 3, 8]),
       delayMax: random.pick([8 * latency, timeScale, 4 * timeScale]),
-      includesClients: this.allowedFaults.context.nodes.length === 1 || random.chance(1, 3),
+      includesClients: allowedFaults.context.nodes.length === 1 || random.chance(1, 3),
     }
   }
 
-  drawStaleMessages(): StaleMessageStrategy {
-    const { random, latency, timeScale } = this
+  function drawStaleMessages(): StaleMessageStrategy {
     return {
       archivesClassOneIn: random.pick([1, 1, 1, 3]),
       withholdsOneIn: random.pick([0, 0, 2, 4]),
@@ -224,10 +208,27 @@ export class TacticDrawer {
    * Picks one of the lists, reduced to the fault kinds that the scenario allows. A `wipe` is a
    * crash that erases the disk, and a `clog` holds messages back.
    */
-  drawKinds(...choices: AimedFaultKind[][]): AimedFaultKind[] {
+  function drawKinds(...choices: AimedFaultKind[][]): AimedFaultKind[] {
     const allowed = choices
-      .map((kinds) => kinds.filter((kind) => this.allowedFaults.allows(kind)))
+      .map((kinds) => kinds.filter((kind) => allowedFaults.allows(kind)))
       .filter(({ length }) => length > 0)
-    return allowed.length === 0 ? [] : this.random.pick(allowed)
+    return allowed.length === 0 ? [] : random.pick(allowed)
+  }
+
+  return {
+    random,
+    allowedFaults,
+    latency,
+    timeScale,
+    drawRestarts,
+    drawOutages,
+    drawLossyPartition,
+    drawAsynchrony,
+    drawFrequentSteps,
+    drawMessageRules,
+    drawStaleMessages,
+    drawKinds,
   }
 }
+
+export type TacticDrawer = ReturnType<typeof createTacticDrawer>

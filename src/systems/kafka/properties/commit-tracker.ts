@@ -108,7 +108,7 @@ const trackers = new WeakMap<object, CommitTracker>()
  * A property's callbacks for one run. Each returns `true`, a violation message, or `null` if there
  * was nothing to check.
  */
-interface PropertyChecks {
+export interface PropertyChecks {
   /** Called when a partition may have changed on this broker or controller. */
   readonly partition?: (partition: string, node: NodeView) => CheckResult | null
   /** Called when a node of one of the extra kinds has changed. */

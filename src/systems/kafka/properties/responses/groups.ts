@@ -20,57 +20,57 @@ interface OffsetVersion {
 const noOffset: OffsetVersion = { since: -1, offset: null, pending: {} }
 
 /** Checks that assignments and offsets are committed before members learn of them. */
-export class GroupChecker implements ApiChecker {
-  private readonly groups = new Map<string, GroupRecord>()
+export function createGroupChecker(): ApiChecker {
+  const groups = new Map<string, GroupRecord>()
   /** By group and member id: the members under KIP-848. */
-  private readonly members = new Map<string, Map<string, Member>>()
+  const membersByGroup = new Map<string, Map<string, Member>>()
   /** By member id: the epoch in which a KIP-848 member was removed. */
-  private readonly finalEpochs = new Map<string, number>()
+  const finalEpochs = new Map<string, number>()
   /** By member id and generation: the partitions of each committed assignment. */
-  private readonly assignments = new Map<string, (readonly string[])[]>()
+  const assignments = new Map<string, (readonly string[])[]>()
   /** By member id: what it reported when it last joined under the cooperative protocol. */
-  private readonly claims = new Map<string, Subscription>()
+  const claims = new Map<string, Subscription>()
   /** By group and partition. */
-  private readonly offsets = new Map<string, OffsetVersion[]>()
+  const offsetVersions = new Map<string, OffsetVersion[]>()
   /** By group, partition and offset: the members that have asked to commit it. */
-  private readonly committers = new Map<string, Membership[]>()
+  const committers = new Map<string, Membership[]>()
   /** The keys of `committers` that a committed entry holds. */
-  private readonly stored = new Set<string>()
+  const stored = new Set<string>()
   /** By log and producer id: the keys of `offsets` that its next marker decides. */
-  private readonly undecided = new Map<string, string[]>()
+  const undecided = new Map<string, string[]>()
 
-  checkEntry(partition: string, entry: Entry): Answer {
+  function checkEntry(partition: string, entry: Entry): Answer {
     if (!isInternal(partition)) return true
     const { kind, key, value } = entry
     if (kind !== 'data') {
-      this.applyMarker(partition, entry)
+      applyMarker(partition, entry)
       return true
     }
     const [type, group, name] = key!.split(' ') as [string, string, string]
-    if (type === 'group') return this.checkGroup(group, value as GroupRecord)
-    if (type === 'member') return this.checkMember(group, name, value as Member | null)
+    if (type === 'group') return checkGroup(group, value as GroupRecord)
+    if (type === 'member') return checkMember(group, name, value as Member | null)
     if (type !== 'offset') return true
-    this.applyOffset(partition, `${group} ${name}`, entry)
+    applyOffset(partition, `${group} ${name}`, entry)
     const commit = `${group} ${name} ${(value as CommittedOffset).offset}`
-    this.stored.add(commit)
+    stored.add(commit)
     return (
-      this.committers.get(commit)?.some((member) => this.isCurrent(member, name)) ||
+      committers.get(commit)?.some((member) => isCurrent(member, name)) ||
       `the group ${group} has an offset of ${name} from a member whose assignment was outdated`
     )
   }
 
-  private checkGroup(group: string, record: GroupRecord): Answer {
+  function checkGroup(group: string, record: GroupRecord): Answer {
     const { generation, assignment, protocol } = record
-    const before = this.groups.get(group)
-    this.groups.set(group, record)
+    const before = groups.get(group)
+    groups.set(group, record)
     if (generation <= (before?.generation ?? 0))
       return `the group ${group} has generation ${generation} after ${before?.generation}`
     if (protocol !== 'kip-848')
       for (const [memberId, partitions] of Object.entries(assignment))
-        appendTo(this.assignments, `${memberId} ${generation}`, partitions)
+        appendTo(assignments, `${memberId} ${generation}`, partitions)
     const partitions = Object.values(assignment).flat()
     for (const [memberId, retained] of Object.entries(assignment)) {
-      const claim = this.claims.get(memberId)
+      const claim = claims.get(memberId)
       if (claim === undefined || claim.generation !== before?.generation) continue
       const taken = claim.owned.find(
         (name) => partitions.includes(name) && !retained.includes(name),
@@ -83,9 +83,9 @@ export class GroupChecker implements ApiChecker {
     )
   }
 
-  private checkMember(group: string, memberId: string, member: Member | null): Answer {
-    const members = getOrCreate(this.members, group, () => new Map())
-    if (member === null) this.finalEpochs.set(memberId, members.get(memberId)?.epoch ?? 0)
+  function checkMember(group: string, memberId: string, member: Member | null): Answer {
+    const members = getOrCreate(membersByGroup, group, () => new Map())
+    if (member === null) finalEpochs.set(memberId, members.get(memberId)?.epoch ?? 0)
     members.delete(memberId)
     if (member === null) return true
     for (const [otherId, other] of members) {
@@ -93,77 +93,77 @@ export class GroupChecker implements ApiChecker {
       if (shared !== undefined) return `${memberId} was assigned ${shared}, which ${otherId} holds`
     }
     members.set(memberId, member)
-    appendTo(this.assignments, `${memberId} ${member.epoch}`, member.assigned)
+    appendTo(assignments, `${memberId} ${member.epoch}`, member.assigned)
     return true
   }
 
-  private isCurrent({ group, memberId, generation }: Membership, partition: string): boolean {
-    const member = this.members.get(group)?.get(memberId)
+  function isCurrent({ group, memberId, generation }: Membership, partition: string): boolean {
+    const member = membersByGroup.get(group)?.get(memberId)
     if (member !== undefined) return member.epoch === generation && holds(member, partition)
-    const record = this.groups.get(group)
+    const record = groups.get(group)
     return record?.generation === generation && memberId in record.assignment
   }
 
-  private applyOffset(log: string, key: string, { offset: since, value, stamp }: Entry): void {
+  function applyOffset(log: string, key: string, { offset: since, value, stamp }: Entry): void {
     const { offset } = value as CommittedOffset
-    const before = this.offsets.get(key)?.at(-1) ?? noOffset
-    if (stamp === null) appendTo(this.offsets, key, { ...before, since, offset })
+    const before = offsetVersions.get(key)?.at(-1) ?? noOffset
+    if (stamp === null) appendTo(offsetVersions, key, { ...before, since, offset })
     else {
       const pending = { ...before.pending, [stamp.producerId]: offset }
-      appendTo(this.offsets, key, { ...before, since, pending })
-      appendTo(this.undecided, `${log} ${stamp.producerId}`, key)
+      appendTo(offsetVersions, key, { ...before, since, pending })
+      appendTo(undecided, `${log} ${stamp.producerId}`, key)
     }
   }
 
-  private applyMarker(log: string, { offset: since, kind, stamp }: Entry): void {
+  function applyMarker(log: string, { offset: since, kind, stamp }: Entry): void {
     const { producerId } = stamp!
-    for (const key of new Set(this.undecided.get(`${log} ${producerId}`)?.splice(0))) {
-      const before = this.offsets.get(key)!.at(-1)!
+    for (const key of new Set(undecided.get(`${log} ${producerId}`)?.splice(0))) {
+      const before = offsetVersions.get(key)!.at(-1)!
       const { [producerId]: decided, ...pending } = before.pending
       const offset = kind === 'commit' ? decided! : before.offset
-      appendTo(this.offsets, key, { since, offset, pending })
+      appendTo(offsetVersions, key, { since, offset, pending })
     }
   }
 
-  checkRequest(request: Exchange['request']): Answer {
+  function checkRequest(request: Exchange['request']): Answer {
     if (request.type === 'offsetCommit' || request.type === 'txnOffsetCommit')
-      for (const commit of listCommits(request)) appendTo(this.committers, commit, request.member)
+      for (const commit of listCommits(request)) appendTo(committers, commit, request.member)
     else if (request.type === 'joinGroup' && request.protocol === 'cooperative')
-      this.claims.set(request.member.memberId, request.subscription)
+      claims.set(request.member.memberId, request.subscription)
     return true
   }
 
-  checkResponse({ request, response, watermarkAtRequest }: Exchange): Answer {
+  function checkResponse({ request, response, watermarkAtRequest }: Exchange): Answer {
     if (request.type === 'offsetFetch' && response.type === 'offsets')
-      return this.checkOffsets(request, response.offsets, watermarkAtRequest)
+      return checkOffsets(request, response.offsets, watermarkAtRequest)
     if (!('member' in request)) return true
     const { memberId, generation } = request.member
-    const finalEpoch = this.finalEpochs.get(memberId) ?? 0
+    const finalEpoch = finalEpochs.get(memberId) ?? 0
     const wasRemoved = generation > 0 && generation <= finalEpoch
     if (wasRemoved && response.type === 'assigned' && response.generation > finalEpoch)
       return `readmitted ${memberId}, which may still be reading its old partitions`
     if (response.type === 'assigned')
       return (
-        this.assignments
+        assignments
           .get(`${memberId} ${response.generation}`)
           ?.some((partitions) => equal(partitions, response.partitions)) ||
         `gave ${memberId} an assignment that is not committed`
       )
     return (
       !('offsets' in request && response.type === 'done') ||
-      listCommits(request).every((commit) => this.stored.has(commit)) ||
+      listCommits(request).every((commit) => stored.has(commit)) ||
       `acknowledged offsets of ${memberId} that are not committed`
     )
   }
 
   /** Each offset was current, and in no open transaction, at some time since the request. */
-  private checkOffsets(
+  function checkOffsets(
     { group, partitions }: Messages['offsetFetch'],
     offsets: Offsets,
     watermarkAtRequest: number,
   ): Answer {
     for (const partition of partitions) {
-      const versions = [noOffset, ...(this.offsets.get(`${group} ${partition}`) ?? [])]
+      const versions = [noOffset, ...(offsetVersions.get(`${group} ${partition}`) ?? [])]
       const actual = offsets[partition]?.offset ?? null
       const wasCurrent = versions
         .slice(versions.findLastIndex(({ since }) => since < watermarkAtRequest))
@@ -173,6 +173,8 @@ export class GroupChecker implements ApiChecker {
     }
     return true
   }
+
+  return { checkEntry, checkRequest, checkResponse }
 }
 
 const holds = ({ assigned, revoking }: Member, partition: string) =>

@@ -16,28 +16,21 @@ interface ProducerHistory {
 }
 
 /** Checks writes and reads: sequence numbers, acknowledgements and the contents of fetches. */
-export class RecordChecker implements ApiChecker {
-  private readonly tracker: CommitTracker
-  private readonly settings: Settings
+export function createRecordChecker(tracker: CommitTracker, settings: Settings): ApiChecker {
   /** By partition and producer id. */
-  private readonly producers = new Map<string, ProducerHistory>()
+  const producers = new Map<string, ProducerHistory>()
   /** The committed marker of each transactional record. */
-  private readonly outcomes = new Map<Entry, Entry['kind']>()
+  const outcomes = new Map<Entry, Entry['kind']>()
   /** By partition and key: the records, of which compaction retains the last. */
-  private readonly versions = new Map<string, Entry[]>()
+  const versions = new Map<string, Entry[]>()
 
-  constructor(tracker: CommitTracker, settings: Settings) {
-    this.tracker = tracker
-    this.settings = settings
-  }
-
-  checkEntry(partition: string, entry: Entry): Answer {
+  function checkEntry(partition: string, entry: Entry): Answer {
     const { stamp, kind, key, offset, baseOffset } = entry
-    if (key !== null && getTopicSettings(this.settings, partition).cleanupPolicy === 'compact')
-      appendTo(this.versions, `${partition} ${key}`, entry)
+    if (key !== null && getTopicSettings(settings, partition).cleanupPolicy === 'compact')
+      appendTo(versions, `${partition} ${key}`, entry)
     if (stamp === null) return true
     const { producerId, producerEpoch, sequence, count } = stamp
-    const producer = getOrCreate(this.producers, `${partition} ${producerId}`, () => ({
+    const producer = getOrCreate(producers, `${partition} ${producerId}`, () => ({
       epoch: -1,
       nextSequence: 0,
       undecided: [],
@@ -48,7 +41,7 @@ export class RecordChecker implements ApiChecker {
     if (producerEpoch > producer.epoch) producer.nextSequence = 0
     producer.epoch = producerEpoch
     if (kind !== 'data')
-      for (const record of producer.undecided.splice(0)) this.outcomes.set(record, kind)
+      for (const record of producer.undecided.splice(0)) outcomes.set(record, kind)
     else if (stamp.isTransactional) producer.undecided.push(entry)
     if (offset !== baseOffset) return true
     const expected = producer.nextSequence
@@ -59,11 +52,11 @@ export class RecordChecker implements ApiChecker {
     )
   }
 
-  checkRequest(request: Exchange['request']): Answer {
+  function checkRequest(request: Exchange['request']): Answer {
     if (request.type !== 'fetch') return true
     const { partition, leaderEpoch } = request.header
     const { offset } = request.position
-    const committed = this.tracker.committed(partition)
+    const committed = tracker.committed(partition)
     if (offset > committed.length)
       return `fetches ${partition} from the uncommitted offset ${offset}`
     return (
@@ -72,10 +65,10 @@ export class RecordChecker implements ApiChecker {
     )
   }
 
-  checkResponse({ request, response, broker }: Exchange): Answer {
+  function checkResponse({ request, response, broker }: Exchange): Answer {
     const { partition } = request.header
     const log = broker.logs[partition]
-    const committed = this.tracker.committed(partition)
+    const committed = tracker.committed(partition)
     if (request.type === 'produce') {
       if (response.type === 'produced') {
         const stored = request.acks === 'all' ? committed : log!.entries
@@ -93,7 +86,7 @@ export class RecordChecker implements ApiChecker {
       return response.latest <= committed.length || `listed an uncommitted offset of ${partition}`
     }
     if (request.type !== 'fetch') return true
-    if (response.type === 'fetched') return this.checkFetch(request, response)
+    if (response.type === 'fetched') return checkFetch(request, response)
     if (response.type === 'truncated') return `reported committed records of ${partition} as lost`
     return (
       response.type !== 'refused' ||
@@ -104,22 +97,21 @@ export class RecordChecker implements ApiChecker {
   }
 
   /** A fetch returns exactly the visible records between its position and the next one. */
-  private checkFetch(
+  function checkFetch(
     { position, readsCommitted, header: { partition } }: Messages['fetch'],
     { records, next }: Extract<Response, { type: 'fetched' }>,
   ): Answer {
-    const committed = this.tracker.committed(partition)
+    const committed = tracker.committed(partition)
     if (next.offset > committed.length) return `served uncommitted records of ${partition}`
     let count = 0
     for (const entry of committed.slice(position.offset, next.offset)) {
       if (entry.kind !== 'data') continue
-      const outcome = entry.stamp?.isTransactional ? this.outcomes.get(entry) : 'commit'
+      const outcome = entry.stamp?.isTransactional ? outcomes.get(entry) : 'commit'
       const isServed = records[count]?.offset === entry.offset
       if (readsCommitted && outcome === undefined)
         return `went past ${formatEntry(entry)} of ${partition}, whose transaction is open`
       if (!isServed) {
-        if ((readsCommitted && outcome === 'abort') || this.mayBeCompacted(partition, entry))
-          continue
+        if ((readsCommitted && outcome === 'abort') || mayBeCompacted(partition, entry)) continue
         return `skipped ${formatEntry(entry)} of ${partition}`
       }
       if (readsCommitted && outcome === 'abort')
@@ -130,14 +122,16 @@ export class RecordChecker implements ApiChecker {
     return count === records.length || `served records of ${partition} that were not requested`
   }
 
-  private mayBeCompacted(partition: string, entry: Entry): boolean {
-    if (getTopicSettings(this.settings, partition).cleanupPolicy !== 'compact') return false
-    if (entry.value === null || this.outcomes.get(entry) === 'abort') return true
-    const latest = this.versions
+  function mayBeCompacted(partition: string, entry: Entry): boolean {
+    if (getTopicSettings(settings, partition).cleanupPolicy !== 'compact') return false
+    if (entry.value === null || outcomes.get(entry) === 'abort') return true
+    const latest = versions
       .get(`${partition} ${entry.key}`)
-      ?.findLast((other) => !other.stamp?.isTransactional || this.outcomes.get(other) === 'commit')
+      ?.findLast((other) => !other.stamp?.isTransactional || outcomes.get(other) === 'commit')
     return entry.key !== null && (latest?.offset ?? -1) > entry.offset
   }
+
+  return { checkEntry, checkRequest, checkResponse }
 }
 
 const isSameBatch = (stored: ProducerStamp | null, sent: ProducerStamp) =>

@@ -7,84 +7,83 @@ import type { KafkaBroker } from '../../broker/state.ts'
 import { anyBroker } from '../../clients/calls.ts'
 import type { Message } from '../../messages.ts'
 import type { Header, Response } from '../../requests.ts'
-import { type CommitTracker, createMessageProperty, getSettings } from '../commit-tracker.ts'
+import {
+  type CommitTracker,
+  createMessageProperty,
+  getSettings,
+  type PropertyChecks,
+} from '../commit-tracker.ts'
 import type { ApiChecker, Exchange } from './checker.ts'
-import { GroupChecker } from './groups.ts'
-import { RecordChecker } from './records.ts'
-import { TransactionChecker } from './transactions.ts'
+import { createGroupChecker } from './groups.ts'
+import { createRecordChecker } from './records.ts'
+import { createTransactionChecker } from './transactions.ts'
 
-class ResponseChecker {
-  private readonly tracker: CommitTracker
-  private readonly transactions = new TransactionChecker()
-  private readonly checkers: readonly ApiChecker[]
+function createResponseChecks(tracker: CommitTracker): PropertyChecks {
+  const { brokers } = tracker
+  const [firstBroker] = brokers.values()
+  const records = createRecordChecker(tracker, getSettings(firstBroker!))
+  const transactions = createTransactionChecker()
+  const checkers = [records, transactions, createGroupChecker()]
   /** By partition: how many committed entries the checkers have seen. */
-  private readonly checkedCounts = new Map<string, number>()
+  const checkedCounts = new Map<string, number>()
   /** The unanswered requests, by client and correlation id. */
-  private readonly requests = new Map<string, Pick<Exchange, 'request' | 'watermarkAtRequest'>>()
+  const requests = new Map<string, Pick<Exchange, 'request' | 'watermarkAtRequest'>>()
 
-  constructor(tracker: CommitTracker) {
-    this.tracker = tracker
-    const [broker] = tracker.brokers.values()
-    const records = new RecordChecker(tracker, getSettings(broker!))
-    this.checkers = [records, this.transactions, new GroupChecker()]
-  }
-
-  checkNewEntries(partition: string): Answer | null {
-    const committed = this.tracker.committed(partition)
-    const checkedCount = this.checkedCounts.get(partition) ?? 0
+  function checkNewEntries(partition: string): Answer | null {
+    const committed = tracker.committed(partition)
+    const checkedCount = checkedCounts.get(partition) ?? 0
     if (checkedCount === committed.length) return null
-    this.checkedCounts.set(partition, committed.length)
+    checkedCounts.set(partition, committed.length)
     for (let offset = checkedCount; offset < committed.length; offset++) {
       const entry = committed[offset]
       if (entry === undefined) return `offset ${offset} of ${partition} was removed uncommitted`
-      const result = this.checkAll((checker) => checker.checkEntry(partition, entry))
+      const result = checkAll((checker) => checker.checkEntry(partition, entry))
       if (result !== true) return result
     }
     return true
   }
 
-  checkMessage(message: Message, sender: WatchedNodes[number], to: string): Answer | null {
-    const { brokers } = this.tracker
+  function checkMessage(message: Message, sender: WatchedNodes[number], to: string): Answer | null {
     const isMarker = message.type === 'writeTxnMarker' || message.type === 'txnMarkerWritten'
     if (!isMarker && !isKafkaCall(message)) return null
     const broker = brokers.get(sender.id)
     if (broker === undefined) {
       const recipient = brokers.get(to)?.state
       if (recipient === undefined) return null
-      const result = this.checkRequest(message as Exchange['request'], sender.id, recipient)
+      const result = checkRequest(message as Exchange['request'], sender.id, recipient)
       return result === true || `${sender.id} ${result}`
     }
     // The handler that sends this message may also have committed the entries behind it.
-    for (const partition of this.tracker.observe(sender)) {
-      const result = this.checkNewEntries(partition)
+    for (const partition of tracker.observe(sender)) {
+      const result = checkNewEntries(partition)
       if (typeof result === 'string') return result
     }
     const result = isMarker
-      ? this.transactions.checkMarker(message)
-      : this.checkResponse(message as Response & { header: Header }, to, broker.state)
+      ? transactions.checkMarker(message)
+      : checkResponse(message as Response & { header: Header }, to, broker.state)
     return result === true || `${sender.id} ${result}`
   }
 
-  private checkRequest(request: Exchange['request'], client: string, broker: KafkaBroker): Answer {
+  function checkRequest(request: Exchange['request'], client: string, broker: KafkaBroker): Answer {
     const { partition, leaderEpoch, correlation } = request.header
     const replica = broker.replicas[partition]
     const leads = replica?.role.type === 'leader' && replica.metadata.leaderEpoch === leaderEpoch
     const watermarkAtRequest = leads ? broker.logs[partition]!.highWatermark : 0
     if (request.type !== 'produce' || request.acks !== 0)
-      this.requests.set(`${client} ${correlation}`, { request, watermarkAtRequest })
-    return this.checkAll((checker) => checker.checkRequest(request))
+      requests.set(`${client} ${correlation}`, { request, watermarkAtRequest })
+    return checkAll((checker) => checker.checkRequest(request))
   }
 
-  private checkResponse(
+  function checkResponse(
     response: Response & { readonly header: Header },
     client: string,
     broker: KafkaBroker,
   ): Answer {
     const { partition, leaderEpoch, correlation } = response.header
-    const pending = this.requests.get(`${client} ${correlation}`)
+    const pending = requests.get(`${client} ${correlation}`)
     // The response to a duplicate.
     if (pending === undefined) return true
-    this.requests.delete(`${client} ${correlation}`)
+    requests.delete(`${client} ${correlation}`)
     // Only a fetch may wait through a change of leader. Other requests name no partition.
     const needsLeader =
       response.type !== 'refused' && response.type !== 'fetched' && partition !== anyBroker
@@ -96,16 +95,18 @@ class ResponseChecker {
       return `served a request for leader epoch ${leaderEpoch} of ${partition}, which it does not lead`
     const { request, watermarkAtRequest } = pending
     const exchange = { request, response, broker, watermarkAtRequest }
-    return this.checkAll((checker) => checker.checkResponse(exchange))
+    return checkAll((checker) => checker.checkResponse(exchange))
   }
 
-  private checkAll(check: (checker: ApiChecker) => Answer): Answer {
-    for (const checker of this.checkers) {
+  function checkAll(check: (checker: ApiChecker) => Answer): Answer {
+    for (const checker of checkers) {
       const result = check(checker)
       if (result !== true) return result
     }
     return true
   }
+
+  return { partition: checkNewEntries, send: checkMessage }
 }
 
 /** Whether a message is a request of a Kafka client or its response. */
@@ -119,11 +120,5 @@ const isKafkaCall = (message: Message): boolean =>
 export const responsesMatchTheLog = createMessageProperty(
   'responses match the log',
   [],
-  (tracker) => {
-    const checker = new ResponseChecker(tracker)
-    return {
-      partition: (partition) => checker.checkNewEntries(partition),
-      send: (message, sender, to) => checker.checkMessage(message, sender, to),
-    }
-  },
+  createResponseChecks,
 )

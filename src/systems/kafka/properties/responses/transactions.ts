@@ -6,7 +6,7 @@ import type { Messages } from '../../messages.ts'
 import { isInternal } from '../../partitions.ts'
 import type { ProducerIdentity } from '../../requests.ts'
 import { formatEntry } from '../commit-tracker.ts'
-import type { ApiChecker, Exchange } from './checker.ts'
+import type { Exchange } from './checker.ts'
 
 const toKey = ({ producerId, producerEpoch }: ProducerIdentity) => `${producerId} ${producerEpoch}`
 
@@ -14,38 +14,38 @@ const toKey = ({ producerId, producerEpoch }: ProducerIdentity) => `${producerId
  * Checks two-phase commit: partitions are registered before they are written, the decision is
  * committed before any marker, and every marker before the transaction is complete.
  */
-export class TransactionChecker implements ApiChecker {
+export function createTransactionChecker() {
   /** By transactional id: the last committed record. */
-  private readonly states = new Map<string, Transaction>()
+  const states = new Map<string, Transaction>()
   // The following are keyed by producer id and epoch. A decision starts a new epoch.
-  private readonly registered = new Map<string, readonly string[]>()
-  private readonly decisions = new Map<string, Transaction>()
+  const registrations = new Map<string, readonly string[]>()
+  const decisions = new Map<string, Transaction>()
   /** The partitions whose marker is committed. */
-  private readonly marked = new Map<string, string[]>()
-  private readonly commitRequests = new Set<string>()
-  private readonly handedOut = new Set<string>()
+  const marked = new Map<string, string[]>()
+  const commitRequests = new Set<string>()
+  const handedOut = new Set<string>()
 
-  checkEntry(partition: string, entry: Entry): Answer {
+  function checkEntry(partition: string, entry: Entry): Answer {
     const { stamp, kind, key, value } = entry
     if (isInternal(partition) && key?.startsWith('transaction '))
-      return this.checkTransition(key.slice('transaction '.length), value as Transaction)
+      return checkTransition(key.slice('transaction '.length), value as Transaction)
     if (!stamp?.isTransactional) return true
     if (kind !== 'data') {
-      appendTo(this.marked, toKey(stamp), partition)
+      appendTo(marked, toKey(stamp), partition)
       return (
-        this.decisions.get(toKey(stamp))?.commits === (kind === 'commit') ||
+        decisions.get(toKey(stamp))?.commits === (kind === 'commit') ||
         `${partition} has ${formatEntry(entry)}, which is not the coordinator's decision`
       )
     }
     return (
-      this.registered.get(toKey(stamp))?.includes(partition) ||
+      registrations.get(toKey(stamp))?.includes(partition) ||
       `${partition} has ${formatEntry(entry)}, but is not part of its transaction`
     )
   }
 
-  private checkTransition(producerId: string, after: Transaction): Answer {
-    const before = this.states.get(producerId)
-    this.states.set(producerId, after)
+  function checkTransition(producerId: string, after: Transaction): Answer {
+    const before = states.get(producerId)
+    states.set(producerId, after)
     const { producerEpoch, status } = after
     const key = toKey({ producerId, producerEpoch })
     const subject = `the transaction of ${producerId} in epoch ${producerEpoch}`
@@ -53,7 +53,7 @@ export class TransactionChecker implements ApiChecker {
     if (producerEpoch !== (before?.producerEpoch ?? -1) + (isDecision ? 1 : 0))
       return `${subject} became ${status} after epoch ${before?.producerEpoch}`
     if (before?.status === 'prepared') {
-      const unmarked = before.partitions.find((name) => !this.marked.get(key)?.includes(name))
+      const unmarked = before.partitions.find((name) => !marked.get(key)?.includes(name))
       return (
         (status === 'complete' && after.commits === before.commits && unmarked === undefined) ||
         `${subject} became ${status} before all its markers were committed`
@@ -63,49 +63,52 @@ export class TransactionChecker implements ApiChecker {
     if (dropped !== undefined || (status === 'complete' && after.partitions.length > 0))
       return `${subject} will not write a marker to ${dropped ?? after.partitions[0]}`
     if (!isDecision) {
-      this.registered.set(key, after.partitions)
+      registrations.set(key, after.partitions)
       return true
     }
-    this.decisions.set(key, after)
+    decisions.set(key, after)
     return (
       !after.commits ||
-      this.commitRequests.has(toKey({ producerId, producerEpoch: producerEpoch - 1 })) ||
+      commitRequests.has(toKey({ producerId, producerEpoch: producerEpoch - 1 })) ||
       `${subject} committed without a request from its producer`
     )
   }
 
   /** Checks the messages between a coordinator and the leaders of the transaction's partitions. */
-  checkMarker({ type, partition, producer }: Messages['writeTxnMarker' | 'txnMarkerWritten']) {
+  function checkMarker({
+    type,
+    partition,
+    producer,
+  }: Messages['writeTxnMarker' | 'txnMarkerWritten']) {
     if (type === 'writeTxnMarker')
       return (
-        this.decisions.has(toKey(producer)) ||
+        decisions.has(toKey(producer)) ||
         `sent a marker of ${producer.producerId} before the decision was committed`
       )
     return (
-      this.marked.get(toKey(producer))?.includes(partition) ||
+      marked.get(toKey(producer))?.includes(partition) ||
       `acknowledged a marker of ${producer.producerId} before it was committed in ${partition}`
     )
   }
 
-  checkRequest(request: Exchange['request']): Answer {
-    if (request.type === 'endTxn' && request.commits)
-      this.commitRequests.add(toKey(request.producer))
+  function checkRequest(request: Exchange['request']): Answer {
+    if (request.type === 'endTxn' && request.commits) commitRequests.add(toKey(request.producer))
     return true
   }
 
-  checkResponse({ request, response }: Exchange): Answer {
+  function checkResponse({ request, response }: Exchange): Answer {
     if (response.type === 'producerId') {
       const key = toKey(response.producer)
-      if (this.handedOut.has(key)) return `handed out the producer id and epoch ${key} twice`
-      this.handedOut.add(key)
+      if (handedOut.has(key)) return `handed out the producer id and epoch ${key} twice`
+      handedOut.add(key)
       return (
         request.type !== 'initTransactions' ||
-        this.decisions.has(key) ||
+        decisions.has(key) ||
         `handed out the producer id and epoch ${key} before they were committed`
       )
     }
     if (request.type === 'addPartitionsToTxn' && response.type === 'done') {
-      const registered = this.registered.get(toKey(request.producer))
+      const registered = registrations.get(toKey(request.producer))
       return (
         request.partitions.every((partition) => registered?.includes(partition)) ||
         `acknowledged partitions that are not committed for the producer ${toKey(request.producer)}`
@@ -113,7 +116,7 @@ export class TransactionChecker implements ApiChecker {
     }
     if (request.type !== 'endTxn' || response.type !== 'txnEnded') return true
     const key = toKey(response.producer)
-    const decision = this.decisions.get(key)
+    const decision = decisions.get(key)
     if (response.producer.producerEpoch !== request.producer.producerEpoch + 1)
       return `ended a transaction of the fenced producer ${toKey(request.producer)}`
     if (decision?.isSameProducer === false) return `gave a fenced producer the epoch ${key}`
@@ -122,4 +125,6 @@ export class TransactionChecker implements ApiChecker {
       `reported an outcome that is not committed to the producer ${key}`
     )
   }
+
+  return { checkEntry, checkMarker, checkRequest, checkResponse }
 }

@@ -8,7 +8,7 @@ import { equal } from '../../../../simulator/data/equal.ts'
 import type { KafkaBroker } from '../../broker/state.ts'
 import { kafkaBroker, kafkaController } from '../../kafka.ts'
 import type { Entry } from '../../log/log.ts'
-import type { Message, Messages } from '../../messages.ts'
+import type { Messages } from '../../messages.ts'
 import {
   applyEntry,
   createEmptyImage,
@@ -17,7 +17,13 @@ import {
   type Registration,
 } from '../../metadata.ts'
 import { getTopicSettings, type Settings } from '../../options.ts'
-import { createCommitProperty, createMessageProperty, getSettings } from '../commit-tracker.ts'
+import {
+  type CommitTracker,
+  createCommitProperty,
+  createMessageProperty,
+  getSettings,
+  type PropertyChecks,
+} from '../commit-tracker.ts'
 
 /** An entry's change to one broker's registration. */
 interface BrokerChange {
@@ -41,31 +47,23 @@ interface Transition {
   readonly cause: BrokerChange | null
 }
 
-class MetadataChecker {
-  private readonly image = createEmptyImage()
+function createMetadataChecks({ metadata, brokers }: CommitTracker): PropertyChecks {
+  const image = createEmptyImage()
   /** By partition and the partition epoch that they build on. */
-  private readonly proposals = new Map<string, Messages['alterPartition']>()
+  const proposals = new Map<string, Messages['alterPartition']>()
   /** Each broker with the broker epochs that its heartbeats have named. */
-  private readonly heartbeats = new Set<string>()
+  const heartbeats = new Set<string>()
   /** By broker: the incarnation that was unfenced last. */
-  private readonly incarnations = new Map<string, number>()
+  const incarnations = new Map<string, number>()
   /** By partition: the brokers that a registration has removed from the ELR (`displaced.ts`). */
-  private readonly displaced = new Map<string, string[]>()
+  const displacedByPartition = new Map<string, string[]>()
 
-  recordMessage(message: Message, from: string): void {
-    if (message.type === 'alterPartition')
-      this.proposals.set(`${message.partition} ${message.partitionEpoch}`, message)
-    else if (message.type === 'brokerHeartbeat')
-      this.heartbeats.add(`${from} ${message.brokerEpoch}`)
-  }
-
-  checkEntry(entry: Entry, settings: Settings): Answer {
-    const { image } = this
+  function checkEntry(entry: Entry, settings: Settings): Answer {
     const delta = entry.value as MetadataImage
     let cause: BrokerChange | null = null
     for (const [broker, registration] of Object.entries(delta.brokers)) {
       cause = { broker, type: classifyChange(image.brokers[broker], registration) }
-      const result = this.checkRegistration(cause, registration)
+      const result = checkRegistration(cause, registration)
       if (result !== true) return result
     }
     const previous = { ...image.partitions }
@@ -74,21 +72,21 @@ class MetadataChecker {
     for (const partition in cause === null ? delta.partitions : image.partitions) {
       const before = previous[partition]
       const after = image.partitions[partition]!
-      let result = this.checkState(after)
+      let result = checkState(after)
       if (result === true && before !== undefined)
-        result = this.checkTransition({ partition, before, after, cause }, settings)
+        result = checkTransition({ partition, before, after, cause }, settings)
       if (result !== true) return `metadata entry ${entry.offset}, ${partition}: ${result}`
     }
     if (cause?.type === 'unfenced')
-      this.incarnations.set(cause.broker, image.brokers[cause.broker]!.incarnation)
+      incarnations.set(cause.broker, image.brokers[cause.broker]!.incarnation)
     return true
   }
 
-  private checkRegistration({ broker, type }: BrokerChange, after: Registration): Answer {
-    const before = this.image.brokers[broker]
+  function checkRegistration({ broker, type }: BrokerChange, after: Registration): Answer {
+    const before = image.brokers[broker]
     if (type === 'unfenced')
       return (
-        this.heartbeats.has(`${broker} ${after.brokerEpoch}`) ||
+        heartbeats.has(`${broker} ${after.brokerEpoch}`) ||
         `${broker} was unfenced without a heartbeat of broker epoch ${after.brokerEpoch}`
       )
     if (!after.isFenced) return `${broker} was unfenced by its registration`
@@ -99,19 +97,19 @@ class MetadataChecker {
     return after.brokerEpoch > before.brokerEpoch || `the broker epoch of ${broker} went back`
   }
 
-  private isFenced(broker: string): boolean {
-    return this.image.brokers[broker]?.isFenced ?? true
+  function isFenced(broker: string): boolean {
+    return image.brokers[broker]?.isFenced ?? true
   }
 
-  private checkState({ leader, isr, elr, replicas }: PartitionState): Answer {
-    const unfit = isr.find((broker) => this.isFenced(broker) || !replicas.includes(broker))
+  function checkState({ leader, isr, elr, replicas }: PartitionState): Answer {
+    const unfit = isr.find((broker) => isFenced(broker) || !replicas.includes(broker))
     if (unfit !== undefined) return `${unfit} is in the ISR, but is fenced or has no replica`
     if (leader !== null) return isr.includes(leader) || `the leader ${leader} is not in the ISR`
-    const idle = [...isr, ...elr].find((broker) => !this.isFenced(broker))
+    const idle = [...isr, ...elr].find((broker) => !isFenced(broker))
     return idle === undefined || `there is no leader, although ${idle} could lead`
   }
 
-  private checkTransition(transition: Transition, settings: Settings): Answer {
+  function checkTransition(transition: Transition, settings: Settings): Answer {
     const { partition, before, after, cause } = transition
     if (after !== before && after.partitionEpoch !== before.partitionEpoch + 1)
       return 'the partition epoch did not increase by one'
@@ -122,9 +120,9 @@ class MetadataChecker {
     if (losesReplica && after.isr.length < after.minIsr)
       return 'a reassignment ended with too few replicas in sync'
     const proposal =
-      cause === null ? this.proposals.get(`${partition} ${before.partitionEpoch}`) : undefined
+      cause === null ? proposals.get(`${partition} ${before.partitionEpoch}`) : undefined
     for (const broker of before.isr) {
-      if (after.isr.includes(broker) || this.isFenced(broker) || !after.replicas.includes(broker))
+      if (after.isr.includes(broker) || isFenced(broker) || !after.replicas.includes(broker))
         continue
       if (proposal?.isr.includes(broker) ?? true)
         return `${broker} left the ISR without a request for this partition epoch`
@@ -133,32 +131,28 @@ class MetadataChecker {
     for (const broker of after.isr) {
       if (before.isr.includes(broker) || broker === elected) continue
       const joining = proposal?.joining
-      if (
-        joining?.broker !== broker ||
-        joining.brokerEpoch !== this.image.brokers[broker]!.brokerEpoch
-      )
+      if (joining?.broker !== broker || joining.brokerEpoch !== image.brokers[broker]!.brokerEpoch)
         return `${broker} joined the ISR without a request for this partition epoch and broker epoch`
     }
     const { uncleanLeaderElection } = getTopicSettings(settings, partition)
-    return this.checkEligibility(transition, elected, uncleanLeaderElection)
+    return checkEligibility(transition, elected, uncleanLeaderElection)
   }
 
   /** `elected` is a new leader from outside the ISR. */
-  private checkEligibility(
+  function checkEligibility(
     { partition, before, after, cause }: Transition,
     elected: string | null,
     allowsUncleanElection: boolean,
   ): Answer {
     let candidates = [...before.isr, ...before.elr]
-    let displaced = this.displaced.get(partition) ?? []
+    let displaced = displacedByPartition.get(partition) ?? []
     if (cause?.type === 'reregistered' && before.elr.includes(cause.broker)) {
       candidates = without(candidates, cause.broker)
       displaced = [...displaced, cause.broker]
     } else if (cause?.type === 'unfenced' && displaced.includes(cause.broker)) {
       const { broker } = cause
       displaced = without(displaced, broker)
-      if (this.incarnations.get(broker) === this.image.brokers[broker]!.incarnation)
-        candidates.push(broker)
+      if (incarnations.get(broker) === image.brokers[broker]!.incarnation) candidates.push(broker)
     }
     const isUnclean = elected !== null && !candidates.includes(elected)
     if (isUnclean && !allowsUncleanElection) {
@@ -171,10 +165,27 @@ class MetadataChecker {
       after.isr.length < after.minIsr &&
       after.replicas.includes(broker) &&
       !after.isr.includes(broker)
-    this.displaced.set(partition, displaced.filter(isEligible))
+    displacedByPartition.set(partition, displaced.filter(isEligible))
     const expected = candidates.filter(isEligible).sort().join(', ')
     const actual = [...after.elr].sort().join(', ')
     return actual === expected || `the ELR is [${actual}] instead of [${expected}]`
+  }
+
+  let checkedCount = 0
+  return {
+    node(node) {
+      let result: Answer | null = null
+      while (checkedCount < metadata.length && typeof result !== 'string')
+        result = checkEntry(metadata[checkedCount++]!, getSettings(node))
+      return result
+    },
+    send(message, { id }) {
+      if (!brokers.has(id)) return null
+      if (message.type === 'alterPartition')
+        proposals.set(`${message.partition} ${message.partitionEpoch}`, message)
+      else if (message.type === 'brokerHeartbeat') heartbeats.add(`${id} ${message.brokerEpoch}`)
+      return null
+    },
   }
 }
 
@@ -185,22 +196,7 @@ class MetadataChecker {
 export const metadataChangesAreLegal = createMessageProperty(
   'metadata changes are legal',
   [kafkaController],
-  ({ metadata, brokers }) => {
-    const checker = new MetadataChecker()
-    let checkedCount = 0
-    return {
-      node(node) {
-        let result: Answer | null = null
-        while (checkedCount < metadata.length && typeof result !== 'string')
-          result = checker.checkEntry(metadata[checkedCount++]!, getSettings(node))
-        return result
-      },
-      send(message, { id }) {
-        if (brokers.has(id)) checker.recordMessage(message, id)
-        return null
-      },
-    }
-  },
+  createMetadataChecks,
 )
 
 function checkRoles({ id, state }: NodeView<KafkaBroker>): Answer {

@@ -2,12 +2,17 @@ import {
   type Answer,
   filterByKind,
   type NodeView,
+  type WatchedNodes,
 } from '../../../../simulator/checkers/property.ts'
 import type { ActiveController, KafkaController } from '../../controller/state.ts'
 import { kafkaController } from '../../kafka.ts'
 import { getEndPosition, type Position } from '../../log/log.ts'
 import type { Message } from '../../messages.ts'
-import { type CommitTracker, createMessageProperty } from '../commit-tracker.ts'
+import {
+  type CommitTracker,
+  createMessageProperty,
+  type PropertyChecks,
+} from '../commit-tracker.ts'
 
 type ControllerView = NodeView<KafkaController>
 
@@ -21,26 +26,20 @@ interface Snapshot extends Pick<KafkaController, 'epoch' | 'votedFor' | 'highWat
   readonly endOffset: number
 }
 
-class QuorumChecker {
-  private readonly tracker: CommitTracker
-  private readonly controllers: readonly ControllerView[]
+function createQuorumChecks(tracker: CommitTracker, nodes: WatchedNodes): PropertyChecks {
+  const controllers = filterByKind(nodes, kafkaController)
   /** By controller: its state after its previous event. */
-  private readonly snapshots = new Map<string, Snapshot>()
+  const snapshots = new Map<string, Snapshot>()
   /** By candidate and epoch. */
-  private readonly candidacies = new Map<string, Candidacy>()
-  private readonly leaderByEpoch = new Map<number, string>()
+  const candidacies = new Map<string, Candidacy>()
+  const leaderByEpoch = new Map<number, string>()
 
-  constructor(tracker: CommitTracker, controllers: readonly ControllerView[]) {
-    this.tracker = tracker
-    this.controllers = controllers
-  }
-
-  checkState(controller: ControllerView): Answer {
+  function checkState(controller: ControllerView): Answer {
     const { id, state } = controller
     const { epoch, votedFor, highWatermark, log, role } = state
     const after = { epoch, votedFor, highWatermark, endOffset: log.endOffset }
-    const before = this.snapshots.get(id) ?? after
-    this.snapshots.set(id, after)
+    const before = snapshots.get(id) ?? after
+    snapshots.set(id, after)
     if (epoch < before.epoch) return `${id} went back from epoch ${before.epoch} to ${epoch}`
     if (epoch === before.epoch && before.votedFor !== null && votedFor !== before.votedFor)
       return `${id} forgot that it voted for ${before.votedFor} in epoch ${epoch}`
@@ -48,33 +47,33 @@ class QuorumChecker {
       return `${id} lost metadata entries from offset ${log.endOffset} on`
     if (log.entries.length !== log.endOffset)
       return `${id} has ${log.entries.length} metadata entries in a log that ends at ${log.endOffset}`
-    if (role.type === 'follower' && this.leaderByEpoch.get(epoch) !== role.leader)
+    if (role.type === 'follower' && leaderByEpoch.get(epoch) !== role.leader)
       return `${id} follows ${role.leader}, which does not lead epoch ${epoch}`
-    return role.type !== 'leader' || this.checkLeader(controller, role, before)
+    return role.type !== 'leader' || checkLeader(controller, role, before)
   }
 
-  checkMessage(message: Message, sender: NodeView, to: string): Answer | null {
+  function checkMessage(message: Message, sender: NodeView, to: string): Answer | null {
     const { id } = sender
     if (message.type === 'vote')
-      this.candidacies.set(`${id} ${message.epoch}`, { end: message.end, voters: new Set() })
+      candidacies.set(`${id} ${message.epoch}`, { end: message.end, voters: new Set() })
     else if (message.type === 'voted' && message.isGranted)
-      return this.checkVote(sender as ControllerView, to, message.epoch)
+      return checkVote(sender as ControllerView, to, message.epoch)
     else if (message.type === 'metadataFetched')
       return (
-        (message.entries.at(-1)?.offset ?? -1) < this.tracker.metadata.length ||
+        (message.entries.at(-1)?.offset ?? -1) < tracker.metadata.length ||
         `${id} sent uncommitted metadata to ${to}`
       )
     else if (message.type === 'partitionAltered')
       return (
         message.state.partitionEpoch <=
-          (this.tracker.image.partitions[message.partition]?.partitionEpoch ?? -1) ||
+          (tracker.image.partitions[message.partition]?.partitionEpoch ?? -1) ||
         `${id} sent an uncommitted state of ${message.partition} to ${to}`
       )
     return null
   }
 
-  private checkVote({ id, state }: ControllerView, candidate: string, epoch: number): Answer {
-    const candidacy = this.candidacies.get(`${candidate} ${epoch}`)
+  function checkVote({ id, state }: ControllerView, candidate: string, epoch: number): Answer {
+    const candidacy = candidacies.get(`${candidate} ${epoch}`)
     if (candidacy === undefined || (state.epoch === epoch && state.votedFor !== candidate))
       return `${id} granted ${candidate} a vote that it has not recorded for epoch ${epoch}`
     candidacy.voters.add(id)
@@ -85,15 +84,14 @@ class QuorumChecker {
     )
   }
 
-  private checkLeader(
+  function checkLeader(
     { id, state: { epoch, log, highWatermark } }: ControllerView,
     { voters }: ActiveController,
     before: Snapshot,
   ): Answer {
-    const { controllers } = this
-    if (this.leaderByEpoch.get(epoch) !== id) {
-      this.leaderByEpoch.set(epoch, id)
-      const voteCount = 1 + (this.candidacies.get(`${id} ${epoch}`)?.voters.size ?? 0)
+    if (leaderByEpoch.get(epoch) !== id) {
+      leaderByEpoch.set(epoch, id)
+      const voteCount = 1 + (candidacies.get(`${id} ${epoch}`)?.voters.size ?? 0)
       if (2 * voteCount <= controllers.length)
         return `${id} leads epoch ${epoch} with ${voteCount} of ${controllers.length} votes`
     }
@@ -114,6 +112,13 @@ class QuorumChecker {
         controllers.length || `${id} committed up to ${highWatermark}, which no majority has`
     )
   }
+
+  return {
+    node: (node) => checkState(node as ControllerView),
+    // Other protocols in the scenario may use the same message types.
+    send: (message, sender, to) =>
+      sender.kind === kafkaController.kind ? checkMessage(message, sender, to) : null,
+  }
 }
 
 /**
@@ -123,13 +128,5 @@ class QuorumChecker {
 export const controllersFollowKRaft = createMessageProperty(
   'controllers follow KRaft',
   [kafkaController],
-  (tracker, nodes) => {
-    const checker = new QuorumChecker(tracker, filterByKind(nodes, kafkaController))
-    return {
-      node: (node) => checker.checkState(node as ControllerView),
-      // Other protocols in the scenario may use the same message types.
-      send: (message, sender, to) =>
-        sender.kind === kafkaController.kind ? checker.checkMessage(message, sender, to) : null,
-    }
-  },
+  createQuorumChecks,
 )
