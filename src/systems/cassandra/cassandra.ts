@@ -43,13 +43,7 @@ import {
   retryTransaction,
   transactionHandlers,
 } from './transactions.ts'
-import {
-  coordinateWrite,
-  handleHintAck,
-  handleWriteAck,
-  hintUnacknowledged,
-  sendWrite,
-} from './writes.ts'
+import { coordinateWrite, handleWriteAck, hintUnacknowledged, sendWrite } from './writes.ts'
 
 const checkKey = is.satisfying<string>(
   `a string other than '${ringKey}', which stores the ring`,
@@ -136,7 +130,11 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
     },
     ...replicaHandlers,
     readResponse: handleReadResponse,
-    hinted: handleHintAck,
+    hinted(state, { hint: name }, ctx) {
+      if (state.hints[name] === undefined) return
+      delete state.hints[name]
+      ctx.note('a hint is delivered')
+    },
     ...acceptorHandlers,
     ...transactionHandlers,
     ...repairHandlers,

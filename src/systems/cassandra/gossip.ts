@@ -81,8 +81,10 @@ export function runGossipRound(state: CassandraNode, ctx: Ctx): void {
   gossip.heartbeats[ctx.self] = [generation, version + 1]
   const others = Object.keys(gossip.heard)
   for (const node of others)
-    if (gossip.down[node] === undefined && isSuspected(gossip, node, ctx))
-      markDown(gossip, node, ctx)
+    if (gossip.down[node] === undefined && isSuspected(gossip, node, ctx)) {
+      gossip.down[node] = ctx.steadyNow
+      ctx.note('a node is taken to be down')
+    }
   const up = others.filter((node) => gossip.down[node] === undefined)
   const down = others.filter((node) => gossip.down[node] !== undefined)
   const digests = { ...gossip.heartbeats }
@@ -108,11 +110,6 @@ function isTooLong(silence: Micros, intervals: Intervals, { options }: Ctx): boo
   const { mean } = computeDistribution(intervals, options.gossipEvery)
   // Heartbeats advance once per round. A far lower mean comes from a burst of late messages.
   return silence / Math.max(mean, options.gossipEvery / 2) / LN_10 > options.phiThreshold
-}
-
-function markDown(gossip: Gossip, node: NodeId, ctx: Ctx): void {
-  gossip.down[node] = ctx.steadyNow
-  ctx.note('a node is taken to be down')
 }
 
 const isNewer = (a: Heartbeat, b: Heartbeat | undefined) =>

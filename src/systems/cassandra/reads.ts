@@ -57,7 +57,7 @@ export function sendRead(
 ): void {
   const { key, consistency } = readRequest
   const locate = createNodeLocator(ctx)
-  const placement = getLayout(state.ring!, ctx)
+  const placement = getLayout(state, ctx)
   const up = findLiveReplicas(state, readRequest, ctx)
   const pending = listPendingReplicas(state, readRequest, ctx)
   readRequest.needs = requiredAcks(
@@ -94,12 +94,12 @@ function listPendingReplicas(
   ctx: Ctx,
 ): readonly NodeId[] {
   if (readsOneReplica(consistency) || !ctx.options.rules.readsPendingReplicas()) return []
-  return getLayout(state.ring!, ctx).replicasOf(key).pending
+  return getLayout(state, ctx).replicasOf(key).pending
 }
 
 /** The replicas that serve the read and are not marked down. */
 function findLiveReplicas(state: CassandraNode, readRequest: ReadRequest, ctx: Ctx): NodeId[] {
-  const { natural } = getLayout(state.ring!, ctx).replicasOf(readRequest.key)
+  const { natural } = getLayout(state, ctx).replicasOf(readRequest.key)
   return [...natural, ...listPendingReplicas(state, readRequest, ctx)].filter((node) =>
     isUp(state, node),
   )

@@ -30,7 +30,7 @@ function digestPrimaryRange(
   primary: NodeId,
   ctx: Ctx,
 ): Record<string, number> {
-  const placement = getLayout(state.ring!, ctx)
+  const placement = getLayout(state, ctx)
   const keys = Object.keys(state.rows).filter(
     (key) => !isSystemKey(key) && placement.replicasOf(key).natural[0] === primary,
   )
@@ -56,7 +56,7 @@ export const repairHandlers = {
   validated(state, message, ctx) {
     const repair = findRepair(state, message.repair)
     if (repair === null || repair.differing[ctx.from] !== undefined) return
-    const placement = getLayout(state.ring!, ctx)
+    const placement = getLayout(state, ctx)
     const shared = Object.entries(repair.digests).filter(([key]) =>
       placement.replicasOf(key).natural.includes(ctx.from),
     )
@@ -107,7 +107,7 @@ function collectRowsInLeaves(
   other: NodeId,
   ctx: Ctx,
 ) {
-  const placement = getLayout(state.ring!, ctx)
+  const placement = getLayout(state, ctx)
   const rows = Object.entries(state.rows).filter(([key]) => {
     const { natural } = placement.replicasOf(key)
     return (
@@ -136,7 +136,7 @@ function completePeer(state: CassandraNode, repair: Repair, ctx: Ctx): void {
     beginRound(state, { ...repair, round: 2 }, ctx)
     return
   }
-  const placement = getLayout(state.ring!, ctx)
+  const placement = getLayout(state, ctx)
   const agreed = Object.entries(repair.digests).filter(([key]) => {
     const row = getField(state.rows, key)
     const others = placement.replicasOf(key).natural.slice(1)

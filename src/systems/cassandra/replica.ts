@@ -1,7 +1,6 @@
 // A replica's local storage: applies writes, serves reads and purges tombstones.
 
 import { getField, setField } from '../../simulator/data/kind.ts'
-import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Mutation } from './messages.ts'
 import {
   digestRow,
@@ -33,7 +32,7 @@ export function purgeTombstones(state: CassandraNode, ctx: Ctx, key: string): vo
   const row = getField(state.rows, key)
   const deletedAt = row === undefined ? null : latestDeletionTime(row)
   if (deletedAt === null) return
-  if (!isGraceOver(deletedAt, ctx)) {
+  if (ctx.now < deletedAt + ctx.options.gcGrace) {
     schedulePurge(key, row!, ctx)
     return
   }
@@ -50,8 +49,6 @@ export function purgeTombstones(state: CassandraNode, ctx: Ctx, key: string): vo
   else setField(state.rows, key, rest)
   ctx.note('a tombstone goes')
 }
-
-const isGraceOver = (deletedAt: Micros, ctx: Ctx) => deletedAt + ctx.options.gcGrace <= ctx.now
 
 /** Re-arms the purge timers at boot: tombstones survive a crash, but timers do not. */
 export function scheduleAllPurges({ rows }: CassandraNode, ctx: Ctx): void {
@@ -104,7 +101,7 @@ export const replicaHandlers = {
  * Whether this node receives the key's writes under its current ring, as a regular (`natural`)
  * replica or a `pending` one during a join or leave.
  */
-export function isReplica({ ring }: CassandraNode, key: string, ctx: Ctx): boolean {
-  const { natural, pending } = getLayout(ring!, ctx).replicasOf(key)
+export function isReplica(state: CassandraNode, key: string, ctx: Ctx): boolean {
+  const { natural, pending } = getLayout(state, ctx).replicasOf(key)
   return natural.includes(ctx.self) || pending.includes(ctx.self)
 }

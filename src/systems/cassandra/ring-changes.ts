@@ -8,12 +8,7 @@ import { ms } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import type { NodeSpec } from '../../simulator/node/definition.ts'
 import type { SameKindCheck } from '../../simulator/node/parts/part-context.ts'
-import {
-  compareProposals,
-  type Messages,
-  type PaxosRegisters,
-  type StatementResponse,
-} from './messages.ts'
+import { compareProposals, type PaxosRegisters, type StatementResponse } from './messages.ts'
 import type { CassandraOptions } from './options.ts'
 import { applyWrite } from './replica.ts'
 import { createInitialRing, isSystemKey, membersAfterMove, type Ring, ringKey } from './ring.ts'
@@ -138,10 +133,13 @@ export const ringChangeHandlers = {
   streamTaken(state, { epoch }, ctx) {
     recordAck(state, 'streamed', epoch, ctx)
   },
-  stream(state, message, ctx) {
-    if (!applyStream(state, message, ctx)) return
-    if (state.ring!.moving?.node === ctx.self) recordAck(state, 'streamed', message.epoch, ctx)
-    else ctx.reply({ type: 'streamTaken', epoch: message.epoch })
+  stream(state, { epoch, rows, paxos }, ctx) {
+    if (epoch !== state.ring?.epoch) return
+    for (const [key, row] of Object.entries(rows)) applyWrite(state, key, row, ctx)
+    for (const [key, registers] of Object.entries(paxos))
+      setField(state.paxos, key, mergeRegisters(getField(state.paxos, key) ?? registers, registers))
+    if (state.ring.moving?.node === ctx.self) recordAck(state, 'streamed', epoch, ctx)
+    else ctx.reply({ type: 'streamTaken', epoch })
   },
 } satisfies Handlers
 
@@ -237,7 +235,7 @@ export function streamKeysTo(state: CassandraNode, to: NodeId, ctx: Ctx): void {
  * factor), the primary streams it.
  */
 function keysToStream(state: CassandraNode, to: NodeId, ctx: Ctx): readonly string[] {
-  const { old: oldPlacement, next: newPlacement } = getLayout(state.ring!, ctx)
+  const { old: oldPlacement, next: newPlacement } = getLayout(state, ctx)
   const keys = new Set([...Object.keys(state.rows), ...Object.keys(state.paxos)])
   return [...keys].filter((key) => {
     if (isSystemKey(key)) return false
@@ -247,15 +245,6 @@ function keysToStream(state: CassandraNode, to: NodeId, ctx: Ctx): readonly stri
     const losing = difference(before, after)
     return (losing[0] ?? before[0]) === ctx.self
   })
-}
-
-function applyStream(state: CassandraNode, message: Messages['stream'], ctx: Ctx): boolean {
-  const { epoch, rows, paxos } = message
-  if (epoch !== state.ring?.epoch) return false
-  for (const [key, row] of Object.entries(rows)) applyWrite(state, key, row, ctx)
-  for (const [key, registers] of Object.entries(paxos))
-    setField(state.paxos, key, mergeRegisters(getField(state.paxos, key) ?? registers, registers))
-  return true
 }
 
 function mergeRegisters(a: PaxosRegisters, b: PaxosRegisters): PaxosRegisters {
@@ -273,7 +262,7 @@ function mergeRegisters(a: PaxosRegisters, b: PaxosRegisters): PaxosRegisters {
  * not stale if it regains them.
  */
 export function dropUnownedKeys(state: CassandraNode, ctx: Ctx): void {
-  const placement = getLayout(state.ring!, ctx)
+  const placement = getLayout(state, ctx)
   for (const records of [state.rows, state.paxos, state.acceptedBallots ?? {}, state.repaired])
     for (const key of Object.keys(records))
       if (!isSystemKey(key) && !placement.replicasOf(key).natural.includes(ctx.self))

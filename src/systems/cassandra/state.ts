@@ -215,12 +215,12 @@ export const isUp = ({ gossip }: CassandraNode, node: NodeId): boolean =>
 
 const layouts = new WeakMap<Ring, ReplicaLayout>()
 
-/** Returns the cached replica placement for a ring. */
-export function getLayout(ring: Ring, ctx: Ctx): ReplicaLayout {
+/** Returns the cached replica placement for the node's ring. */
+export function getLayout({ ring }: CassandraNode, ctx: Ctx): ReplicaLayout {
   return getOrCreate(
     layouts,
-    ring,
-    () => new ReplicaLayout(ring, createNodeLocator(ctx), ctx.options),
+    ring!,
+    () => new ReplicaLayout(ring!, createNodeLocator(ctx), ctx.options),
   )
 }
 

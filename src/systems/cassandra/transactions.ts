@@ -5,12 +5,7 @@ import { getField } from '../../simulator/data/kind.ts'
 import { ms } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { isMet, requiredAcks } from './consistency.ts'
-import {
-  compareProposals,
-  type Proposal,
-  type SerialConsistency,
-  type StatementResponse,
-} from './messages.ts'
+import { compareProposals, type Proposal, type StatementResponse } from './messages.ts'
 import { ANY_RING } from './replica.ts'
 import { isSystemKey } from './ring.ts'
 import { type Columns, createUpdate, emptyRow, liveColumns, mergeRows, type Row } from './rows.ts'
@@ -58,11 +53,6 @@ export function coordinateTransaction(
   prepare(state, requestId, transaction, ctx)
 }
 
-function getSerialConsistency({ statement }: PaxosRequest): SerialConsistency {
-  if (statement.type === 'update') return statement.serial ?? 'SERIAL'
-  return statement.consistency as SerialConsistency
-}
-
 /**
  * Starts phase 1 with a ballot above all seen so far. The ballot's round becomes the write's
  * timestamp.
@@ -76,17 +66,19 @@ function prepare(
   // After a ring change the timer of an earlier back-off may be running. It would start yet another
   // ballot, even after the write has been proposed.
   ctx.cancel('back-off', requestId)
-  const { key } = transaction.statement
+  const { statement } = transaction
+  const { key } = statement
   const locate = createNodeLocator(ctx)
   const { site } = locate(ctx.self)
   // The keepers are the fixed replicas of the system key that stores the ring.
   const { keepers } = state.ring!
-  const placement = getLayout(state.ring!, ctx)
+  const placement = getLayout(state, ctx)
   // The pending replicas of a join or leave vote too.
   const { natural, pending } = isSystemKey(key)
     ? { natural: keepers, pending: [] }
     : placement.replicasOf(key)
-  const isLocal = getSerialConsistency(transaction) === 'LOCAL_SERIAL'
+  const isLocal =
+    (statement.type === 'update' ? statement.serial : statement.consistency) === 'LOCAL_SERIAL'
   const participants = [...natural, ...pending].filter(
     (node) => !isLocal || locate(node).site === site,
   )

@@ -52,7 +52,7 @@ export function sendWrite(
 ): void {
   const { key, row, consistency } = writeRequest
   const locate = createNodeLocator(ctx)
-  const placement = getLayout(state.ring!, ctx)
+  const placement = getLayout(state, ctx)
   // During a join or leave, pending replicas get writes in addition to the regular ones.
   const { natural, pending } = placement.replicasOf(key)
   const replicas = [...natural, ...pending]
@@ -78,20 +78,10 @@ export function sendWrite(
     return
   }
   writeRequest.hintedFor = writeRequest.hintedFor.filter((node) => replicas.includes(node))
-  for (const node of down) storeHintOnce(state, writeRequest, node, ctx)
+  for (const node of down) storeHint(state, writeRequest, node, ctx)
   writeRequest.sentTo = up
   ctx.broadcast({ type: 'mutation', request: requestId, epoch: state.ring!.epoch, key, row }, up)
   checkWriteProgress(state, requestId, writeRequest, ctx)
-}
-
-function storeHintOnce(
-  state: CassandraNode,
-  writeRequest: WriteRequest,
-  node: NodeId,
-  ctx: Ctx,
-): void {
-  if (writeRequest.hintedFor.includes(node)) return
-  if (storeHint(state, node, writeRequest, ctx)) writeRequest.hintedFor.push(node)
 }
 
 export function handleWriteAck(
@@ -132,7 +122,7 @@ export function hintUnacknowledged(
   ctx: Ctx,
 ): void {
   for (const node of writeRequest.sentTo)
-    if (!writeRequest.acknowledgedBy.includes(node)) storeHintOnce(state, writeRequest, node, ctx)
+    if (!writeRequest.acknowledgedBy.includes(node)) storeHint(state, writeRequest, node, ctx)
   checkWriteProgress(state, requestId, writeRequest, ctx)
 }
 
@@ -141,20 +131,20 @@ export function hintUnacknowledged(
 
 /**
  * Stores a write for a replica that missed it, unless the replica has been down longer than the
- * hint window. Returns whether the hint was stored.
+ * hint window. Each replica gets at most one hint per write.
  */
 function storeHint(
   state: CassandraNode,
+  { key, row, hintedFor }: WriteRequest,
   node: NodeId,
-  { key, row }: WriteRequest,
   ctx: Ctx,
-): boolean {
+): void {
   const downSince = state.gossip.down[node]
-  if (!ctx.options.hintedHandoff) return false
-  if (downSince !== undefined && ctx.steadyNow - downSince > ctx.options.hintWindow) return false
+  if (!ctx.options.hintedHandoff || hintedFor.includes(node)) return
+  if (downSince !== undefined && ctx.steadyNow - downSince > ctx.options.hintWindow) return
   state.hints[`${node}/${++state.hintCount}`] = { node, key, row, storedAt: ctx.now }
   ctx.note('a write is kept as a hint')
-  return true
+  hintedFor.push(node)
 }
 
 /**
@@ -177,14 +167,4 @@ export function deliverHints(state: CassandraNode, ctx: Ctx): void {
     else if (isUp(state, node))
       ctx.send(node, { type: 'hint', hint: name, key, row: rules.hintFor(row, ctx.now) })
   }
-}
-
-export function handleHintAck(
-  state: CassandraNode,
-  { hint: name }: Messages['hinted'],
-  ctx: Ctx,
-): void {
-  if (state.hints[name] === undefined) return
-  delete state.hints[name]
-  ctx.note('a hint is delivered')
 }

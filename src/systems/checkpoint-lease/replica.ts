@@ -87,34 +87,33 @@ const grantInterval = ms(100)
  */
 const log = part('log', raft, {
   options: ({ raft }: Settings) => raft,
-  changed: executeLeases,
+  /**
+   * Executes the leases in the log, pausing for a checkpoint at one that this replica holds and
+   * that has enough time left.
+   */
+  changed(state: CheckpointingReplica, { role, replica }: Server, ctx: Ctx) {
+    const { takes, raft } = ctx.options
+    const isLeader = role.type === 'leader'
+    if (isLeader && state.isTaking) {
+      ctx.note('a new leader gives up its checkpoint')
+      state.isTaking = false
+      ctx.cancel('finish')
+    }
+    for (const { number, holder, since, until } of replica.machine as Lease[]) {
+      if (state.isTaking || number <= Math.max(state.executed, state.checkpointed)) continue
+      state.executed = number
+      state.isTaking = holder === ctx.self && !isLeader && ctx.now + takes < until
+      if (state.isTaking) ctx.after(takes, 'finish')
+      // The holder learns of the commit from the leader's next message. If a heartbeat might come
+      // too late, a read makes the leader send one now. `ctx.now - since` bounds that message's
+      // delay.
+      const slack = until - takes - ctx.now
+      if (isLeader && slack > 0 && slack <= (raft.heartbeat ?? ms(50)) + ctx.now - since)
+        log.ask(state, ctx, { type: 'query', command: null })
+    }
+  },
   answered() {},
 })
-
-/**
- * Executes the leases in the log, pausing for a checkpoint at one that this replica holds and that
- * has enough time left.
- */
-function executeLeases(state: CheckpointingReplica, { role, replica }: Server, ctx: Ctx): void {
-  const { takes, raft } = ctx.options
-  const isLeader = role.type === 'leader'
-  if (isLeader && state.isTaking) {
-    ctx.note('a new leader gives up its checkpoint')
-    state.isTaking = false
-    ctx.cancel('finish')
-  }
-  for (const { number, holder, since, until } of replica.machine as Lease[]) {
-    if (state.isTaking || number <= Math.max(state.executed, state.checkpointed)) continue
-    state.executed = number
-    state.isTaking = holder === ctx.self && !isLeader && ctx.now + takes < until
-    if (state.isTaking) ctx.after(takes, 'finish')
-    // The holder learns of the commit from the leader's next message. If a heartbeat might come too
-    // late, a read makes the leader send one now. `ctx.now - since` bounds that message's delay.
-    const slack = until - takes - ctx.now
-    if (isLeader && slack > 0 && slack <= (raft.heartbeat ?? ms(50)) + ctx.now - since)
-      log.ask(state, ctx, { type: 'query', command: null })
-  }
-}
 
 /** The state of a replica's Raft server. */
 export const getRaftServer = (state: CheckpointingReplica): Server => log.at(state)

@@ -1,6 +1,7 @@
 // How the master handles clients' calls on files and locks. Section numbers (§) refer to the Chubby
 // paper.
 
+import { addOnce } from '../../problems/node-lists.ts'
 import {
   closeFile,
   discardIfUnopened,
@@ -18,7 +19,7 @@ import {
   rejectStaleSequencer,
 } from './database.ts'
 import { beginLockDelays, findWaiterIndex, grantWaitingLocks } from './lock-queue.ts'
-import type { Messages, Outcome, Path, SessionId, Stat } from './messages.ts'
+import type { FileRequest, Messages, Outcome, Path, SessionId, Stat } from './messages.ts'
 import { invalidatesCache, isLockRequest } from './requests.ts'
 import { notifySession, registerSession } from './sessions.ts'
 import type { Call, MasterContext, Purpose, SessionLease } from './state.ts'
@@ -52,7 +53,7 @@ export function handleCall(cell: MasterContext, message: Messages['call']): void
       earlierOutcome === null &&
       isCacheableResult(cell, request) &&
       mayCache(cell, session, request.path)
-    if (isCacheable && !usage.cachedBy.includes(session)) usage.cachedBy.push(session)
+    if (isCacheable) addOnce(usage.cachedBy, session)
     ctx.reply({ type: 'returned', session, number, outcome: refusal ?? localOutcome, isCacheable })
     return
   }
@@ -64,7 +65,7 @@ export function handleCall(cell: MasterContext, message: Messages['call']): void
       number,
       waiting,
       instance,
-      request: applyLockDelayRule(request, ctx.options.rules),
+      request: applyLockDelayRule(request, cell),
       ...(sequencer && { sequencer }),
     },
   }
@@ -85,21 +86,15 @@ export function handleCall(cell: MasterContext, message: Messages['call']): void
  * Clients may cache file contents and the absence of a file. They may not cache a denied `open`,
  * which depends on its mode and on ACL files.
  */
-function isCacheableResult(
-  { database }: MasterContext,
-  { type, path }: Messages['call']['request'],
-): boolean {
+function isCacheableResult({ database }: MasterContext, { type, path }: FileRequest): boolean {
   return type === 'getContentsAndStat' || (type === 'open' && database.files[path] === undefined)
 }
 
 /** Leaves the requested lock-delay unchanged, unless a deliberate bug overrides it. */
-function applyLockDelayRule(
-  request: Messages['call']['request'],
-  { lockDelay }: MasterContext['ctx']['options']['rules'],
-): Messages['call']['request'] {
+function applyLockDelayRule(request: FileRequest, { ctx }: MasterContext): FileRequest {
   return (request.type === 'acquire' || request.type === 'tryAcquire') &&
     request.lockDelay !== undefined
-    ? { ...request, lockDelay: lockDelay(request.lockDelay) }
+    ? { ...request, lockDelay: ctx.options.rules.lockDelay(request.lockDelay) }
     : request
 }
 

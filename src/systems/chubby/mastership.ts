@@ -4,7 +4,7 @@
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { closeFile, discardIfUnopened, removeCacheEntry } from './caches.ts'
 import { beginLockDelays } from './lock-queue.ts'
-import type { Messages, Notice, SessionId } from './messages.ts'
+import type { Messages, SessionId } from './messages.ts'
 import {
   holdKeepAlive,
   notifySession,
@@ -72,13 +72,11 @@ export function handleKeepAlive(cell: MasterContext, message: Messages['keepAliv
     cell.ctx.reply({ type: 'sessionEnded', session })
     return
   }
-  for (const notice of holdKeepAlive(cell, lease, message)) handleNoticeAck(cell, session, notice)
+  for (const notice of holdKeepAlive(cell, lease, message)) {
+    if (notice.type === 'failOver') acknowledgeFailover(cell, session)
+    else if (notice.type === 'invalidate') removeCacheEntry(cell, notice.path, session)
+  }
   replyToKeepAliveWhenDue(cell, session)
-}
-
-function handleNoticeAck(cell: MasterContext, session: SessionId, notice: Notice): void {
-  if (notice.type === 'failOver') acknowledgeFailover(cell, session)
-  else if (notice.type === 'invalidate') removeCacheEntry(cell, notice.path, session)
 }
 
 function acknowledgeFailover({ master, ctx }: MasterContext, session: SessionId): void {

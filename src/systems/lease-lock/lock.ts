@@ -14,7 +14,7 @@ import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { type LeaseLockBug, selectRules } from './bugs.ts'
 import type { Rules } from './rules.ts'
-import type { LeaseMessage, Messages } from './server.ts'
+import type { LeaseMessage } from './server.ts'
 
 /** Options of `leaseLock`. */
 export interface LeaseLockOptions {
@@ -116,7 +116,27 @@ const client = defineNode<
         ctx.send(state.server, { type: 'release', name, owner: attempt.owner })
       ctx.reply({ type: 'unlocked', name })
     },
-    renewed: handleRenewed,
+    /**
+     * Extends the lease from the time of the request (`sent`), so it ends earlier than on the
+     * servers.
+     */
+    renewed(state, { owner, sent, token }, ctx) {
+      const found = Object.entries(state.wanted).find(([, candidate]) => candidate.owner === owner)
+      if (found === undefined) return
+      const [name, attempt] = found
+      const { lease, rules } = ctx.options
+      attempt.isAnswered = true
+      resetRotation(state)
+      // No token means that the client is still waiting. Such a renewal must not extend the lease:
+      // the client may have been requeued, and the reply with its earlier grant may arrive late.
+      if (token === null) return
+      attempt.leaseEnd = Math.max(attempt.leaseEnd, sent + lease)
+      if (!rules.mayHold(attempt.leaseEnd, ctx.steadyNow)) return
+      ctx.after(Math.max(attempt.leaseEnd - ctx.steadyNow, 1), 'over', name)
+      if (attempt.isHeld) return
+      attempt.isHeld = true
+      ctx.replyTo(attempt.caller, { type: 'locked', name, token })
+    },
     notLeading(state, { leader }, ctx) {
       if (ctx.from !== state.server) return
       const attempts = Object.entries(state.wanted)
@@ -185,29 +205,4 @@ function renew(state: LeaseLock, ctx: Ctx, name: string): void {
   attempt.isAnswered = false
   ctx.send(state.server, { type: 'renew', name, owner: attempt.owner, sent: ctx.steadyNow })
   ctx.after(ctx.options.renewEvery, 'renew', name)
-}
-
-/**
- * Extends the lease from the time of the request (`sent`), so it ends earlier than on the servers.
- */
-function handleRenewed(
-  state: LeaseLock,
-  { owner, sent, token }: Messages['renewed'],
-  ctx: Ctx,
-): void {
-  const found = Object.entries(state.wanted).find(([, candidate]) => candidate.owner === owner)
-  if (found === undefined) return
-  const [name, attempt] = found
-  const { lease, rules } = ctx.options
-  attempt.isAnswered = true
-  resetRotation(state)
-  // No token means that the client is still waiting. Such a renewal must not extend the lease: the
-  // client may have been requeued, and the reply with its earlier grant may arrive late.
-  if (token === null) return
-  attempt.leaseEnd = Math.max(attempt.leaseEnd, sent + lease)
-  if (!rules.mayHold(attempt.leaseEnd, ctx.steadyNow)) return
-  ctx.after(Math.max(attempt.leaseEnd - ctx.steadyNow, 1), 'over', name)
-  if (attempt.isHeld) return
-  attempt.isHeld = true
-  ctx.replyTo(attempt.caller, { type: 'locked', name, token })
 }

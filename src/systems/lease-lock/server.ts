@@ -4,7 +4,7 @@ import { raft } from '../../protocols/raft/raft.ts'
 import type { Server } from '../../protocols/raft/state.ts'
 import { getField } from '../../simulator/data/kind.ts'
 import { type Micros, seconds } from '../../simulator/kernel/time.ts'
-import type { Caller, Context, MessagesByType, NodeId } from '../../simulator/node/context.ts'
+import type { Caller, Context, NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import { part } from '../../simulator/node/parts/part.ts'
@@ -34,8 +34,6 @@ export type LeaseMessage = Readonly<
   | { type: 'renewed'; owner: string; sent: Micros; token: number | null }
   | { type: 'notLeading'; leader: NodeId | null }
 >
-
-export type Messages = MessagesByType<LeaseMessage>
 
 /** Options of `leaseServer`. */
 export interface LeaseServerOptions extends Pick<RaftOptions, 'electionTimeout' | 'heartbeat'> {
@@ -121,7 +119,35 @@ const server = defineNode<LeaseServer, LeaseMessage, Settings, 'look'>('lease-se
   parts: [log],
   boot: (_state, ctx) => ctx.after(ctx.options.lookEvery, 'look'),
   on: {
-    renew: handleRenew,
+    renew(state, { name, owner, sent }, ctx) {
+      const { reign: leaderState } = state
+      if (leaderState === null) {
+        const { role } = log.at(state)
+        ctx.reply({ type: 'notLeading', leader: role.type === 'follower' ? role.leader : null })
+        return
+      }
+      const { rules } = ctx.options
+      if (leaderState.ending.includes(owner)) return
+      const { term } = leaderState
+      const renewal = { caller: ctx.caller, owner, sent }
+      const queues = getAppliedQueues(state)
+      // Read through the log to confirm leadership, because another leader may have reassigned the
+      // lock.
+      if (findQueueEntry(queues, name, owner) !== null) {
+        log.ask(
+          state,
+          ctx,
+          { type: 'query', command: { f: 'find', name, owner } },
+          { term, renewal },
+        )
+        return
+      }
+      const { owners, token } = getField(queues, name) ?? { owners: [], token: 0 }
+      // Only a deliberate bug grants the lock before that is replicated.
+      if (rules.answersAtOnce() && owners.length === 0)
+        ctx.reply({ type: 'renewed', owner, sent, token: token + 1 })
+      propose(state, leaderState, { f: 'enter', name, owner }, ctx, renewal)
+    },
     release(state, { name, owner }, ctx) {
       if (state.reign !== null) propose(state, state.reign, { f: 'leave', name, owner }, ctx)
     },
@@ -175,31 +201,6 @@ export const leaseServer = withParsedOptions(server, (userOptions: LeaseServerOp
 /** The queues as applied on this server, which may lag behind the log. */
 function getAppliedQueues(state: LeaseServer): Queues {
   return log.at(state).replica.machine as Queues
-}
-
-function handleRenew(state: LeaseServer, { name, owner, sent }: Messages['renew'], ctx: Ctx): void {
-  const { reign: leaderState } = state
-  if (leaderState === null) {
-    const { role } = log.at(state)
-    ctx.reply({ type: 'notLeading', leader: role.type === 'follower' ? role.leader : null })
-    return
-  }
-  const { rules } = ctx.options
-  if (leaderState.ending.includes(owner)) return
-  const { term } = leaderState
-  const renewal = { caller: ctx.caller, owner, sent }
-  const queues = getAppliedQueues(state)
-  // Read through the log to confirm leadership, because another leader may have reassigned the
-  // lock.
-  if (findQueueEntry(queues, name, owner) !== null) {
-    log.ask(state, ctx, { type: 'query', command: { f: 'find', name, owner } }, { term, renewal })
-    return
-  }
-  const { owners, token } = getField(queues, name) ?? { owners: [], token: 0 }
-  // Only a deliberate bug grants the lock before that is replicated.
-  if (rules.answersAtOnce() && owners.length === 0)
-    ctx.reply({ type: 'renewed', owner, sent, token: token + 1 })
-  propose(state, leaderState, { f: 'enter', name, owner }, ctx, renewal)
 }
 
 function propose(

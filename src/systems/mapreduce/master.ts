@@ -53,51 +53,6 @@ function lookUpTask({ running }: MapReduceMaster, { job, set, index }: Attempt, 
   return { run, phase, name, history: run.tasks[name], writesOutput }
 }
 
-function describeTask(state: MapReduceMaster, attempt: Attempt, ctx: Ctx): MapReduceTask | null {
-  const { id, job, index } = attempt
-  const { run, phase, name, history, writesOutput } = lookUpTask(state, attempt, ctx)
-  const part = getPartPaths(state.outputs[job]!, attempt)
-  const output = writesOutput
-    ? { ...part, temporary: selectRules(ctx.options.bug).writesTo(part.temporary, part.path) }
-    : ({ to: 'disk', id: getMapOutputId(attempt) } as const)
-  const task = { name, job, attempt: id, phase, skipped: history.skipped, output }
-  if (phase === 'map') {
-    const { path, blocks } = run.splits[index]!
-    return {
-      ...task,
-      slots: blocks.length,
-      inputs: blocks.map((block, slot) => ({ slot, path, block })),
-    }
-  }
-  if (!mayReduce(state.scheduler, run, ctx)) return null
-  run.shuffling[id] = []
-  return { ...task, slots: run.splits.length, inputs: listRegions(run, index, run.splits.keys()) }
-}
-
-function onReport(
-  state: MapReduceMaster,
-  attempt: Attempt,
-  report: Report<Counters>,
-  ctx: Ctx,
-): void {
-  const { scheduler } = state
-  if (report.type !== 'succeeded') {
-    excludeWorker(scheduler, scheduler.sets[attempt.set]!, attempt.worker, report.error)
-    if (report.type === 'failed') onTaskFailed(state, attempt, report, ctx)
-    return
-  }
-  const { run, history, writesOutput } = lookUpTask(state, attempt, ctx)
-  if (selectRules(ctx.options.bug).counts(history.wasCounted))
-    run.counters = sumCounters([run.counters, report.facts])
-  history.wasCounted = true
-  const isLast = completeAttempt(scheduler, attempt, ctx)
-  if (!writesOutput) onMapCompleted(state, run, attempt, ctx)
-  else if (isLast) {
-    closeTaskSets(state, run.job, ctx)
-    commitOutput(state, run.job, ctx)
-  }
-}
-
 /**
  * A record on which two attempts have thrown may be skipped (§4.6); any other failure counts
  * against the task.
@@ -189,8 +144,46 @@ function finishJob(state: MapReduceMaster, job: number, error: string | null, ct
 }
 
 const master = createMaster<MapReduceMaster, Ctx, Report<Counters>>({
-  describe: describeTask,
-  reported: onReport,
+  describe(state, attempt, ctx): MapReduceTask | null {
+    const { id, job, index } = attempt
+    const { run, phase, name, history, writesOutput } = lookUpTask(state, attempt, ctx)
+    const part = getPartPaths(state.outputs[job]!, attempt)
+    const output = writesOutput
+      ? { ...part, temporary: selectRules(ctx.options.bug).writesTo(part.temporary, part.path) }
+      : ({ to: 'disk', id: getMapOutputId(attempt) } as const)
+    const task = { name, job, attempt: id, phase, skipped: history.skipped, output }
+    if (phase === 'map') {
+      const { path, blocks } = run.splits[index]!
+      return {
+        ...task,
+        slots: blocks.length,
+        inputs: blocks.map((block, slot) => ({ slot, path, block })),
+      }
+    }
+    if (!mayReduce(state.scheduler, run, ctx)) return null
+    run.shuffling[id] = []
+    return { ...task, slots: run.splits.length, inputs: listRegions(run, index, run.splits.keys()) }
+  },
+
+  reported(state, attempt, report, ctx) {
+    const { scheduler } = state
+    if (report.type !== 'succeeded') {
+      excludeWorker(scheduler, scheduler.sets[attempt.set]!, attempt.worker, report.error)
+      if (report.type === 'failed') onTaskFailed(state, attempt, report, ctx)
+      return
+    }
+    const { run, history, writesOutput } = lookUpTask(state, attempt, ctx)
+    if (selectRules(ctx.options.bug).counts(history.wasCounted))
+      run.counters = sumCounters([run.counters, report.facts])
+    history.wasCounted = true
+    const isLast = completeAttempt(scheduler, attempt, ctx)
+    if (!writesOutput) onMapCompleted(state, run, attempt, ctx)
+    else if (isLast) {
+      closeTaskSets(state, run.job, ctx)
+      commitOutput(state, run.job, ctx)
+    }
+  },
+
   lost: onWorkerLost,
 })
 

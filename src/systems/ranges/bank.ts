@@ -41,7 +41,7 @@ type Ctx = RoutingCtx<RangeBankOptions>
 const definition = defineProgram<Router, RangesMessage, RangeBankOptions>('range-bank', {
   client: true,
   steady: true,
-  initial: ({ driver }) => createRouter(driver),
+  initial: createRouter,
   operations: (options, random, { self }) =>
     planOperations(options, bankWorkload(Object.keys(options.accounts)), random, self),
   run: (state, ctx) => runOperations(state, ctx, transact),

@@ -65,7 +65,7 @@ export interface Router extends ClientProgress {
   sequence: number
 }
 
-export const createRouter = (driver: NodeId): Router => ({
+export const createRouter = ({ driver }: RoutingOptions): Router => ({
   favourite: driver,
   over: 0,
   planned: 0,
@@ -145,7 +145,7 @@ export function updateRoute(
 const definition = defineProgram<Router, RangesMessage, RangeClientOptions>('range-client', {
   client: true,
   steady: true,
-  initial: ({ driver }) => createRouter(driver),
+  initial: createRouter,
   operations: (options, random, { self }) =>
     planOperations(options, options.workload ?? keyValueWorkload(), random, self),
   run: (state, ctx) => runOperations(state, ctx, perform),

@@ -144,12 +144,10 @@ const definition = defineNode<
     },
     draw(state, ctx, remaining) {
       if (remaining !== '1') ctx.after(getInterval(ctx), 'draw', String(Number(remaining) - 1))
-      const order = createRandomOrder(state, ctx)
-      if (order !== null) sendOrder(state, order, ctx)
+      sendOrder(state, createRandomOrder(state, ctx), ctx)
     },
     step(state, ctx, index) {
-      const order = stepToOrder(state, ctx.options.steps![Number(index)]!)
-      if (order !== null) sendOrder(state, order, ctx)
+      sendOrder(state, stepToOrder(state, ctx.options.steps![Number(index)]!), ctx)
     },
   },
   steady: ['look', 'draw'],
@@ -205,7 +203,8 @@ function listAvailableRoutes({ routes, reports }: PlacementDriver): Route[] {
   return routes.filter(({ id }) => (reports[id]!.at ?? 0) >= latest - reportDelayMax)
 }
 
-function sendOrder(state: PlacementDriver, order: DriverOrder, ctx: Ctx): void {
+function sendOrder(state: PlacementDriver, order: DriverOrder | null, ctx: Ctx): void {
+  if (order === null) return
   const leader = state.routes.find(({ id }) => id === order.range)?.leader
   if (!leader) return
   // A merge freezes its source until the target responds.

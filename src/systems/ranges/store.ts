@@ -8,7 +8,7 @@ import type { RaftOptions } from '../../protocols/raft/options.ts'
 import { findSilentFollowers } from '../../protocols/raft/sending.ts'
 import type { Leader, Server } from '../../protocols/raft/state.ts'
 import { clone } from '../../simulator/data/clone.ts'
-import type { Caller, Context, MessagesByType, NodeId } from '../../simulator/node/context.ts'
+import type { Caller, Context, NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
 import { ignore } from '../../simulator/node/ignore.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
@@ -24,7 +24,6 @@ import {
   type RangeCommand,
   type RangeOutput,
 } from './range.ts'
-import type { Route } from './routes.ts'
 
 /** State of a store, which hosts replicas of several ranges. */
 export interface RangeStore {
@@ -53,7 +52,6 @@ interface Seed {
  * range that was merged away.
  */
 type Ctx = Context<RangesMessage, StoreSettings, 'report' | 'bury'>
-type Messages = MessagesByType<RangesMessage>
 
 /**
  * The client or store that gets a group's response, if any. `echo` is a request id that the
@@ -239,23 +237,26 @@ function getLedGroup(state: RangeStore, id: string): Server | null {
 function report(state: RangeStore, id: string, ctx: Ctx): void {
   const group = getLedGroup(state, id)
   if (group === null || getRange(group).isOver) return
-  const { data } = getRange(group)
+  const { start, end, version, data } = getRange(group)
+  const members = getCurrentConfiguration(group).voters
   const requests = state.requests[id] ?? 0
   delete state.requests[id]
   const silent = findSilentFollowers(group.role as Leader)
   ctx.send(ctx.options.driver, {
     type: 'report',
-    route: createRoute(group, ctx.self),
+    route: {
+      id: getRange(group).id,
+      start,
+      end,
+      version,
+      configuration: group.configurationIndex,
+      members,
+      leader: ctx.self,
+    },
     keys: Object.keys(data).length,
     requests,
     ...(silent.length > 0 && { silent }),
   })
-}
-
-function createRoute(group: Server, leader: NodeId): Route {
-  const { id, start, end, version } = getRange(group)
-  const members = getCurrentConfiguration(group).voters
-  return { id, start, end, version, configuration: group.configurationIndex, members, leader }
 }
 
 /**
@@ -269,31 +270,6 @@ function requestMerge(source: Range, needsRelay: boolean, ctx: Ctx): void {
     { type: 'takeOver', into, version, source: clone(source), ...(needsRelay && { needsRelay }) },
     listSameKindNodes(ctx),
   )
-}
-
-function handleMergeRequest(state: RangeStore, message: Messages['takeOver'], ctx: Ctx): void {
-  const { into, version, source, needsRelay, origin } = message
-  const relayed = origin === undefined ? {} : { origin }
-  // If the target has itself been merged away, its tombstone says whether it absorbed the source.
-  const absorbed = state.over[into]
-  if (absorbed !== undefined)
-    ctx.reply({
-      type: 'merged',
-      source: source.id,
-      sourceVersion: source.version,
-      isMerged: absorbed.includes(source.id),
-      ...relayed,
-    })
-  else if (getLedGroup(state, into) !== null)
-    propose(
-      state,
-      into,
-      { type: 'commitMerge', version, source },
-      { caller: ctx.caller, ...relayed },
-      ctx,
-    )
-  else if (needsRelay && ctx.from !== ctx.self)
-    ctx.broadcast({ type: 'takeOver', into, version, source, origin: ctx.from })
 }
 
 /**
@@ -368,7 +344,30 @@ const definition = defineNode<RangeStore, RangesMessage, StoreSettings, 'report'
           groups.ask(state, ctx, id, { type: 'query', command }, replyTarget)
         else propose(state, id, command, replyTarget, ctx)
       },
-      takeOver: handleMergeRequest,
+      takeOver(state, { into, version, source, needsRelay, origin }, ctx) {
+        const relayed = origin === undefined ? {} : { origin }
+        // If the target has itself been merged away, its tombstone says whether it absorbed the
+        // source.
+        const absorbed = state.over[into]
+        if (absorbed !== undefined)
+          ctx.reply({
+            type: 'merged',
+            source: source.id,
+            sourceVersion: source.version,
+            isMerged: absorbed.includes(source.id),
+            ...relayed,
+          })
+        else if (getLedGroup(state, into) !== null)
+          propose(
+            state,
+            into,
+            { type: 'commitMerge', version, source },
+            { caller: ctx.caller, ...relayed },
+            ctx,
+          )
+        else if (needsRelay && ctx.from !== ctx.self)
+          ctx.broadcast({ type: 'takeOver', into, version, source, origin: ctx.from })
+      },
       /**
        * Ends or rolls back a merge. The result applies to one attempt only: an old refusal must not roll
        * back a later attempt that may still succeed.

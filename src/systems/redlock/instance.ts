@@ -1,6 +1,5 @@
 import { getField, setField } from '../../simulator/data/kind.ts'
 import { type Micros, seconds } from '../../simulator/kernel/time.ts'
-import type { Context } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
@@ -44,8 +43,6 @@ export type InstanceMessage = Readonly<
   | { type: 'set'; value: string; token: number; ttl?: Micros }
 >
 
-type Ctx = Context<InstanceMessage, Settings>
-
 const instance = defineNode<Instance, InstanceMessage, Settings>('redlock-instance', {
   initial: () => ({ keys: {}, hasRun: false, awayUntil: 0, token: 0 }),
   persistent: ['hasRun', 'token'],
@@ -58,7 +55,7 @@ const instance = defineNode<Instance, InstanceMessage, Settings>('redlock-instan
   on: {
     setIfAbsent(state, { key, value, ttl }, ctx) {
       if (ctx.steadyNow < state.awayUntil) return
-      const now = readExpiryClock(ctx)
+      const now = ctx.options.rules.clock(ctx)
       const existing = getField(state.keys, key)
       if (existing !== undefined && existing.until > now && existing.value !== value) return
       if (existing?.value !== value) state.token++
@@ -88,7 +85,3 @@ export const redlockInstance = withParsedOptions(instance, (options: InstanceOpt
   const { longestTtl = seconds(10), bug } = checkOptions(options, 'redlockInstance()')
   return { longestTtl, rules: selectRules(bug) }
 })
-
-function readExpiryClock(ctx: Ctx): Micros {
-  return ctx.options.rules.clock(ctx)
-}

@@ -1,4 +1,4 @@
-import { appendTo, increment, sumBy } from '../../simulator/data/collections.ts'
+import { appendTo, countBy, increment, sumBy } from '../../simulator/data/collections.ts'
 import { getField } from '../../simulator/data/kind.ts'
 import { ln } from '../../simulator/kernel/logarithm.ts'
 
@@ -36,13 +36,7 @@ const b = 0.75
 
 const tokenize = (text: string): string[] => text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? []
 
-function sumByName(counts: readonly CategoryCount[]): Map<string, number> {
-  const sums = new Map<string, number>()
-  for (const [name, count] of counts) increment(sums, name, count)
-  return sums
-}
-
-const countOccurrences = (names: readonly string[]) => sumByName(names.map((name) => [name, 1]))
+const countOccurrences = (names: readonly string[]) => countBy(names, (name) => name)
 
 export function computeStatistics(documents: readonly SearchDocument[]): CorpusStatistics {
   const texts = documents.map(({ text }) => tokenize(text))
@@ -98,10 +92,11 @@ export function searchIndex(index: InvertedIndex, text: string): Hit[] {
 }
 
 /** Sums the counts per category, largest first. */
-export const mergeCounts = (counts: readonly CategoryCount[]): CategoryCount[] =>
-  [...sumByName(counts)].sort(
-    (left, right) => right[1] - left[1] || compareStrings(left[0], right[0]),
-  )
+export function mergeCounts(counts: readonly CategoryCount[]): CategoryCount[] {
+  const sums = new Map<string, number>()
+  for (const [name, count] of counts) increment(sums, name, count)
+  return [...sums].sort((left, right) => right[1] - left[1] || compareStrings(left[0], right[0]))
+}
 
 export const countCategories = (hits: readonly Hit[]): CategoryCount[] =>
   mergeCounts(

@@ -51,40 +51,6 @@ function submitJob(state: SparkDriver, { job, splits }: Messages['splitsFound'],
   master.schedule(state, ctx)
 }
 
-function describeTask(state: SparkDriver, attempt: Attempt, ctx: Ctx): SparkTask | null {
-  const { job, index } = attempt
-  const application = state.applications[job]!
-  const stage = application.stages[attempt.set]!
-  const { steps, inputs, missing } = planTask(
-    application,
-    getSession(application, ctx).graph.rdds[stage.rdd]!,
-    index,
-  )
-  if (missing.length > 0) {
-    failStage(state, application, stage, ctx)
-    return null
-  }
-  const { connection } = state.scheduler.workers[attempt.worker]!
-  // Send only the action results that this executor has not yet received (`told` counts those
-  // sent).
-  const resumed = application.resumptions.length
-  const resumptions = application.resumptions.slice(application.told[connection] ?? 0)
-  application.told[connection] = resumed
-  const { shuffle } = stage
-  return {
-    name: `${stage.name}.${index}`,
-    job,
-    attempt: attempt.id,
-    slots: inputs.length,
-    inputs,
-    steps,
-    shuffle,
-    output: getTaskOutput(state, attempt, shuffle),
-    resumed,
-    resumptions,
-  }
-}
-
 function getTaskOutput(
   { outputs }: SparkDriver,
   attempt: Attempt,
@@ -92,36 +58,6 @@ function getTaskOutput(
 ): SparkTask['output'] {
   if (shuffle !== null) return { to: 'disk', id: formatMapOutputId(attempt, shuffle) }
   return attempt.job in outputs ? getPartPaths(outputs[attempt.job]!, attempt) : { to: 'master' }
-}
-
-function onReport(state: SparkDriver, attempt: Attempt, report: Report<TaskFacts>, ctx: Ctx): void {
-  const { scheduler } = state
-  const { index, worker } = attempt
-  const application = state.applications[attempt.job]!
-  const { name, shuffle, failures, children } = application.stages[attempt.set]!
-  if (report.type !== 'succeeded') {
-    excludeWorker(scheduler, scheduler.sets[name]!, worker, report.error)
-    if (report.type === 'hindered') return
-    failures[index] = (failures[index] ?? 0) + 1
-    if (failures[index] >= ctx.options.maxAttempts)
-      endAction(
-        state,
-        application,
-        { error: `the task ${name}.${index} has failed ${failures[index]} times: ${report.error}` },
-        ctx,
-      )
-    return
-  }
-  recordTaskFacts(application, attempt, report.facts, ctx)
-  if (shuffle === null)
-    application.results[index] = { worker, records: report.result?.records ?? [] }
-  else application.mapOutputs[shuffle]![index] = { worker, id: formatMapOutputId(attempt, shuffle) }
-  if (!completeAttempt(scheduler, attempt, ctx)) return
-  application.stagesRun++
-  closeSet(scheduler, name, ctx)
-  delete application.stages[name]
-  if (shuffle === null) deliverResult(state, application, ctx)
-  else submitStages(state, application, children, ctx)
 }
 
 function recordTaskFacts(
@@ -142,8 +78,73 @@ function recordTaskFacts(
 }
 
 const master = createMaster<SparkDriver, Ctx, Report<TaskFacts>>({
-  describe: describeTask,
-  reported: onReport,
+  describe(state, attempt, ctx): SparkTask | null {
+    const { job, index } = attempt
+    const application = state.applications[job]!
+    const stage = application.stages[attempt.set]!
+    const { steps, inputs, missing } = planTask(
+      application,
+      getSession(application, ctx).graph.rdds[stage.rdd]!,
+      index,
+    )
+    if (missing.length > 0) {
+      failStage(state, application, stage, ctx)
+      return null
+    }
+    const { connection } = state.scheduler.workers[attempt.worker]!
+    // Send only the action results that this executor has not yet received (`told` counts those
+    // sent).
+    const resumed = application.resumptions.length
+    const resumptions = application.resumptions.slice(application.told[connection] ?? 0)
+    application.told[connection] = resumed
+    const { shuffle } = stage
+    return {
+      name: `${stage.name}.${index}`,
+      job,
+      attempt: attempt.id,
+      slots: inputs.length,
+      inputs,
+      steps,
+      shuffle,
+      output: getTaskOutput(state, attempt, shuffle),
+      resumed,
+      resumptions,
+    }
+  },
+
+  reported(state, attempt, report, ctx) {
+    const { scheduler } = state
+    const { index, worker } = attempt
+    const application = state.applications[attempt.job]!
+    const { name, shuffle, failures, children } = application.stages[attempt.set]!
+    if (report.type !== 'succeeded') {
+      excludeWorker(scheduler, scheduler.sets[name]!, worker, report.error)
+      if (report.type === 'hindered') return
+      failures[index] = (failures[index] ?? 0) + 1
+      if (failures[index] >= ctx.options.maxAttempts)
+        endAction(
+          state,
+          application,
+          {
+            error: `the task ${name}.${index} has failed ${failures[index]} times: ${report.error}`,
+          },
+          ctx,
+        )
+      return
+    }
+    recordTaskFacts(application, attempt, report.facts, ctx)
+    if (shuffle === null)
+      application.results[index] = { worker, records: report.result?.records ?? [] }
+    else
+      application.mapOutputs[shuffle]![index] = { worker, id: formatMapOutputId(attempt, shuffle) }
+    if (!completeAttempt(scheduler, attempt, ctx)) return
+    application.stagesRun++
+    closeSet(scheduler, name, ctx)
+    delete application.stages[name]
+    if (shuffle === null) deliverResult(state, application, ctx)
+    else submitStages(state, application, children, ctx)
+  },
+
   lost: onExecutorLost,
 })
 

@@ -10,7 +10,6 @@ import {
   type Change,
   getWatchKind,
   isWrite,
-  type Messages,
   type Path,
   type Refusal,
   type SessionId,
@@ -153,7 +152,23 @@ const client = defineNode<
     expired(state, _message, ctx) {
       if (ctx.connection === state.connection) endSession(state, ctx)
     },
-    reply: handleReply,
+    reply(state, { xid, zxid, outcome }, ctx) {
+      if (ctx.connection !== state.connection || state.pending[0]?.xid !== xid) return
+      const { caller, request } = state.pending.shift()!
+      if (isAfter(zxid, state.lastZxid)) state.lastZxid = zxid
+      if (!isWrite(request) && request.watch && ('value' in outcome || request.type === 'exists')) {
+        const exists = 'value' in outcome && outcome.value !== null
+        const watches = state.watches[getWatchKind(request, exists)]
+        watches[request.path] = addWatcher(watches[request.path], caller, zxid)
+      }
+      if ('refused' in outcome && outcome.refused === 'sessionExpired') state.isExpiring = true
+      ctx.replyTo(
+        caller,
+        'value' in outcome
+          ? { type: 'done', request, value: outcome.value, zxid }
+          : { type: 'refused', request, why: outcome.refused, zxid },
+      )
+    },
     event({ watches, connection }, { change }, ctx) {
       if (ctx.connection !== connection) return
       for (const kind of triggeredWatchKinds[change.type]) {
@@ -260,28 +275,6 @@ function send(
 ): void {
   pending.isSent = true
   ctx.send(connection!, { type: 'request', xid: pending.xid, request: pending.request })
-}
-
-function handleReply(
-  state: ZookeeperClient,
-  { xid, zxid, outcome }: Messages['reply'],
-  ctx: Ctx,
-): void {
-  if (ctx.connection !== state.connection || state.pending[0]?.xid !== xid) return
-  const { caller, request } = state.pending.shift()!
-  if (isAfter(zxid, state.lastZxid)) state.lastZxid = zxid
-  if (!isWrite(request) && request.watch && ('value' in outcome || request.type === 'exists')) {
-    const exists = 'value' in outcome && outcome.value !== null
-    const watches = state.watches[getWatchKind(request, exists)]
-    watches[request.path] = addWatcher(watches[request.path], caller, zxid)
-  }
-  if ('refused' in outcome && outcome.refused === 'sessionExpired') state.isExpiring = true
-  ctx.replyTo(
-    caller,
-    'value' in outcome
-      ? { type: 'done', request, value: outcome.value, zxid }
-      : { type: 'refused', request, why: outcome.refused, zxid },
-  )
 }
 
 const listWatchers = ({ caller, laterCallers = [] }: Watch) => [caller, ...laterCallers]

@@ -11,15 +11,11 @@ import {
   type Path,
   type ReadRequest,
   type SessionId,
-  type Submission,
   type WatchKind,
 } from './messages.ts'
 import type { Client, Ctx, ZookeeperServer } from './state.ts'
 import { listChildren, type Tree } from './tree.ts'
 import { isAfter } from './zab/history.ts'
-
-/** Submits a transaction to the leader for broadcast. */
-type Submit = (submission: Submission) => void
 
 /** Registers a connecting client, whose session is new or yet to be validated. */
 export function registerClient(
@@ -79,22 +75,6 @@ export function rejectExpiredClient(
   delete clients[connection]
 }
 
-/** Queues a client's request. Requests are answered in FIFO order. */
-export function handleRequest(
-  server: ZookeeperServer,
-  { xid, request }: Messages['request'],
-  ctx: Ctx,
-  submit: Submit,
-): void {
-  const client = server.clients[ctx.connection]
-  if (!client?.isConnected) return
-  // Activity extends the session at the next report to the leader.
-  client.isHeard = true
-  client.queue.push({ xid, request })
-  if (isWrite(request)) submit({ type: 'request', session: client.session, xid, request })
-  else serveQueuedReads(server, ctx.connection, client, ctx)
-}
-
 /** Responds to a write that has been applied or refused. */
 export function completeWrite(
   server: ZookeeperServer,
@@ -112,7 +92,7 @@ export function completeWrite(
 }
 
 /** Serves the queued reads up to the next pending write. */
-function serveQueuedReads(
+export function serveQueuedReads(
   server: ZookeeperServer,
   connection: Connection,
   client: Client,

@@ -5,16 +5,16 @@ import type { NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import { part } from '../../simulator/node/parts/part.ts'
-import type { Messages, Submission, ZookeeperMessage } from './messages.ts'
+import { isWrite, type Messages, type Submission, type ZookeeperMessage } from './messages.ts'
 import { resolveZookeeperSettings, type ZookeeperSettings } from './options.ts'
 import {
   admitClient,
   completeWrite,
   findClient,
-  handleRequest,
   notifyWatchers,
   registerClient,
   rejectExpiredClient,
+  serveQueuedReads,
 } from './serving.ts'
 import { createSession, negotiateTimeout, touchSessions } from './sessions.ts'
 import type { Ctx, ZookeeperServer } from './state.ts'
@@ -112,9 +112,48 @@ const server = defineNode<ZookeeperServer, ZookeeperMessage, ZookeeperSettings, 
     parts: [broadcast],
     boot: (_state, ctx) => ctx.after(ctx.options.tick, 'tick'),
     on: {
-      connect: handleConnect,
-      request: (state, message, ctx) =>
-        handleRequest(state, message, ctx, (submission) => submit(state, submission, ctx)),
+      connect(state, message, ctx) {
+        const { session, timeout, lastZxid } = message
+        // Refuse if this server has no leader or would show the client older data than it has seen.
+        if (state.reign === null || !ctx.options.rules.mayServe(state.lastZxid, lastZxid)) {
+          ctx.close(ctx.connection)
+          return
+        }
+        if (session === null) {
+          const newSession = `${ctx.self}-${++state.lastSession}`
+          registerClient(state, message, newSession, ctx)
+          submit(
+            state,
+            {
+              type: 'createSession',
+              session: newSession,
+              timeout: negotiateTimeout(timeout, ctx.options.tick),
+            },
+            ctx,
+          )
+          return
+        }
+        const previousClient = findClient(state, session)
+        if (previousClient !== undefined) {
+          ctx.close(previousClient[0])
+          delete state.clients[previousClient[0]]
+        }
+        registerClient(state, message, session, ctx)
+        const revalidation = { type: 'revalidate', client: ctx.connection, session } as const
+        if (state.leader !== null) ctx.send(state.leader, revalidation)
+        else handleRevalidated(state, revalidateSession(state, revalidation, ctx.self, ctx), ctx)
+      },
+      /** Queues a client's request. Requests are answered in FIFO order. */
+      request(state, { xid, request }, ctx) {
+        const client = state.clients[ctx.connection]
+        if (!client?.isConnected) return
+        // Activity extends the session at the next report to the leader.
+        client.isHeard = true
+        client.queue.push({ xid, request })
+        if (isWrite(request))
+          submit(state, { type: 'request', session: client.session, xid, request }, ctx)
+        else serveQueuedReads(state, ctx.connection, client, ctx)
+      },
       ping(state, _message, ctx) {
         const client = state.clients[ctx.connection]
         if (client === undefined) return
@@ -152,38 +191,6 @@ export const zookeeper = withParsedOptions(server, resolveZookeeperSettings)
 
 function isLeader({ reign: leadership, leader: leaderConnection }: ZookeeperServer): boolean {
   return leadership !== null && leaderConnection === null
-}
-
-function handleConnect(state: ZookeeperServer, message: Messages['connect'], ctx: Ctx): void {
-  const { session, timeout, lastZxid } = message
-  // Refuse if this server has no leader or would show the client older data than it has seen.
-  if (state.reign === null || !ctx.options.rules.mayServe(state.lastZxid, lastZxid)) {
-    ctx.close(ctx.connection)
-    return
-  }
-  if (session === null) {
-    const newSession = `${ctx.self}-${++state.lastSession}`
-    registerClient(state, message, newSession, ctx)
-    submit(
-      state,
-      {
-        type: 'createSession',
-        session: newSession,
-        timeout: negotiateTimeout(timeout, ctx.options.tick),
-      },
-      ctx,
-    )
-    return
-  }
-  const previousClient = findClient(state, session)
-  if (previousClient !== undefined) {
-    ctx.close(previousClient[0])
-    delete state.clients[previousClient[0]]
-  }
-  registerClient(state, message, session, ctx)
-  const revalidation = { type: 'revalidate', client: ctx.connection, session } as const
-  if (state.leader !== null) ctx.send(state.leader, revalidation)
-  else handleRevalidated(state, revalidateSession(state, revalidation, ctx.self, ctx), ctx)
 }
 
 /** On the leader: checks that a session is alive and moves it to the server `owner`. */

@@ -16,10 +16,10 @@ import type { Message } from '../messages.ts'
 import { createEmptyImage } from '../metadata.ts'
 import { getTopicSettings, type Settings } from '../options.ts'
 import { isInternal } from '../partitions.ts'
-import { completeConsumerFetch, handleConsumerFetch, listOffsets } from './consumer-fetch.ts'
+import { completeConsumerFetch, consumerFetchHandlers } from './consumer-fetch.ts'
 import { leaderResponseHandlers, sendToLeader } from './follower.ts'
 import { adoptPartitionState, sendAlterPartition, shrinkIsr } from './isr.ts'
-import { completeFollowerFetch, followerRequestHandlers, handleProduce } from './leader.ts'
+import { completeFollowerFetch, leaderHandlers } from './leader.ts'
 import { fetchMetadata, metadataHandlers, sendHeartbeat, tryNextController } from './lifecycle.ts'
 import {
   asLeader,
@@ -84,7 +84,7 @@ export const broker = defineNode<KafkaBroker, Message, Settings, (typeof timers)
         const local = getLocalPartition(state, message.partition)
         if (isLeader(local)) adoptPartitionState(local, message.state, ctx)
       },
-      ...followerRequestHandlers,
+      ...leaderHandlers,
       ...leaderResponseHandlers,
       describeTopics(_state, { header }, ctx) {
         const { partitionCounts, fetchWait, groupHeartbeatInterval } = ctx.options
@@ -113,9 +113,7 @@ export const broker = defineNode<KafkaBroker, Message, Settings, (typeof timers)
             header,
           })
       },
-      produce: asLeader(handleProduce),
-      fetch: handleConsumerFetch,
-      listOffsets: asLeader(listOffsets),
+      ...consumerFetchHandlers,
       ...transactionHandlers,
       ...markerHandlers,
       ...classicGroupHandlers,

@@ -3,47 +3,14 @@ import { findDivergence, read } from '../log/log.ts'
 import { isAborted } from '../log/producers.ts'
 import type { Messages } from '../messages.ts'
 import {
+  asLeader,
   type Ctx,
   getLocalPartition,
+  type Handlers,
   isLeader,
-  type KafkaBroker,
-  type LeaderPartition,
   type LocalPartition,
   replyWithError,
 } from './state.ts'
-
-/** Consumers read committed records from the leader or from an in-sync follower (KIP-392). */
-export function handleConsumerFetch(
-  broker: KafkaBroker,
-  request: Messages['fetch'],
-  ctx: Ctx,
-): void {
-  const { header, position } = request
-  const local = getLocalPartition(broker, header.partition)
-  if (
-    local?.replica.metadata.leaderEpoch !== header.leaderEpoch ||
-    !local.replica.metadata.isr.includes(ctx.self)
-  ) {
-    replyWithError(header, 'notLeader', ctx)
-    return
-  }
-  const diverging = isLeader(local) ? findDivergence(local.log, position) : null
-  if (diverging !== null)
-    ctx.reply({ type: 'truncated', offset: Math.min(diverging.offset, position.offset), header })
-  else if (
-    position.offset < local.log.start.offset ||
-    (isLeader(local) && position.offset > local.log.endOffset)
-  )
-    replyWithError(header, isLeader(local) ? 'offsetOutOfRange' : 'notLeader', ctx)
-  else {
-    const consumer = request.clientId === undefined ? ctx.from : `${ctx.from} ${request.clientId}`
-    // Hold the fetch, with its return address, until there are records or `fetchWait` has passed.
-    local.replica.readers[consumer] = { to: ctx.caller, request }
-    if (position.offset < getReadableEnd(local, request, ctx))
-      completeConsumerFetch(local, consumer, ctx)
-    else ctx.after(ctx.options.fetchWait, 'fetchWait', `${local.partition} ${consumer}`)
-  }
-}
 
 /** The offset up to which the consumer's isolation level lets it read. */
 function getReadableEnd(
@@ -91,20 +58,47 @@ export function completeConsumerFetch(local: LocalPartition, consumer: NodeId, c
   })
 }
 
-/** A new leader refuses while its watermark may be behind the previous leader's. */
-export function listOffsets(
-  local: LeaderPartition,
-  request: Messages['listOffsets'],
-  ctx: Ctx,
-): void {
-  const { log, role } = local
-  const { header } = request
-  if (log.highWatermark < role.epochStartOffset) replyWithError(header, 'offsetNotAvailable', ctx)
-  else
-    ctx.reply({
-      type: 'offsetRange',
-      earliest: log.start.offset,
-      latest: getReadableEnd(local, request, ctx),
-      header,
-    })
-}
+export const consumerFetchHandlers = {
+  /** Consumers read committed records from the leader or from an in-sync follower (KIP-392). */
+  fetch(broker, request, ctx) {
+    const { header, position } = request
+    const local = getLocalPartition(broker, header.partition)
+    if (
+      local?.replica.metadata.leaderEpoch !== header.leaderEpoch ||
+      !local.replica.metadata.isr.includes(ctx.self)
+    ) {
+      replyWithError(header, 'notLeader', ctx)
+      return
+    }
+    const diverging = isLeader(local) ? findDivergence(local.log, position) : null
+    if (diverging !== null)
+      ctx.reply({ type: 'truncated', offset: Math.min(diverging.offset, position.offset), header })
+    else if (
+      position.offset < local.log.start.offset ||
+      (isLeader(local) && position.offset > local.log.endOffset)
+    )
+      replyWithError(header, isLeader(local) ? 'offsetOutOfRange' : 'notLeader', ctx)
+    else {
+      const consumer = request.clientId === undefined ? ctx.from : `${ctx.from} ${request.clientId}`
+      // Hold the fetch, with its return address, until there are records or `fetchWait` has passed.
+      local.replica.readers[consumer] = { to: ctx.caller, request }
+      if (position.offset < getReadableEnd(local, request, ctx))
+        completeConsumerFetch(local, consumer, ctx)
+      else ctx.after(ctx.options.fetchWait, 'fetchWait', `${local.partition} ${consumer}`)
+    }
+  },
+
+  /** A new leader refuses while its watermark may be behind the previous leader's. */
+  listOffsets: asLeader((local, request, ctx) => {
+    const { log, role } = local
+    const { header } = request
+    if (log.highWatermark < role.epochStartOffset) replyWithError(header, 'offsetNotAvailable', ctx)
+    else
+      ctx.reply({
+        type: 'offsetRange',
+        earliest: log.start.offset,
+        latest: getReadableEnd(local, request, ctx),
+        header,
+      })
+  }),
+} satisfies Handlers

@@ -13,9 +13,10 @@ import {
   read,
 } from '../log/log.ts'
 import { appendAll } from '../log/partition-log.ts'
-import type { FetchId, Message, Messages } from '../messages.ts'
+import type { FetchId, Message } from '../messages.ts'
 import { advanceWatermark, expandIsr } from './isr.ts'
 import {
+  asLeader,
   type Ctx,
   getLocalPartition,
   type Handlers,
@@ -54,32 +55,6 @@ export function replyWhenCommitted(
   else role.purgatory.push({ offset: log.endOffset, to, message })
 }
 
-export function handleProduce(
-  local: LeaderPartition,
-  { acks, records, stamp, header }: Messages['produce'],
-  ctx: Ctx,
-): void {
-  const { log } = local
-  if (acks === 'all' && isUnderMinIsr(local)) {
-    ctx.note('a write finds too few replicas in sync')
-    replyWithError(header, 'notEnoughReplicas', ctx)
-    return
-  }
-  // `'next'` for a new batch, an error, or the base offset at which a duplicate was first stored.
-  const admission = stamp === null ? 'next' : ctx.options.rules.admission(log.producers, stamp)
-  if (admission === 'invalidProducerEpoch' || admission === 'outOfOrderSequence') {
-    replyWithError(header, admission, ctx)
-    return
-  }
-  const baseOffset = admission === 'next' ? log.endOffset : admission
-  if (admission === 'next') appendBatch(local, records, stamp, 'data', ctx)
-  else ctx.note('a batch comes again')
-  if (acks === 0) return
-  if (acks === 1 || baseOffset + records.length <= log.highWatermark)
-    ctx.reply({ type: 'produced', baseOffset, header })
-  else replyWhenCommitted(local, { type: 'produced', baseOffset, header }, ctx)
-}
-
 /**
  * Returns the partition if this broker leads it for the requesting follower. Otherwise refuses the
  * request and returns `null`.
@@ -100,7 +75,29 @@ function checkFollowerRequest(
   return null
 }
 
-export const followerRequestHandlers = {
+export const leaderHandlers = {
+  produce: asLeader((local, { acks, records, stamp, header }, ctx) => {
+    const { log } = local
+    if (acks === 'all' && isUnderMinIsr(local)) {
+      ctx.note('a write finds too few replicas in sync')
+      replyWithError(header, 'notEnoughReplicas', ctx)
+      return
+    }
+    // `'next'` for a new batch, an error, or the base offset at which a duplicate was first stored.
+    const admission = stamp === null ? 'next' : ctx.options.rules.admission(log.producers, stamp)
+    if (admission === 'invalidProducerEpoch' || admission === 'outOfOrderSequence') {
+      replyWithError(header, admission, ctx)
+      return
+    }
+    const baseOffset = admission === 'next' ? log.endOffset : admission
+    if (admission === 'next') appendBatch(local, records, stamp, 'data', ctx)
+    else ctx.note('a batch comes again')
+    if (acks === 0) return
+    if (acks === 1 || baseOffset + records.length <= log.highWatermark)
+      ctx.reply({ type: 'produced', baseOffset, header })
+    else replyWhenCommitted(local, { type: 'produced', baseOffset, header }, ctx)
+  }),
+
   offsetForLeaderEpoch(broker, { id, epoch }, ctx) {
     const local = checkFollowerRequest(broker, id, ctx.options.rules.fencesFollowers, ctx)
     if (local !== null) ctx.reply({ type: 'epochEnd', id, end: findEpochEnd(local.log, epoch) })

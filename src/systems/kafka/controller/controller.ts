@@ -16,27 +16,12 @@ import {
 import {
   campaign,
   checkQuorum,
-  endQuorumEpoch,
+  electionHandlers,
   handleElectionTimeout,
-  handlePreVoteRequest,
-  handleVoteRequest,
-  handleVoteResponse,
-  observeEpoch,
   resetElectionTimer,
 } from './election.ts'
-import {
-  completeFetch,
-  handleFetchResponse,
-  sendFetch,
-  serveObserver,
-  serveVoter,
-} from './replication.ts'
-import { type Ctx, ifActive, type KafkaController, type Timer } from './state.ts'
-
-function redirect({ epoch, role }: KafkaController, ctx: Ctx): void {
-  const leader = role.type === 'follower' ? role.leader : role.type === 'leader' ? ctx.self : null
-  ctx.reply({ type: 'notController', epoch, leader })
-}
+import { completeFetch, fetchHandlers, sendFetch } from './replication.ts'
+import { ifActive, type KafkaController, type Timer } from './state.ts'
 
 export const controller = defineNode<KafkaController, Message, Settings, Timer>(
   'kafka-controller',
@@ -54,26 +39,8 @@ export const controller = defineNode<KafkaController, Message, Settings, Timer>(
     logs: ['log.entries'],
     boot: (state, ctx) => (ctx.peers.length === 0 ? campaign(state, ctx) : resetElectionTimer(ctx)),
     on: {
-      preVote: handlePreVoteRequest,
-      preVoted: handleVoteResponse,
-      vote: handleVoteRequest,
-      voted: handleVoteResponse,
-      beginQuorumEpoch(state, { epoch }, ctx) {
-        observeEpoch(state, epoch, ctx.from, ctx)
-        if (epoch < state.epoch) redirect(state, ctx)
-      },
-      endQuorumEpoch,
-      notController: (state, { epoch, leader }, ctx) => observeEpoch(state, epoch, leader, ctx),
-      quorumFetch(state, message, ctx) {
-        if (state.role.type === 'leader' && message.epoch === state.epoch)
-          serveVoter(state, state.role, message, ctx)
-        else redirect(state, ctx)
-      },
-      quorumFetched: handleFetchResponse,
-      metadataFetch(state, message, ctx) {
-        if (state.role.type === 'leader') serveObserver(state, state.role, message, ctx)
-        else redirect(state, ctx)
-      },
+      ...electionHandlers,
+      ...fetchHandlers,
       ...controlHandlers,
       createPartition: ifActive((state, active, { partition }, ctx) => {
         // The next lookup asks again. Without a live replica, dead ones would become eligible.

@@ -12,7 +12,13 @@ import { getEndPosition, getLastEpoch, type Position } from '../log/log.ts'
 import type { Messages } from '../messages.ts'
 import { applyEntry, createEmptyImage, isUnfenced } from '../metadata.ts'
 import { appendMetadata, getFetchTimeout, sendFetch } from './replication.ts'
-import type { ActiveController, Ctx, KafkaController } from './state.ts'
+import {
+  type ActiveController,
+  type Ctx,
+  type Handlers,
+  type KafkaController,
+  redirect,
+} from './state.ts'
 
 export function resetElectionTimer(ctx: Ctx, backoff: Micros = 0): void {
   const { electionTimeout } = ctx.options
@@ -20,7 +26,7 @@ export function resetElectionTimer(ctx: Ctx, backoff: Micros = 0): void {
 }
 
 /** Updates the epoch and role from the epoch and leader that a message names. */
-export function observeEpoch(
+function observeEpoch(
   state: KafkaController,
   epoch: number,
   leader: NodeId | null,
@@ -67,17 +73,6 @@ export function handleElectionTimeout(state: KafkaController, ctx: Ctx): void {
   resetElectionTimer(ctx)
 }
 
-export function handlePreVoteRequest(
-  state: KafkaController,
-  { epoch, end }: Messages['preVote'],
-  ctx: Ctx,
-): void {
-  observeEpoch(state, epoch, null, ctx)
-  const { type } = state.role
-  const isGranted = type !== 'leader' && type !== 'follower' && isUpToDate(end, state)
-  ctx.reply({ type: 'preVoted', epoch: state.epoch, isGranted })
-}
-
 export function campaign(state: KafkaController, ctx: Ctx): void {
   const { electionTimeout } = ctx.options
   const retries = state.role.type === 'candidate' ? state.role.retries + 1 : 1
@@ -97,25 +92,7 @@ function isUpToDate(end: Position, { log }: KafkaController): boolean {
   return (end.epoch - getLastEpoch(log) || end.offset - log.endOffset) >= 0
 }
 
-export function handleVoteRequest(
-  state: KafkaController,
-  { epoch, end }: Messages['vote'],
-  ctx: Ctx,
-): void {
-  observeEpoch(state, epoch, null, ctx)
-  const isGranted =
-    epoch === state.epoch &&
-    state.role.type === 'unattached' &&
-    (state.votedFor ?? ctx.from) === ctx.from &&
-    isUpToDate(end, state)
-  if (isGranted) {
-    state.votedFor = ctx.from
-    resetElectionTimer(ctx)
-  }
-  ctx.reply({ type: 'voted', epoch: state.epoch, isGranted })
-}
-
-export function handleVoteResponse(
+function handleVoteResponse(
   state: KafkaController,
   { type, epoch, isGranted }: Messages['voted' | 'preVoted'],
   ctx: Ctx,
@@ -212,20 +189,48 @@ export function computeSuccessorBackoff(
   return rank === 0 ? 0 : Math.floor(backoffMax / (1 << Math.min(successors - rank, 20)))
 }
 
-export function endQuorumEpoch(
-  state: KafkaController,
-  { epoch, successors }: Messages['endQuorumEpoch'],
-  ctx: Ctx,
-): void {
-  observeEpoch(state, epoch, null, ctx)
-  if (epoch < state.epoch) return
-  state.role = { type: 'unattached' }
-  ctx.after(
-    computeSuccessorBackoff(
-      successors.indexOf(ctx.self),
-      successors.length,
-      ctx.options.electionTimeout,
-    ),
-    'election',
-  )
-}
+export const electionHandlers = {
+  preVote(state, { epoch, end }, ctx) {
+    observeEpoch(state, epoch, null, ctx)
+    const { type } = state.role
+    const isGranted = type !== 'leader' && type !== 'follower' && isUpToDate(end, state)
+    ctx.reply({ type: 'preVoted', epoch: state.epoch, isGranted })
+  },
+  preVoted: handleVoteResponse,
+
+  vote(state, { epoch, end }, ctx) {
+    observeEpoch(state, epoch, null, ctx)
+    const isGranted =
+      epoch === state.epoch &&
+      state.role.type === 'unattached' &&
+      (state.votedFor ?? ctx.from) === ctx.from &&
+      isUpToDate(end, state)
+    if (isGranted) {
+      state.votedFor = ctx.from
+      resetElectionTimer(ctx)
+    }
+    ctx.reply({ type: 'voted', epoch: state.epoch, isGranted })
+  },
+  voted: handleVoteResponse,
+
+  beginQuorumEpoch(state, { epoch }, ctx) {
+    observeEpoch(state, epoch, ctx.from, ctx)
+    if (epoch < state.epoch) redirect(state, ctx)
+  },
+
+  endQuorumEpoch(state, { epoch, successors }, ctx) {
+    observeEpoch(state, epoch, null, ctx)
+    if (epoch < state.epoch) return
+    state.role = { type: 'unattached' }
+    ctx.after(
+      computeSuccessorBackoff(
+        successors.indexOf(ctx.self),
+        successors.length,
+        ctx.options.electionTimeout,
+      ),
+      'election',
+    )
+  },
+
+  notController: (state, { epoch, leader }, ctx) => observeEpoch(state, epoch, leader, ctx),
+} satisfies Handlers

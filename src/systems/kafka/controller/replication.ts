@@ -16,10 +16,16 @@ import {
   read,
   truncate,
 } from '../log/log.ts'
-import type { Message, Messages } from '../messages.ts'
+import type { Message } from '../messages.ts'
 import { applyEntry, type MetadataImage } from '../metadata.ts'
 import { takeCommitted } from '../purgatory.ts'
-import type { ActiveController, Ctx, KafkaController } from './state.ts'
+import {
+  type ActiveController,
+  type Ctx,
+  type Handlers,
+  type KafkaController,
+  redirect,
+} from './state.ts'
 
 /** Appends a metadata delta as one atomic entry. */
 export function appendMetadata(
@@ -65,38 +71,6 @@ function advanceHighWatermark(state: KafkaController, active: ActiveController, 
   for (const broker in active.observers) completeFetch(state, active, broker, ctx)
 }
 
-export function serveVoter(
-  state: KafkaController,
-  active: ActiveController,
-  { serial, end }: Messages['quorumFetch'],
-  ctx: Ctx,
-): void {
-  const voter = active.voters[ctx.from]!
-  const diverging = findDivergence(state.log, end)
-  if (diverging === null && end.offset < voter.endOffset) return
-  voter.fetchedAt = ctx.steadyNow
-  // Hold the fetch; its request number is echoed in the response.
-  voter.waiting = serial
-  if (diverging === null) {
-    voter.endOffset = end.offset
-    advanceHighWatermark(state, active, ctx)
-  }
-  if (diverging !== null || end.offset < state.log.endOffset)
-    completeFetch(state, active, ctx.from, ctx, diverging)
-  else ctx.after(ctx.options.fetchWait, 'fetchWait', ctx.from)
-}
-
-export function serveObserver(
-  state: KafkaController,
-  active: ActiveController,
-  { offset }: Messages['metadataFetch'],
-  ctx: Ctx,
-): void {
-  active.observers[ctx.from] = offset
-  if (offset < state.highWatermark) completeFetch(state, active, ctx.from, ctx)
-  else ctx.after(ctx.options.fetchWait, 'fetchWait', ctx.from)
-}
-
 /** Responds to a voter's or broker's pending fetch, if there is one. */
 export function completeFetch(
   { log, epoch, highWatermark }: KafkaController,
@@ -135,20 +109,50 @@ export function sendFetch({ role, epoch, log }: KafkaController, ctx: Ctx): void
   ctx.after(ctx.options.fetchWait + Math.ceil(ctx.options.electionTimeout / 2), 'fetch')
 }
 
-export function handleFetchResponse(
-  state: KafkaController,
-  { epoch, serial, diverging, entries, highWatermark }: Messages['quorumFetched'],
-  ctx: Ctx,
-): void {
-  const { role, log } = state
-  if (role.type !== 'follower' || epoch !== state.epoch || serial !== role.serial) return
-  delete state.failures
-  for (const entry of entries) append(log, entry)
-  if (diverging !== null) truncate(log, findCommonPrefixEnd(log, diverging))
-  else state.highWatermark = Math.max(state.highWatermark, Math.min(highWatermark, log.endOffset))
-  ctx.after(getFetchTimeout(ctx), 'election')
-  sendFetch(state, ctx)
-}
-
 /** A follower starts an election after this many µs without a fetch response. */
 export const getFetchTimeout = ({ options }: Ctx): number => 2 * options.electionTimeout
+
+export const fetchHandlers = {
+  quorumFetch(state, { epoch, serial, end }, ctx) {
+    const { role: active } = state
+    if (active.type !== 'leader' || epoch !== state.epoch) {
+      redirect(state, ctx)
+      return
+    }
+    const voter = active.voters[ctx.from]!
+    const diverging = findDivergence(state.log, end)
+    if (diverging === null && end.offset < voter.endOffset) return
+    voter.fetchedAt = ctx.steadyNow
+    // Hold the fetch; its request number is echoed in the response.
+    voter.waiting = serial
+    if (diverging === null) {
+      voter.endOffset = end.offset
+      advanceHighWatermark(state, active, ctx)
+    }
+    if (diverging !== null || end.offset < state.log.endOffset)
+      completeFetch(state, active, ctx.from, ctx, diverging)
+    else ctx.after(ctx.options.fetchWait, 'fetchWait', ctx.from)
+  },
+
+  quorumFetched(state, { epoch, serial, diverging, entries, highWatermark }, ctx) {
+    const { role, log } = state
+    if (role.type !== 'follower' || epoch !== state.epoch || serial !== role.serial) return
+    delete state.failures
+    for (const entry of entries) append(log, entry)
+    if (diverging !== null) truncate(log, findCommonPrefixEnd(log, diverging))
+    else state.highWatermark = Math.max(state.highWatermark, Math.min(highWatermark, log.endOffset))
+    ctx.after(getFetchTimeout(ctx), 'election')
+    sendFetch(state, ctx)
+  },
+
+  metadataFetch(state, { offset }, ctx) {
+    const { role: active } = state
+    if (active.type !== 'leader') {
+      redirect(state, ctx)
+      return
+    }
+    active.observers[ctx.from] = offset
+    if (offset < state.highWatermark) completeFetch(state, active, ctx.from, ctx)
+    else ctx.after(ctx.options.fetchWait, 'fetchWait', ctx.from)
+  },
+} satisfies Handlers

@@ -58,6 +58,12 @@ export type Ctx = Context<Message, Settings, Timer>
 /** The handlers of some message types, to be spread into the node's `on`. */
 export type Handlers = NodeParts<KafkaController, Message, Settings, Timer, never>['on']
 
+/** Replies with the epoch and the leader that this controller knows. */
+export function redirect({ epoch, role }: KafkaController, ctx: Ctx): void {
+  const leader = role.type === 'follower' ? role.leader : role.type === 'leader' ? ctx.self : null
+  ctx.reply({ type: 'notController', epoch, leader })
+}
+
 /**
  * Wraps a message or timer handler so that it runs only on the active controller. The two remaining
  * arguments are passed through: the message and context, or the context and timer key.

@@ -25,10 +25,10 @@ export function follow(server: ZabServer, vote: Vote, ctx: Ctx): void {
 }
 
 /** Wraps a handler so that it runs only for messages on the current leader's connection. */
-export function asFollower<Message>(
+function asFollower<Message>(
   handler: (server: ZabServer, role: Following, message: Message, ctx: Ctx) => void,
-): (server: ZabServer, message: Message, ctx: Ctx) => void {
-  return (server, message, ctx) => {
+) {
+  return (server: ZabServer, message: Message, ctx: Ctx) => {
     const { role } = server
     if (role.type === 'following' && role.connection === ctx.connection)
       handler(server, role, message, ctx)
@@ -104,6 +104,7 @@ export const followerHandlers = {
   commit: asFollower((server, _role, { zxid }, ctx) => {
     deliver(server, zxid, ctx)
   }),
+  ping: asFollower((_server, _role, _message, ctx) => resetSyncTimeout(ctx)),
 } satisfies Handlers
 
 function writeLater(
@@ -132,7 +133,7 @@ function appendUnlogged(server: ZabServer, role: Following): void {
   role.unlogged = []
 }
 
-export function resetSyncTimeout(ctx: Ctx): void {
+function resetSyncTimeout(ctx: Ctx): void {
   const { tick, syncLimit } = ctx.options
   ctx.after(tick * syncLimit, 'limit')
 }

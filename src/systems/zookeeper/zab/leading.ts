@@ -51,10 +51,10 @@ export function lead(
  * Wraps a handler so that it runs only on a leader, for messages from one of its learners
  * (connected followers).
  */
-export function asLeader<Message>(
+function asLeader<Message>(
   handler: (server: ZabServer, role: Leading, learner: Learner, message: Message, ctx: Ctx) => void,
-): (server: ZabServer, message: Message, ctx: Ctx) => void {
-  return (server, message, ctx) => {
+) {
+  return (server: ZabServer, message: Message, ctx: Ctx) => {
     const { role } = server
     if (role.type !== 'leading') return
     const learner = role.learners.find(({ connection }) => connection === ctx.connection)
@@ -238,17 +238,11 @@ export function sendPings({ role }: ZabServer, ctx: Ctx): void {
 }
 
 /** A leader that loses its majority cannot commit, so it steps down. */
-export function handleLearnerDisconnect(
-  server: ZabServer,
-  role: Leading,
-  learner: Learner,
-  _message: unknown,
-  ctx: Ctx,
-): void {
+export const handleLearnerDisconnect = asLeader((server, role, learner, _message, ctx) => {
   role.learners = without(role.learners, learner)
   if (role.phase === 'broadcast' && !isQuorum(getSyncedFollowers(role).length + 1, ctx))
     stepDown(server, role, ctx)
-}
+})
 
 function sendToLearners(learners: readonly Learner[], message: ZabMessage, ctx: Ctx): void {
   ctx.broadcast(

@@ -5,16 +5,9 @@ import { defineNode } from '../../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'
 import type { Timeout } from './context.ts'
 import { finalizeElection, handleNotification } from './election.ts'
-import {
-  asFollower,
-  flushUnwritten,
-  followerHandlers,
-  leaveLeader,
-  resetSyncTimeout,
-} from './following.ts'
+import { flushUnwritten, followerHandlers, leaveLeader } from './following.ts'
 import { noZxid } from './history.ts'
 import {
-  asLeader,
   handleLearnerDisconnect,
   handleRequest,
   leaderHandlers,
@@ -67,12 +60,11 @@ const server = defineNode<ZabServer, ZabMessage, ZabSettings, Timeout>('zab', {
     notification: handleNotification,
     ...leaderHandlers,
     ...followerHandlers,
-    ping: asFollower((_server, _role, _message, ctx) => resetSyncTimeout(ctx)),
     disconnected(state, message, ctx) {
       const { role } = state
       if (role.type === 'looking')
         role.early = role.early.filter(({ connection }) => connection !== ctx.connection)
-      else if (role.type === 'leading') asLeader(handleLearnerDisconnect)(state, message, ctx)
+      else if (role.type === 'leading') handleLearnerDisconnect(state, message, ctx)
       else if (role.connection === ctx.connection) startElection(state, ctx)
     },
     register: handleRequest,
