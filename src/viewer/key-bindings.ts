@@ -12,6 +12,10 @@ interface KeyBinding {
   run(viewer: Viewer): unknown
 }
 
+function bind(keys: string[], description: string, run: KeyBinding['run']): KeyBinding {
+  return { keys, description, run }
+}
+
 const keyLabels: Readonly<Record<string, string>> = {
   ArrowRight: '→',
   ArrowLeft: '←',
@@ -36,8 +40,8 @@ type Move = (viewer: Viewer, direction: 1 | -1) => void
 /** Binds keys to the next and to the previous item of a kind. */
 function bindMoves(item: string, next: string[], previous: string[], move: Move): KeyBinding[] {
   return [
-    { keys: next, description: `next ${item}`, run: (viewer) => move(viewer, 1) },
-    { keys: previous, description: `previous ${item}`, run: (viewer) => move(viewer, -1) },
+    bind(next, `next ${item}`, (viewer) => move(viewer, 1)),
+    bind(previous, `previous ${item}`, (viewer) => move(viewer, -1)),
   ]
 }
 
@@ -73,9 +77,9 @@ const goToFailureStep: Move = (viewer, direction) => {
 /** Scrolls the diagram by a fraction of its visible width. */
 const pan =
   (fraction: number) =>
-  (viewer: Viewer): void => {
-    const { from, to } = viewer.viewport.view.value
-    viewer.viewport.setView(from + fraction * (to - from), to + fraction * (to - from))
+  ({ viewport }: Viewer): void => {
+    const { from, to } = viewport.view.value
+    viewport.setView(from + fraction * (to - from), to + fraction * (to - from))
   }
 
 /** Applies an action to the lane of the selected event's node. */
@@ -100,139 +104,74 @@ export const keyBindings: readonly KeyBinding[] = [
   ...bindMoves('violation', ['v'], ['V'], goToStop('violation')),
   ...bindMoves('step to the failure', ['s'], ['S'], goToFailureStep),
   ...bindMoves('change of the followed field', ['x'], ['X'], goToFieldChange),
-  {
-    keys: ['c'],
-    description: 'the event that caused this one',
-    run: (viewer) => {
-      const cause = viewer.run.value.timeline.entryCauses[viewer.cursor.value]!
-      if (cause >= 0) viewer.select(cause)
+  bind(['c'], 'the event that caused this one', (viewer) => {
+    const cause = viewer.run.value.timeline.entryCauses[viewer.cursor.value]!
+    if (cause >= 0) viewer.select(cause)
+  }),
+  bind(['Home'], 'the first event', (viewer) => viewer.select(0)),
+  bind(['End'], 'the last event', (viewer) => viewer.select(viewer.run.value.timeline.length - 1)),
+  bind([' '], 'play and pause', (viewer) => toggle(viewer.isPlaying)),
+  bind(['l'], 'toggle the light cones of the selected event', (viewer) =>
+    toggle(viewer.display.showsCone),
+  ),
+  bind(['h'], 'hide and show what is outside the light cones', ({ display }) => {
+    toggle(display.hidesOutside)
+    if (display.hidesOutside.value) display.showsCone.value = true
+  }),
+  bind(
+    ['d'],
+    'compare states with this moment, and stop comparing',
+    ({ comparedTo, cursor, display }) => {
+      comparedTo.value = comparedTo.value === null ? cursor.value : null
+      display.panel.value = 'state'
     },
-  },
-  {
-    keys: ['Home'],
-    description: 'the first event',
-    run: (viewer) => viewer.select(0),
-  },
-  {
-    keys: ['End'],
-    description: 'the last event',
-    run: (viewer) => viewer.select(viewer.run.value.timeline.length - 1),
-  },
-  {
-    keys: [' '],
-    description: 'play and pause',
-    run: (viewer) => toggle(viewer.isPlaying),
-  },
-  {
-    keys: ['l'],
-    description: 'toggle the light cones of the selected event',
-    run: (viewer) => toggle(viewer.display.showsCone),
-  },
-  {
-    keys: ['h'],
-    description: 'hide and show what is outside the light cones',
-    run: (viewer) => {
-      toggle(viewer.display.hidesOutside)
-      if (viewer.display.hidesOutside.value) viewer.display.showsCone.value = true
-    },
-  },
-  {
-    keys: ['d'],
-    description: 'compare states with this moment, and stop comparing',
-    run: (viewer) => {
-      viewer.comparedTo.value = viewer.comparedTo.value === null ? viewer.cursor.value : null
-      viewer.display.panel.value = 'state'
-    },
-  },
-  {
-    keys: ['+', '='],
-    description: 'zoom in',
-    run: (viewer) => viewer.viewport.zoomBy(2),
-  },
-  {
-    keys: ['-'],
-    description: 'zoom out',
-    run: (viewer) => viewer.viewport.zoomBy(0.5),
-  },
-  {
-    keys: ['0'],
-    description: 'show the whole run',
-    run: (viewer) => viewer.viewport.showAll(),
-  },
-  { keys: ['['], description: 'move the view to the left', run: pan(-0.4) },
-  { keys: [']'], description: 'move the view to the right', run: pan(0.4) },
-  {
-    keys: ['t'],
-    description: 'move the lane of this event to the top',
-    run: withCurrentLane((viewer, id) => moveLane(viewer, id, 0)),
-  },
-  {
-    keys: [','],
-    description: 'move its lane up',
-    run: withCurrentLane((viewer, id) => shiftLane(viewer, id, -1)),
-  },
-  {
-    keys: ['.'],
-    description: 'move its lane down',
-    run: withCurrentLane((viewer, id) => shiftLane(viewer, id, 1)),
-  },
-  { keys: ['i'], description: 'hide its lane', run: withCurrentLane(hideLane) },
-  { keys: ['I'], description: 'show all lanes', run: showAllLanes },
-  {
-    keys: ['b'],
-    description: 'large text, for a projector',
-    run: (viewer) => toggle(viewer.display.isLarge),
-  },
-  {
-    keys: ['k'],
-    description: 'show the legend',
-    run: (viewer) => toggle(viewer.display.showsLegend),
-  },
-  {
-    keys: ['a'],
-    description: 'all messages, or only those of the steps',
-    run: (viewer) => viewer.toggleFocus(),
-  },
-  {
-    keys: ['o'],
-    description: 'time to scale, or event by event',
-    run: (viewer) => viewer.viewport.switchAxis(),
-  },
-  ...panels.map((panel, index) => ({
-    keys: [String(index + 1)],
-    description: `the panel “${panelTitles[panel]}”`,
-    run: (viewer: Viewer) => {
+  ),
+  bind(['+', '='], 'zoom in', (viewer) => viewer.viewport.zoomBy(2)),
+  bind(['-'], 'zoom out', (viewer) => viewer.viewport.zoomBy(0.5)),
+  bind(['0'], 'show the whole run', (viewer) => viewer.viewport.showAll()),
+  bind(['['], 'move the view to the left', pan(-0.4)),
+  bind([']'], 'move the view to the right', pan(0.4)),
+  bind(
+    ['t'],
+    'move the lane of this event to the top',
+    withCurrentLane((viewer, id) => moveLane(viewer, id, 0)),
+  ),
+  bind(
+    [','],
+    'move its lane up',
+    withCurrentLane((viewer, id) => shiftLane(viewer, id, -1)),
+  ),
+  bind(
+    ['.'],
+    'move its lane down',
+    withCurrentLane((viewer, id) => shiftLane(viewer, id, 1)),
+  ),
+  bind(['i'], 'hide its lane', withCurrentLane(hideLane)),
+  bind(['I'], 'show all lanes', showAllLanes),
+  bind(['b'], 'large text, for a projector', (viewer) => toggle(viewer.display.isLarge)),
+  bind(['k'], 'show the legend', (viewer) => toggle(viewer.display.showsLegend)),
+  bind(['a'], 'all messages, or only those of the steps', (viewer) => viewer.toggleFocus()),
+  bind(['o'], 'time to scale, or event by event', (viewer) => viewer.viewport.switchAxis()),
+  ...panels.map((panel, index) =>
+    bind([String(index + 1)], `the panel “${panelTitles[panel]}”`, (viewer) => {
       viewer.display.panel.value = panel
-    },
-  })),
-  {
-    keys: ['Enter', 'e'],
-    description: 'what else could have happened at the chosen event',
-    run: openMenuAtCursor,
-  },
-  {
-    keys: ['/'],
-    description:
-      'search the events; Enter or ↓ goes to the next match, Shift+Enter or ↑ to the previous one',
-    run: (viewer) => {
+    }),
+  ),
+  bind(['Enter', 'e'], 'what else could have happened at the chosen event', openMenuAtCursor),
+  bind(
+    ['/'],
+    'search the events; Enter or ↓ goes to the next match, Shift+Enter or ↑ to the previous one',
+    (viewer) => {
       viewer.display.panel.value = 'events'
       viewer.isSearching.value = true
     },
-  },
-  {
-    keys: ['Escape'],
-    description: 'close the menu; end the search',
-    run: (viewer) => {
-      if (viewer.menuAnchor.value === null) viewer.query.value = ''
-      viewer.menuAnchor.value = null
-    },
-  },
-  { keys: ['y'], description: 'copy a link to this view', run: copyLink },
-  {
-    keys: ['?'],
-    description: 'this list',
-    run: (viewer) => toggle(viewer.display.helpIsOpen),
-  },
+  ),
+  bind(['Escape'], 'close the menu; end the search', ({ menuAnchor, query }) => {
+    if (menuAnchor.value === null) query.value = ''
+    menuAnchor.value = null
+  }),
+  bind(['y'], 'copy a link to this view', copyLink),
+  bind(['?'], 'this list', (viewer) => toggle(viewer.display.helpIsOpen)),
 ]
 
 /** Installs the shortcuts globally, except for keys that the focused element handles itself. */

@@ -52,10 +52,10 @@ export function startPlayback(viewer: Viewer): () => void {
 }
 
 /** Scrolls to keep the playhead in view. */
-function followPlayhead(viewer: Viewer): void {
-  const { from, to } = viewer.viewport.view.peek()
+function followPlayhead({ viewport, playhead }: Viewer): void {
+  const { from, to } = viewport.view.peek()
   const width = to - from
-  const position = viewer.viewport.axis.peek().timePosition(viewer.playhead.peek())
+  const position = viewport.axis.peek().timePosition(playhead.peek())
   if (position > to - width / 6 || position < from)
-    viewer.viewport.setView(position - (width * 5) / 6, position + width / 6)
+    viewport.setView(position - (width * 5) / 6, position + width / 6)
 }

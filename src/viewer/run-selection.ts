@@ -5,7 +5,6 @@ import { serialize } from '../simulator/data/serialize.ts'
 import type { Plan } from '../simulator/simulation/scenario/plan.ts'
 import type { EmbeddedData } from './embedded-data.ts'
 import { markStepEntries } from './model/failure-focus.ts'
-import type { Flight } from './model/flights.ts'
 import { createShownRun, type ShownRun } from './model/shown-run.ts'
 import { applyChanges, type Change, selectBasePlan } from './model/what-if/changes.ts'
 import { findDivergence } from './model/what-if/divergence.ts'
@@ -58,9 +57,11 @@ export function createRunSelection({
     const isShown = run.value === explained && otherRun.value === null
     return isShown && steps.length > 0 ? markStepEntries(steps, run.value) : null
   })
+  /** The message that each entry delivers or drops. */
   const flightsByEnd = computed(
     () => new Map(run.value.flights.map((flight) => [flight.end, flight])),
   )
+  /** The messages sent while each entry was handled. */
   const flightsByOrigin = computed(() => groupBy(run.value.flights, ({ origin }) => origin))
 
   const original = createShownRun('original', recording, live)
@@ -70,16 +71,6 @@ export function createRunSelection({
     createShownRun('shrunk', shrunkRecording, live?.restrictTo(origin.told!.property) ?? null)
   /** The run that the failure's explanation describes (shrunk if any); `null` without a failure. */
   const explained = origin.told && (shrunk ?? original)
-
-  /** The message that an entry delivers or drops. */
-  function flightEndingAt(entry: number): Flight | null {
-    return flightsByEnd.value.get(entry) ?? null
-  }
-
-  /** The messages sent while an entry was handled. */
-  function flightsFrom(entry: number): readonly Flight[] {
-    return flightsByOrigin.value.get(entry) ?? []
-  }
 
   /**
    * All nodes' states after `step` simulation steps (0 is right after boot); `null` if the run
@@ -134,8 +125,8 @@ export function createRunSelection({
         ? originalPlan
         : selectBasePlan(originalPlan, changes.value, live, origin.told?.plan ?? null)
     },
-    flightEndingAt,
-    flightsFrom,
+    flightsByEnd,
+    flightsByOrigin,
     getStatesAfter,
   }
 }

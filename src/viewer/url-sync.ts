@@ -10,20 +10,20 @@ const debounceMs = 150
 const historyDwellMs = 1_000
 
 /** The URL fragment that restores the viewer's current state. `UrlState` describes the fields. */
-export function getCurrentFragment(viewer: Viewer): string {
-  const { from, to } = viewer.viewport.view.value
+export function getCurrentFragment({ viewport, cursor, display, query, runs }: Viewer): string {
+  const { from, to } = viewport.view.value
   return formatUrlState({
-    event: viewer.cursor.value,
-    panel: viewer.display.panel.value,
-    axis: viewer.viewport.axisKind.value,
+    event: cursor.value,
+    panel: display.panel.value,
+    axis: viewport.axisKind.value,
     view: [from, to],
-    cone: viewer.display.showsCone.value,
-    find: viewer.query.value,
-    lanes: viewer.display.arrangement.value.first,
-    hidden: [...viewer.display.arrangement.value.hidden],
-    isLarge: viewer.display.isLarge.value,
-    changes: viewer.runs.changes.value,
-    run: viewer.runs.showsBranch.value ? 'branch' : 'original',
+    cone: display.showsCone.value,
+    find: query.value,
+    lanes: display.arrangement.value.first,
+    hidden: [...display.arrangement.value.hidden],
+    isLarge: display.isLarge.value,
+    changes: runs.changes.value,
+    run: runs.showsBranch.value ? 'branch' : 'original',
   })
 }
 
@@ -32,6 +32,7 @@ export function getCurrentFragment(viewer: Viewer): string {
  * function that stops syncing.
  */
 export function syncUrl(viewer: Viewer): () => void {
+  const { runs, viewport, display } = viewer
   applyFragment(location.hash)
   let currentHash = location.hash
   let enteredAt = performance.now()
@@ -71,16 +72,16 @@ export function syncUrl(viewer: Viewer): () => void {
     if (hash === '') return
     const { event, panel, axis, view, cone, changes, run, find, lanes, hidden, isLarge } =
       parseUrlState(hash)
-    const hasSameChanges = equal(changes, viewer.runs.changes.value)
-    if (!hasSameChanges || (run === 'branch') !== viewer.runs.showsBranch.value)
+    const hasSameChanges = equal(changes, runs.changes.value)
+    if (!hasSameChanges || (run === 'branch') !== runs.showsBranch.value)
       viewer.setChanges(changes, run === 'branch')
-    if (viewer.viewport.axisKind.value !== axis) viewer.viewport.switchAxis(axis)
-    if (view) viewer.viewport.setView(...view)
+    if (viewport.axisKind.value !== axis) viewport.switchAxis(axis)
+    if (view) viewport.setView(...view)
     if (event !== null) viewer.select(event)
-    viewer.display.panel.value = panels.find((name) => name === panel) ?? 'cluster'
-    viewer.display.showsCone.value = cone
+    display.panel.value = panels.find((name) => name === panel) ?? 'cluster'
+    display.showsCone.value = cone
     viewer.query.value = find
-    viewer.display.arrangement.value = { first: lanes, hidden: new Set(hidden) }
-    viewer.display.isLarge.value = isLarge
+    display.arrangement.value = { first: lanes, hidden: new Set(hidden) }
+    display.isLarge.value = isLarge
   }
 }

@@ -7,12 +7,12 @@ import { ClusterDrawing } from './cluster-drawing.tsx'
 
 /** Draws the cluster of the shown run at the playhead. */
 export function ClusterRing() {
-  const viewer = useViewer()
-  const { recording, flightIndex, timeline, bands } = viewer.run.value
-  const now = viewer.playhead.value
-  const states = viewer.nodeStates.value
+  const { run, playhead, nodeStates, colours, cursor, display, openNodeMenu } = useViewer()
+  const { recording, flightIndex, timeline, bands } = run.value
+  const now = playhead.value
+  const states = nodeStates.value
   // A mark is a node's role from some time on.
-  const marks = viewer.colours.marks.value.get(viewer.run.value)
+  const marks = colours.marks.value.get(run.value)
   // A band is the interval of a fault; a `cut` is a partition.
   const activeBands = bands.filter(({ from, to }) => from <= now && to > now)
   const minorities = activeBands.filter(({ kind }) => kind === 'cut').map(getMinority)
@@ -22,19 +22,19 @@ export function ClusterRing() {
     status: marks ? findMarkAt(marks[node]!, now) : null,
     isDown: states?.[node]?.up === false,
     isPaused: states?.[node]?.paused === true,
-    isSelected: node === timeline.entryNodes[viewer.cursor.value],
+    isSelected: node === timeline.entryNodes[cursor.value],
     isInMinority: minorities.some((minority) => minority.has(node)),
   }))
   const messages = flightIndex
     .at(now)
-    .filter(({ message }) => !viewer.display.hiddenTypes.value.has(message.type))
+    .filter(({ message }) => !display.hiddenTypes.value.has(message.type))
     .map((flight, index) => ({
       key: `${flight.sent} ${index}`,
       from: flight.from,
       to: flight.to,
       progress: Math.min(1, (now - flight.sentAt) / Math.max(1, flight.due - flight.sentAt)),
       label: formatMessageLabel(flight.message),
-      hue: viewer.colours.hues.value.getFlightHue(flight),
+      hue: colours.hues.value.getFlightHue(flight),
       isLost: flight.status === 'lost',
     }))
   return (
@@ -44,7 +44,7 @@ export function ClusterRing() {
         size={[360, 300]}
         nodes={nodes}
         messages={messages}
-        onNode={(node, event) => viewer.openNodeMenu(node, event)}
+        onNode={(node, event) => openNodeMenu(node, event)}
       />
       {activeBands.length > 0 && (
         <figcaption>{activeBands.map(({ label }) => label).join('; ')}</figcaption>

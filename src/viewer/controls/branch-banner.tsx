@@ -9,26 +9,23 @@ import { Button } from './button.tsx'
  * is the baseline run repeated with those changes.
  */
 export function BranchBanner() {
-  const viewer = useViewer()
-  const branch = viewer.runs.branch.value
+  const { runs, setChanges } = useViewer()
+  const branch = runs.branch.value
   if (branch === null) return null
-  const changes = viewer.runs.changes.value
+  const changes = runs.changes.value
   // A `shrunk` change only selects the minimized failure as the baseline.
   const userChanges = changes.filter(({ type }) => type !== 'shrunk')
-  const baseline = viewer.runs.baseline.value.recording
+  const baseline = runs.baseline.value.recording
   return (
     <section class="other-future" aria-label="What-if branch">
       <div class="run-switch" role="radiogroup" aria-label="Which run">
-        <RunOption run={viewer.runs.baseline.value} isBranch={false} />
+        <RunOption run={runs.baseline.value} isBranch={false} />
         {'run' in branch && <RunOption run={branch.run} isBranch />}
       </div>
       {userChanges.length > 0 && (
         <p role="status">
           What if{' '}
-          {userChanges
-            .map((change) => describeChange(change, viewer.runs.basePlan, baseline))
-            .join('; ')}
-          ?{' '}
+          {userChanges.map((change) => describeChange(change, runs.basePlan, baseline)).join('; ')}?{' '}
           {'problem' in branch ? (
             <b class="violated">{branch.problem}</b>
           ) : (
@@ -36,7 +33,7 @@ export function BranchBanner() {
           )}{' '}
           <Button
             title="Undo the last change"
-            onClick={() => viewer.setChanges(changes.slice(0, -1), true)}
+            onClick={() => setChanges(changes.slice(0, -1), true)}
           >
             Undo
           </Button>
@@ -47,15 +44,15 @@ export function BranchBanner() {
 }
 
 function Difference({ branch }: { branch: ShownRun }) {
-  const viewer = useViewer()
-  const divergence = viewer.runs.divergence.value
+  const { runs, colours } = useViewer()
+  const divergence = runs.divergence.value
   if (divergence === null) return <b>It is the same run, to the last event.</b>
-  const withMarks = (run: ShownRun) => ({ run, marks: viewer.colours.marks.value.get(run) ?? null })
+  const withMarks = (run: ShownRun) => ({ run, marks: colours.marks.value.get(run) ?? null })
   const { times } = branch.timeline
   const divergedAt = times[Math.min(divergence, times.length - 1)]!
   const [first, ...more] = describeDifference(
     withMarks(branch),
-    withMarks(viewer.runs.baseline.value),
+    withMarks(runs.baseline.value),
     divergedAt,
   )
   return (

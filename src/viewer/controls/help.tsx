@@ -4,9 +4,9 @@ import { useViewer } from '../viewer-context.ts'
 
 /** The dialog that lists keyboard shortcuts. */
 export function Help() {
-  const viewer = useViewer()
+  const { display } = useViewer()
   const dialog = useRef<HTMLDialogElement>(null)
-  const isOpen = viewer.display.helpIsOpen.value
+  const isOpen = display.helpIsOpen.value
   useEffect(() => {
     if (isOpen) dialog.current?.showModal()
     else dialog.current?.close()
@@ -16,7 +16,7 @@ export function Help() {
       ref={dialog}
       aria-label="Keys"
       onClose={() => {
-        viewer.display.helpIsOpen.value = false
+        display.helpIsOpen.value = false
       }}
     >
       <h2>Keys</h2>

@@ -9,7 +9,7 @@ const height = 34
 
 /** A minimap of the run: event density, faults, search matches and the visible range. */
 export function Overview() {
-  const viewer = useViewer()
+  const { run, matches, viewport, goToTime, playhead } = useViewer()
   const canvas = useRef<HTMLCanvasElement>(null)
   const width = useSignal(0)
   // Incremented when the colour scheme changes, to trigger a repaint.
@@ -38,7 +38,7 @@ export function Overview() {
     })
     const context = element.getContext('2d')!
     context.scale(ratio, ratio)
-    const { timeline, bands } = viewer.run.value
+    const { timeline, bands } = run.value
     const { end } = timeline
     const columns = new Float64Array(Math.ceil(width.value / 2))
     for (const time of timeline.times)
@@ -61,20 +61,20 @@ export function Overview() {
       }
     context.globalAlpha = 1
     context.fillStyle = colours.accent
-    for (const entry of viewer.matches.value ?? [])
+    for (const entry of matches.value ?? [])
       context.fillRect((timeline.times[entry]! / end) * width.value - 0.5, 0, 1.5, 5)
     context.fillStyle = colours.bad
     for (const entry of timeline.listEntries('violation'))
       context.fillRect((timeline.times[entry]! / end) * width.value - 1, 0, 2.5, height)
   })
-  const { end } = viewer.run.value.timeline
+  const { end } = run.value.timeline
   const toPercent = (position: number) =>
-    `${Math.max(0, Math.min(1, viewer.viewport.axis.value.timeAt(position) / end)) * 100}%`
-  const { from, to } = viewer.viewport.view.value
+    `${Math.max(0, Math.min(1, viewport.axis.value.timeAt(position) / end)) * 100}%`
+  const { from, to } = viewport.view.value
   const left = toPercent(from)
   const goTo = (event: PointerEvent) => {
     const box = canvas.current!.getBoundingClientRect()
-    viewer.goToTime(((event.clientX - box.left) / box.width) * end)
+    goToTime(((event.clientX - box.left) / box.width) * end)
   }
   return (
     <div
@@ -91,7 +91,7 @@ export function Overview() {
       <canvas ref={canvas} style={{ height: `${height}px` }} />
       <FailureRateCurve />
       <i class="window" style={{ left, right: `calc(100% - ${toPercent(to)})` }} />
-      <i class="playhead" style={{ left: `${(viewer.playhead.value / end) * 100}%` }} />
+      <i class="playhead" style={{ left: `${(playhead.value / end) * 100}%` }} />
     </div>
   )
 }

@@ -29,6 +29,7 @@ function Icon({ name }: { name: keyof typeof paths }) {
 /** The scrubber and the step, play and zoom buttons. */
 export function PlaybackControls() {
   const viewer = useViewer()
+  const { viewport } = viewer
   const { timeline } = viewer.run.value
   // The index of the selected event.
   const cursor = viewer.cursor.value
@@ -107,29 +108,21 @@ export function PlaybackControls() {
           </small>
         </output>
         <span class="zooms">
-          <Button
-            title="Zoom out (−)"
-            aria-label="Zoom out"
-            onClick={() => viewer.viewport.zoomBy(0.5)}
-          >
+          <Button title="Zoom out (−)" aria-label="Zoom out" onClick={() => viewport.zoomBy(0.5)}>
             −
           </Button>
-          <Button
-            title="Zoom in (+)"
-            aria-label="Zoom in"
-            onClick={() => viewer.viewport.zoomBy(2)}
-          >
+          <Button title="Zoom in (+)" aria-label="Zoom in" onClick={() => viewport.zoomBy(2)}>
             +
           </Button>
-          <Button title="Show the whole run (0)" onClick={() => viewer.viewport.showAll()}>
+          <Button title="Show the whole run (0)" onClick={() => viewport.showAll()}>
             All
           </Button>
           <Button
             title="Draw time to scale, or space events evenly (O)"
-            aria-pressed={viewer.viewport.axisKind.value !== 'time'}
-            onClick={() => viewer.viewport.switchAxis()}
+            aria-pressed={viewport.axisKind.value !== 'time'}
+            onClick={() => viewport.switchAxis()}
           >
-            {viewer.viewport.axisKind.value === 'time' ? 'to scale' : 'event by event'}
+            {viewport.axisKind.value === 'time' ? 'to scale' : 'event by event'}
           </Button>
         </span>
       </div>

@@ -10,7 +10,7 @@ import { Track } from './track.tsx'
  * The space-time diagram. A branch (a re-run with what-if changes) is drawn below the baseline run.
  */
 export function Diagram() {
-  const viewer = useViewer()
+  const { steps, runs, display, viewport, toggleFocus } = useViewer()
   const section = useRef<HTMLElement>(null)
   const colours = useSignal<Colours | null>(null)
   useEffect(() => {
@@ -20,25 +20,25 @@ export function Diagram() {
     read()
     // Leave the space to the diagram on small screens, and if the failure's step list or charts
     // need room.
-    const isCrowded = viewer.steps.length > 0 || viewer.runs.original.recording.charts !== undefined
-    viewer.display.showsLegend.value =
+    const isCrowded = steps.length > 0 || runs.original.recording.charts !== undefined
+    display.showsLegend.value =
       !isCrowded && matchMedia('(min-width: 700px) and (min-height: 800px)').matches
     return watchTheme(['data-scheme', 'data-size'], read)
   }, [])
   useSignalEffect(() => {
-    if (viewer.display.isLarge.value) viewer.display.showsLegend.value = false
+    if (display.isLarge.value) display.showsLegend.value = false
   })
-  const branchRun = viewer.runs.branchRun.value
+  const branchRun = runs.branchRun.value
   return (
     <section ref={section} class="diagram" aria-label="Space–time diagram">
-      <Track key="original" run={viewer.runs.baseline.value} colours={colours} />
+      <Track key="original" run={runs.baseline.value} colours={colours} />
       {branchRun && <Track key="branch" run={branchRun} colours={colours} />}
-      {viewer.runs.stepEntries.value !== null && (
+      {runs.stepEntries.value !== null && (
         <label class="routine-switch" title="A">
           <input
             type="checkbox"
-            checked={viewer.viewport.focus.value === null}
-            onChange={() => viewer.toggleFocus()}
+            checked={viewport.focus.value === null}
+            onChange={() => toggleFocus()}
           />{' '}
           Show routine messages and events
         </label>

@@ -2,25 +2,8 @@ import type { DrawnCycle, DrawnLinearization } from '../../simulator/checkers/hi
 import { computeLinearizationPoints } from '../model/linearization-points.ts'
 import { type Scene, timeToX } from './scene.ts'
 
-/** Draws a linearization as a line through the operations, or a dependency cycle as arrows. */
-export function HistoryDrawing({
-  scene,
-  linearization,
-  cycle,
-}: {
-  scene: Scene
-  linearization: DrawnLinearization | undefined
-  cycle: DrawnCycle | undefined
-}) {
-  return (
-    <g class="history-drawing">
-      {linearization && <LinearizationLine scene={scene} linearization={linearization} />}
-      {cycle && <Cycle scene={scene} cycle={cycle} />}
-    </g>
-  )
-}
-
-function LinearizationLine({
+/** Draws a linearization as a line through the operations. */
+export function LinearizationLine({
   scene,
   linearization,
 }: {
@@ -64,7 +47,8 @@ function LinearizationLine({
   )
 }
 
-function Cycle({ scene, cycle }: { scene: Scene; cycle: DrawnCycle }) {
+/** Draws a dependency cycle as arrows between the operations. */
+export function Cycle({ scene, cycle }: { scene: Scene; cycle: DrawnCycle }) {
   const { run, lanes } = scene
   const positions = cycle.operations.map((index) => {
     const operation = run.operations[index]

@@ -34,6 +34,6 @@ export function hideLane(viewer: Viewer, id: string): void {
   viewer.display.arrangement.value = { first, hidden: new Set([...hidden, id]) }
 }
 
-export function showAllLanes(viewer: Viewer): void {
-  viewer.display.arrangement.value = { ...viewer.display.arrangement.value, hidden: new Set() }
+export function showAllLanes({ display }: Viewer): void {
+  display.arrangement.value = { ...display.arrangement.value, hidden: new Set() }
 }

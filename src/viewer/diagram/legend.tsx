@@ -67,17 +67,17 @@ export function Legend({ colours }: { colours: ReadonlySignal<Colours | null> })
 }
 
 function MessageTypeToggles() {
-  const viewer = useViewer()
-  const { by, hueByKey } = viewer.colours.hues.value
-  const hidden = viewer.display.hiddenTypes.value
+  const { colours, display } = useViewer()
+  const { by, hueByKey } = colours.hues.value
+  const hidden = display.hiddenTypes.value
   const toggle = (type: string) => {
     const next = new Set(hidden)
     if (!next.delete(type)) next.add(type)
-    viewer.display.hiddenTypes.value = next
+    display.hiddenTypes.value = next
   }
   return (
     <fieldset class="types" aria-label="Types of message">
-      {viewer.colours.types.value.map((type) => (
+      {colours.types.value.map((type) => (
         <Button
           key={type}
           aria-pressed={!hidden.has(type)}

@@ -7,11 +7,11 @@ import type { Flight } from '../model/flights.ts'
 import type { Timeline } from '../model/timeline.ts'
 import { SearchHighlights } from '../panels/search-highlights.tsx'
 import { useViewer } from '../viewer-context.ts'
-import { HistoryDrawing } from './history-drawing.tsx'
+import { Cycle, LinearizationLine } from './history-drawing.tsx'
 import type { Hit } from './hit-test.ts'
 import { locateInFlight } from './paint/paint-flights.ts'
 import { listFoldLabels } from './paint/paint-folds.ts'
-import { computeFlightPath, entryToX, positionToX, type Scene, timeToX } from './scene.ts'
+import { computeFlightPath, entryToX, entryToY, positionToX, type Scene, timeToX } from './scene.ts'
 
 /**
  * An SVG layer over the canvas for the selection and the hover highlight. An entry is an index into
@@ -37,10 +37,11 @@ export function Overlay({
   const isBetweenEvents = viewer.isPlaying.value || !isSelectedRun
   const x = isBetweenEvents ? timeToX(scene, viewer.playhead.value) : entryToX(scene, cursor)
   const node = isBetweenEvents ? -1 : run.timeline.entryNodes[cursor]!
-  const selectedFlight = isSelectedRun ? viewer.runs.flightEndingAt(cursor) : null
-  const sent = isSelectedRun ? viewer.runs.flightsFrom(cursor) : []
+  const selectedFlight = isSelectedRun ? viewer.runs.flightsByEnd.value.get(cursor) : null
+  const sent = isSelectedRun ? viewer.runs.flightsByOrigin.value.get(cursor) : null
   // The first entry at which the what-if run differs from its baseline.
   const divergence = viewer.runs.divergence.value
+  const history = viewer.historyOverlay.value
   const hit = hovered.value
   return (
     <>
@@ -64,13 +65,18 @@ export function Overlay({
             </text>
           </g>
         )}
-        {viewer.historyOverlay.value && isSelectedRun && (
-          <HistoryDrawing scene={scene} {...viewer.historyOverlay.value} />
+        {history && isSelectedRun && (
+          <g class="history-drawing">
+            {history.linearization && (
+              <LinearizationLine scene={scene} linearization={history.linearization} />
+            )}
+            {history.cycle && <Cycle scene={scene} cycle={history.cycle} />}
+          </g>
         )}
         <SearchHighlights scene={scene} />
         <line class="cursor" x1={x} x2={x} y1={14} y2={lanes.height} />
         <path class="cursor-handle" d={`M${x - 5} 14 h10 l-5 7 z`} />
-        {sent.map((flight) => (
+        {sent?.map((flight) => (
           <FlightLine key={flight.end} scene={scene} flight={flight} kind="sent" />
         ))}
         {selectedFlight && <FlightLine scene={scene} flight={selectedFlight} kind="chosen" />}
@@ -120,11 +126,10 @@ function Tooltip({ scene, hit }: { scene: Scene; hit: Hit }) {
   const { timeline } = scene.run
   const [x, y, text] = ((): [number, number, string] => {
     if (hit.type === 'event') {
-      const node = timeline.entryNodes[hit.entry]!
       const event = timeline.event(hit.entry)
       return [
         entryToX(scene, hit.entry),
-        node < 0 ? 40 : scene.lanes.y[node]!,
+        entryToY(scene, hit.entry),
         `${formatTime(event.at)}  ${describeEvent(event)}`,
       ]
     }

@@ -8,6 +8,7 @@ import type { Timeline } from '../model/timeline.ts'
 import type { VisibleRange } from '../viewport.ts'
 import type { Colours } from './colours.ts'
 import type { Lanes } from './lanes.ts'
+import type { Labels } from './paint/labels.ts'
 
 /**
  * Everything needed to paint one run. An entry is an index into the run's event log. A light cone
@@ -36,6 +37,12 @@ export interface Scene {
   readonly marks: readonly (readonly LaneMark[])[] | null
 }
 
+/** A scene that is being painted, with its canvas and the labels placed so far. */
+export interface Painting extends Scene {
+  readonly context: CanvasRenderingContext2D
+  readonly labels: Labels
+}
+
 /** Converts an axis position to pixels. */
 export function positionToX({ view, width }: Scene, position: number): number {
   return ((position - view.from) / (view.to - view.from)) * width
@@ -47,6 +54,11 @@ export function timeToX(scene: Scene, time: number): number {
 
 export function entryToX(scene: Scene, entry: number): number {
   return positionToX(scene, scene.axis.entryPosition(entry))
+}
+
+/** An entry without a node lies above the lanes. */
+export function entryToY({ run, lanes }: Scene, entry: number): number {
+  return lanes.y[run.timeline.entryNodes[entry]!] ?? 40
 }
 
 /** Entries outside the light cones are dimmed or hidden. */

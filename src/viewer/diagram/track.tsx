@@ -20,13 +20,13 @@ const durationMs = 350
 let frameRequestId = 0
 
 /** Animates the visible range to a new one, or jumps if the user prefers reduced motion. */
-function animateViewTo(viewer: Viewer, from: number, to: number): void {
+function animateViewTo({ viewport }: Viewer, from: number, to: number): void {
   cancelAnimationFrame(frameRequestId)
   if (matchMedia('(prefers-reduced-motion: reduce)').matches) {
-    viewer.viewport.setView(from, to)
+    viewport.setView(from, to)
     return
   }
-  const start = viewer.viewport.view.peek()
+  const start = viewport.view.peek()
   const startedAt = performance.now()
   const step = (now: number) => {
     const progress = Math.min(1, Math.max(0, (now - startedAt) / durationMs))
@@ -39,7 +39,7 @@ function animateViewTo(viewer: Viewer, from: number, to: number): void {
       startWidth === endWidth ? eased : (startWidth - width) / (startWidth - endWidth)
     const centre =
       (start.from + start.to) / 2 + ((from + to) / 2 - (start.from + start.to) / 2) * movedFraction
-    viewer.viewport.setView(centre - width / 2, centre + width / 2)
+    viewport.setView(centre - width / 2, centre + width / 2)
     if (progress < 1) frameRequestId = requestAnimationFrame(step)
   }
   frameRequestId = requestAnimationFrame(step)
@@ -54,6 +54,7 @@ export function Track({
   colours: ReadonlySignal<Colours | null>
 }) {
   const viewer = useViewer()
+  const { viewport, display, runs } = viewer
   const currentRun = useSignal(run)
   currentRun.value = run
   const track = useRef<HTMLDivElement>(null)
@@ -65,16 +66,16 @@ export function Track({
   const isMain = useComputed(() => viewer.run.value === currentRun.value)
   const axis = useComputed(() =>
     isMain.value
-      ? viewer.viewport.axis.value
-      : new Axis(currentRun.value.timeline, viewer.viewport.axisKind.value, {
+      ? viewport.axis.value
+      : new Axis(currentRun.value.timeline, viewport.axisKind.value, {
           other: viewer.run.value.timeline,
         }),
   )
-  const { view } = viewer.viewport
+  const { view } = viewport
   /** The entries that are shown; `null` for all. Light cones need all of them. */
-  const focus = useComputed(() => (viewer.cone.value === null ? viewer.viewport.focus.value : null))
+  const focus = useComputed(() => (viewer.cone.value === null ? viewport.focus.value : null))
   const isHidden = useComputed(() => {
-    const types = viewer.display.hiddenTypes.value
+    const types = display.hiddenTypes.value
     const marks = focus.value
     return (flight: Flight) =>
       types.has(flight.message.type) || (marks !== null && marks[flight.end] !== 1)
@@ -85,7 +86,7 @@ export function Track({
     layOutLanes(
       currentRun.value.recording.nodes,
       size.value.height / zoom.value,
-      viewer.display.arrangement.value,
+      display.arrangement.value,
       currentRun.value.bands,
     ),
   )
@@ -100,7 +101,7 @@ export function Track({
   const folding = useComputed(() => {
     const { timeline, flights } = currentRun.value
     // The messages of the explanation are never folded.
-    const marks = viewer.runs.stepEntries.value
+    const marks = runs.stepEntries.value
     const foldable = flights.filter(
       (flight) =>
         !isHidden.value(flight) &&
@@ -122,7 +123,7 @@ export function Track({
       colours: colours.value,
       // Each event's causal relation to the selected one (its light cone).
       cone: isMain.value ? viewer.cone.value : null,
-      hidesOutside: viewer.display.hidesOutside.value,
+      hidesOutside: display.hidesOutside.value,
       focus: focus.value,
       isHidden: isHidden.value,
       getColour: (flight) => hues[viewer.colours.hues.value.getFlightHue(flight)]!,
@@ -158,14 +159,14 @@ export function Track({
   })
 
   useSignalEffect(() => {
-    if (isMain.value) viewer.display.folded.value = folding.value.entries
+    if (isMain.value) display.folded.value = folding.value.entries
   })
 
   useSignalEffect(() => {
     frame.current!.style.cursor = hovered.value?.type === 'fold' ? 'zoom-in' : ''
   })
 
-  useZoom(viewer.viewport, frame)
+  useZoom(viewport, frame)
 
   /** The pointer's coordinates in the scene. */
   const locate = ({ clientX, clientY }: MouseEvent): [x: number, y: number] => {
@@ -187,7 +188,7 @@ export function Track({
   const onClick = (event: MouseEvent) => {
     const hit = hitTestEvent(event)
     hovered.value = null
-    if (!isMain.value) viewer.switchRun(currentRun.value !== viewer.runs.baseline.value)
+    if (!isMain.value) viewer.switchRun(currentRun.value !== runs.baseline.value)
     const [x, y] = locate(event)
     const position = xToPosition(scene.value!, x)
     if (hit?.type === 'fold') return expandFold(hit.fold, position)
@@ -229,7 +230,7 @@ export function Track({
           <Overlay scene={scene} hovered={hovered} isMain={isMain} />
         </div>
       </div>
-      {viewer.runs.branch.value !== null && <span class="track-name">{run.name}</span>}
+      {runs.branch.value !== null && <span class="track-name">{run.name}</span>}
     </div>
   )
 }

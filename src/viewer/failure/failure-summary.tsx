@@ -4,18 +4,16 @@ import { useViewer } from '../viewer-context.ts'
 
 /** The headline of a failure, and a few sentences on what happened. */
 export function FailureSummary() {
-  const viewer = useViewer()
-  const [violation] = viewer.runs.baseline.value.recording.violations
-  const [shownViolation = violation] = viewer.showsExplainedRun.value
-    ? viewer.run.value.recording.violations
-    : []
+  const { runs, showsExplainedRun, run, embedded, showFailure } = useViewer()
+  const [violation] = runs.baseline.value.recording.violations
+  const [shownViolation = violation] = showsExplainedRun.value ? run.value.recording.violations : []
   if (shownViolation === undefined) return null
   // The explanation describes one run, usually the shrunk one.
-  const summary = viewer.showsExplainedRun.value ? viewer.embedded.origin.told!.summary : []
+  const summary = showsExplainedRun.value ? embedded.origin.told!.summary : []
   return (
     <section class="failure" aria-label="What went wrong">
       <p class="headline">
-        <Button title={shownViolation.message} onClick={() => viewer.showFailure()}>
+        <Button title={shownViolation.message} onClick={() => showFailure()}>
           ✗ {shownViolation.message.split('\n', 1)[0]}
         </Button>
       </p>

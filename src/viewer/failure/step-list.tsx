@@ -9,9 +9,9 @@ const nextStepPeek = 56
 
 /** The steps that lead to the failure, as in the timeline of `lightcone explain`. */
 export function StepList() {
-  const viewer = useViewer()
+  const { currentStep, steps, showStep } = useViewer()
   const list = useRef<HTMLOListElement>(null)
-  const current = viewer.currentStep.value
+  const current = currentStep.value
   useEffect(() => {
     // `scrollIntoView` would also scroll the page, and move the headline off a phone's screen.
     const item = current === null ? undefined : (list.current?.children[current] as HTMLElement)
@@ -21,20 +21,20 @@ export function StepList() {
     const bottomAligned = item.offsetTop + item.offsetHeight + nextStepPeek - clientHeight
     list.current!.scrollTop = Math.min(item.offsetTop, Math.max(scrollTop, bottomAligned))
   }, [current])
-  if (viewer.steps.length === 0) return null
+  if (steps.length === 0) return null
   return (
     <nav class="steps" aria-label="Steps to the failure">
       <header>
-        <h2>{viewer.steps.length} steps</h2>
+        <h2>{steps.length} steps</h2>
         <RunChoice />
       </header>
       <ol ref={list}>
-        {viewer.steps.map((step, index) => (
+        {steps.map((step, index) => (
           <li key={step.entry} class={step.reasons.join(' ')}>
             <Button
               aria-current={index === current ? 'step' : undefined}
               title={step.text}
-              onClick={() => viewer.showStep(index)}
+              onClick={() => showStep(index)}
             >
               <span class="number">{index + 1}</span>
               <StepText step={step} />
@@ -67,15 +67,15 @@ function StepText({ step: { at, text, source, entries } }: { step: FailureStep }
 
 /** Switches between the shrunk run, which the steps describe, and the run that first failed. */
 function RunChoice() {
-  const viewer = useViewer()
-  const { original, shrunk } = viewer.runs
+  const { runs, run, showFailure, showOriginalRun } = useViewer()
+  const { original, shrunk } = runs
   if (shrunk === null) return null
   return (
     <span>
-      <Button aria-pressed={viewer.run.value === shrunk} onClick={() => viewer.showFailure()}>
+      <Button aria-pressed={run.value === shrunk} onClick={() => showFailure()}>
         Shrunk run
       </Button>{' '}
-      <Button aria-pressed={viewer.run.value === original} onClick={() => viewer.showOriginalRun()}>
+      <Button aria-pressed={run.value === original} onClick={() => showOriginalRun()}>
         Original run
       </Button>
     </span>

@@ -6,11 +6,11 @@ const markerSpacing = 17
 
 /** Numbers the failure's steps in the diagram. Where markers collide, important steps win. */
 export function StepMarkers({ scene }: { scene: Scene }) {
-  const viewer = useViewer()
+  const { runs, currentStep, steps } = useViewer()
   // The steps refer to one run only, usually the shrunk one.
-  if (scene.run !== viewer.runs.explained) return null
-  const current = viewer.currentStep.value
-  const candidates = viewer.steps.map(({ entry, reasons }, index) => {
+  if (scene.run !== runs.explained) return null
+  const current = currentStep.value
+  const candidates = steps.map(({ entry, reasons }, index) => {
     const node = scene.run.timeline.entryNodes[entry]!
     const x = entryToX(scene, entry)
     const y = node < 0 ? scene.lanes.headroom + 6 : scene.lanes.y[node]! + 16
@@ -18,7 +18,7 @@ export function StepMarkers({ scene }: { scene: Scene }) {
   })
   const placed: typeof candidates = []
   const isShown = ({ index }: { index: number }) =>
-    index === current || scene.focus?.[viewer.steps[index]!.entry] !== 0
+    index === current || scene.focus?.[steps[index]!.entry] !== 0
   for (const marker of candidates.filter(isShown).sort((a, b) => b.priority - a.priority))
     if (!placed.some(({ x, y }) => y === marker.y && Math.abs(x - marker.x) < markerSpacing))
       placed.push(marker)

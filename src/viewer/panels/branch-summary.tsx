@@ -12,24 +12,20 @@ import { useViewer } from '../viewer-context.ts'
  * from the baseline.
  */
 export function BranchSummary() {
-  const viewer = useViewer()
-  const changes = viewer.runs.changes.value
-  const branch = viewer.runs.branch.value
+  const { runs, setChanges } = useViewer()
+  const changes = runs.changes.value
+  const branch = runs.branch.value
   if (branch === null) return null
   return (
     <section class="branch-summary" aria-label="The branch">
       <ol>
         {changes.map((change, index) => (
           <li key={serialize(change)}>
-            <span>
-              {describeChange(change, viewer.runs.basePlan, viewer.runs.baseline.value.recording)}
-            </span>
+            <span>{describeChange(change, runs.basePlan, runs.baseline.value.recording)}</span>
             <Button
               aria-label="Undo this change"
               title="Undo this change"
-              onClick={() =>
-                viewer.setChanges(changes.toSpliced(index, 1), viewer.runs.showsBranch.value)
-              }
+              onClick={() => setChanges(changes.toSpliced(index, 1), runs.showsBranch.value)}
             >
               ✕
             </Button>

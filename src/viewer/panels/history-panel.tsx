@@ -12,11 +12,11 @@ import { CycleGraph } from './cycle-graph.tsx'
  * dependency cycles.
  */
 export function HistoryPanel() {
-  const viewer = useViewer()
-  const { recording, operations } = viewer.run.value
+  const { run, display, select } = useViewer()
+  const { recording, operations } = run.value
   // One diagram per history property.
   const { pictures } = recording
-  const { property, part } = viewer.display.historySelection.value
+  const { property, part } = display.historySelection.value
   const shown = pictures[property]?.picture
   const counts = { ok: 0, failed: 0, indeterminate: 0 }
   for (const { outcome } of recording.history) counts[outcome]++
@@ -34,7 +34,7 @@ export function HistoryPanel() {
               key={name}
               aria-pressed={index === property}
               onClick={() => {
-                viewer.display.historySelection.value = { property: index, part: 0 }
+                display.historySelection.value = { property: index, part: 0 }
               }}
             >
               {name}
@@ -56,7 +56,7 @@ export function HistoryPanel() {
         <ol class="story">
           {operations.map(({ operation, invoked }) => (
             <li key={invoked}>
-              <Button onClick={() => viewer.select(invoked)}>
+              <Button onClick={() => select(invoked)}>
                 <b>{operation.process}</b> {describeOperation(operation)}
               </Button>
             </li>
@@ -69,8 +69,8 @@ export function HistoryPanel() {
 
 /** Selects one of several objects or cycles. */
 function PartSelector({ picture }: { picture: HistoryPicture }) {
-  const viewer = useViewer()
-  const { property, part } = viewer.display.historySelection.value
+  const { display } = useViewer()
+  const { property, part } = display.historySelection.value
   const names = [
     ...picture.linearizations.map(({ object }) => object || 'the object'),
     ...picture.cycles.map(({ name }, index) => `${name} (${index + 1})`),
@@ -83,7 +83,7 @@ function PartSelector({ picture }: { picture: HistoryPicture }) {
           key={name}
           aria-pressed={index === part}
           onClick={() => {
-            viewer.display.historySelection.value = { property, part: index }
+            display.historySelection.value = { property, part: index }
           }}
         >
           {name}

@@ -1,4 +1,4 @@
-import { entryToX, type Scene } from '../diagram/scene.ts'
+import { entryToX, entryToY, type Scene } from '../diagram/scene.ts'
 import { useViewer } from '../viewer-context.ts'
 
 /** More highlights than this would be indistinguishable. */
@@ -9,7 +9,7 @@ export function SearchHighlights({ scene }: { scene: Scene }) {
   const viewer = useViewer()
   const matches = viewer.matches.value
   if (matches === null || scene.run !== viewer.run.value) return null
-  const { axis, view, lanes, run } = scene
+  const { axis, view } = scene
   const inView = matches.filter((entry) => {
     const at = axis.entryPosition(entry)
     return at >= view.from && at <= view.to
@@ -17,17 +17,9 @@ export function SearchHighlights({ scene }: { scene: Scene }) {
   if (inView.length > maxHighlights) return null
   return (
     <g class="found-marks">
-      {inView.map((entry) => {
-        const node = run.timeline.entryNodes[entry]!
-        return (
-          <circle
-            key={entry}
-            cx={entryToX(scene, entry)}
-            cy={node < 0 ? 40 : lanes.y[node]}
-            r="9"
-          />
-        )
-      })}
+      {inView.map((entry) => (
+        <circle key={entry} cx={entryToX(scene, entry)} cy={entryToY(scene, entry)} r="9" />
+      ))}
     </g>
   )
 }

@@ -20,8 +20,8 @@ const panelComponents: Readonly<Record<Panel, ComponentType>> = {
 
 /** The tabbed panel beside the diagram. */
 export function SidePanel() {
-  const viewer = useViewer()
-  const active = viewer.display.panel.value
+  const { display } = useViewer()
+  const active = display.panel.value
   const Content = panelComponents[active]
   return (
     <aside class="side" aria-label="Details">
@@ -34,7 +34,7 @@ export function SidePanel() {
             aria-selected={panel === active}
             aria-controls="panel"
             onClick={() => {
-              viewer.display.panel.value = panel
+              display.panel.value = panel
             }}
           >
             {panelTitles[panel]}

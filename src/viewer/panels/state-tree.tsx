@@ -79,7 +79,18 @@ function Fields({ value, before, path, ancestors, watch }: FieldsProps) {
 
 function Field({ value, before, path, ancestors, watch }: FieldsProps) {
   const isChanged = !equal(value, before)
-  const name = <FieldName path={path} watch={watch} />
+  const name = (
+    <Button
+      class="key"
+      title="Follow this field"
+      onClick={(event) => {
+        event.preventDefault()
+        watch(path)
+      }}
+    >
+      {path.at(-1)}
+    </Button>
+  )
   const count = listNamedChildren(value)?.size ?? 0
   if (count === 0 || ancestors.includes(value))
     return (
@@ -106,22 +117,6 @@ function Field({ value, before, path, ancestors, watch }: FieldsProps) {
         </ul>
       </details>
     </li>
-  )
-}
-
-/** A field's name; clicking it watches the field. */
-function FieldName({ path, watch }: { path: readonly string[]; watch: WatchField }) {
-  return (
-    <Button
-      class="key"
-      title="Follow this field"
-      onClick={(event) => {
-        event.preventDefault()
-        watch(path)
-      }}
-    >
-      {path.at(-1)}
-    </Button>
   )
 }
 

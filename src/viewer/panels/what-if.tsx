@@ -24,27 +24,23 @@ const durations: readonly (readonly [label: string, lasts: Micros | null])[] = [
  * scenario (`live`); `notLive` says why a page lacks that.
  */
 export function WhatIf() {
-  const viewer = useViewer()
-  const { recording } = viewer.run.value
+  const { run, playhead, embedded, addChange, runs } = useViewer()
+  const { recording } = run.value
   const node = useSignal(recording.nodes[0]!.id)
   const duration = useSignal<Micros | null>(null)
   const seed = useSignal('')
-  const now = viewer.playhead.value
-  if (viewer.embedded.live === null)
+  const now = playhead.value
+  if (embedded.live === null)
     return (
       <p class="empty">
-        What-if changes need the scenario's code, which this page lacks.{' '}
-        {viewer.embedded.origin.notLive}
+        What-if changes need the scenario's code, which this page lacks. {embedded.origin.notLive}
       </p>
     )
-  const inject = (fault: Fault) =>
-    viewer.addChange({ type: 'inject', timed: { at: now + 1, fault } })
+  const inject = (fault: Fault) => addChange({ type: 'inject', timed: { at: now + 1, fault } })
   const lasts = duration.value === null ? {} : { lasts: duration.value }
   // Indices into the faults of the run's plan (its inputs).
   const removedFaults = new Set(
-    viewer.runs.changes.value.flatMap((change) =>
-      change.type === 'without' ? [change.fault] : [],
-    ),
+    runs.changes.value.flatMap((change) => (change.type === 'without' ? [change.fault] : [])),
   )
   const nodeFaults: Record<string, Fault> = {
     crashes: { type: 'crash', node: node.value, ...lasts },
@@ -108,7 +104,7 @@ export function WhatIf() {
         <legend>a message in flight</legend>
         <MessageChanges />
       </fieldset>
-      {recording.plan.faults.length > 0 && viewer.run.value === viewer.runs.original && (
+      {recording.plan.faults.length > 0 && run.value === runs.original && (
         <fieldset>
           <legend>a fault was not injected</legend>
           <ul class="plain">
@@ -118,7 +114,7 @@ export function WhatIf() {
                 <li key={line}>
                   <Button
                     disabled={removedFaults.has(index)}
-                    onClick={() => viewer.addChange({ type: 'without', fault: index })}
+                    onClick={() => addChange({ type: 'without', fault: index })}
                   >
                     without
                   </Button>{' '}
@@ -134,8 +130,7 @@ export function WhatIf() {
         <form
           onSubmit={(event) => {
             event.preventDefault()
-            if (seed.value.trim() !== '')
-              viewer.addChange({ type: 'seed', seed: seed.value.trim() })
+            if (seed.value.trim() !== '') addChange({ type: 'seed', seed: seed.value.trim() })
           }}
         >
           <input
@@ -155,9 +150,9 @@ export function WhatIf() {
 
 /** Drops or delays one of the messages in flight. */
 function MessageChanges() {
-  const viewer = useViewer()
-  const { flightIndex, recording } = viewer.run.value
-  const now = viewer.playhead.value
+  const { run, playhead, addChange } = useViewer()
+  const { flightIndex, recording } = run.value
+  const now = playhead.value
   const inFlight = flightIndex.at(now).filter(({ sent, status }) => sent >= 0 && status !== 'lost')
   if (inFlight.length === 0) return <p class="empty">None is in flight at this moment.</p>
   return (
@@ -167,10 +162,8 @@ function MessageChanges() {
         const pin = pinSentMessage(recording, flight.sent)
         return (
           <li key={`${flight.sent} ${flight.due}`}>
-            <Button onClick={() => viewer.addChange({ type: 'pin', pin: dropPin(pin) })}>
-              drop
-            </Button>{' '}
-            <Button onClick={() => viewer.addChange({ type: 'pin', pin: delayPin(pin, 100_000) })}>
+            <Button onClick={() => addChange({ type: 'pin', pin: dropPin(pin) })}>drop</Button>{' '}
+            <Button onClick={() => addChange({ type: 'pin', pin: delayPin(pin, 100_000) })}>
               +100 ms
             </Button>{' '}
             {pin.from} → {pin.to} {flight.message.type}

@@ -14,6 +14,7 @@ import { useViewer } from '../viewer-context.ts'
  */
 export function Why() {
   const viewer = useViewer()
+  const { display } = viewer
   const { timeline } = viewer.run.value
   const { told: explanation, commands } = viewer.embedded.origin
   // Each event's causal relation to the selected one: past, future or concurrent.
@@ -29,9 +30,9 @@ export function Why() {
           <label>
             <input
               type="checkbox"
-              checked={viewer.display.showsCone.value}
+              checked={display.showsCone.value}
               onChange={(event) => {
-                viewer.display.showsCone.value = event.currentTarget.checked
+                display.showsCone.value = event.currentTarget.checked
               }}
             />{' '}
             Light cones of the chosen event
@@ -39,10 +40,10 @@ export function Why() {
           <label>
             <input
               type="checkbox"
-              checked={viewer.display.hidesOutside.value}
+              checked={display.hidesOutside.value}
               onChange={(event) => {
-                viewer.display.hidesOutside.value = event.currentTarget.checked
-                if (event.currentTarget.checked) viewer.display.showsCone.value = true
+                display.hidesOutside.value = event.currentTarget.checked
+                if (event.currentTarget.checked) display.showsCone.value = true
               }}
             />{' '}
             Hide what is outside
@@ -171,9 +172,9 @@ function FailureExplanation({
 }: {
   failure: ExplainedFailure
 }) {
-  const viewer = useViewer()
-  const isShown = viewer.showsExplainedRun.value
-  const { timeline } = viewer.run.value
+  const { showsExplainedRun, run, showFailure, cursor, select } = useViewer()
+  const isShown = showsExplainedRun.value
+  const { timeline } = run.value
   return (
     <section class="explanation">
       <h3>{plan === null ? 'What happens' : 'The same failure, shrunk'}</h3>
@@ -199,17 +200,17 @@ function FailureExplanation({
       </details>
       {!isShown && (
         <p>
-          <Button onClick={() => viewer.showFailure()}>Show this run</Button>
+          <Button onClick={() => showFailure()}>Show this run</Button>
         </p>
       )}
       <ol class="story">
         {story.map(({ entry, text }) => (
           <li key={entry}>
             <Button
-              class={isShown && entry === viewer.cursor.value ? 'chosen' : ''}
+              class={isShown && entry === cursor.value ? 'chosen' : ''}
               onClick={() => {
-                if (!isShown) viewer.showFailure()
-                viewer.select(entry)
+                if (!isShown) showFailure()
+                select(entry)
               }}
             >
               {isShown && <span class="time">{formatTime(timeline.times[entry] ?? 0)} </span>}

@@ -65,7 +65,7 @@ function createUpdateBoxes(
     const entry = inFlight.get(index)
     return {
       text: entry === undefined ? '✓' : '↓',
-      epoch: String(configurationNumber),
+      epoch: configurationNumber,
       isCommitted: entry === undefined,
       title: `update ${index}${entry === undefined ? ', acknowledged' : `, passed on: ${shortJson(entry, 120)}`}`,
     }

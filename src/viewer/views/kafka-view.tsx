@@ -109,8 +109,8 @@ function createLogRow(
     .slice(-100))
     if (kind !== 'cleaned')
       boxes[offset - first] = {
-        text: markerSymbols[kind] ?? String(epoch),
-        epoch: String(epoch),
+        text: markerSymbols[kind],
+        epoch,
         isCommitted: offset < watermark,
         title: `offset ${offset}, epoch ${epoch}: ${kind === 'data' ? `${key === null ? '' : `${key} = `}${shortJson(value, 120)}` : kind}`,
       }

@@ -34,8 +34,8 @@ export default {
               const ballot = accepted[slot]?.ballot
               const isChosen = chosen[slot] !== undefined
               return {
-                text: ballot && !isChosen ? String(ballot.round) : '✓',
-                epoch: ballot ? String(ballot.round) : '',
+                text: ballot && !isChosen ? undefined : '✓',
+                epoch: ballot?.round ?? '',
                 content: value,
                 isCommitted: isChosen,
                 title: `slot ${slot}, ${isChosen ? 'chosen' : `accepted in ${formatBallot(ballot!)}`}: ${shortJson(value, 120)}`,

@@ -25,8 +25,7 @@ export default {
             boxes: log.map((entry, offset) => {
               const index = snapshot.lastIndex + 1 + offset
               return {
-                text: String(entry.term),
-                epoch: String(entry.term),
+                epoch: entry.term,
                 content: entry,
                 isCommitted: index <= commitIndex,
                 title: `index ${index}, term ${entry.term}: ${shortJson(entry, 120)}${index <= commitIndex ? ', committed' : ''}`,

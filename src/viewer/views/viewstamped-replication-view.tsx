@@ -38,8 +38,7 @@ export default {
             boxes: log.map((entry, offset) => {
               const isCommitted = first + offset <= commitNumber
               return {
-                text: String(lastNormalView),
-                epoch: String(lastNormalView),
+                epoch: lastNormalView,
                 isCommitted,
                 title: `operation ${first + offset}: ${shortJson(entry, 120)}${isCommitted ? ', committed' : ''}`,
               }

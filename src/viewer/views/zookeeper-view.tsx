@@ -36,8 +36,7 @@ export default {
               note: `${role.type}, epoch ${currentEpoch}`,
               first: purged.length + 1,
               boxes: history.map(({ zxid: [epoch, counter], value }, offset) => ({
-                text: String(epoch),
-                epoch: String(epoch),
+                epoch,
                 isCommitted: offset < committed,
                 title: `zxid ${epoch}.${counter}: ${shortJson(value, 120)}${offset < committed ? ', committed' : ''}`,
               })),

@@ -1,6 +1,5 @@
 import { type Band, getMinority } from '../../model/fault-bands.ts'
-import { type Scene, timeToX } from '../scene.ts'
-import type { Labels } from './labels.ts'
+import { type Painting, timeToX } from '../scene.ts'
 
 /** Layout of the partition and link bars, in pixels. */
 const [barTop, barHeight, barRows] = [17, 14, 2]
@@ -9,18 +8,18 @@ const [barTop, barHeight, barRows] = [17, 14, 2]
  * Paints bands, the intervals during which faults last: blocks on node lanes, and bars above them
  * for link faults and partitions (kind `cut`).
  */
-export function paintBands(context: CanvasRenderingContext2D, scene: Scene, labels: Labels): void {
+export function paintBands(scene: Painting): void {
   const bars: Bar[] = []
   for (const band of scene.run.bands) {
     const from = timeToX(scene, band.from)
     const to = timeToX(scene, band.to)
     if (to < 0 || from > scene.width) continue
-    if (band.kind === 'cut') paintPartition(context, scene, band, from, to)
+    if (band.kind === 'cut') paintPartition(scene, band, from, to)
     else if (band.kind !== 'link')
-      for (const node of band.nodes) paintBlock(context, scene, band, node, from, to, labels)
+      for (const node of band.nodes) paintBlock(scene, band, node, from, to)
     if (band.kind === 'cut' || band.kind === 'link') addBar(bars, band, from, to)
   }
-  for (const bar of bars) paintBar(context, scene, bar)
+  for (const bar of bars) paintBar(scene, bar)
 }
 
 /**
@@ -28,13 +27,11 @@ export function paintBands(context: CanvasRenderingContext2D, scene: Scene, labe
  * needed.
  */
 function paintBlock(
-  context: CanvasRenderingContext2D,
-  { lanes, colours, width }: Scene,
+  { context, labels, lanes, colours, width }: Painting,
   { kind, label }: Band,
   node: number,
   from: number,
   to: number,
-  labels: Labels,
 ): void {
   const height = Math.min(lanes.laneSpacing * 0.6, 30)
   const top = lanes.y[node]! - height / 2
@@ -73,8 +70,7 @@ function paintBlock(
  * side.
  */
 function paintPartition(
-  context: CanvasRenderingContext2D,
-  { lanes, colours, width }: Scene,
+  { context, lanes, colours, width }: Painting,
   band: Band,
   from: number,
   to: number,
@@ -130,11 +126,7 @@ function addBar(bars: Bar[], band: Band, from: number, to: number): void {
   } else bars.push({ from, to, row, bands: [band] })
 }
 
-function paintBar(
-  context: CanvasRenderingContext2D,
-  { colours, width }: Scene,
-  { from, to, row, bands }: Bar,
-): void {
+function paintBar({ context, colours, width }: Painting, { from, to, row, bands }: Bar): void {
   const left = Math.max(0, from)
   const right = Math.min(width, to)
   const top = barTop + row * (barHeight + 1)

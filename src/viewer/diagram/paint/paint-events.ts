@@ -1,7 +1,6 @@
 import type { EventKind } from '../../../simulator/trace/journal.ts'
 import { isNodeEvent } from '../../model/timeline.ts'
-import { entriesInView, entryToX, getOpacity, type Scene } from '../scene.ts'
-import type { Labels } from './labels.ts'
+import { entriesInView, entryToX, getOpacity, type Painting } from '../scene.ts'
 
 /** Of a marker, in pixels. */
 const radius = 3
@@ -16,8 +15,7 @@ export const landmarkKinds: ReadonlySet<EventKind> = new Set([
 
 /** Paints an event's marker; each kind has its own shape. */
 export function paintMark(
-  context: CanvasRenderingContext2D,
-  { colours }: Scene,
+  { context, colours }: Painting,
   kind: EventKind,
   x: number,
   y: number,
@@ -90,8 +88,8 @@ const minTimerGap = 15
  * Paints node events as markers, or as ticks where they are crowded or belong to a collapsed group
  * of messages (`folding`). An entry is an index into the run's event log.
  */
-export function paintEvents(context: CanvasRenderingContext2D, scene: Scene, labels: Labels): void {
-  const { run, lanes, folding, colours } = scene
+export function paintEvents(scene: Painting): void {
+  const { context, labels, run, lanes, folding, colours } = scene
   const { timeline } = run
   const lastMarkX = lanes.y.map(() => -Infinity)
   const lastTickX = lanes.y.map(() => -Infinity)
@@ -115,7 +113,7 @@ export function paintEvents(context: CanvasRenderingContext2D, scene: Scene, lab
     }
     lastMarkX[node] = x
     context.globalAlpha = alpha
-    paintMark(context, scene, kind, x, y)
+    paintMark(scene, kind, x, y)
     if (kind === 'note') labels.reserve(x - 1, y - 14, 9, 12)
   }
   context.globalAlpha = 0.55

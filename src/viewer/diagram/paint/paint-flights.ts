@@ -1,8 +1,14 @@
 import { countBy, getOrCreate, sortBy } from '../../../simulator/data/collections.ts'
 import { formatMessageLabel } from '../../../simulator/trace/message-text.ts'
 import type { DeliveryStatus, Flight } from '../../model/flights.ts'
-import { computeFlightPath, type FlightPath, getOpacity, type Scene, timeToX } from '../scene.ts'
-import type { Labels } from './labels.ts'
+import {
+  computeFlightPath,
+  type FlightPath,
+  getOpacity,
+  type Painting,
+  type Scene,
+  timeToX,
+} from '../scene.ts'
 import { traceCross } from './paint-events.ts'
 
 const dashes: Readonly<Record<DeliveryStatus, number[]>> = {
@@ -23,10 +29,8 @@ const minLabelGap = 150
  * status. Those collapsed into a group (folded) are left out.
  * @returns a callback that labels them; call it after all other labels are placed
  */
-export function paintFlights(
-  context: CanvasRenderingContext2D,
-  scene: Scene,
-): (labels: Labels) => void {
+export function paintFlights(scene: Painting): () => void {
+  const { context } = scene
   const batches = new Map<string, { flight: Flight; alpha: number; paths: FlightPath[] }>()
   const lines: { flight: Flight; path: FlightPath }[] = []
   for (const flight of listVisibleFlights(scene)) {
@@ -40,21 +44,21 @@ export function paintFlights(
   context.lineCap = 'round'
   for (const { flight, alpha, paths } of batches.values()) {
     context.globalAlpha = alpha * 0.9
-    paintBatch(context, scene, flight, paths)
+    paintBatch(scene, flight, paths)
   }
   context.globalAlpha = 1
   context.setLineDash([])
-  return (labels) => {
-    if (lines.length <= maxLabelled) labelFlights(scene, lines, labels)
+  return () => {
+    if (lines.length <= maxLabelled) labelFlights(scene, lines)
   }
 }
 
 /** Labels rare message types first, since they are the most informative. */
 function labelFlights(
-  scene: Scene,
+  scene: Painting,
   lines: readonly { readonly flight: Flight; readonly path: FlightPath }[],
-  labels: Labels,
 ): void {
+  const { labels } = scene
   const counts = countBy(lines, ({ flight }) => flight.message.type)
   const getTypeCount = ({ flight }: { readonly flight: Flight }) => counts.get(flight.message.type)!
   const labelPositions = new Map<string, number[]>()
@@ -85,13 +89,8 @@ function getFlightOpacity(scene: Scene, { origin, end }: Flight): number {
   return Math.min(getOpacity(scene, origin), end < 0 ? 1 : getOpacity(scene, end))
 }
 
-function paintBatch(
-  context: CanvasRenderingContext2D,
-  scene: Scene,
-  flight: Flight,
-  paths: readonly FlightPath[],
-): void {
-  const { colours } = scene
+function paintBatch(scene: Painting, flight: Flight, paths: readonly FlightPath[]): void {
+  const { context, colours } = scene
   const { status, duplicated } = flight
   const colour = scene.getColour(flight)
   context.strokeStyle = colour
@@ -127,8 +126,7 @@ function paintBatch(
     context.beginPath()
     for (const { x1, y1 } of paths) traceCross(context, x1, y1, 3.5)
     context.stroke()
-  } else
-    for (const path of paths) paintArrowhead(context, path, status, duplicated, colours.surface)
+  } else for (const path of paths) paintArrowhead(scene, flight, path)
 }
 
 /** A zigzag line marks a corrupted message. */
@@ -146,11 +144,9 @@ function traceZigzag(context: CanvasRenderingContext2D, { x0, y0, x1, y1 }: Flig
  * An arrow if delivered, a ring if duplicated, a square if queued, an open ring if still in flight.
  */
 function paintArrowhead(
-  context: CanvasRenderingContext2D,
+  { context, colours }: Painting,
+  { status, duplicated }: Flight,
   { x0, y0, x1, y1, x2 }: FlightPath,
-  status: DeliveryStatus,
-  duplicated: boolean,
-  surface: string,
 ): void {
   const length = Math.hypot(x1 - x0, y1 - y0)
   if (status !== 'flying' && length < 14) return
@@ -172,7 +168,7 @@ function paintArrowhead(
   const tipY = y1 - dy * 5
   if (duplicated) {
     context.arc(tipX, tipY, 3, 0, 2 * Math.PI)
-    context.fillStyle = surface
+    context.fillStyle = colours.surface
     context.fill()
     context.stroke()
     context.fillStyle = context.strokeStyle

@@ -1,7 +1,7 @@
 import type { RecordedNode } from '../../../explore/recording/recording.ts'
 import { formatCount } from '../../../simulator/kernel/number-format.ts'
 import type { Fold } from '../../model/folds.ts'
-import { getOpacity, positionToX, type Scene } from '../scene.ts'
+import { getOpacity, type Painting, positionToX, type Scene } from '../scene.ts'
 
 /** In pixels. */
 const [maxHeight, minWidth] = [16, 4]
@@ -20,8 +20,8 @@ export function layOutFolds(scene: Scene) {
 /**
  * Paints each group of repeated messages as one labelled box. Clicking or zooming in expands it.
  */
-export function paintFolds(context: CanvasRenderingContext2D, scene: Scene): void {
-  const { colours, width: sceneWidth, run } = scene
+export function paintFolds(scene: Painting): void {
+  const { context, colours, width: sceneWidth, run } = scene
   context.font = `${colours.fontSize}px system-ui, sans-serif`
   context.textAlign = 'left'
   for (const { fold, left, top, width, height } of layOutFolds(scene)) {

@@ -1,8 +1,6 @@
 import { describeFault } from '../../../simulator/faults/describe.ts'
 import type { Fault } from '../../../simulator/faults/fault.ts'
-import type { Colours } from '../colours.ts'
-import { entriesInView, entryToX, getOpacity, type Scene } from '../scene.ts'
-import type { Labels } from './labels.ts'
+import { entriesInView, entryToX, getOpacity, type Painting } from '../scene.ts'
 import { landmarkKinds, paintMark, traceCross } from './paint-events.ts'
 
 /** Markers closer than this many pixels are merged. */
@@ -20,11 +18,8 @@ interface Group {
  * Paints landmarks: crashes, boots, faults and violations. Adjacent ones merge into one marker with
  * a count.
  */
-export function paintLandmarks(
-  context: CanvasRenderingContext2D,
-  scene: Scene,
-  labels: Labels,
-): void {
+export function paintLandmarks(scene: Painting): void {
+  const { context } = scene
   const { timeline, recording } = scene.run
   const faults: Group[] = []
   const lifecycleGroups: Group[][] = recording.nodes.map(() => [])
@@ -39,12 +34,12 @@ export function paintLandmarks(
       addToGroups(lifecycleGroups[node]!, entry, entryToX(scene, entry))
   }
   for (const [index, group] of faults.entries())
-    paintFaults(context, scene, group, faults[index + 1]?.from ?? scene.width, labels)
+    paintFaults(scene, group, faults[index + 1]?.from ?? scene.width)
   for (const [node, groups] of lifecycleGroups.entries())
-    for (const group of groups) paintLifecycle(context, scene, group, scene.lanes.y[node]!, labels)
+    for (const group of groups) paintLifecycle(scene, group, scene.lanes.y[node]!)
   context.globalAlpha = 1
   for (const entry of violations)
-    paintViolation(context, scene, entryToX(scene, entry), timeline.entryNodes[entry]!)
+    paintViolation(scene, entryToX(scene, entry), timeline.entryNodes[entry]!)
 }
 
 function addToGroups(groups: Group[], entry: number, x: number): void {
@@ -58,33 +53,22 @@ function addToGroups(groups: Group[], entry: number, x: number): void {
 /**
  * Paints a node's crashes and boots. More than two are shown as the first, the last and a count.
  */
-function paintLifecycle(
-  context: CanvasRenderingContext2D,
-  scene: Scene,
-  { from, to, entries }: Group,
-  y: number,
-  labels: Labels,
-): void {
+function paintLifecycle(scene: Painting, { from, to, entries }: Group, y: number): void {
+  const { context, labels } = scene
   const { timeline } = scene.run
   context.globalAlpha = Math.max(...entries.map((entry) => getOpacity(scene, entry)))
   const crashes = entries.filter((entry) => timeline.kind(entry) === 'crash').length
   const shown = entries.length <= 2 ? entries : [entries[0]!, entries.at(-1)!]
   // Paint in reverse, so that a boot does not cover the crash before it.
   for (const entry of shown.toReversed())
-    paintMark(context, scene, timeline.kind(entry), entryToX(scene, entry), y)
+    paintMark(scene, timeline.kind(entry), entryToX(scene, entry), y)
   labels.reserve(from - 7, y - 7, to - from + 14, 14)
   if (crashes > 1) labels.write(`${crashes} crashes`, from - 4, to + 90, y - 14, scene.colours.bad)
 }
 
 /** Paints a wedge above the lanes for each fault, labelled if there is room. */
-function paintFaults(
-  context: CanvasRenderingContext2D,
-  scene: Scene,
-  { from, to, entries }: Group,
-  nextX: number,
-  labels: Labels,
-): void {
-  const { colours, run, lanes } = scene
+function paintFaults(scene: Painting, { from, to, entries }: Group, nextX: number): void {
+  const { context, labels, colours, run, lanes } = scene
   const faultsY = lanes.headroom - 11
   const faults = entries.map((entry) => run.timeline.detail(entry) as Fault)
   context.globalAlpha = 1
@@ -111,14 +95,13 @@ function paintFaults(
   for (const [index, fault] of faults.entries())
     if (fault.type === 'clockJump') {
       const node = run.recording.nodes.findIndex(({ id }) => id === fault.node)
-      paintClock(context, colours, entryToX(scene, entries[index]!), lanes.y[node]!, fault.by < 0)
+      paintClock(scene, entryToX(scene, entries[index]!), lanes.y[node]!, fault.by < 0)
     }
 }
 
 /** Paints the icon of a clock jump. */
 function paintClock(
-  context: CanvasRenderingContext2D,
-  colours: Colours,
+  { context, colours }: Painting,
   x: number,
   y: number,
   isBackward: boolean,
@@ -135,12 +118,7 @@ function paintClock(
   context.stroke()
 }
 
-function paintViolation(
-  context: CanvasRenderingContext2D,
-  { lanes, colours }: Scene,
-  x: number,
-  node: number,
-): void {
+function paintViolation({ context, lanes, colours }: Painting, x: number, node: number): void {
   context.strokeStyle = colours.bad
   context.lineWidth = 1.5
   context.beginPath()

@@ -1,10 +1,9 @@
 import { getEpochHue } from '../../model/hues.ts'
-import { positionToX, type Scene, timeToX } from '../scene.ts'
-import type { Labels } from './labels.ts'
+import { type Painting, positionToX, type Scene, timeToX } from '../scene.ts'
 
 /** Paints each node's line, coloured by term and thicker while the node is leader. */
-export function paintLanes(context: CanvasRenderingContext2D, scene: Scene): void {
-  const { run, lanes, colours, width, axis } = scene
+export function paintLanes(scene: Painting): void {
+  const { context, run, lanes, colours, width, axis } = scene
   const start = Math.max(0, positionToX(scene, 0))
   const end = Math.min(width, positionToX(scene, axis.end))
   for (const node of lanes.order) {
@@ -30,8 +29,8 @@ export function paintLanes(context: CanvasRenderingContext2D, scene: Scene): voi
 }
 
 /** Labels the lanes with roles. Leaders take priority when space is short. */
-export function labelLanes(scene: Scene, labels: Labels): void {
-  const { colours, lanes } = scene
+export function labelLanes(scene: Painting): void {
+  const { labels, colours, lanes } = scene
   const all = lanes.order.flatMap((node) =>
     listRoleSegments(scene, node).map((segment) => ({ ...segment, node })),
   )

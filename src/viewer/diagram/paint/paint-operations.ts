@@ -1,6 +1,5 @@
 import { describeOperation, type ShownOperation } from '../../model/operations.ts'
-import { entryToX, getOpacity, type Scene, timeToX } from '../scene.ts'
-import type { Labels } from './labels.ts'
+import { entryToX, getOpacity, type Painting, type Scene, timeToX } from '../scene.ts'
 
 /** Operations narrower than `minWidth` and closer than `minGap` pixels merge into one bar. */
 const [minWidth, minGap, minGroupSize] = [20, 12, 4]
@@ -16,12 +15,8 @@ interface Group {
 }
 
 /** Paints client operations as bars from invocation to return, open-ended if they never return. */
-export function paintOperations(
-  context: CanvasRenderingContext2D,
-  scene: Scene,
-  labels: Labels,
-): void {
-  const { lanes, colours, width, cone } = scene
+export function paintOperations(scene: Painting): void {
+  const { context, labels, lanes, colours, width, cone } = scene
   const height = Math.min(12, lanes.laneSpacing * 0.4)
   for (const { node, operations, left, right } of groupOperations(scene)) {
     if (right < 0 || left > width || !lanes.isShown(node)) continue

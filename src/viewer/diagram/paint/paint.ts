@@ -1,7 +1,7 @@
 import { formatTime } from '../../../simulator/kernel/time.ts'
 import type { Axis } from '../../model/axis.ts'
 import type { VisibleRange } from '../../viewport.ts'
-import { positionToX, type Scene } from '../scene.ts'
+import { type Painting, positionToX, type Scene } from '../scene.ts'
 import { createLabels } from './labels.ts'
 import { paintBands } from './paint-bands.ts'
 import { paintEvents } from './paint-events.ts'
@@ -23,25 +23,26 @@ export function paint(context: CanvasRenderingContext2D, scene: Scene): void {
   // Keep labels off the folds, the boxes that stand for groups of similar messages.
   for (const { left, top, width, height } of layOutFolds(scene))
     labels.reserve(left, top, width, height)
-  paintAxis(context, scene)
-  paintBands(context, scene, labels)
-  paintLanes(context, scene)
+  const painting = { ...scene, context, labels }
+  paintAxis(painting)
+  paintBands(painting)
+  paintLanes(painting)
   // Flights are the message lines.
-  const labelFlights = paintFlights(context, scene)
-  paintFolds(context, scene)
-  paintOperations(context, scene, labels)
-  paintEvents(context, scene, labels)
-  paintLandmarks(context, scene, labels)
-  labelLanes(scene, labels)
-  labelFlights(labels)
+  const labelFlights = paintFlights(painting)
+  paintFolds(painting)
+  paintOperations(painting)
+  paintEvents(painting)
+  paintLandmarks(painting)
+  labelLanes(painting)
+  labelFlights()
 }
 
 /** Pixels reserved for a tick's label. */
 const tickSpacing = 96
 
 /** Paints the time labels and their grid lines. */
-function paintAxis(context: CanvasRenderingContext2D, scene: Scene): void {
-  const { axis, view, width, lanes, colours } = scene
+function paintAxis(scene: Painting): void {
+  const { context, axis, view, width, lanes, colours } = scene
   context.textAlign = 'left'
   for (const at of computeTicks(axis, view, Math.max(2, width / tickSpacing))) {
     const label = formatTime(axis.kind === 'time' ? at : axis.timeAt(at))

@@ -1,6 +1,5 @@
 import { sortBy } from '../../../simulator/data/collections.ts'
 import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
-import type { Violation } from '../../../simulator/simulation/properties/violation.ts'
 import type { LaneMark } from '../lane-marks.ts'
 import type { ShownRun } from '../shown-run.ts'
 
@@ -34,21 +33,17 @@ function compareViolations({ recording: { violations } }: ShownRun, baseline: Sh
     return [
       previous === undefined ? 'Nothing is violated either.' : 'Nothing is violated any more.',
     ]
+  const headline = current.message.split('\n')[0]!.replace(/\.$/, '')
   const violated = `${current.property} is violated`
-  if (previous === undefined)
-    return [`Now ${violated}, at ${formatTime(current.at)}: ${getHeadline(current)}.`]
+  if (previous === undefined) return [`Now ${violated}, at ${formatTime(current.at)}: ${headline}.`]
   if (current.property !== previous.property)
     return [
-      `Instead of ${previous.property}, ${violated}, at ${formatTime(current.at)}: ${getHeadline(current)}.`,
+      `Instead of ${previous.property}, ${violated}, at ${formatTime(current.at)}: ${headline}.`,
     ]
   if (current.at === previous.at && current.message === previous.message)
     return [`As before, ${violated} in the same way.`]
   const instead = current.at === previous.at ? '' : ` instead of ${formatTime(previous.at)}`
-  return [`Still ${violated}, at ${formatTime(current.at)}${instead}: ${getHeadline(current)}.`]
-}
-
-function getHeadline({ message }: Violation): string {
-  return message.split('\n')[0]!.replace(/\.$/, '')
+  return [`Still ${violated}, at ${formatTime(current.at)}${instead}: ${headline}.`]
 }
 
 /** Compares the first leader after the divergence or, if there is none, the final roles. */

@@ -3,9 +3,10 @@ import { getEpochHue } from '../../model/hues.ts'
 
 /** One log entry. */
 export interface LogBox {
-  readonly text: string
+  /** Defaults to the epoch. */
+  readonly text?: string | undefined
   /** The entry's term, ballot or view, which determines the colour. */
-  readonly epoch: string
+  readonly epoch: number | string
   /** Committed, or chosen. */
   readonly isCommitted: boolean
   readonly title: string
@@ -76,8 +77,8 @@ export function LogBoxes({ rows, explanation }: { rows: readonly LogRow[]; expla
   )
 }
 
-function Box({ text, epoch, isCommitted, title, content }: LogBox) {
-  const colour = `var(--hue-${getEpochHue(epoch)})`
+function Box({ epoch, text = `${epoch}`, isCommitted, title, content }: LogBox) {
+  const colour = `var(--hue-${getEpochHue(`${epoch}`)})`
   return (
     <span
       class={`box ${isCommitted ? 'settled' : ''}`}
