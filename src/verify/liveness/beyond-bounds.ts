@@ -5,19 +5,22 @@ import type { StepGraph } from './step-graph.ts'
 
 /** How many states beyond the bounds are examined for one goal. */
 const statesMax = 10_000
-/** How much memory they may add, besides doubling the tables. A log may grow with every step. */
+/** How much memory they may add, besides `searchBytes`. A log may grow with every step. */
 const addedBytesMax = 8_000_000
 
 /**
  * Whether a goal becomes false when the executions that `timeouts` or `within` cut off go on,
  * without faults. Timers that the bounds never allow to fire stay excluded.
  * @param check Returns `null` if the goal holds in an encoded state.
+ * @param searchBytes The size of the tables before any goal was examined, which they may add again.
+ *   The current size would double with each goal.
  */
 export function failsBeyondBounds(
   graph: StepGraph,
   cutOffStates: readonly number[],
   check: (vector: Int32Array) => string | null,
   heartbeat: () => void,
+  searchBytes: number,
 ): boolean {
   const { system } = graph
   const nodeCount = system.local.ids.length
@@ -30,7 +33,7 @@ export function failsBeyondBounds(
   }
   for (const state of cutOffStates) add(graph.getVector(state))
   const sizeMax = queue.size + statesMax
-  const bytesMax = 2 * system.bytes + addedBytesMax
+  const bytesMax = system.bytes + searchBytes + addedBytesMax
   const found = ({ vector }: NextState) => {
     const { type } = system.action
     if (!isFault(type) && type !== actions.restart) add(vector.subarray(0, nodeCount))

@@ -39,6 +39,7 @@ export function checkLiveness(
     stay: 'stable',
     progress: 'progress',
   } as const
+  const { bytes } = graph.system
   return graph.goals.flatMap(({ property, type, holds, beginGroups }) => {
     const obligations: Obligation[] =
       beginGroups === undefined
@@ -59,7 +60,7 @@ export function checkLiveness(
         if (
           !lasso &&
           !blockingBound &&
-          failsBeyondBounds(graph, components.cutOffStates[bound], check, heartbeat)
+          failsBeyondBounds(graph, components.cutOffStates[bound], check, heartbeat, bytes)
         )
           blockingBound = bound
       return { property, type, check, lasso, blockingBound }

@@ -96,7 +96,10 @@ describe('eventuallyAlways in a bounded search', () => {
     expect(verifyCounter(({ count }) => count === 0, bounds).verdict).toBe('verified')
   })
 
-  it('stops early if the states grow with every step', () => {
+  it.for([
+    [1, 1_000],
+    [3, 1_200],
+  ])('stops early if the states grow with every step (%i goals)', ([length, runsMax]) => {
     const logger = defineNode('logger', {
       initial: () => ({ log: [] }),
       boot: (_state, ctx) => ctx.after(ms(1), 'tick'),
@@ -107,13 +110,15 @@ describe('eventuallyAlways in a bounded search', () => {
         },
       },
     })
-    const holds = [eventuallyAlways('logs', logger, ([{ log }]) => log.length > 0)]
+    const holds = Array.from({ length }, (_, i) =>
+      eventuallyAlways(`logs ${i}`, logger, ([{ log }]) => log.length > 0),
+    )
     const nodes = { n1: logger() }
     const { verdict, handlerRuns } = verify(
       scenario({ title: 'Log', nodes, until: seconds(1), holds, verify: { timeouts: 2 } }),
     )
     expect(verdict).toBe('verified')
-    expect(handlerRuns).toBeLessThan(1_000)
+    expect(handlerRuns).toBeLessThan(runsMax)
   })
 
   it('checks no other property beyond the bounds', () => {
