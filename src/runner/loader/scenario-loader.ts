@@ -158,14 +158,13 @@ function readSource({ path }: ScenarioFile): string {
 
 const testRunnerImport = /\bfrom\s*['"](?:vitest|node:test)['"]/
 const testFileName = /\.(?:test|spec)\.m?[jt]s$/
+/** A default export of `scenario(…)` or `raftScenario(…)`, of a variable set to one, or of a copy. */
+const scenarioExport =
+  /^export default (\w*scenario\(|\{\s*\.\.\.)|\b(\w+)(: \w+)? = \w*scenario\(.*^export default \2\b/ims
 
 /** @throws UsageError for a scenario that would be taken for a test, and so be skipped. */
 function refuseTestRunnerImport(path: string, text: string): void {
-  if (
-    testRunnerImport.test(text) &&
-    !testFileName.test(path) &&
-    /^export default scenario\(/m.test(text)
-  )
+  if (testRunnerImport.test(text) && !testFileName.test(path) && scenarioExport.test(text))
     throw new UsageError(
       `Expected the scenario ${formatPath(path)} not to import a test runner; use node:assert instead of expect.`,
     )

@@ -36,7 +36,16 @@ export default scenario({ title: 'Idle', nodes: { a: idle() }, until: 1, holds: 
   command.write('folder/plain.ts', source)
   command.write('folder/plain.test.ts', importsVitest)
   const run = () => command.run(['run', 'folder', '--seeds', '1', '--no-corpus'])
+  const named = importsVitest.replace('export default', 'const quiet =')
+  command.write('folder/helper.ts', `${named}\nexport default () => expect(quiet)`)
   expect((await run()).code).toBe(0)
-  command.write('folder/asserting.ts', importsVitest)
-  expect(await run()).toMatchObject({ code: 64, err: expect.stringContaining('use node:assert') })
+  for (const text of [
+    importsVitest,
+    `${named}\nexport default quiet`,
+    `${named}\nexport default { ...quiet, until: 2 }`,
+    `${named}\nconst createScenario = () => quiet\nexport default createScenario()`,
+  ]) {
+    command.write('folder/asserting.ts', text)
+    expect(await run()).toMatchObject({ code: 64, err: expect.stringContaining('use node:assert') })
+  }
 })
