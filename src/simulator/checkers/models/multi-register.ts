@@ -59,7 +59,7 @@ export function multiRegister(
         const read: unknown = output?.[i] ?? []
         const name = toRegisterKey(key)
         if (f === 'w') after = { ...after, [name]: value }
-        else if (!Array.isArray(read) || toRegisterKey(read[1] ?? key) !== name)
+        else if (!Array.isArray(read) || !equal(toRegisterKey(read[1] ?? key), name))
           throw invalidValue(
             'a read in the output of a txn',
             `['r', ${formatValue(key)}, value]`,

@@ -177,3 +177,8 @@ it.for([
     expect(check(model, update(createKey(1)), observe(createKey(2)))).toBe('not-linearizable')
   }
 })
+
+it("accepts a register named 'NaN' in a transaction", () => {
+  const steps = [transaction('w', 'NaN', 1), transaction('r', 'NaN', 1)]
+  expect(check(multiRegisterModel, ...steps)).toBe('linearizable')
+})
