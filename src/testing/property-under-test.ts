@@ -94,10 +94,11 @@ export function getPropertyOutcome({ violations, verdict }: Run): PropertyOutcom
 
 /** One run rarely exercises every property of a scenario, so any one of them is enough. */
 export function warnOfVacuousRun({ holds }: Scenario, { properties }: Run): void {
-  if (!properties.some((it) => it.exercised && holds.some(({ name }) => name === it.name)))
-    for (const property of holds.flatMap(listOriginals))
-      if (property !== noCrash)
-        warnOfAssumption(property, 'exercised', 'was not exercised in a run.')
+  // Every event exercises `noCrash`.
+  const checked = holds.filter(({ name }) => name !== noCrash.name)
+  if (!properties.some((it) => it.exercised && checked.some(({ name }) => name === it.name)))
+    for (const property of checked.flatMap(listOriginals))
+      warnOfAssumption(property, 'exercised', 'was not exercised in a run.')
 }
 
 export function printPropertyWarnings({ holds }: Scenario): void {

@@ -212,6 +212,7 @@ const slow = scenario({ title: 'Slow', nodes: measuring, until: 1, holds: [perce
 it('a discarded result of assert', () => check(passes, { runs: 1, assert: (run) => { run.verdict === 'none' } }))
 it('a lost verdict in one run', () => expect(simulate(slow, { seed: 1 })).toUphold(traceProperty('p', { memory: () => [1], atEnd: (all) => all.every((n) => n < 0 || 'positive') })))
 it('a vacuous run', () => expect(simulate(slow, { seed: 1 })).toUphold(traceProperty('p', { memory: () => [], onOutput: () => false })))
+it('a vacuous run without a crash', () => expect(simulate({ ...slow, holds: [noCrash, traceProperty('p', { memory: () => [], onOutput: () => false })] }, { seed: 1 })).toUphold())
 it('a distribution in one run', () => expect(simulate(slow, { seed: 1 })).toUphold())
 it('a distribution in check', () => check({ ...passes, nodes: { ...passes.nodes, ...measuring }, holds: [...passes.holds, ...slow.holds] }, { runs: 1 }))
 it('a distribution in one inline run', () => simulated({ seed: 1, holds: slow.holds }, (sim) => void sim.node('a', measuring.a)))
@@ -346,6 +347,7 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['a discarded result of assert', 'Add return'],
     ['a lost verdict in one run', 'inside every'],
     ['a vacuous run', "'p' was not exercised"],
+    ['a vacuous run without a crash', "'p' was not exercised"],
     ['a field of a handle', 'Read value.isLeader'],
     ['expect without a matcher', 'without a matcher'],
     ['parameters in a copy', 'Use withParameters'],

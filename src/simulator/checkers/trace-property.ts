@@ -100,19 +100,25 @@ export function traceProperty<
     }),
     ...(atEnd && { atEnd: (memory, ending) => toMessage(atEnd(memory, ending)) }),
   }
-  const checkedTypes = new Set<string>()
-  /** A part's message has a prefixed type, which a comparison with its own type never matches. */
-  const warnOfUnprefixedType = (type: string) => {
-    if (checkedTypes.has(type)) return
-    checkedTypes.add(type)
-    const literals = String(onSend).split(/['"`]/)
-    const ownType = type.split('.').at(-1)!
-    if (literals.includes(ownType) && !literals.includes(type))
-      warnOfAssumption(
-        property,
-        'message types',
-        `names the type '${ownType}', but a part sends that message as '${type}'.`,
-      )
+  /** Each message type of any run so far, and the part that sent it. */
+  const senders = new Map<string, string | undefined>()
+  /**
+   * A part's message has a prefixed type, which a comparison with its own type never matches. The
+   * callback may instead mean another message of that type, or remove the prefix.
+   */
+  const warnOfUnprefixedTypes = () => {
+    for (const [type, part] of senders) {
+      if (!part) continue
+      const ownType = type.split('.').at(-1)!
+      if (senders.has(ownType) || /\.(endsWith|split)\(/.test(`${onSend}`)) continue
+      const literals = `${onSend}`.split(/['"`]/)
+      if (literals.includes(ownType) && !literals.includes(type))
+        warnOfAssumption(
+          property,
+          'message types',
+          `names the type '${ownType}', but a part sends that message as '${type}'.`,
+        )
+    }
   }
   const property: Property = {
     name,
@@ -135,12 +141,15 @@ export function traceProperty<
         }),
         ...(onSend && {
           onSend(send) {
-            if ((send as SendWithOrigin).part) warnOfUnprefixedType(send.message.type)
+            senders.set(send.message.type, (send as SendWithOrigin).part)
             const message = toMessage(count(onSend(memory, send)))
             return message === '' ? describeSend(send) : message
           },
         }),
-        ended: (ending) => (atEnd ? toMessage(count(atEnd(memory, ending))) : null),
+        ended(ending) {
+          warnOfUnprefixedTypes()
+          return atEnd ? toMessage(count(atEnd(memory, ending))) : null
+        },
         // The number of checks that could have failed.
         exercised: () => checkCount,
       }

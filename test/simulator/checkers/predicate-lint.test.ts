@@ -97,15 +97,26 @@ it.for([
 
 it.for([
   [(_, { message }) => message.type !== 'vote', [expect.stringContaining("as 'election.vote'")]],
-  [(_, { message }) => message.type !== 'election.vote', []],
+  [(_, { message }) => message.type === 'election.vote' || null, []],
   [(_, { message }) => message.type !== 'other', []],
+  [(_, { message }) => message.type.endsWith('vote') || null, []],
+  // The host sends this type too.
+  [(_, { message }) => message.type === 'ping' || null, []],
 ])("onSend warns if it names a part's message without the prefix (%#)", ([onSend, warnings]) => {
   const voter = defineNode('voter', {
     initial: () => ({}),
-    boot: (_state, ctx) => ctx.broadcast({ type: 'vote' }),
-    on: { vote() {} },
+    boot(_state, ctx) {
+      ctx.broadcast({ type: 'vote' })
+      ctx.broadcast({ type: 'ping' })
+    },
+    on: { vote() {}, ping() {} },
   })
-  const host = defineNode('host', { initial: () => ({}), parts: [part('election', voter)] })
+  const host = defineNode('host', {
+    initial: () => ({}),
+    parts: [part('election', voter)],
+    boot: (_state, ctx) => ctx.broadcast({ type: 'ping' }),
+    on: { ping() {} },
+  })
   const holds = [traceProperty('p', { memory: () => ({}), onSend })]
   simulate(scenario({ title: 'Votes', nodes: cluster(2, host()), until: 1, holds }), { seed: 1 })
   expect(takeAssumptionWarnings(holds)).toEqual(warnings)
