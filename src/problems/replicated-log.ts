@@ -63,6 +63,7 @@ export interface AppliedLog<State> {
  *
  * Replacing or mutating an applied entry is a violation too. After each step, `verify` compares all
  * entries. A run compares the latest 8 again, and all of them after a rollback and at its end.
+ * So `entry` must return `undefined`, not a placeholder, for every index that a snapshot covers.
  */
 export function stateMachineSafety<State>(
   kind: NodeKind<State>,
