@@ -45,6 +45,8 @@ export class RunState {
   foreignResumeCount = 0
   /** The unsettled results of `assert.rejects` and `assert.doesNotReject`. */
   readonly assertions = new Set<object>()
+  /** The node on which each assertion failed, unless `handle.run` has delivered the error. */
+  readonly failedAssertions = new Map<Error, string>()
   /** When each async node last received a message or a packet. */
   readonly receivedAt = new Map<string, Micros>()
   /** Undo the run's changes to the process, such as listeners. */

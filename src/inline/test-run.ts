@@ -251,6 +251,7 @@ export class TestRun {
         caller.wake(() => {
           const deliver = (isDurable: boolean) => {
             isDelivered = true
+            this.state.failedAssertions.delete(outcome as Error)
             // A failed assertion is the test's finding, which no crash undoes.
             if (isDurable || Object(outcome).name === 'AssertionError') complete(outcome)
             else reject(createCrashError())

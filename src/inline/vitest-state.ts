@@ -51,12 +51,12 @@ export function mayHaveLoadedUserModules(): boolean {
 
 /** Replaces vitest's default timeout of 5 s for the tests that this file declares from now on. */
 export function replaceDefaultTimeout(testTimeout: number): void {
-  if (getWorker()?.config?.testTimeout === 5_000) findVitestUtils()?.setConfig({ testTimeout })
+  if (getWorker()?.config?.testTimeout === 5_000) findVitestExports()?.vi.setConfig({ testTimeout })
 }
 
-/** Returns `vi`; `undefined` outside vitest. */
-export function findVitestUtils() {
-  return Reflect.get(globalThis, '__vitest_index__')?.vi
+/** Returns `vi` and `chai`; `undefined` outside vitest. */
+export function findVitestExports() {
+  return Reflect.get(globalThis, '__vitest_index__')
 }
 
 const callCounts = new WeakMap<Task, Map<string, number>>()

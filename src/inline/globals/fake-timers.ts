@@ -7,7 +7,7 @@
 
 import { runOutsideNodes } from '../ownership.ts'
 import { captureStack } from '../stack-frames.ts'
-import { findVitestUtils } from '../vitest-state.ts'
+import { findVitestExports } from '../vitest-state.ts'
 import { wrapFunctions } from './wrappers.ts'
 
 const advice = 'Remove the call: time is already virtual. Use sim.sleep, or inject a clockJump.'
@@ -16,7 +16,7 @@ const advice = 'Remove the call: time is already virtual. Use sim.sleep, or inje
 let isLocal = false
 
 export function wrapFakeTimers(): void {
-  const vi = findVitestUtils()
+  const vi = findVitestExports()?.vi
   if (vi === undefined) return
   for (const name in vi)
     if (/^(advanceTimers|run.*Timers|getTimerCount)/.test(name))

@@ -1,5 +1,6 @@
 import { syncBuiltinESMExports } from 'node:module'
 import { wrapRaces } from '../continuations.ts'
+import { observeAssertionErrors } from '../hidden-failures.ts'
 import { wrapHttp } from '../sockets/http.ts'
 import { wrapNet } from '../sockets/net.ts'
 import { wrapAssertions } from './assertions.ts'
@@ -30,6 +31,7 @@ export function installGlobals(): void {
   wrapOutput()
   wrapProcessListeners()
   wrapAssertions()
+  observeAssertionErrors()
   wrapRaces()
   // Updates named imports, such as `import { setTimeout } from 'node:timers/promises'`.
   syncBuiltinESMExports()

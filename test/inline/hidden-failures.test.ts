@@ -1,0 +1,59 @@
+import assert from 'node:assert'
+import { setTimeout as delay } from 'node:timers/promises'
+import { crash, ms } from 'lightcone'
+import { expect, it } from 'vitest'
+import { describeHiddenFailure } from '../../src/inline/hidden-failures.ts'
+import { findCurrentNode } from '../../src/inline/incarnation.ts'
+import { runOnce } from './run-once.ts'
+
+/** Runs `body` with a node's handle, and returns the warning about that run. */
+async function findWarning(body) {
+  let state: Parameters<typeof describeHiddenFailure>[0]
+  await runOnce(async (sim) => {
+    state = findCurrentNode()!.run
+    const node = sim.node('a', () => 0)
+    await body(node, sim)
+    await sim.sleep(ms(50))
+  })
+  return describeHiddenFailure(state!, '1')
+}
+
+const checks = {
+  expect: async () => expect(1, 'planted').toBe(2),
+  assert: async () => assert.equal(1, 2, 'planted'),
+  resolves: () => expect(Promise.resolve(1), 'planted').resolves.toBe(2),
+}
+const warning = /failed on 'a' with seed 1, .*planted/
+
+it.for(Object.entries(checks))('reports a hidden failure of %s', async ([, check]) => {
+  const holdError = () => [check().finally(() => delay(100))]
+  const hiders = [
+    (node) => node.run(() => check().catch(() => {})),
+    (node) => node.run(() => Promise.allSettled([check()])),
+    (node) => node.run(holdError),
+    async (node, sim) => {
+      await node.run(holdError)
+      await sim.inject(crash('a'))
+      await sim.sleep(ms(500))
+    },
+  ]
+  for (const hide of hiders) expect(await findWarning(hide)).toMatch(warning)
+})
+
+it.for(Object.entries(checks))('ignores a failure of %s that run() delivers', async ([, check]) => {
+  expect(await findWarning((node) => node.run(check).catch(() => {}))).toBeUndefined()
+})
+
+it("reports the body's own hidden failure, but no assert that it expects to throw", async () => {
+  for (const check of [checks.expect, async () => assert.fail('planted')])
+    expect(await findWarning(() => check().catch(() => {}))).toMatch(/on 'test' .*planted/)
+  expect(await findWarning(() => expect(checks.assert()).rejects.toThrow())).toBeUndefined()
+})
+
+it('leaves assertion errors as they were', async () => {
+  await runOnce(() => {})
+  const error = await checks.assert().catch((thrown) => thrown)
+  expect(error).toBeInstanceOf(assert.AssertionError)
+  expect(error).toBeInstanceOf(Error)
+  expect(error.stack.split('\n')[1]).toContain('hidden-failures.test.ts')
+})
