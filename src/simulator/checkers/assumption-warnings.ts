@@ -12,6 +12,7 @@ type Assumption =
   | 'predicate'
   | 'initial values'
   | 'writes'
+  | 'fields'
   | 'sessions'
   | 'checkable'
   | 'samples'

@@ -6,6 +6,7 @@ import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import { formatMessage } from '../trace/message-text.ts'
 import { guardMemory } from './arguments.ts'
 import { warnOfAssumption } from './assumption-warnings.ts'
+import { findUnknownField } from './predicate-lint.ts'
 import {
   type Answer,
   type Ending,
@@ -155,6 +156,10 @@ export function traceProperty<
       }
     },
   }
+  const unknownField =
+    findUnknownField(onOutput, 'node at incarnation part value') ??
+    findUnknownField(onSend, 'from to at incarnation part message bytes call')
+  if (unknownField) warnOfAssumption(property, 'fields', unknownField)
   return property
 }
 

@@ -16,7 +16,7 @@ import {
   withOnlyProperty,
 } from '../property-under-test.ts'
 import { type MatcherResult, toMatcherResult } from './expectation.ts'
-import { getScenario, isRun } from './received.ts'
+import { isRun } from './received.ts'
 import { type ExplainedOptions, explainInTest, toUphold } from './uphold.ts'
 
 const checkOptions = is.options<ExplainedOptions>(explanationChecks)
@@ -49,14 +49,13 @@ export function toBeLinearizable<State, Input, Output>(
     if (verdict === 'linearizable')
       return `Expected a history that is not linearizable (${model.name}), but its ${history.length} operations have a valid sequential order.`
     // Rerun its inputs (`plan`) with linearizability as the only property, so it can be shrunk.
-    if (isRun(received)) {
+    if (source) {
       const property = linearizable(model)
-      const original = getScenario(received)
-      const scenario = withOnlyProperty(original, property)
+      const scenario = withOnlyProperty(source, property)
       const { plan } = received
       const { name } = property
       // Whether the scenario itself lists the property, so that the command line can check it.
-      const isDeclared = declaresProperty(original, property)
+      const isDeclared = declaresProperty(source, property)
       if (simulate(scenario, { plan }).violations.some((violation) => violation.property === name))
         return explainInTest(this, options, {
           scenario,
@@ -75,8 +74,8 @@ export function toBeLinearizable<State, Input, Output>(
 
 function getHistory(received: unknown): History {
   if (isRun(received)) return received.history
-  if (Array.isArray(received)) return received
+  if (Array.isArray(received) && !isRun(received[0]) && !Array.isArray(received[0])) return received
   throw new UsageError(
-    'Expected a run or a history, as in expect(simulate(scenario, { seed: 1 })).toBeLinearizable(keyValueModel()).',
+    'Expected one run or one history, as in expect(simulate(scenario, { seed: 1 })).toBeLinearizable(keyValueModel()).',
   )
 }

@@ -1,4 +1,4 @@
-import type { Property } from '../../simulator/checkers/property.ts'
+import { type Property, requireAnswer } from '../../simulator/checkers/property.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { VerifyBounds } from '../../simulator/simulation/scenario/verify-bounds.ts'
@@ -83,7 +83,7 @@ export class CheckedModel {
             configurations,
             ({ states }) =>
               () =>
-                holds(states as never),
+                requireAnswer(holds(states as never) || false, name),
           )
     this.within = compileCondition('within', bounds.within)
     this.mayEnd = compileCondition('mayEnd', bounds.mayEnd)

@@ -121,3 +121,28 @@ it.for([
   simulate(scenario({ title: 'Votes', nodes: cluster(2, host()), until: 1, holds }), { seed: 1 })
   expect(takeAssumptionWarnings(holds)).toEqual(warnings)
 })
+
+it.for([
+  [{ onOutput: (_, { time, value }) => time > value.expires }, 'time'],
+  [{ onOutput: ({ seen, last }, { value: { term }, at }) => seen + last + term < at }, null],
+  [{ onOutput: (_, { node: id, ...rest }) => id !== rest.value.leader }, null],
+  [{ onOutput: (_, output) => output.type !== 'lost' }, 'type'],
+  [{ onOutput: (memory, output) => memory.output.type !== output.value.type }, null],
+  [{ onOutput: (seen, it) => !seen.some((it) => it.term > 1) || it.at > 0 }, null],
+  [{ onOutput: (_, output) => output.part === '' || 'output.type' }, null],
+  [{ onSend: (_, { node, message }) => node !== message.leader }, 'node'],
+  [{ onSend: (_, send) => send.bytes < 9 && send.from !== send.to }, null],
+  [
+    {
+      onSend(_, send) {
+        return send.type !== 'vote'
+      },
+    },
+    'type',
+  ],
+])('traceProperty warns of a field that does not exist (%#)', ([callbacks, field]) => {
+  const property = traceProperty('p', { memory: () => [], ...callbacks })
+  expect(takeAssumptionWarnings([property])).toEqual(
+    field ? [expect.stringContaining(`reads the field '${field}'`)] : [],
+  )
+})

@@ -1,3 +1,4 @@
+import { simulated } from 'lightcone/inline'
 import { expect, it } from 'vitest'
 import '../../../src/testing/vitest.ts'
 import type { History } from '../../../src/simulator/checkers/history.ts'
@@ -89,8 +90,20 @@ it('a plain history can be checked', () => {
   )
 })
 
-it('a value that is not a history is refused', () => {
-  expect(messageOf(() => expect('read').toBeLinearizable(register()))).toMatch(
-    /^Expected a run or a history/,
-  )
+it('a value that is not one history is refused', async () => {
+  for (const value of ['read', [history], await simulated({ seed: 1, corpus: false }, () => {})])
+    expect(messageOf(() => expect(value).toBeLinearizable(register()))).toMatch(
+      /^Expected one run or one history/,
+    )
+})
+
+it('each run of an inline test can be checked', async () => {
+  const runs = await simulated({ seeds: 2, corpus: false }, async (sim) => {
+    await sim.record({ f: 'write', value: 'a' }, async () => null)
+    await sim.sleep(1)
+    await sim.record({ f: 'read' }, async () => null)
+  })
+  expect(runs).toHaveLength(2)
+  for (const run of runs)
+    expect(messageOf(() => expect(run).toBeLinearizable(register()))).toMatch(/Not linearizable/)
 })

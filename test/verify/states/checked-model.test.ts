@@ -79,6 +79,12 @@ describe.each(['breadth', 'depth'] as const)('a search in the order %s', (order)
   })
 })
 
+it('refuses a bound whose result is truthy, but no verdict', () => {
+  expect(() => verify(transfer(1, { mayEnd: () => [true] }))).toThrow(/'mayEnd' to return true/)
+  const within = ({ b }) => b.next === 0 || b.next
+  expect(() => verify(transfer(2, { within }))).toThrow(/'within' to return true.*returned 1/)
+})
+
 describe('a checkpoint of a search with mayEnd', () => {
   const search = (model: Scenario, bounds: VerifyBounds, from: SearchState | null, save = null) =>
     runParallelSearch(model, {
