@@ -1,6 +1,6 @@
 import { getOrCreate, sortBy } from '../../data/collections.ts'
 import * as is from '../../options/checks.ts'
-import { type History, nameOperation } from '../history.ts'
+import { getClientName, type History, nameOperation } from '../history.ts'
 import { formatIdentity } from '../isolation/transaction.ts'
 import { LOG_ANOMALIES, type LogAnomaly, type LogAnomalyName, LogFindings } from './anomalies.ts'
 import { Log } from './log.ts'
@@ -34,7 +34,6 @@ interface Client {
   /** By log: the last record polled, and the operation that polled it. */
   readonly polled: Map<string, LogPosition>
   readonly sent: Map<string, LogPosition>
-  isSubscribed: boolean
 }
 
 interface LogPosition {
@@ -58,6 +57,13 @@ export function checkLogs(history: History, options: LogOptions = {}): LogResult
   const operations = parseLogOperations(history)
   const findings = new LogFindings()
   const logs = reconstructLogs(history, operations, findings)
+  // A value that is in its log only once is at the offset where any client saw it.
+  if (!allow.includes('duplicate'))
+    for (const { sends, polls } of operations)
+      for (const record of sends.concat(...polls)) {
+        const { sendCount, offsets } = logs.get(record.log)!.getValue(record.value)
+        if (sendCount === 1) record.offset ??= offsets[0] ?? null
+      }
   checkOrder(history, operations, logs, findings)
   checkDelivery(history, operations, logs, findings)
   // Transactions may interleave their sends, and a run may end before everything is read.
@@ -87,9 +93,11 @@ function reconstructLogs(
   for (const [operationIndex, { sends }] of operations.entries())
     for (const { log, value } of sends) {
       const sent = getLog(log).getValue(value)
-      sent.senderIndex = operationIndex
       if (history[operationIndex]!.outcome === 'failed') sent.hasFailed = true
-      else sent.sendCount++
+      else {
+        sent.sendCount++
+        sent.senderIndex = operationIndex
+      }
     }
   const reportedOffsets = new Set<string>()
   const observe = (record: ObservedRecord, operationIndex: number, isPolled: boolean) => {
@@ -134,6 +142,8 @@ function checkOrder(
   findings: LogFindings,
 ): void {
   const clients = new Map<string, Client>()
+  /** By client name, because a subscription outlasts an indeterminate operation. */
+  const subscribers = new Set<string>()
   /** Compares a record with the previous one, and stores it as the latest. */
   const advance = (
     latest: Map<string, LogPosition>,
@@ -141,6 +151,7 @@ function checkOrder(
     operationIndex: number,
     action: 'poll' | 'send',
   ) => {
+    if (action === 'send' && record.offset === null) return
     const before = latest.get(record.log)
     latest.set(record.log, { record, operationIndex })
     if (before === undefined) return
@@ -173,17 +184,19 @@ function checkOrder(
     const client = getOrCreate(clients, process, () => ({
       polled: new Map(),
       sent: new Map(),
-      isSubscribed: false,
     }))
+    const name = getClientName(process)
     if (assignedLogs !== null) {
-      client.isSubscribed = (input as { readonly f: string }).f === 'subscribe'
-      for (const log of client.polled.keys()) if (!assignedLogs.has(log)) client.polled.delete(log)
+      for (const log of client.polled.keys())
+        if (subscribers.has(name) || !assignedLogs.has(log)) client.polled.delete(log)
+      if ((input as { readonly f: string }).f === 'subscribe') subscribers.add(name)
+      else if (outcome === 'ok') subscribers.delete(name)
     }
     if (outcome !== 'ok') continue
     for (const record of sends) advance(client.sent, record, operationIndex, 'send')
     for (const records of polls) {
       // A subscriber may lose a log between polls, and regain it where another consumer left off.
-      if (client.isSubscribed) client.polled.clear()
+      if (subscribers.has(name)) client.polled.clear()
       for (const record of records) advance(client.polled, record, operationIndex, 'poll')
     }
   }
@@ -196,30 +209,41 @@ function checkDelivery(
   logs: ReadonlyMap<string, Log>,
   findings: LogFindings,
 ): void {
+  /** By process and log: the unpolled sends without an offset. A later send shows them lost. */
+  const unpolled = new Map<string, (() => string)[]>()
   for (const [operationIndex, { sends, polls }] of operations.entries()) {
     for (const records of polls)
       for (const record of records) {
-        const {
-          sendCount,
-          hasFailed,
-          senderIndex: sender,
-        } = logs.get(record.log)!.getValue(record.value)
+        const { sendCount, hasFailed, senderIndex } = logs.get(record.log)!.getValue(record.value)
         const describe = () =>
           `${nameOperation(history, operationIndex)} got ${formatRecord(record)} of ${record.log}`
         if (sendCount === 0 && hasFailed)
           findings.add('G1a', () => `${describe()}, though its send had failed.`)
         else if (sendCount === 0)
           findings.add('garbage-read', () => `${describe()}, which was never sent.`)
-        if (sender === operationIndex)
+        // Only the offset tells a resent value from its earlier copy.
+        if (
+          sendCount > 1
+            ? sends.some(
+                ({ log, offset }) => log === record.log && offset === (record.offset ?? NaN),
+              )
+            : senderIndex === operationIndex
+        )
           findings.add('precommitted-read', () => `${describe()}, which it was still sending.`)
       }
-    if (history[operationIndex]!.outcome !== 'ok') continue
+    const { process, outcome } = history[operationIndex]!
+    if (outcome !== 'ok') continue
     for (const record of sends) {
       const log = logs.get(record.log)!
-      if (log.getValue(record.value).isPolled) continue
+      const { isPolled, sendCount } = log.getValue(record.value)
+      const earlier = getOrCreate(unpolled, `${process} ${record.log}`, () => [])
+      if (isPolled && sendCount === 1)
+        for (const describe of earlier.splice(0)) findings.add('lost-write', describe)
+      if (isPolled) continue
       const describe = () =>
         `${nameOperation(history, operationIndex)} sent ${formatRecord(record)} to ${record.log}, and it was never polled`
-      if (record.offset !== null && record.offset < log.highestPolled)
+      if (record.offset === null) earlier.push(() => `${describe()}, although a later send was.`)
+      if ((record.offset ?? Infinity) < log.highestPolled)
         findings.add(
           'lost-write',
           () => `${describe()}, although a poll reached offset ${log.highestPolled}.`,

@@ -8,7 +8,7 @@ interface LogValue {
   /** The number of sends, excluding those that definitely failed. */
   sendCount: number
   hasFailed: boolean
-  /** The index of the last operation that sent it. */
+  /** The index of the last operation that sent it, excluding those that definitely failed. */
   senderIndex: number
   isPolled: boolean
   /** The offsets at which clients observed it. */

@@ -27,7 +27,8 @@ export type SendsAndPolls =
 export interface ObservedRecord {
   readonly log: string
   readonly value: Identity
-  readonly offset: number | null
+  /** `null` if unknown. The checker fills it in if another client learned it. */
+  offset: number | null
 }
 
 /** The parsed sends and polls of one operation, in order. */

@@ -14,6 +14,9 @@ function checkOperations(operations: readonly (readonly unknown[])[], options: L
   return checkLogs(readHistory(lines.join('\n')), options)
 }
 
+const listAnomalies = (operations: readonly (readonly unknown[])[]) =>
+  checkOperations(operations).anomalies.flatMap(({ name, forbidden }) => (forbidden ? [name] : []))
+
 const send = (process: number, value: number, offset: number | 'nil' = value) =>
   [process, 'ok', 'send', `[[:send :x ${value}]]`, `[[:send :x [${offset} ${value}]]]`] as const
 const poll = (process: number, ...records: string[]) =>
@@ -181,4 +184,50 @@ it('an invalid log operation is rejected with an example of a valid one', () => 
   expect(() => checkOperations([[0, 'ok', 'send', '[[:send :x 1]]', '[[:send :x 7]]']])).toThrow(
     '[offset, value], got 7 of x',
   )
+})
+
+describe('a send that is acknowledged without an offset', () => {
+  it('has the offset at which it was polled', () => {
+    const operations = [send(0, 1, 'nil'), send(0, 2, 'nil'), poll(1, '[0 2]', '[1 1]')]
+    expect(listAnomalies(operations)).toEqual(['nonmonotonic-send'])
+  })
+
+  it('does not hide the order of the sends around it', () => {
+    const operations = [send(0, 5), send(0, 1, 'nil'), send(0, 4)]
+    expect(listAnomalies(operations)).toEqual(['nonmonotonic-send'])
+  })
+
+  it('is lost if only a later send of its client was polled', () => {
+    const laterBy = (process: number) => [send(0, 1, 'nil'), send(process, 2), poll(1, '[2 2]')]
+    expect(listAnomalies(laterBy(0))).toEqual(['lost-write'])
+    expect(listAnomalies(laterBy(2))).toEqual([])
+  })
+})
+
+it('a record that is polled without an offset has the offset of its send', () => {
+  expect(listAnomalies([...sent(2), poll(1, '[nil 1]', '[nil 0]')])).toEqual([
+    'int-nonmonotonic-poll',
+  ])
+})
+
+it('a transaction that resends a value may poll the earlier copy, but not its own', () => {
+  const unacknowledged = [0, 'info', 'send', '[[:send :x 1]]']
+  const resend = (polled: number) => [
+    1,
+    'ok',
+    'txn',
+    '[[:send :x 1] [:poll]]',
+    `[[:send :x [8 1]] [:poll {:x [[${polled} 1]]}]]`,
+  ]
+  expect(listAnomalies([unacknowledged, resend(7)])).toEqual([])
+  expect(listAnomalies([resend(8), unacknowledged])).toEqual(['precommitted-read'])
+})
+
+it.each([
+  ['an indeterminate poll', [[1, 'info', 'poll', '[[:poll]]'], poll(1, '[0 0]')]],
+  ['an indeterminate assign', [[1, 'info', 'assign', '[:x]'], poll(1, '[0 0]')]],
+  ['its last poll before an assign', [poll(1, '[0 0]'), [1, 'ok', 'assign', '[:x]']]],
+])('a subscriber may jump after %s', (_name, between) => {
+  const operations = [...sent(1), [1, 'ok', 'subscribe', '[:x]'], ...between, poll(1, '[0 0]')]
+  expect(listAnomalies(operations)).toEqual([])
 })
