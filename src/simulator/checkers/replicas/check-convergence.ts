@@ -8,7 +8,7 @@ const examplesMax = 3
 
 /**
  * Checks that replicas which have applied the same updates have the same state. Every `read` must
- * return `{ updates, state }`; other operations are ignored.
+ * return `{ updates, state }`; other operations are ignored. Each key is a separate object.
  */
 export function checkConvergence(history: History): HistoryVerdict {
   const lists = history.map(getUpdates).filter((updates) => Array.isArray(updates))
@@ -16,19 +16,23 @@ export function checkConvergence(history: History): HistoryVerdict {
     (list) => list.length === lists[0]!.length && list.every(Number.isInteger),
   )
   // Ids do not repeat, but counts do.
-  const hasArrayVectors = lists.some(
-    (list) =>
-      list.indexOf(0) !== list.lastIndexOf(0) || (mayBeVectors && new Set(list).size < list.length),
+  if (mayBeVectors && lists.some((list) => new Set(list).size < list.length))
+    return compareReads(history, true)
+  const verdict = compareReads(history, false)
+  // Ids seldom start at 0. In lists of different lengths, a repeated 0 is an update that arrived
+  // twice, or part of a vector that grows.
+  const isAmbiguous = lists.some((list) =>
+    mayBeVectors ? list.includes(0) : list.indexOf(0) !== list.lastIndexOf(0),
   )
-  const verdict = compareReads(history, hasArrayVectors)
-  if (verdict.verdict !== 'invalid' || hasArrayVectors || !mayBeVectors) return verdict
-  // Ids seldom start at 0.
-  const hasZero = lists.some((list) => list.includes(0))
-  if (!hasZero || compareReads(history, true).verdict === 'invalid') return verdict
+  if (!isAmbiguous) return verdict
+  const [violation, other] = [verdict, compareReads(history, true)].filter(
+    ({ verdict }) => verdict === 'invalid',
+  )
+  if (!violation || other) return verdict
   return {
-    ...verdict,
+    ...violation,
     verdict: 'unknown',
-    explanation: `${verdict.explanation}\nThat is a violation if the updates are lists of ids, but not if they are version vectors. Write ids as strings, or a version vector as a record.`,
+    explanation: `${violation.explanation}\nWhether that is a violation depends on whether the updates are lists of ids or version vectors. Write ids as strings, or a version vector as a record.`,
   }
 }
 
@@ -43,7 +47,8 @@ function compareReads(history: History, isVector: boolean): HistoryVerdict {
   let compared = 0
   let different = 0
   for (const [index, { input, outcome, output }] of history.entries()) {
-    if ((input as { readonly f?: unknown } | null)?.f !== 'read' || outcome !== 'ok') continue
+    const { f, key } = Object(input)
+    if (f !== 'read' || outcome !== 'ok') continue
     const describeOperation = () => nameOperation(history, index)
     const read = output as
       | { readonly updates?: unknown; readonly state?: unknown }
@@ -55,9 +60,10 @@ function compareReads(history: History, isVector: boolean): HistoryVerdict {
       )
     const updates = fingerprintUpdates(read.updates, isVector, describeOperation)
     const state = fingerprintState(read.state, describeOperation)
-    const first = firstReads.get(updates)
+    const id = `${key} ${updates}`
+    const first = firstReads.get(id)
     if (first === undefined) {
-      firstReads.set(updates, { index, state })
+      firstReads.set(id, { index, state })
       continue
     }
     compared++

@@ -21,6 +21,7 @@ export interface Replicated<State> {
  * The safety property of strong eventual consistency (Shapiro, Preguiça, Baquero & Zawirski 2011):
  * replicas that have applied the same updates have the same state, whenever and in whatever order
  * they applied them. To check that all updates arrive, add `eventuallyAlways(…, allEqual(…))`.
+ * Crashed replicas are compared once they have booted again.
  */
 export function convergent<State>(
   name: string,
@@ -39,7 +40,9 @@ export function convergent<State>(
     memory: () => ({}),
     observer:
       () =>
-      (memory, replica, { id }) => {
+      (memory, replica, { id, up }) => {
+        // A crashed replica may rebuild its state from its persistent updates when it boots.
+        if (!up) return null
         const describeSource = () => `what '${name}' reads of ${id}`
         const applied = updates(replica as State)
         const updateSet = fingerprintUpdates(

@@ -52,3 +52,25 @@ it('[1, 0] and [0, 1] are different version vectors, or may be', () => {
   expect(checkReads(...reads, merged('ab'), merged('ba')).verdict).toBe('invalid')
   expect(checkReads(...reads, { updates: [0], state: 'a' }).verdict).toBe('invalid')
 })
+
+it('an id 0 that arrived twice does not turn lists of ids into version vectors', () => {
+  const empty = { updates: [], state: '' }
+  const twice = { updates: [0, 1, 0], state: 'a' }
+  expect(checkReads(empty, empty, twice, { updates: [1, 0], state: 'b' }).verdict).toBe('unknown')
+  expect(checkReads(empty, { updates: [0, 0], state: 'a' }).verdict).toBe('unknown')
+})
+
+it('reads of different keys are not compared', () => {
+  const checkKeys = (...keys: string[]) =>
+    checkConvergence(
+      keys.map((key, index) => ({
+        process: 'c',
+        input: { f: 'read', key },
+        outcome: 'ok',
+        output: { updates: { a: 1 }, state: index },
+        invoked: 2 * index,
+        returned: 2 * index + 1,
+      })),
+    ).verdict
+  expect([checkKeys('x', 'y'), checkKeys('x', 'x')]).toEqual(['unknown', 'invalid'])
+})

@@ -1,3 +1,4 @@
+import { at, crash } from 'lightcone'
 import { expect, it } from 'vitest'
 import { convergent } from '../../../../src/simulator/checkers/replicas/convergent.ts'
 import { ms, seconds } from '../../../../src/simulator/kernel/time.ts'
@@ -114,3 +115,31 @@ it('compares an array of counts by position, and refuses one that changes its le
   expect(compareViews([[1, 0], 'x'], [[0, 1], 'y'])).toEqual(['passed', 'verified'])
   expect(() => compareViews([[1, 0], 'x'], [[0, 1, 2], 'y'])).toThrow('version vector')
 })
+
+it.each([
+  [true, ['passed', 'verified']],
+  [false, ['violated', 'violated']],
+])(
+  'a crashed replica is compared after its restart (rebuilds its state: %s)',
+  (rebuilds, verdicts) => {
+    const logging = defineNode('logging', {
+      initial: () => ({ log: [] as string[], count: 0 }),
+      persistent: ['log'],
+      boot(state, ctx) {
+        if (state.log.length === 0) state.count = state.log.push(ctx.self)
+        else if (rebuilds) state.count = state.log.length
+      },
+    })
+    const subject = scenario({
+      title: 'A restart',
+      nodes: cluster(1, logging()),
+      faults: [at(ms(10), crash('n1', { lasts: ms(10) }))],
+      until: seconds(1),
+      verify: { crashes: 1 },
+      holds: [
+        convergent('same', logging, { updates: ({ log }) => log, state: ({ count }) => count }),
+      ],
+    })
+    expect([simulate(subject, { seed: 1 }).verdict, verify(subject).verdict]).toEqual(verdicts)
+  },
+)
