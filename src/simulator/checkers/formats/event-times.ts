@@ -126,10 +126,25 @@ export function findSortError(events: readonly TimedEvent[]): UsageError | null 
   return null
 }
 
-/** For each event, its position in the order of time. Events with equal times keep their order. */
+/**
+ * For each event, its position in the order of time. Equal times do not show which event came
+ * first, so operations that meet at one time overlap: a process's first event at that time goes
+ * early if it is an invocation, and its last goes late if it is a completion. The other events keep
+ * their order, because each process is sequential.
+ */
 export function rankByTime(events: readonly TimedEvent[]): number[] {
   const compare = (a: Timestamp, b: Timestamp) => (a < b ? -1 : a > b ? 1 : 0)
-  const sorted = [...events.keys()].sort((a, b) => compare(events[a]!.time!, events[b]!.time!))
+  const shifts = events.map(({ isInvocation }): number => (isInvocation ? -1 : 1))
+  const latest = new Map<string, number>()
+  for (const [position, { isInvocation, process, time }] of events.entries()) {
+    const previous = latest.get(process)
+    if (isInvocation && previous !== undefined && events[previous]!.time! >= time!)
+      shifts[previous] = shifts[position] = 0
+    latest.set(process, position)
+  }
+  const sorted = [...events.keys()].sort(
+    (a, b) => compare(events[a]!.time!, events[b]!.time!) || shifts[a]! - shifts[b]!,
+  )
   const ranks = new Array<number>(events.length)
   for (const [rank, position] of sorted.entries()) ranks[position] = rank
   return ranks

@@ -79,3 +79,13 @@ it('an index decides the order unless the times put two operations the other way
   expect(readHistory(addIndexes(overlapping)).map(({ invoked }) => invoked)).toEqual([0, 2])
   expect(() => readHistory(addIndexes(groupByClient(5, 6, 1, 2)))).toThrow(/time goes backwards/)
 })
+
+it('in the order of time, operations of different processes that meet at one time overlap', () => {
+  expect(listPositions(groupByClient(1, 5, 5, 6), 'time')).toEqual(['read 0 2', 'write 1 3'])
+  expect(listPositions(groupByClient(5, 5, 5, 5), 'time')).toEqual(['read 0 2', 'write 1 3'])
+})
+
+it('operations of one process that meet at one time keep their order', () => {
+  const text = groupByClient(5, 5, 5, 5).replaceAll('"process":1', '"process":0')
+  expect(listPositions(text, 'time')).toEqual(['read 0 1', 'write 2 3'])
+})
