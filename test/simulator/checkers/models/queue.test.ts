@@ -125,3 +125,23 @@ test('the dequeues of a drain are linearized in order, regardless of interleavin
   expect(seen.yes).toBeGreaterThan(cases(100))
   expect(seen.no).toBeGreaterThan(cases(100))
 })
+
+test('an enqueued null is refused if a dequeue may have returned it', () => {
+  const enqueue = { input: { f: 'enqueue', value: null } } as const
+  const dequeue = { input: { f: 'dequeue' }, output: null } as const
+  const check = (...operations: Pick<QueueOperation, 'input' | 'output'>[]) =>
+    checkLinearizability(
+      operations.map(
+        (operation, index): QueueOperation => ({
+          ...operation,
+          process: 'c',
+          outcome: 'ok',
+          invoked: 2 * index,
+          returned: 2 * index + 1,
+        }),
+      ),
+      queue(),
+    ).verdict
+  expect(() => check(enqueue, dequeue)).toThrow('not to enqueue null')
+  expect(check(dequeue, enqueue)).toBe('linearizable')
+})
