@@ -4,9 +4,11 @@ import {
   type Answer,
   type NodeView,
   type Property,
+  type Rule,
   undecided,
   type WatchedNodes,
 } from '../simulator/checkers/property.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
 import { formatTime, type Micros } from '../simulator/kernel/time.ts'
 import type { NodeId } from '../simulator/node/context.ts'
 import * as is from '../simulator/options/checks.ts'
@@ -40,7 +42,8 @@ interface TimedVote extends OpenVote {
  * regardless of other failures. Two-phase commit violates this (Bernstein, Hadzilacos & Goodman
  * 1987, §7.4), although it stays safe. The model checker has no clock, so it checks instead that no
  * running process stays undecided forever, assuming that messages arrive and timers fire but not
- * that crashed nodes recover.
+ * that crashed nodes recover. It refuses a running process that deletes a yes vote without a
+ * decision, and does not notice a vote lost in a crash; in a run, both stay undecided.
  */
 export function nonBlocking(
   processes: readonly CommitProcess[],
@@ -79,6 +82,7 @@ function decidesWithin(
     rule: {
       type: 'progress',
       begin: (nodes) => createUnblockedCheck(processes, nodes, startsWhenFaultsStop),
+      guard: processes.some(({ isAppendOnly }) => !isAppendOnly) && createVoteGuard(processes),
     },
     monitor(nodes) {
       const seen = {}
@@ -162,6 +166,28 @@ function createUnblockedCheck(
       .filter(({ up }) => up)
       .flatMap((node) => findOpenVotes(processes, node))
     return openVotes.length === 0 || describeBlockedVotes(openVotes, nodes)
+  }
+}
+
+/**
+ * The model checker finds open votes in the current state, so a deleted vote would count as
+ * decided. The memory holds each node's open votes, which follow from its state and add no states.
+ */
+function createVoteGuard(processes: readonly CommitProcess[]): Rule {
+  return {
+    type: 'memory',
+    memory: () => ({}),
+    observer: () => (memory, _state, node) => {
+      const open = memory as Record<NodeId, OpenVote[]>
+      const steps = readSteps(processes, node)
+      for (const { transaction } of open[node.id] ?? [])
+        if (node.up && !steps.some((step) => step.transaction === transaction))
+          throw new UsageError(
+            `Expected ${node.id} to decide ${transaction} before it deletes its yes vote; let its steps show the decision.`,
+          )
+      open[node.id] = findOpenVotes(processes, node)
+      return null
+    },
   }
 }
 

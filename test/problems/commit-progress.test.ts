@@ -2,10 +2,12 @@ import {
   coordinator,
   defineNode,
   ms,
+  part,
   participant,
   type Scenario,
   scenario,
   seconds,
+  simulate,
   threePhaseCommit,
   threePhaseCommitProperties,
   twoPhaseCommitProperties,
@@ -311,5 +313,41 @@ describe('AC5, in the model checker', () => {
         },
       ])
     }
+  })
+})
+
+describe.each(['node', 'part'])('a %s that deletes its yes vote', (role) => {
+  const forget = (decides: boolean) => {
+    const forgetful = defineNode<Steps, never, void, 'next'>('process', {
+      initial: () => ({ steps: [] }),
+      boot({ steps }, ctx) {
+        steps.push({ ...yes })
+        ctx.after(ms(1), 'next')
+      },
+      timeout: {
+        next(state, ctx) {
+          state.steps = decides && state.steps[0]!.type === 'yes' ? [{ ...commit }] : []
+          if (state.steps.length > 0) ctx.after(ms(1), 'next')
+        },
+      },
+    })
+    const host = defineNode('host', { initial: () => ({}), parts: [part('inner', forgetful)] })
+    return scenario({
+      title: 'A vote is deleted',
+      nodes: { alice: role === 'node' ? forgetful() : host() },
+      until: seconds(1),
+      holds: [nonBlocking(processes, { within: ms(100) })],
+      verify: {},
+    })
+  }
+
+  it('without a decision fails a run, and is refused by the model checker', () => {
+    expect(simulate(forget(false), { seed: 1 }).verdict).toBe('violated')
+    expect(() => verify(forget(false))).toThrow('before it deletes its yes vote')
+  })
+
+  it('after its decision passes both', () => {
+    expect(simulate(forget(true), { seed: 1 }).verdict).toBe('passed')
+    expect(verify(forget(true)).verdict).toBe('verified')
   })
 })

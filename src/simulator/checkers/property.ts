@@ -132,6 +132,8 @@ export type WatchedNodes = readonly (NodeView & NodeKind<unknown>)[]
 export type Rule = {
   /** @internal For a rule whose checks can be vacuous: whether one has not been. */
   readonly usage?: { isExercised: boolean } | undefined
+  /** @internal For `progress`: a memory rule that throws if one state cannot decide it. */
+  readonly guard?: Rule | false | undefined
 } & (
   | {
       readonly type: 'state'

@@ -173,11 +173,12 @@ export class TransitionSystem {
     this.budgets = new Budgets(bounds, this.local)
     let nextSlot = this.budgets.end
     this.firstMemorySlot = nextSlot
-    this.memories = properties.flatMap((property) =>
-      property.rule?.type === 'memory'
-        ? [new PropertyMemory(property, property.rule, this.configurations)]
-        : [],
-    )
+    this.memories = properties.flatMap((property) => {
+      const rule = property.rule?.guard || property.rule
+      return rule?.type === 'memory'
+        ? [new PropertyMemory(property, rule, this.configurations)]
+        : []
+    })
     nextSlot += this.memories.length
     const historyProperties = properties.filter(
       ({ rule }) => rule?.type === 'history' || rule?.type === 'outputs',

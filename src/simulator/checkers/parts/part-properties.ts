@@ -173,7 +173,9 @@ function liftRule(rule: Rule, type: Property['type'], scope: PropertyScope): Rul
         createGroupPredicate(rule, new PartGroups(scope, nodes))
       return {
         ...rule,
-        ...(rule.type === 'state' && { beginGroups }),
+        ...(rule.type === 'state'
+          ? { beginGroups }
+          : { guard: rule.guard && liftRule(rule.guard, type, scope) }),
         begin(nodes) {
           const { listPresent, check } = beginGroups(nodes)
           if (type === 'sometimes')
