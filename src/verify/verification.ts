@@ -1,4 +1,5 @@
 import { takeAssumptionWarnings } from '../simulator/checkers/assumption-warnings.ts'
+import { lintPredicate } from '../simulator/checkers/predicate-lint.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import type { Gap } from './audit/calls.ts'
@@ -138,6 +139,10 @@ export function createVerification(
   }
   const verdict = decideAll()
   const warnings = [...outcome.vacuityWarnings, ...takeAssumptionWarnings(scenario.holds)]
+  for (const bound of ['within', 'mayEnd'] as const) {
+    const mistake = lintPredicate(scenario.verify?.[bound])
+    if (mistake) warnings.push(`Warning: ${bound} ${mistake}`)
+  }
   return {
     ...progress,
     verdict,

@@ -174,6 +174,7 @@ it('a field of a handle', () => simulated({ seed: 1 }, async (sim) => {
 it('expect without a matcher', () => check(passes, { runs: 1, assert: (run) => expect(run.events < 0) }))
 it('parameters in a copy', () => expect({ ...passes, parameters: { servers: 4 } }).toUphold({ seeds: 1 }))
 it('an accepted violation', () => check({ ...passes, holds: [traceProperty('p', { memory: () => ({}), atEnd: () => false })] }, { runs: 1, assert: () => true }))
+it('an accepted undecided run', () => check({ ...passes, events: 1 }, { runs: 1, assert: () => true }))
 it('a node that never returns', () => simulated({ seed: 1 }, async (sim) => {
   const node = sim.node('a', () => new Promise(() => {}))
   sim.always(() => !node.value?.isBroken)
@@ -340,6 +341,7 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['an unreached check', 'no run reached'],
     ['an unawaited receive', 'was dropped'],
     ['a late console.assert', 'console.assert failed'],
+    ['an accepted undecided run', 'accepted an undecided run'],
     ['a check in braces', 'Remove its braces'],
     ['an async method in a check', 'calls an async function'],
     ['a task that outlasts the run', 'was dropped'],

@@ -30,7 +30,7 @@ export function validateProperty(
     name,
     kinds: listKindNames(kinds as Kinds),
     watchedView: Object(callbacks.predicate).watchedView,
-    predicates: [Object(callbacks.predicate).nodePredicate ?? callbacks.predicate],
+    predicates: Object(callbacks.predicate).callbacks ?? [callbacks.predicate],
   }
 }
 

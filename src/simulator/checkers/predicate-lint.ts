@@ -25,19 +25,26 @@ export const checkMistakes: Mistakes = [
     /(?<![\w$.]|[=?:] *|= *(\w+|\([^()]*\)) *=> *|return |function )expect\([^()]*\)(?!\s*[.[{])/,
     noMatcher,
   ],
-  [/\bexpect\(sim\.(call|until|record)_\)\s*\.(not\.)?to/, 'gives expect() a promise. Add await.'],
+  [
+    /\bexpect\((sim\.(call|until|record)_\)\s*\.(not\.)?to|[\w$[\]]+\.run_\)\s*\.(not\.to|toBe(Defined|Truthy)))/,
+    'gives expect() a promise. Add await.',
+  ],
+  [
+    /([{};]|[\w\]"] *\r?\n)\s*(?!return|throw|[.?])(new )?([\w$.?!]|\[[^[\]]*\])+(\.(every|some|includes|has)_|\s*([<>]=?|[=!]==?)\s*[\w$.?"[\]]+)(\s*\|\|\s*")?[\s;]*\}/,
+    'discards the result of the last statement in a block. Add return.',
+  ],
+  [
+    /=> *\{\s*(?!return|debugger)(\w+: *)?[a-zA-Z\d$.?]+[\s;]*\}/,
+    'has a function that returns nothing. Remove its braces, or write ({ … }) for an object.',
+  ],
 ]
 
 const predicateMistakes: Mistakes = [
   ...checkMistakes,
   [/^(?!.*\.(to[A-Z.]|not\.)).*(?<![\w$.])expect\(/s, noMatcher],
   [
-    /\.forEach\([^()]*\breturn\s*(" *[;}+\r\n]|false|!1)[^()]*\)/,
+    /\.forEach\([^()]*(\breturn\s*(" *[;}+\r\n]|false|!1)|=>([^(){}=]|[=!<>]=)*\|\|\s*")[^()]*\)/,
     'returns a verdict inside forEach(), which discards it. Use a for loop.',
-  ],
-  [
-    /([{};]|[\w\]"] *\r?\n)\s*(?!return|throw|[.?])([\w$.?!]|\[[^[\]]*\])+(\.(every|some|includes|has)_|\s*([<>]=?|[=!]==?)\s*[\w$.?"[\]]+)[\s;]*\}$/,
-    'discards the result of its last statement. Add return.',
   ],
 ]
 

@@ -146,7 +146,10 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
     if (mistake) console.warn(`Warning: assert ${mistake}`)
     printPropertyWarnings(checked)
     // Only a function lets such a run pass.
-    for (const name of new Set(context.campaign.batch.failures.map((failure) => failure.property)))
+    const { failures, undecided } = context.campaign.batch
+    if (undecided > 0)
+      console.warn('Warning: assert accepted an undecided run, which a limit may have cut short.')
+    for (const name of new Set(failures.map((failure) => failure.property)))
       console.warn(
         `Warning: ${name === noCrash.name ? 'a handler threw' : `'${name}' was violated`}, which cut a run short, but assert accepted the run.`,
       )

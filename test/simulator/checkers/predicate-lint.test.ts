@@ -8,6 +8,7 @@ import {
   part,
   scenario,
   simulate,
+  summed,
   traceProperty,
 } from 'lightcone'
 import { expect, it } from 'vitest'
@@ -27,6 +28,14 @@ it.for([
   ['() => { [a, b].every((node) => node.value.n >= 0) }', 'last statement'],
   ['(run) => {\n  const all = list(run)\n  all.filter(isLeader).length <= 1\n}', 'last statement'],
   ["function check(run) { run.verdict === 'passed'; }", 'last statement'],
+  ["(all) => all.filter((s) => { s.role === 'leader' }).length <= 1", 'last statement'],
+  ['() => !all.some((n) => {\n  n.value?.stock < 0;\n})', 'last statement'],
+  ["() => { new Set(seen).size === seen.length || 'twice' }", 'last statement'],
+  ["(all) => { all.forEach((s) => s.n >= 0 || 'negative'); return true }", 'forEach'],
+  ['({ balance }) => { balance }', 'returns nothing'],
+  ['(all) => all.map((s) => { total: s.balance }).length > 0', 'returns nothing'],
+  ['() => { expect(a.run((s) => s.get())).toBeDefined() }', 'Add await'],
+  ['() => { expect(nodes[0].run(read)).not.toBe(null) }', 'Add await'],
   ['(run) => expect(count(run) === 2)', 'matcher'],
   [
     '() => { (0,__vi_import_0__.expect)(a === 2); (0,__vi_import_0__.expect)(b).toBe(1) }',
@@ -70,6 +79,12 @@ it.for([
   '() => { (isNot ? expect(a).not : expect(a)).toBe(1) }',
   '() => { expect(a).to.be.true; expect(b).toBeTruthy() }',
   'e=>{return[e.a,e.b].every(f)}',
+  'e=>{if(e.a)return}',
+  "(all) => { all.forEach((s) => (names[s.id] = s.name || 'none')); return true }",
+  '(all) => { all.forEach((s) => { count(s) }); all.forEach(() => { return }); return true }',
+  '(all) => { for (let i = 0; i < n; i++) { a[i] = i > 1 } return true }',
+  '() => ({\n  isLarge: a > 1,\n  isSmall:\n    a < 1\n})',
+  '() => { expect(machine.run(1)).toBe(2) }',
 ])('accepts %s', (source) => {
   expect(lintPredicate(source)).toBeUndefined()
 })
@@ -87,6 +102,11 @@ const lossy = ({ items }) => items.every((item) => item > 0 || 'not positive')
 it.for([
   always('p', node, lossy),
   always('p', node, each(lossy)),
+  always(
+    'p',
+    node,
+    summed(() => ({}), lossy),
+  ),
   alwaysStep('p', node, (state) => state, lossy),
   alwaysWithMemory('p', node, () => ({}), lossy),
   traceProperty('p', { memory: () => ({}), atEnd: lossy }),
