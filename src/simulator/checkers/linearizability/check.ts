@@ -140,6 +140,7 @@ export function checkLinearizability<State, Input, Output>(
       const decision = decideWithLimit(timeline, stepsMax)
       if (decision.verdict === 'unknown') remaining.push(timeline)
       if (decision.verdict !== 'not-linearizable') continue
+      model.confirmViolation?.(history, { budget, stop, explain: false })
       if (!explain) return { verdict: 'not-linearizable', steps }
       options.onViolation?.()
       const violation = explainViolation(timeline, model, decision, { steps: budget, stop })

@@ -83,7 +83,7 @@ export function dropStaleHints<State, Input, Output>(
   if (!isStepChanged && model.initial === base.initial) return model
   const copy = Object.create(model)
   const hints = isStepChanged ? (['access', 'isRead', 'overwrites'] as const) : []
-  for (const hint of [...hints, 'settle', 'fit'] as const)
+  for (const hint of [...hints, 'settle', 'fit', 'confirmViolation'] as const)
     if (model[hint] === base[hint]) Object.defineProperty(copy, hint, { value: undefined })
   originalModels.set(copy, base)
   return copy

@@ -1,4 +1,4 @@
-import type { Operation } from '../history.ts'
+import type { History, Operation } from '../history.ts'
 
 /** Returned by `step` when the operation cannot have that output in that state. */
 export const impossible: unique symbol = Symbol('impossible')
@@ -108,6 +108,9 @@ export interface Model<State, Input, Output> {
 
   /** Decides one partition of a history without a search, or returns undefined if it cannot. */
   settle?(operations: readonly Operation<Input, Output>[]): Settled<Input, Output> | undefined
+
+  /** @internal Throws a UsageError if a history may be not linearizable only by ambiguity. */
+  confirmViolation?(history: History<Input, Output>, limits: object): void
 
   /**
    * Returns a value that is `===` exactly for equal states. The default is their canonical JSON.

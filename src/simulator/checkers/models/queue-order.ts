@@ -1,5 +1,4 @@
 import { partitionPoint, sortBy } from '../../data/collections.ts'
-import { UsageError } from '../../kernel/errors.ts'
 import type { Operation } from '../history.ts'
 import type { Settled } from '../linearizability/model.ts'
 import { ValueInterner } from '../linearizability/value-interner.ts'
@@ -39,24 +38,10 @@ const NOT_LINEARIZABLE: Settled<never, never> = { linearizable: false }
  *
  * In an interval order, every cycle of constraints contains a 2-cycle, so a greedy choice of the
  * next value finds the order.
- * @throws UsageError if a dequeue may have returned an enqueued `null`.
  */
 export function decideByOrder(
   operations: readonly QueueOperation[],
 ): Settled<QueueInput, QueueOutput> | undefined {
-  const nullEnqueue = operations.find(
-    ({ input, outcome }) => input.f === 'enqueue' && input.value === null && outcome === 'ok',
-  )
-  if (
-    nullEnqueue &&
-    operations.some(
-      ({ input, output, returned }) =>
-        input.f !== 'enqueue' && output === null && returned! > nullEnqueue.invoked,
-    )
-  )
-    throw new UsageError(
-      `Expected process ${nullEnqueue.process} not to enqueue null, which a dequeue returns for an empty queue; record another value in its place.`,
-    )
   const found = collectItems(operations)
   if (found === undefined || !('items' in found)) return found
   const { items, emptyDequeues } = found

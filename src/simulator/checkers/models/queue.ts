@@ -1,7 +1,9 @@
 import { equal } from '../../data/equal.ts'
 import { formatValue } from '../../data/format.ts'
+import { UsageError } from '../../kernel/errors.ts'
 import * as is from '../../options/checks.ts'
 import type { Operation } from '../history.ts'
+import { checkLinearizability } from '../linearizability/check.ts'
 import { impossible, type Model } from '../linearizability/model.ts'
 import { markAsBuiltIn } from '../linearizability/model-copies.ts'
 import { ValueInterner } from '../linearizability/value-interner.ts'
@@ -50,6 +52,24 @@ export function queue(options: QueueOptions = {}): QueueModel<readonly unknown[]
       ),
     key: (input) => normalizeKey(input.key),
     isRead: (input, output) => input.f === 'dequeue' && output === null,
+    // A `null` from a dequeue means an empty queue. If it may instead be an enqueued value, a
+    // violation stands only if that reading fails too.
+    confirmViolation(history, limits) {
+      if (!history.some(({ input }) => input.f === 'enqueue' && input.value === null)) return
+      const { verdict } = checkLinearizability(
+        history,
+        {
+          ...this,
+          step: (queued, input, output) =>
+            this.step(queued, input, output === queued[0] ? undefined : output),
+        },
+        limits,
+      )
+      if (verdict !== 'not-linearizable')
+        throw new UsageError(
+          'Expected no process to enqueue null, which a dequeue returns for an empty queue; record another value in its place.',
+        )
+    },
     // Decides most histories without a search.
     settle: decideByOrder,
     // Otherwise the search uses a model specialized to the history, in which the dequeues of each

@@ -126,22 +126,25 @@ test('the dequeues of a drain are linearized in order, regardless of interleavin
   expect(seen.no).toBeGreaterThan(cases(100))
 })
 
-test('an enqueued null is refused if a dequeue may have returned it', () => {
-  const enqueue = { input: { f: 'enqueue', value: null } } as const
-  const dequeue = { input: { f: 'dequeue' }, output: null } as const
-  const check = (...operations: Pick<QueueOperation, 'input' | 'output'>[]) =>
+test('a violation is refused only if an enqueued null may explain it', () => {
+  const enqueue = (value: unknown) => ({ input: { f: 'enqueue', value } }) as const
+  const dequeue = (output: unknown) => ({ input: { f: 'dequeue' }, output }) as const
+  const check = (operations: Pick<QueueOperation, 'input' | 'output'>[], overlap = false) =>
     checkLinearizability(
       operations.map(
         (operation, index): QueueOperation => ({
           ...operation,
-          process: 'c',
+          process: `c${index}`,
           outcome: 'ok',
           invoked: 2 * index,
-          returned: 2 * index + 1,
+          returned: 2 * index + (overlap ? 3 : 1),
         }),
       ),
       queue(),
     ).verdict
-  expect(() => check(enqueue, dequeue)).toThrow('not to enqueue null')
-  expect(check(dequeue, enqueue)).toBe('linearizable')
+  expect(() => check([enqueue(null), dequeue(null)])).toThrow('to enqueue null')
+  expect(check([enqueue(null), dequeue(null)], true)).toBe('linearizable')
+  expect(check([dequeue(null), enqueue(null)])).toBe('linearizable')
+  expect(check([enqueue(1), enqueue(null), dequeue(null)])).toBe('not-linearizable')
+  expect(check([enqueue(null), dequeue(null), dequeue(7)])).toBe('not-linearizable')
 })
