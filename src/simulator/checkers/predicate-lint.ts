@@ -26,15 +26,16 @@ export const checkMistakes: Mistakes = [
     noMatcher,
   ],
   [
-    /\bexpect\((sim\.(call|until|record)_\)\s*\.(not\.)?to|[\w$[\]]+\.run_\)\s*\.(not\.to|toBe(Defined|Truthy)))/,
+    /\bexpect\((sim\.(call|until|record)_\)\s*\.(not\.)?to|[\w$[\]]+\.run\([^()]*=>[^()]*\)\)\s*\.(not\.to|toBe(Defined|Truthy)))/,
     'gives expect() a promise. Add await.',
   ],
   [
-    /([{};]|[\w\]"] *\r?\n)\s*(?!return|throw|[.?])(new )?([\w$.?!]|\[[^[\]]*\])+(\.(every|some|includes|has)_|\s*([<>]=?|[=!]==?)\s*[\w$.?"[\]]+)(\s*\|\|\s*")?[\s;]*\}/,
+    /((?<!\$)\{|[};]|[\w\]"] *\r?\n)\s*(?!return|throw|[.?])(new )?([\w$.?!]|\[[^[\]]*\])+(\.(every|some|includes|has)_|\s*([<>]=?|[=!]==?)\s*[\w$.?"[\]]+)(\s*\|\|\s*")?[\s;]*\}/,
     'discards the result of the last statement in a block. Add return.',
   ],
   [
-    /=> *\{\s*(?!return|debugger)(\w+: *)?[a-zA-Z\d$.?]+[\s;]*\}/,
+    // A function without parameters may read a getter for its effect, as `should` does too.
+    /(?<!(\(\)|_) *)=> *\{\s*(?!return|debugger|[\w.]*\.should\.)(\w+: *)?[a-zA-Z\d$.?]+[\s;]*\}/,
     'has a function that returns nothing. Remove its braces, or write ({ … }) for an object.',
   ],
 ]
@@ -68,9 +69,10 @@ export function findUnknownField(callback: unknown, fields: string): string | un
     /^[\w\s]*\(\s*(?:\w+|\{[^{}]*\})\s*,\s*(?:(\w+)|(\{.*?)\})[\s,]*\)(.*)/s.exec(code) ?? []
   // A name that is declared again, or whose fields are assigned, may have other fields.
   const reads = name
-    ? !new RegExp(`\\b${name}\\b\\s*(=|of |in |(,[\\w\\s,]*)?\\) *=>|\\.\\w+ *=[^=])`).test(body) &&
-      body.match(new RegExp(`(?<=(?<![\\w$.])${name}\\.)\\w+`, 'g'))
-    : pattern.replace(/:\s*\{.*\}/s, '').match(/(?<=[{,]\s*)\w+/g)
+    ? !new RegExp(`\\b${name}\\b([\\w\\s,\\]}]*(=|of |in |\\) *(=>|\\{))|\\.\\w+ *=[^=])`).test(
+        body,
+      ) && body.match(new RegExp(`(?<=(?<![\\w$.])${name}\\.)\\w+`, 'g'))
+    : pattern.replace(/:\s*[{[].*[}\]]/s, '').match(/(?<=[{,]\s*)\w+/g)
   const unknown = (reads || []).find((it) => !fields.split(' ').includes(it) && !(it in {}))
   return unknown && `reads the field '${unknown}', which does not exist. The fields are: ${fields}.`
 }

@@ -35,7 +35,7 @@ it.for([
   ['({ balance }) => { balance }', 'returns nothing'],
   ['(all) => all.map((s) => { total: s.balance }).length > 0', 'returns nothing'],
   ['() => { expect(a.run((s) => s.get())).toBeDefined() }', 'Add await'],
-  ['() => { expect(nodes[0].run(read)).not.toBe(null) }', 'Add await'],
+  ['() => { expect(nodes[0].run(() => 1)).not.toBe(null) }', 'Add await'],
   ['(run) => expect(count(run) === 2)', 'matcher'],
   [
     '() => { (0,__vi_import_0__.expect)(a === 2); (0,__vi_import_0__.expect)(b).toBe(1) }',
@@ -85,6 +85,11 @@ it.for([
   '(all) => { for (let i = 0; i < n; i++) { a[i] = i > 1 } return true }',
   '() => ({\n  isLarge: a > 1,\n  isSmall:\n    a < 1\n})',
   '() => { expect(machine.run(1)).toBe(2) }',
+  '() => { expect(statement.run(id)).toBeDefined() }',
+  '() => { expect(() => { revoked.field }).toThrow() }',
+  '(all) => all.forEach((s) => { s.ok.should.be.true })',
+  // biome-ignore lint/suspicious/noTemplateCurlyInString: source text
+  '() => { log(`a ${isKnown ? `${a === b}` : 0}`) }',
 ])('accepts %s', (source) => {
   expect(lintPredicate(source)).toBeUndefined()
 })
@@ -149,6 +154,8 @@ it.for([
   [{ onOutput: (_, output) => output.type !== 'lost' }, 'type'],
   [{ onOutput: (memory, output) => memory.output.type !== output.value.type }, null],
   [{ onOutput: (seen, it) => !seen.some((it) => it.term > 1) || it.at > 0 }, null],
+  [{ onOutput: (seen, it) => ![...seen].some(([id, it]) => it.term > id) || it.at > 0 }, null],
+  [{ onOutput: (_, { value: [key, count] }) => key !== count }, null],
   [{ onOutput: (_, output) => output.part === '' || 'output.type' }, null],
   [{ onSend: (_, { node, message }) => node !== message.leader }, 'node'],
   [{ onSend: (_, send) => send.bytes < 9 && send.from !== send.to }, null],
