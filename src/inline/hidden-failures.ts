@@ -25,10 +25,18 @@ export function observeAssertionErrors(): void {
 }
 
 /** Returns a warning about the first hidden failure of a run that passed. */
-export function describeHiddenFailure(state: RunState, seed: string): string | undefined {
-  // The body may expect an `assert` of the code under test to throw.
+export function describeHiddenFailure(
+  state: RunState,
+  seed: string,
+  body: unknown,
+): string | undefined {
+  // The body may expect an `assert` of the code under test to throw, also on another node.
   for (const [error, node] of state.failedAssertions)
-    if (node !== testNodeName || !(error instanceof AssertionError) || error.operator === 'fail')
-      return `an assertion failed on '${node}' with seed ${seed}, but a catch or a pending finally hid the error: ${error.message}`
+    if (
+      !(error instanceof AssertionError) ||
+      error.operator === 'fail' ||
+      (node !== testNodeName && !/\.(toThrow|throws|rejects)/.test(`${body}`))
+    )
+      return `an assertion failed on '${node}' with seed ${seed}, but a catch or a pending finally hid the error: ${error.message}\nIf the check is retried on purpose, use sim.until.`
   return undefined
 }

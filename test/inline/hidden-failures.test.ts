@@ -15,7 +15,7 @@ async function findWarning(body) {
     await body(node, sim)
     await sim.sleep(ms(50))
   })
-  return describeHiddenFailure(state!, '1')
+  return describeHiddenFailure(state!, '1', body)
 }
 
 const checks = {
@@ -48,6 +48,12 @@ it("reports the body's own hidden failure, but no assert that it expects to thro
   for (const check of [checks.expect, async () => assert.fail('planted')])
     expect(await findWarning(() => check().catch(() => {}))).toMatch(/on 'test' .*planted/)
   expect(await findWarning(() => expect(checks.assert()).rejects.toThrow())).toBeUndefined()
+})
+
+it('ignores an assert that a task expects to throw, but not a hidden expect beside it', async () => {
+  const hide = (check) => (node) => node.run(() => expect(check()).rejects.toThrow())
+  expect(await findWarning(hide(checks.assert))).toBeUndefined()
+  expect(await findWarning(hide(checks.expect))).toMatch(warning)
 })
 
 it('leaves assertion errors as they were', async () => {
