@@ -8,7 +8,6 @@ import {
   undecided,
   type WatchedNodes,
 } from '../simulator/checkers/property.ts'
-import { UsageError } from '../simulator/kernel/errors.ts'
 import { formatTime, type Micros } from '../simulator/kernel/time.ts'
 import type { NodeId } from '../simulator/node/context.ts'
 import * as is from '../simulator/options/checks.ts'
@@ -37,13 +36,16 @@ interface TimedVote extends OpenVote {
   since: Micros | null
 }
 
+/** By node and transaction: whether an undecided vote is deleted. `false` for a node that is down. */
+type VoteMemory = Record<NodeId, Record<TransactionId, boolean> | false>
+
 /**
  * Non-blocking: every running process decides within a bound after its yes vote (or its recovery),
  * regardless of other failures. Two-phase commit violates this (Bernstein, Hadzilacos & Goodman
  * 1987, §7.4), although it stays safe. The model checker has no clock, so it checks instead that no
  * running process stays undecided forever, assuming that messages arrive and timers fire but not
- * that crashed nodes recover. It refuses a running process that deletes a yes vote without a
- * decision, and does not notice a vote lost in a crash; in a run, both stay undecided.
+ * that crashed nodes recover. A deleted yes vote stays undecided. So does one that is lost in a
+ * crash, but only a run notices that.
  */
 export function nonBlocking(
   processes: readonly CommitProcess[],
@@ -82,7 +84,9 @@ function decidesWithin(
     rule: {
       type: 'progress',
       begin: (nodes) => createUnblockedCheck(processes, nodes, startsWhenFaultsStop),
-      guard: processes.some(({ isAppendOnly }) => !isAppendOnly) && createVoteGuard(processes),
+      guard:
+        processes.some(({ isAppendOnly }) => !isAppendOnly) &&
+        rememberDeletedVotes(processes, startsWhenFaultsStop),
     },
     monitor(nodes) {
       const seen = {}
@@ -171,22 +175,28 @@ function createUnblockedCheck(
 
 /**
  * The model checker finds open votes in the current state, so a deleted vote would count as
- * decided. The memory holds each node's open votes, which follow from its state and add no states.
+ * decided. The memory holds each running node's undecided transactions, and whether their votes
+ * have been deleted. Until one is, it follows from the node's state and adds no states.
  */
-function createVoteGuard(processes: readonly CommitProcess[]): Rule {
+function rememberDeletedVotes(processes: readonly CommitProcess[], onlyIfAllAreUp: boolean): Rule {
   return {
     type: 'memory',
     memory: () => ({}),
-    observer: () => (memory, _state, node) => {
-      const open = memory as Record<NodeId, OpenVote[]>
-      const steps = readSteps(processes, node)
-      for (const { transaction } of open[node.id] ?? [])
-        if (node.up && !steps.some((step) => step.transaction === transaction))
-          throw new UsageError(
-            `Expected ${node.id} to decide ${transaction} before it deletes its yes vote; let its steps show the decision.`,
-          )
-      open[node.id] = findOpenVotes(processes, node)
+    observer: () => (data, _state, node) => {
+      const memory = data as VoteMemory
+      const votes = memory[node.id] || {}
+      for (const transaction in votes) votes[transaction] = true
+      for (const { type, transaction } of readSteps(processes, node))
+        if (type === 'yes') votes[transaction] = false
+        else delete votes[transaction]
+      memory[node.id] = node.up && votes
       return null
+    },
+    isPending(memory) {
+      const nodes = Object.values(memory)
+      return (
+        !(onlyIfAllAreUp && nodes.includes(false)) && nodes.flatMap(Object.values).includes(true)
+      )
     },
   }
 }

@@ -317,37 +317,49 @@ describe('AC5, in the model checker', () => {
 })
 
 describe.each(['node', 'part'])('a %s that deletes its yes vote', (role) => {
-  const forget = (decides: boolean) => {
-    const forgetful = defineNode<Steps, never, void, 'next'>('process', {
-      initial: () => ({ steps: [] }),
-      boot({ steps }, ctx) {
-        steps.push({ ...yes })
+  /** The verdicts of a run and of the model checker, if the steps change as listed after the vote. */
+  const decide = (later: Steps['steps'][], property = nonBlocking, bounds = {}) => {
+    const forgetful = defineNode<Steps & { stage: number }, never, void, 'next'>('process', {
+      initial: () => ({ steps: [], stage: 0 }),
+      boot(state, ctx) {
+        state.steps = [{ ...yes }]
         ctx.after(ms(1), 'next')
       },
       timeout: {
         next(state, ctx) {
-          state.steps = decides && state.steps[0]!.type === 'yes' ? [{ ...commit }] : []
-          if (state.steps.length > 0) ctx.after(ms(1), 'next')
+          state.steps = structuredClone(later[state.stage++]!)
+          if (state.stage < later.length) ctx.after(ms(1), 'next')
         },
       },
     })
     const host = defineNode('host', { initial: () => ({}), parts: [part('inner', forgetful)] })
-    return scenario({
+    const voting = scenario({
       title: 'A vote is deleted',
       nodes: { alice: role === 'node' ? forgetful() : host() },
       until: seconds(1),
-      holds: [nonBlocking(processes, { within: ms(100) })],
-      verify: {},
+      holds: [property(processes, { within: ms(100) })],
+      verify: { timeouts: 9, ...bounds },
     })
+    return [simulate(voting, { seed: 1 }).verdict, verify(voting).verdict]
   }
 
-  it('without a decision fails a run, and is refused by the model checker', () => {
-    expect(simulate(forget(false), { seed: 1 }).verdict).toBe('violated')
-    expect(() => verify(forget(false))).toThrow('before it deletes its yes vote')
+  it.for([nonBlocking, allDecideAfterRepair])('and never decides fails (%#)', (property) => {
+    for (const later of [[[]], [[], [yes]]])
+      expect(decide(later, property)).toEqual(['violated', 'violated'])
   })
 
-  it('after its decision passes both', () => {
-    expect(simulate(forget(true), { seed: 1 }).verdict).toBe('passed')
-    expect(verify(forget(true)).verdict).toBe('verified')
+  it.for([nonBlocking, allDecideAfterRepair])(
+    'before or after deciding passes (%#)',
+    (property) => {
+      for (const later of [
+        [[commit], []],
+        [[], [commit]],
+      ])
+        expect(decide(later, property, { crashes: 1 })).toEqual(['passed', 'verified'])
+    },
+  )
+
+  it('is undecided if a bound precedes the decision', () => {
+    expect(decide([[], [commit]], nonBlocking, { timeouts: 1 })).toEqual(['passed', 'undecided'])
   })
 })

@@ -132,8 +132,10 @@ export type WatchedNodes = readonly (NodeView & NodeKind<unknown>)[]
 export type Rule = {
   /** @internal For a rule whose checks can be vacuous: whether one has not been. */
   readonly usage?: { isExercised: boolean } | undefined
-  /** @internal For `progress`: a memory rule that throws if one state cannot decide it. */
+  /** @internal For `progress`: a memory of what is pending although no state shows it. */
   readonly guard?: Rule | false | undefined
+  /** @internal For a `guard`: whether its memory holds something pending. */
+  isPending?(memory: object): boolean
 } & (
   | {
       readonly type: 'state'

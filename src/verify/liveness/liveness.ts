@@ -11,7 +11,7 @@ import { type LivenessRequirement, type StateSet, StemPaths } from './stem-paths
 import type { StepGraph } from './step-graph.ts'
 
 /** The result of checking one liveness property, or one group's part of it, on the state graph. */
-interface LivenessResult extends Goal, Pick<Obligation, 'check'> {
+interface LivenessResult extends Goal {
   /** A counterexample, or `null` if the explored graph has none. */
   readonly lasso: Lasso | null
   /** A bound that cut off some run before it reached the goal, or before it lost a lasting one. */
@@ -40,19 +40,13 @@ export function checkLiveness(
     progress: 'progress',
   } as const
   const { bytes } = graph.system
-  return graph.goals.flatMap(({ property, type, holds, beginGroups }) => {
+  return graph.goals.flatMap(({ property, type, holds, check, beginGroups }) => {
     const obligations: Obligation[] =
       beginGroups === undefined
-        ? [
-            {
-              requirement: requirements[type],
-              holds,
-              check: (vector) => property.check(vector, -1),
-            },
-          ]
+        ? [{ requirement: requirements[type], holds, check }]
         : splitByGroup(graph, property.name, beginGroups, requirements[type], heartbeat)
-    return obligations.map(({ requirement, holds: goalStates, starts, check }) => {
-      const stems = new StemPaths(graph, goalStates, requirement, starts)
+    return obligations.map(({ requirement, holds, starts, check }) => {
+      const stems = new StemPaths(graph, holds, requirement, starts)
       const components = new FairComponents(graph, stems, heartbeat)
       const lasso = findShortestLasso(graph, stems, components, heartbeat)
       let { blockingBound } = components
@@ -69,13 +63,11 @@ export function checkLiveness(
 }
 
 /** One condition that every fair run must meet. */
-interface Obligation {
+interface Obligation extends Pick<Goal, 'check'> {
   readonly requirement: LivenessRequirement
   readonly holds: StateSet
   /** If set, it applies from a run's first state among these. */
   readonly starts?: StateSet
-  /** Returns why it does not hold in an encoded state, or `null`. */
-  readonly check: (vector: Int32Array) => string | null
 }
 
 /**

@@ -58,9 +58,7 @@ export class StepGraph {
     const id = this.stepStarts.length
     this.stepStarts.push(-1)
     this.stepEnds.push(-1)
-    // -1 tells `check` that any node may have changed.
-    for (const { property, holds } of this.goals)
-      if (property.check(vector, -1) === null) holds.add(id)
+    for (const { check, holds } of this.goals) if (check(vector) === null) holds.add(id)
     if (this.goals.some(({ type, beginGroups }) => type === 'stay' || beginGroups))
       for (let node = 0; node < this.nodeCount; node++) this.vectors.push(vector[node]!)
   }

@@ -65,7 +65,7 @@ export class CheckedModel {
           this.system.violations.push({ property: property.name, message, node })
       }
     }
-    this.goals = compileGoals(checked, configurations)
+    this.goals = compileGoals(checked, this.system)
     if (this.goals.length > 0 && this.symmetry !== null)
       throw new UsageError(
         `Expected no symmetry with a liveness property ('${this.goals[0]!.property.name}'), because fairness applies to each node separately; leave symmetry out.`,

@@ -219,6 +219,7 @@ function liftRule(rule: Rule, type: Property['type'], scope: PropertyScope): Rul
       return {
         type: 'memory',
         usage: rule.usage,
+        isPending: (memories) => Object.values(memories).some(rule.isPending!),
         memory: (): Record<string, object> => ({}),
         observer(nodes) {
           const groups = new PartGroups(scope, nodes)

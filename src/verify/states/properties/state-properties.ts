@@ -15,6 +15,7 @@ import {
   successorStride,
   successorVectorOffset,
 } from '../successor-batch.ts'
+import type { TransitionSystem } from '../transition-system.ts'
 import { callPredicate } from '../user-callback.ts'
 import { StateViews } from './state-views.ts'
 
@@ -127,6 +128,8 @@ export class StateProperty implements CallLog {
 /** A liveness property. */
 export interface Goal {
   readonly property: StateProperty
+  /** Returns why it does not hold in an encoded state, or `null`. */
+  readonly check: (vector: Int32Array) => string | null
   /**
    * - `reach`: `eventually`.
    * - `stay`: `eventuallyAlways`.
@@ -140,7 +143,7 @@ export interface Goal {
 /** Compiles the liveness properties among `properties`. */
 export function compileGoals(
   properties: readonly Property[],
-  configurations: Configurations,
+  { configurations, memories, firstMemorySlot }: TransitionSystem,
 ): Goal[] {
   return properties.flatMap(({ name, type, kinds, rule }): Goal[] => {
     if (rule?.type !== 'progress' && !(rule?.type === 'state' && type === 'eventually')) return []
@@ -150,8 +153,18 @@ export function compileGoals(
     const property = new StateProperty(name, readKinds, configurations, ({ nodes }) =>
       rule.begin(nodes),
     )
-    if (rule.type === 'progress') return [{ property, type: 'progress' }]
-    return [{ property, type: rule.mustStay ? 'stay' : 'reach', beginGroups: rule.beginGroups }]
+    const { guard } = rule
+    const index = memories.findIndex((memory) => memory.name === name)
+    // -1 tells `check` that any node may have changed.
+    const check = (vector: Int32Array) =>
+      property.check(vector, -1) ??
+      (guard && guard.isPending!(memories[index]!.values.values[vector[firstMemorySlot + index]!]!)
+        ? 'a process deleted its yes vote, and its steps never show a decision'
+        : null)
+    if (rule.type === 'progress') return [{ property, check, type: 'progress' }]
+    return [
+      { property, check, type: rule.mustStay ? 'stay' : 'reach', beginGroups: rule.beginGroups },
+    ]
   })
 }
 
