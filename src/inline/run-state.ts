@@ -45,7 +45,7 @@ export class RunState {
   foreignResumeCount = 0
   /** The unsettled results of `assert.rejects` and `assert.doesNotReject`. */
   readonly assertions = new Set<object>()
-  /** The node on which each assertion failed, unless `handle.run` has delivered the error. */
+  /** The node on which each assertion failed. */
   readonly failedAssertions = new Map<Error, string>()
   /** When each async node last received a message or a packet. */
   readonly receivedAt = new Map<string, Micros>()

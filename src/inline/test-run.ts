@@ -53,6 +53,8 @@ export class TestRun {
   private readonly watchers = new Watchers()
   private acceptsDeclarations = true
   private hasBodyReturned = false
+  /** The latest async node whose `handle.value` was read at time 0, before it had started. */
+  private unstartedNode: string | undefined
 
   constructor(state: RunState, control: DriverControl, scenario: Scenario | null) {
     this.state = state
@@ -203,12 +205,16 @@ export class TestRun {
       this.warnOfGenerator(task)
       return this.runOnNode(name, task)
     }
-    const { readValues } = this.state
+    const readAsyncValue = () => {
+      this.state.readValues.add(name)
+      if (instance?.environment.now === 0 && !this.incarnations.get(name)?.result)
+        this.unstartedNode = name
+      return getValue()
+    }
     const handle = {
       name,
       get value() {
-        if (isAsync) readValues.add(name)
-        return getValue()
+        return isAsync ? readAsyncValue() : getValue()
       },
       run: reportMisuse(test, run, 'run') as NodeHandle<unknown>['run'],
     }
@@ -251,7 +257,6 @@ export class TestRun {
         caller.wake(() => {
           const deliver = (isDurable: boolean) => {
             isDelivered = true
-            this.state.failedAssertions.delete(outcome as Error)
             // A failed assertion is the test's finding, which no crash undoes.
             if (isDurable || Object(outcome).name === 'AssertionError') complete(outcome)
             else reject(createCrashError())
@@ -327,7 +332,12 @@ export class TestRun {
     const { promise, resolve, reject } = createDeferred()
     const evaluate = guardCondition(this.state, condition, 'sim.until')
     const check = () => {
+      this.unstartedNode = undefined
       const value = evaluate()
+      if (value && this.unstartedNode)
+        this.state.warnings.add(
+          `sim.until was met before '${this.unstartedNode}' had started, while its value was undefined. Wait for the value too.`,
+        )
       if (value) caller.wake(() => resolve(value))
       return Boolean(value)
     }

@@ -30,6 +30,8 @@ it.for(Object.entries(checks))('reports a hidden failure of %s', async ([, check
   const hiders = [
     (node) => node.run(() => check().catch(() => {})),
     (node) => node.run(() => Promise.allSettled([check()])),
+    (node) => node.run(check).catch(() => {}),
+    (node) => Promise.allSettled([node.run(check)]),
     (node) => node.run(holdError),
     async (node, sim) => {
       await node.run(holdError)
@@ -38,10 +40,6 @@ it.for(Object.entries(checks))('reports a hidden failure of %s', async ([, check
     },
   ]
   for (const hide of hiders) expect(await findWarning(hide)).toMatch(warning)
-})
-
-it.for(Object.entries(checks))('ignores a failure of %s that run() delivers', async ([, check]) => {
-  expect(await findWarning((node) => node.run(check).catch(() => {}))).toBeUndefined()
 })
 
 it("reports the body's own hidden failure, but no assert that it expects to throw", async () => {

@@ -175,6 +175,10 @@ it('expect without a matcher', () => check(passes, { runs: 1, assert: (run) => e
 it('parameters in a copy', () => expect({ ...passes, parameters: { servers: 4 } }).toUphold({ seeds: 1 }))
 it('an accepted violation', () => check({ ...passes, holds: [traceProperty('p', { memory: () => ({}), atEnd: () => false })] }, { runs: 1, assert: () => true }))
 it('an accepted undecided run', () => check({ ...passes, events: 1 }, { runs: 1, assert: () => true }))
+it('a condition that is met before the start', () => simulated({ seed: 1 }, async (sim) => {
+  const [a, b] = ['a', 'b'].map((name) => sim.node(name, () => ({ name })))
+  await sim.until(() => a.value?.name === b.value?.name)
+}))
 it('a node that never returns', () => simulated({ seed: 1 }, async (sim) => {
   const node = sim.node('a', () => new Promise(() => {}))
   sim.always(() => !node.value?.isBroken)
@@ -342,6 +346,7 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['an unawaited receive', 'was dropped'],
     ['a late console.assert', 'console.assert failed'],
     ['an accepted undecided run', 'accepted an undecided run'],
+    ['a condition that is met before the start', 'had started'],
     ['a check in braces', 'Remove its braces'],
     ['an async method in a check', 'calls an async function'],
     ['a task that outlasts the run', 'was dropped'],
