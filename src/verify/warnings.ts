@@ -28,12 +28,14 @@ export function listVacuityWarnings(
   )
   return holds
     .flatMap(listOriginals)
-    .flatMap(({ name, rule, watchedView }) =>
+    .flatMap(({ name, rule, watchedView, predicates }) =>
       watchedView?.hasValue === false
         ? `not exercised: the view of '${name}' (always undefined or empty)`
         : rule?.usage?.isExercised === false
           ? `not exercised: '${name}'`
-          : [],
+          : rule?.type === 'outputs' && /\b(invoked|returned)At\b/.test(`${predicates}`)
+            ? `not exercised: the times in '${name}' (verify has none; compare invoked and returned)`
+            : [],
     )
     .concat(
       [...timerNames]

@@ -77,7 +77,16 @@ test('transactions that never run', () => {
 test('a property with a memory that never compares two replicas', () => {
   const create = (updates) => convergent('same', replica, { updates, state: () => 0 })
   expect(search(create(({ values }) => values))).toEqual(['verified'])
-  expect(search(create(({ id }) => [id]))).toEqual(['verified', "not exercised: 'same'"])
+  for (const updates of [({ id }) => [id], () => [], () => ({ n1: 0 })])
+    expect(search(create(updates))).toEqual(['verified', "not exercised: 'same'"])
+})
+
+test("a final check that reads an operation's time", () => {
+  const atEnd = (_, { history }) => !history.some(({ invokedAt }) => invokedAt >= 0)
+  expect(search(traceProperty('late', { memory: () => ({}), atEnd }))).toEqual([
+    'verified',
+    expect.stringContaining("the times in 'late'"),
+  ])
 })
 
 test.for([
@@ -86,7 +95,12 @@ test.for([
 ])('a view that is always undefined or empty (%#)', (create) => {
   expect(search(create(({ values }) => values.size))).toEqual(['verified'])
   expect(search(create(({ values }) => JSON.stringify([values.size, {}])))).toEqual(['verified'])
-  for (const read of [(set) => set.length, Object.keys, (set) => JSON.stringify({ set })])
+  for (const read of [
+    (set) => set.length,
+    Object.keys,
+    (set) => ({ ...set }),
+    (set) => JSON.stringify({ set }),
+  ])
     expect(search(create(({ values }) => read(values)))).toEqual([
       'verified',
       "not exercised: the view of 'view' (always undefined or empty)",

@@ -1,3 +1,4 @@
+import { equal } from '../data/equal.ts'
 import { isObject } from '../data/kind.ts'
 import * as is from '../options/checks.ts'
 import { invalidValue } from '../options/messages.ts'
@@ -85,7 +86,8 @@ export function watchView<State, View>(view: (state: State) => View) {
         isConstant ||
         value === undefined ||
         value === '' ||
-        (Array.isArray(value) && value.length === 0)
+        (Array.isArray(value) && value.length === 0) ||
+        equal(value, {})
       )
     }
     return value

@@ -147,7 +147,8 @@ function parseRange(name: string, bound: Bound): Range {
     }
   if (above !== undefined)
     return {
-      from: value,
+      // Limits are inclusive, but no count or duration could then violate `above: 0`.
+      from: value || Number.MIN_VALUE,
       to: Infinity,
       describe: (unit) => `above ${formatQuantity(value, unit)}`,
     }

@@ -88,7 +88,7 @@ export function lintPredicate(
     .replace(/(\(0, ?)?__vi\w+\.expect\)?/g, 'expect')
   for (let previous = ''; code !== previous; ) {
     // Formatters put the body of a callback in parentheses.
-    code = code.replace(/=>\s*\(([^()]*)\)(?=[\s,]*\))/g, '=> $1')
+    code = code.replace(/=>\s*\((?!\s*\{)([^()]*)\)(?=[\s,]*\))/g, '=> $1')
     const mistake = mistakes.find(([pattern]) => pattern.test(code))
     if (mistake) return mistake[1]
     previous = code

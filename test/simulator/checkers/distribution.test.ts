@@ -37,6 +37,11 @@ it('is undecided with one seed', () => {
   expect(check(near, [])).toMatchObject({ answer: 'undecided', estimate: null })
 })
 
+it('includes the limit, except in above: 0', () => {
+  const answer = (above, value) => check(mean('hits', 'hit', { above }), [value, value]).answer
+  expect([answer(1, 1), answer(0, 0.01), answer(0, 0)]).toEqual(['holds', 'holds', 'violated'])
+})
+
 it('supports one-sided bounds', () => {
   const below = percentile('quick', 'latency', 99, { below: ms(50) })
   const above = percentile('slow', 'latency', 50, { above: ms(50), at: 'n1' })

@@ -80,6 +80,8 @@ it.for([
   '() => { expect(a).to.be.true; expect(b).toBeTruthy() }',
   'e=>{return[e.a,e.b].every(f)}',
   'e=>{if(e.a)return}',
+  '(all) => equal(all.map((s) => ({ count: s.n })), expected)',
+  '(all) => isValid(all.map((s) => ({ s })))',
   "(all) => { all.forEach((s) => (names[s.id] = s.name || 'none')); return true }",
   '(all) => { all.forEach((s) => { count(s) }); all.forEach(() => { return }); return true }',
   '(all) => { for (let i = 0; i < n; i++) { a[i] = i > 1 } return true }',

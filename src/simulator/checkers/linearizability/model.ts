@@ -113,7 +113,8 @@ export interface Model<State, Input, Output> {
   confirmViolation?(history: History<Input, Output>, limits: object): void
 
   /**
-   * Returns a value that is `===` exactly for equal states. The default is their canonical JSON.
+   * Returns a value that is `===` exactly for equal states. The default is their canonical JSON,
+   * which ignores the order of keys, a `Map` and a `Set`. Give it if `step` depends on that order.
    */
   identity?(state: State): unknown
 

@@ -56,7 +56,9 @@ export function convergent<State>(
           memory[updateSet] = { by: id, state: text }
           return null
         }
-        if (first.state === text) return first.by === id ? null : true
+        // Equal initial states show nothing about updates.
+        if (first.state === text)
+          return first.by === id || ['', '{}'].includes(updateSet) ? null : true
         return `after the same updates, ${updateSet || 'none'}, ${first.by} had ${first.state}, and ${id} has ${text}`
       },
   })
