@@ -1,3 +1,5 @@
+import { warnOfAssumption } from '../../simulator/checkers/assumption-warnings.ts'
+import { listOriginals } from '../../simulator/checkers/parts/part-properties.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type Counterexample, planViolates } from '../counterexample.ts'
@@ -29,12 +31,19 @@ export function findLivenessViolations(
   // Liveness is not checked if the search was cut short for another reason, such as a violation.
   const isBounded = exhausted === 'depth' || exhausted === 'states' || exhausted === 'walks'
   const getAction = (step: number) => graph.actionsById[graph.actions.items[step]!]!
-  for (const { property, type, check, lasso, blockingBound } of isComplete || isBounded
+  for (const { property, type, check, lasso, blockingBound, canRelapse } of isComplete || isBounded
     ? checkLiveness(graph, (scenario.healAt ?? 0) > 0, heartbeat)
     : []) {
     if (counterexamples.some((found) => found.property === property.name)) continue
     if (lasso === null) {
       if (blockingBound !== null) unsettled[property.name] = blockingBound
+      const declared = scenario.holds.find(({ name }) => name === property.name)
+      if (canRelapse && declared)
+        warnOfAssumption(
+          listOriginals(declared)[0]!,
+          'exercised',
+          'holds initially and once more, but can then stay false for ever. If it must last, use eventuallyAlways.',
+        )
       continue
     }
     delete unsettled[property.name]

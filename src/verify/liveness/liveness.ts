@@ -16,6 +16,8 @@ interface LivenessResult extends Goal {
   readonly lasso: Lasso | null
   /** A bound that cut off some run before it reached the goal, or before it lost a lasting one. */
   readonly blockingBound: BlockingBound | null
+  /** Whether the goal holds initially and a fair run can lose it for ever, perhaps after recovering. */
+  readonly canRelapse: boolean
 }
 
 /**
@@ -57,7 +59,12 @@ export function checkLiveness(
           failsBeyondBounds(graph, components.cutOffStates[bound], check, heartbeat, bytes)
         )
           blockingBound = bound
-      return { property, type, check, lasso, blockingBound }
+      const canRelapse =
+        requirement === 'once' &&
+        !starts &&
+        holds.has(0) &&
+        new FairComponents(graph, new StemPaths(graph, holds, 'recurring'), heartbeat).fair.size > 0
+      return { property, type, check, lasso, blockingBound, canRelapse }
     })
   })
 }
