@@ -3,7 +3,7 @@ import { warnOfAssumption } from './assumption-warnings.ts'
 import type { History, Operation } from './history.ts'
 import type { DrawnLinearization, HistoryPicture } from './history-diagram.ts'
 import { checkBudget, checkLinearizability, checkModel } from './linearizability/check.ts'
-import { describeOperation, describeState, describeViolation } from './linearizability/format.ts'
+import { describeOperation, describeState } from './linearizability/format.ts'
 import {
   countCheckedOperations,
   type Model,
@@ -53,7 +53,7 @@ function createProperty(model: UntypedModel, options: LinearizableOptions): Prop
     })
     if (result.verdict !== 'not-linearizable' || !result.violation)
       return 'not linearizable; the history is too long to explain within the step limit'
-    return describeViolation(result.violation, model)
+    return result.violation.explanation
   }
   const usage = { isExercised: false }
   const property: Property = {

@@ -30,6 +30,11 @@ export function fingerprint(value: unknown, describeLocation?: () => string): st
   ).write(value)
 }
 
+/** A {@link fingerprint} that keeps the order of keys, maps and sets. */
+export function orderedFingerprint(value: unknown, describeLocation: () => string): string {
+  return new TextWriter(orderedStyle, value, describeLocation).write(value)
+}
+
 /** The text that `hmac` signs: a {@link fingerprint} that keeps the sign of zero. */
 export function signatureText(value: unknown, describeLocation: () => string): string {
   return new TextWriter(signatureStyle, value, describeLocation).write(value)
@@ -59,6 +64,8 @@ const equalityStyle: TextStyle = {
     throw notDataError(found ?? { path: '', description }, describeLocation())
   },
 }
+
+const orderedStyle: TextStyle = { ...equalityStyle, sortsKeys: false, sortsCollections: false }
 
 const signatureStyle: TextStyle = { ...equalityStyle, negativeZero: '-0' }
 

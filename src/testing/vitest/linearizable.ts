@@ -1,7 +1,6 @@
 import type { MatcherState } from 'vitest'
 import type { History } from '../../simulator/checkers/history.ts'
 import { checkLinearizability } from '../../simulator/checkers/linearizability/check.ts'
-import { describeViolation } from '../../simulator/checkers/linearizability/format.ts'
 import type { Model } from '../../simulator/checkers/linearizability/model.ts'
 import { linearizable } from '../../simulator/checkers/linearizable.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -66,7 +65,7 @@ export function toBeLinearizable<State, Input, Output>(
     }
     const explainedResult = checkLinearizability(history, model)
     if (explainedResult.verdict === 'not-linearizable' && explainedResult.violation)
-      return describeViolation(explainedResult.violation, model)
+      return explainedResult.violation.explanation
     return `The history of ${history.length} operations is not linearizable (${model.name}).`
   }
   return toMatcherResult(this, toBeLinearizable, { isMet, text })

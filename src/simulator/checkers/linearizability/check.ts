@@ -72,6 +72,9 @@ const DEFAULT_BUDGET = 5_000_000
 /** The first pass is limited to this many steps per operation, so that easy objects go first. */
 const FIRST_PASS_STEPS_PER_OPERATION = 64
 
+/** The extra steps for confirming a violation (see `decide`), which take about 0.1 s. */
+const CONFIRMATION_STEPS = 20_000
+
 export const checkBudget = is.satisfying<number>(
   'a number of steps, 0 or more',
   (steps) => typeof steps === 'number' && steps >= 0,
@@ -118,7 +121,7 @@ export function checkLinearizability<State, Input, Output>(
   const decideWithLimit = (timeline: Timeline<Input, Output>, stepsMax: number): Decision => {
     reportProgress()
     const limits: Limits = { steps: stepsMax, stop }
-    const decision = decide(timeline, model, limits)
+    const decision = decide(timeline, model, limits, CONFIRMATION_STEPS)
     steps += Math.min(stepsMax, stepsMax - limits.steps)
     if (decision.verdict === 'linearizable' && witness) {
       const operations = decision.order().map((index) => timeline.operations[index]!)

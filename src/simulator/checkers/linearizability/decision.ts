@@ -1,7 +1,6 @@
 import { mapToIndexes } from '../../data/collections.ts'
-import type { Operation } from '../history.ts'
 import { type Impossible, impossible, type Model } from './model.ts'
-import { originalModels } from './model-copies.ts'
+import { hasBuiltInStep, originalModels } from './model-copies.ts'
 import { type Limits, LinearizationSearch } from './search.ts'
 import type { Timeline } from './timeline.ts'
 import { decideByZones } from './zones.ts'
@@ -22,30 +21,51 @@ export interface NotLinearizable {
   readonly reached: number
   /** Timeline indices of operations that probably cause the violation. */
   readonly suspects?: readonly number[]
+  /** Whether the verdict assumes that the model ignores the order of keys, maps and sets. */
+  readonly ignoresOrder?: boolean
 }
 
 /**
  * Tries the linear-time zone algorithm for registers (Gibbons & Korach 1997), then the model's own
  * decision procedure (`settle`), and finally the search, on a model specialized to these operations
  * (`fit`) if there is one.
+ *
+ * Without an `identity`, the search merges states that differ only in the order of keys, maps or
+ * sets, because n concurrent insertions have n! orders. A user's `step` may depend on that order,
+ * so the result is confirmed: a linearization by replaying it, and a violation by a short search
+ * that keeps the order. If either disagrees, a full search that keeps the order decides.
+ * @param extraSteps The short search may take this many steps, plus twice those of the first.
+ *   They do not count against `limits`.
  */
 export function decide<State, Input, Output>(
   timeline: Timeline<Input, Output>,
   model: Model<State, Input, Output>,
   limits: Limits,
+  extraSteps = 500,
 ): Decision {
   const direct = decideWithoutSearch(timeline, model)
   if (direct !== undefined) return direct
   // The order that a built-in model finds often suits a copy of it too.
   const base = originalModels.get(model) as typeof model | undefined
   const guess = base && decideWithoutSearch(timeline, base)
-  if (guess?.verdict === 'linearizable' && isLegalOrder(guess.order(), timeline, model))
-    return guess
-  return decideBySearch<unknown, Input, Output>(
-    timeline,
-    model.fit?.(timeline.operations) ?? model,
-    limits,
+  if (
+    guess?.verdict === 'linearizable' &&
+    // Failed operations are in a timeline only if the model has `mayFail`; the guess omits them.
+    timeline.operations.every(({ outcome }) => outcome !== 'failed') &&
+    isLegalOrder(guess.order(), timeline, model)
   )
+    return guess
+  const fitted: Model<unknown, Input, Output> = model.fit?.(timeline.operations) ?? model
+  const search = new LinearizationSearch(timeline, fitted)
+  const decision = decideBySearch(search, limits)
+  if (decision.verdict === 'unknown' || fitted.identity || hasBuiltInStep(model)) return decision
+  if (decision.verdict === 'not-linearizable') {
+    const ordered = new LinearizationSearch(timeline, fitted, true)
+    const ignoresOrder = ordered.run({ steps: extraSteps + 2 * search.steps }) === 'unknown'
+    if (ordered.furthest <= search.furthest)
+      return { ...decision, reached: ordered.furthest, ignoresOrder }
+  } else if (isLegalOrder(decision.order(), timeline, fitted)) return decision
+  return decideBySearch(new LinearizationSearch(timeline, fitted, true), limits)
 }
 
 function isLegalOrder<State, Input, Output>(
@@ -56,11 +76,12 @@ function isLegalOrder<State, Input, Output>(
   let state: State | Impossible = model.initial()
   for (const index of order) {
     const { input, output, outcome } = operations[index]!
-    state = model.step(state, input, outcome === 'ok' ? output : undefined)
+    if (outcome !== 'failed')
+      state = model.step(state, input, outcome === 'ok' ? output : undefined)
+    else if (!model.mayFail!(state, input, output)) return false
     if (state === impossible) return false
   }
-  // Failed operations are in a timeline only if the model has `mayFail`, which the search applies.
-  return operations.every(({ outcome }) => outcome !== 'failed')
+  return true
 }
 
 function decideWithoutSearch<State, Input, Output>(
@@ -73,28 +94,21 @@ function decideWithoutSearch<State, Input, Output>(
     return { verdict: 'not-linearizable', reached: 0, suspects: zones.conflict }
   const modelResult = model.settle?.(timeline.operations)
   if (modelResult?.linearizable === true) {
-    const { order } = modelResult
-    return { verdict: 'linearizable', order: () => toIndices(order(), timeline) }
+    const order = () => {
+      const indices = mapToIndexes(timeline.operations)
+      return modelResult.order().map((operation) => indices.get(operation)!)
+    }
+    return { verdict: 'linearizable', order }
   }
   return modelResult && { verdict: 'not-linearizable', reached: 0 }
 }
 
 function decideBySearch<State, Input, Output>(
-  timeline: Timeline<Input, Output>,
-  model: Model<State, Input, Output>,
+  search: LinearizationSearch<State, Input, Output>,
   limits: Limits,
 ): Decision {
-  const search = new LinearizationSearch(timeline, model)
   const outcome = search.run(limits)
   if (outcome === 'unknown') return { verdict: 'unknown' }
   if (outcome === 'stuck') return { verdict: 'not-linearizable', reached: search.furthest }
   return { verdict: 'linearizable', order: () => search.linearization().order }
-}
-
-function toIndices<Input, Output>(
-  order: readonly Operation<Input, Output>[],
-  timeline: Timeline<Input, Output>,
-): readonly number[] {
-  const indices = mapToIndexes(timeline.operations)
-  return order.map((operation) => indices.get(operation)!)
 }

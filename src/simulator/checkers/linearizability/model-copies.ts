@@ -70,6 +70,10 @@ function isImplemented<State, Input, Output>(
     : changesState || isNamed || isPassedOn('unknown')
 }
 
+export function hasBuiltInStep(model: { step: unknown; [original]?: AnyModel }): boolean {
+  return model[original]?.step === model.step
+}
+
 /** The original of each result of `dropStaleHints` that differs from it. */
 export const originalModels = new WeakMap<object, AnyModel>()
 

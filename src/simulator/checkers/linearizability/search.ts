@@ -81,6 +81,8 @@ const NO_MOVE = 0x7fffffff
 export class LinearizationSearch<State, Input, Output> {
   /** The index of the latest return that any configuration has reached. */
   furthest = 0
+  /** The number of operations tried. */
+  steps = 0
 
   private readonly timeline: Timeline<Input, Output>
   private readonly space: StateSpace<State, Input, Output>
@@ -89,14 +91,16 @@ export class LinearizationSearch<State, Input, Output> {
   private readonly stride: number
   private frames: Int32Array
   private depth = 0
-  /** The number of operations tried. */
-  private steps = 0
   /** The state reached by the move that `nextMove` last returned. */
   private nextState = 0
 
-  constructor(timeline: Timeline<Input, Output>, model: Model<State, Input, Output>) {
+  constructor(
+    timeline: Timeline<Input, Output>,
+    model: Model<State, Input, Output>,
+    keepsOrder = false,
+  ) {
     this.timeline = timeline
-    this.space = new StateSpace(timeline, model)
+    this.space = new StateSpace(timeline, model, keepsOrder)
     this.configuration = new Configuration(timeline, this.space)
     this.visited = new VisitedConfigurations(this.configuration.words)
     this.stride = BITS + 2 * this.configuration.words

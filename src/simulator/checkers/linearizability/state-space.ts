@@ -1,4 +1,6 @@
 import { getOrCreate } from '../../data/collections.ts'
+import { equal } from '../../data/equal.ts'
+import { orderedFingerprint } from '../../data/fingerprint.ts'
 import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { impossible, type Model, mutatingSteps } from './model.ts'
@@ -16,7 +18,9 @@ export class StateSpace<State, Input, Output> {
   private readonly timeline: Timeline<Input, Output>
   private readonly model: Model<State, Input, Output>
   private readonly states: State[] = []
-  private readonly ids: ValueInterner | CustomInterner<State>
+  /** Interns states if the model has no `identity`. */
+  private readonly ids: ValueInterner
+  private readonly idsByIdentity = new Map<unknown, number>()
   /**
    * Caches `state * operations + operation` → next state or −1. Used only if states are costly to
    * intern.
@@ -24,14 +28,21 @@ export class StateSpace<State, Input, Output> {
   private readonly transitionCache: Map<number, number> | undefined
   /** For each operation, the cached result of `classify`, or −1. */
   private readonly classes: Int32Array
-  private readonly classIds = new ValueInterner()
+  private readonly classIds: ValueInterner
   private previousInClass: Int32Array | undefined
 
-  constructor(timeline: Timeline<Input, Output>, model: Model<State, Input, Output>) {
+  /** @param keepsOrder whether the order of keys, maps and sets tells values apart */
+  constructor(
+    timeline: Timeline<Input, Output>,
+    model: Model<State, Input, Output>,
+    keepsOrder: boolean,
+  ) {
     this.timeline = timeline
     this.model = model
     const initial = model.initial()
-    this.ids = model.identity === undefined ? new ValueInterner() : new CustomInterner(model)
+    const encode = keepsOrder ? orderedFingerprint : undefined
+    this.ids = new ValueInterner(encode)
+    this.classIds = new ValueInterner(encode)
     this.transitionCache =
       model.identity === undefined && typeof initial === 'object' && initial !== null
         ? new Map()
@@ -52,7 +63,11 @@ export class StateSpace<State, Input, Output> {
     if (outcome === 'failed') return model.mayFail!(before, input, output)
     const after = model.step(before, input, output)
     if (after === impossible) return false
-    if (after !== before && this.internState(after) !== state) {
+    // Without an `identity`, a read may return a copy in another order.
+    if (
+      after !== before &&
+      (model.identity ? this.internState(after) !== state : !equal(after, before))
+    ) {
       throw new UsageError(
         `Expected an operation that ${model.name} calls a read to leave the state as it is, ` +
           `got ${formatValue(input)} changing it. Let its \`isRead\` return false for such an operation.`,
@@ -121,23 +136,10 @@ export class StateSpace<State, Input, Output> {
   }
 
   private internState(state: State): number {
-    const id = this.ids.intern(state)
+    const id = this.model.identity
+      ? getOrCreate(this.idsByIdentity, this.model.identity(state), () => this.states.length)
+      : this.ids.intern(state)
     if (id === this.states.length) this.states.push(state)
     return id
-  }
-}
-
-/** Interns states by the model's own `identity` function. */
-class CustomInterner<State> {
-  private readonly model: Pick<Model<State, never, never>, 'identity'>
-  private readonly ids = new Map<unknown, number>()
-
-  constructor(model: Pick<Model<State, never, never>, 'identity'>) {
-    this.model = model
-  }
-
-  intern(state: State): number {
-    const identity = this.model.identity!(state)
-    return getOrCreate(this.ids, identity, () => this.ids.size)
   }
 }

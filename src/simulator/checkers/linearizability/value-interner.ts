@@ -1,4 +1,4 @@
-import { fingerprint } from '../../data/fingerprint.ts'
+import { fingerprint, type orderedFingerprint } from '../../data/fingerprint.ts'
 
 /**
  * Maps values to dense ids that are equal exactly if the values are deeply equal (see `equal`).
@@ -7,14 +7,20 @@ import { fingerprint } from '../../data/fingerprint.ts'
 export class ValueInterner {
   private readonly primitives = new Map<unknown, number>()
   private readonly structures = new Map<string, number>()
+  private readonly encode
   private count = 0
+
+  /** @param encode may tell more structures apart than `equal` does */
+  constructor(encode: typeof orderedFingerprint = fingerprint) {
+    this.encode = encode
+  }
 
   /** Returns the id of `value`. Ids count from 0 in order of first use. */
   intern(value: unknown): number {
     const structured = typeof value === 'object' && value !== null
     const map: Map<unknown, number> = structured ? this.structures : this.primitives
     const key = structured
-      ? (encodeStringArray(value) ?? fingerprint(value, describeSource))
+      ? (encodeStringArray(value) ?? this.encode(value, describeSource))
       : value
     let id = map.get(key)
     if (id === undefined) {

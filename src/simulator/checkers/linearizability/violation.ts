@@ -47,7 +47,10 @@ export function explainViolation<State, Input, Output>(
     minimal,
     isMinimal,
   }
-  return { ...violation, explanation: describeViolation(violation, model) }
+  const caveat = decision.ignoresOrder
+    ? "\nIf the model's step depends on the order of keys, a Map or a Set, this may be wrong; give the model an identity."
+    : ''
+  return { ...violation, explanation: describeViolation(violation, model) + caveat }
 }
 
 /**
