@@ -53,8 +53,8 @@ export class TestRun {
   private readonly watchers = new Watchers()
   private acceptsDeclarations = true
   private hasBodyReturned = false
-  /** The latest async node whose `handle.value` was read at time 0, before it had started. */
-  private unstartedNode: string | undefined
+  /** The async nodes whose `handle.value` was read since the latest `sim.until` check began. */
+  private readonly readNodes = new Set<string>()
 
   constructor(state: RunState, control: DriverControl, scenario: Scenario | null) {
     this.state = state
@@ -207,8 +207,7 @@ export class TestRun {
     }
     const readAsyncValue = () => {
       this.state.readValues.add(name)
-      if (instance?.environment.now === 0 && !this.incarnations.get(name)?.result)
-        this.unstartedNode = name
+      this.readNodes.add(name)
       return getValue()
     }
     const handle = {
@@ -332,17 +331,25 @@ export class TestRun {
     const { promise, resolve, reject } = createDeferred()
     const evaluate = guardCondition(this.state, condition, 'sim.until')
     const check = () => {
-      this.unstartedNode = undefined
+      this.readNodes.clear()
       const value = evaluate()
-      if (value && this.unstartedNode)
-        this.state.warnings.add(
-          `sim.until was met before '${this.unstartedNode}' had started, while its value was undefined. Wait for the value too.`,
-        )
+      if (value) this.warnOfMissingValues(caller)
       if (value) caller.wake(() => resolve(value))
       return Boolean(value)
     }
     this.watchers.watch(caller, check, () => reject(createUnfinishedError('sim.until', origin)))
     return promise
+  }
+
+  /** `a.value?.x === b.value?.x` is true while neither node has a value. */
+  private warnOfMissingValues({ instance }: Incarnation): void {
+    const names = [...this.readNodes]
+    const isUnstarted = (name: string) =>
+      instance.environment.now === 0 && !this.incarnations.get(name)?.result
+    if (names.some(isUnstarted) || (names[1] && !names.some((name) => this.findReadyNode(name))))
+      this.state.warnings.add(
+        'sim.until was met while nodes that it reads were down or had not started. Wait for their values too.',
+      )
   }
 
   private always(test: Incarnation, check: () => unknown): void {

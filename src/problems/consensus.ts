@@ -59,12 +59,13 @@ export function validity<State>(
   proposed: readonly unknown[],
 ): Property {
   is.list(is.anything)(proposed, 'the proposed values of validity()')
-  return alwaysWithMemory(
+  const watchedView = watchView(decided)
+  const property = alwaysWithMemory(
     'validity',
     kind,
     () => ({}),
     (_memory, state, { id }) => {
-      const decision = decided(state)
+      const decision = watchedView(state)
       if (decision === null || decision === undefined) return true
       return (
         proposed.some((value) => equal(value, decision)) ||
@@ -72,6 +73,7 @@ export function validity<State>(
       )
     },
   )
+  return { ...property, watchedView }
 }
 
 /**

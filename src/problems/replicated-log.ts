@@ -1,5 +1,5 @@
 import { alwaysWithMemory } from '../simulator/checkers/always-with-memory.ts'
-import { validateProperty } from '../simulator/checkers/arguments.ts'
+import { validateProperty, watchView } from '../simulator/checkers/arguments.ts'
 import {
   capture,
   equalsCapture,
@@ -69,8 +69,22 @@ export function stateMachineSafety<State>(
   kind: NodeKind<State>,
   options: AppliedLog<State>,
 ): Property {
-  const { monitor } = compareAppliedLogs(kind, options, 8)
-  return { ...compareAppliedLogs(kind, options, Infinity), monitor }
+  // A misspelt field in either accessor would leave nothing to compare.
+  const watchedView = watchView((isFound: boolean) => isFound || undefined)
+  const watched: AppliedLog<State> = {
+    lastApplied(state) {
+      const index = options.lastApplied(state)
+      if (index === undefined) watchedView(false)
+      return index
+    },
+    entry(state, index) {
+      const entry = options.entry(state, index)
+      watchedView(entry !== undefined)
+      return entry
+    },
+  }
+  const { monitor } = compareAppliedLogs(kind, watched, 8)
+  return { ...compareAppliedLogs(kind, watched, Infinity), monitor, watchedView }
 }
 
 /**

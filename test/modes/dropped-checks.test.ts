@@ -27,9 +27,11 @@ import {
   scriptedScenario,
   simulate,
   sometimes,
+  stateMachineSafety,
   summed,
   traceProperty,
   UsageError,
+  validity,
   verify,
 } from 'lightcone'
 import { simulated } from 'lightcone/inline'
@@ -289,6 +291,9 @@ describe('a callback that selects nothing in a campaign', () => {
     (view) => alwaysStep('p', kind, view, yes),
     (view) => convergent('p', kind, { updates: ({ log }) => log, state: view }),
     (view) => ({ ...agreement(kind, view), name: 'p' }),
+    (view) => ({ ...validity(kind, view, []), name: 'p' }),
+    (view) => ({ ...stateMachineSafety(kind, { lastApplied: () => 1, entry: view }), name: 'p' }),
+    (view) => ({ ...stateMachineSafety(kind, { lastApplied: view, entry: yes }), name: 'p' }),
   ])('is reported if it is a view (%#)', (createProperty) => {
     const list = (view) => listIdleCallbacks(runSeeds(create({ holds: [createProperty(view)] })))
     const name = "the view of 'p' (always undefined or empty)"

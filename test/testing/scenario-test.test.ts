@@ -81,7 +81,7 @@ const table = [
 ]
 
 const testFile = `
-import { crashes, defineNode, scriptedScenario, ms, noCrash, percentile, scenario, planOf, faultTrigger, linearizable, registerModel, restart, simulate, traceProperty } from 'lightcone'
+import { at, crash, crashes, defineNode, scriptedScenario, ms, noCrash, percentile, scenario, planOf, faultTrigger, linearizable, registerModel, restart, simulate, traceProperty } from 'lightcone'
 import { check } from 'lightcone/fast-check'
 import { lab } from 'lightcone/course'
 import { simulated } from 'lightcone/inline'
@@ -177,6 +177,11 @@ it('an accepted violation', () => check({ ...passes, holds: [traceProperty('p', 
 it('an accepted undecided run', () => check({ ...passes, events: 1 }, { runs: 1, assert: () => true }))
 it('a condition that is met before the start', () => simulated({ seed: 1 }, async (sim) => {
   const [a, b] = ['a', 'b'].map((name) => sim.node(name, () => ({ name })))
+  await sim.until(() => a.value?.name === b.value?.name)
+}))
+it('a condition that is met while the nodes are down', () => simulated({ seed: 1, faults: ['a', 'b'].map((name) => at(5, crash(name))) }, async (sim) => {
+  const [a, b] = ['a', 'b'].map((name) => sim.node(name, () => ({ name })))
+  await sim.sleep(1)
   await sim.until(() => a.value?.name === b.value?.name)
 }))
 it('a node that never returns', () => simulated({ seed: 1 }, async (sim) => {
@@ -346,7 +351,8 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['an unawaited receive', 'was dropped'],
     ['a late console.assert', 'console.assert failed'],
     ['an accepted undecided run', 'accepted an undecided run'],
-    ['a condition that is met before the start', 'had started'],
+    ['a condition that is met before the start', 'had not started'],
+    ['a condition that is met while the nodes are down', 'were down'],
     ['a check in braces', 'Remove its braces'],
     ['an async method in a check', 'calls an async function'],
     ['a task that outlasts the run', 'was dropped'],

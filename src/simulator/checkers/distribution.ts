@@ -8,7 +8,10 @@ import { invalid } from '../options/messages.ts'
 import { warnOfAssumption } from './assumption-warnings.ts'
 import type { DistributionVerdict, Property } from './property.ts'
 
-/** The expected range of a statistic: below a limit, above a limit, or near a value. */
+/**
+ * The expected range of a statistic: below a limit, above a limit, or near a value. Limits are
+ * inclusive, except `above: 0`.
+ */
 export type Bound = {
   /** Restricts the statistic to samples recorded at this node. */
   readonly at?: string
