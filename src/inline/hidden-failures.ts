@@ -5,7 +5,6 @@
 import { AssertionError } from 'node:assert'
 import { findCurrentNode } from './incarnation.ts'
 import type { RunState } from './run-state.ts'
-import { testNodeName } from './test-run.ts'
 import { findVitestExports } from './vitest-state.ts'
 
 const observedError = new Proxy(Error, {
@@ -24,18 +23,16 @@ export function observeAssertionErrors(): void {
       Object.setPrototypeOf(errorClass, observedError)
 }
 
+/** Whether a function appears to expect an error, which may be an `assert` of the code under test. */
+export const expectsError = (code: unknown): boolean => /\.(toThrow|throws|rejects)/.test(`${code}`)
+
 /** Returns a warning about the first hidden failure of a run that passed. */
-export function describeHiddenFailure(
-  state: RunState,
-  seed: string,
-  body: unknown,
-): string | undefined {
-  // The body may expect an `assert` of the code under test to throw, also on another node.
+export function describeHiddenFailure(state: RunState, seed: string): string | undefined {
   for (const [error, node] of state.failedAssertions)
     if (
       !(error instanceof AssertionError) ||
       error.operator === 'fail' ||
-      (node !== testNodeName && !/\.(toThrow|throws|rejects)/.test(`${body}`))
+      !state.nodesExpectingErrors.has(node)
     )
       return `an assertion failed on '${node}' with seed ${seed}, but a catch or a pending finally hid the error: ${error.message}\nIf the check is retried on purpose, use sim.until.`
   return undefined

@@ -84,8 +84,7 @@ export class InlineCampaign {
           'work that the test body did not await was dropped before it had finished, with any checks in it. Await it, or run a background loop on a node.',
         )
       if (isFirst) output = state.output
-      if (run.verdict === 'passed')
-        hiddenFailure ??= describeHiddenFailure(state, run.plan.seed, inline.test.body)
+      if (run.verdict === 'passed') hiddenFailure ??= describeHiddenFailure(state, run.plan.seed)
       // State that an earlier run left in a module can make every later run fail alike.
       if (first !== undefined && run.verdict === 'violated' && !this.isKnownFailure(run))
         requireSameRun(first, this.execute({ plan: first.plan, record: true }))

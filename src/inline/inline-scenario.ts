@@ -26,6 +26,7 @@ import { trackAsyncSources } from './async-sources.ts'
 import { shareProgramsBetweenRuns } from './body-programs.ts'
 import { trackContinuations } from './continuations.ts'
 import { refuseSharedQueue, releaseRun } from './dropped-timers.ts'
+import { expectsError } from './hidden-failures.ts'
 import { IdleFaults } from './idle-faults.ts'
 import { type Incarnation, thenableAdvice, wakeUpTimer } from './incarnation.ts'
 import { getContents } from './messages.ts'
@@ -213,6 +214,7 @@ export class InlineScenario {
     this.latestRun = run
     if (getDescriber(instance) !== undefined && listDatabases(this.scenario).length > 0)
       state.cleanups.push(trackAsyncSources())
+    if (expectsError(body)) state.nodesExpectingErrors.add(testNodeName)
     run.startTest(
       instance,
       (sim, test) => {

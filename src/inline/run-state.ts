@@ -47,6 +47,8 @@ export class RunState {
   readonly assertions = new Set<object>()
   /** The node on which each assertion failed. */
   readonly failedAssertions = new Map<Error, string>()
+  /** The nodes on which the test may expect an `assert` to throw. */
+  readonly nodesExpectingErrors = new Set<string>()
   /** When each async node last received a message or a packet. */
   readonly receivedAt = new Map<string, Micros>()
   /** Undo the run's changes to the process, such as listeners. */

@@ -19,6 +19,7 @@ import { getNodeLocations } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { mayAssert } from './assertion-sites.ts'
 import { createResultCheck, guardCondition } from './conditions.ts'
+import { expectsError } from './hidden-failures.ts'
 import { findCurrentNode, Incarnation } from './incarnation.ts'
 import { runAsOwner } from './ownership.ts'
 import { finishUnawaitedWork, runFinishHooks, waitForAssertions } from './run-ending.ts'
@@ -256,6 +257,9 @@ export class TestRun {
         caller.wake(() => {
           const deliver = (isDurable: boolean) => {
             isDelivered = true
+            const { failedAssertions, nodesExpectingErrors } = this.state
+            if (failedAssertions.has(outcome as Error) && nodesExpectingErrors.has(caller.name))
+              failedAssertions.set(outcome as Error, caller.name)
             // A failed assertion is the test's finding, which no crash undoes.
             if (isDurable || Object(outcome).name === 'AssertionError') complete(outcome)
             else reject(createCrashError())
@@ -266,6 +270,7 @@ export class TestRun {
       const createCrashError = () =>
         createRejection('CrashError', `${name} crashed during run()`, origin)
       const startTask = (node: Incarnation) => {
+        if (expectsError(task)) this.state.nodesExpectingErrors.add(name)
         const { describer } = node
         describer?.noteTask(`${name} starts a task`, task, origin)
         const execute = async () => {

@@ -9,13 +9,14 @@ import { runOnce } from './run-once.ts'
 /** Runs `body` with a node's handle, and returns the warning about that run. */
 async function findWarning(body) {
   let state: Parameters<typeof describeHiddenFailure>[0]
-  await runOnce(async (sim) => {
+  const test = async (sim) => {
     state = findCurrentNode()!.run
     const node = sim.node('a', () => 0)
     await body(node, sim)
     await sim.sleep(ms(50))
-  })
-  return describeHiddenFailure(state!, '1', body)
+  }
+  await runOnce(Object.assign(test, { toString: () => String(body) }))
+  return describeHiddenFailure(state!, '1')
 }
 
 const checks = {
@@ -52,6 +53,13 @@ it('ignores an assert that a task expects to throw, but not a hidden expect besi
   const hide = (check) => (node) => node.run(() => expect(check()).rejects.toThrow())
   expect(await findWarning(hide(checks.assert))).toBeUndefined()
   expect(await findWarning(hide(checks.expect))).toMatch(warning)
+})
+
+it("ignores a node's assert only if the body that expects an error receives it", async () => {
+  const check = (task) => (node) => expect(node.run(task)).rejects.toThrow()
+  expect(await findWarning(check(checks.assert))).toBeUndefined()
+  const replaceError = () => checks.assert().catch(() => Promise.reject(new Error('other')))
+  expect(await findWarning(check(replaceError))).toMatch(warning)
 })
 
 it('leaves assertion errors as they were', async () => {
