@@ -384,6 +384,7 @@ describe('a check that would read nothing', () => {
   it.for([
     (ctx) => ctx.check(no, 'is true'),
     (ctx) => ctx.check('is true', false),
+    (ctx) => ctx.check(no() || 'is not true'),
     (ctx) => ctx.forbid({ type: 'add', entries: expect.any(Array) }),
     (ctx) => ctx.forbid({ type: 'add', entries: [expect.anything()] }),
   ])('is refused in a script (%#)', (check) => {

@@ -15,7 +15,7 @@ import { isScenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import { findScenario, type Run } from '../../simulator/simulation/simulation.ts'
 import { type MatcherResult, toMatcherResult } from './expectation.ts'
-import { isRun } from './received.ts'
+import { getReplayOptions, isRun } from './received.ts'
 
 /**
  * Counts by name of injected fault kinds, exercised properties (evaluated where they could have
@@ -35,11 +35,8 @@ export function toHaveExercised(
   target: Property | string,
   options: { readonly seeds?: number } = {},
 ): MatcherResult {
-  // A declared goal of the same name may have another predicate.
   const subject =
-    isScenario(received) && Object(target).type === 'sometimes'
-      ? { ...received, reaches: [target] }
-      : received
+    Object(target).type === 'sometimes' ? withGoal(received, target as Property) : received
   const tally = countExercised(subject, parseOptions(options, 'toHaveExercised()').seeds)
   const name = typeof target === 'string' ? target : target.name
   const times = tally.get(name)
@@ -57,6 +54,15 @@ export function toHaveExercised(
             ...formatExercised(tally),
           ].join('\n'),
   })
+}
+
+/** A declared goal of the same name may have another predicate, so a run is repeated with this one. */
+function withGoal(received: unknown, goal: Property): unknown {
+  if (isScenario(received)) return { ...received, reaches: [goal] }
+  const scenario = isRun(received) && findScenario(received)
+  return scenario && !scenario.reaches.includes(goal)
+    ? simulate({ ...scenario, reaches: [goal] }, getReplayOptions(received, scenario))
+    : received
 }
 
 function countExercised(received: unknown, seeds: number): Tally {

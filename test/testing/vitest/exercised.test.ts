@@ -29,6 +29,8 @@ it.for([() => false, (clients) => clients.map(() => null)])(
   (isReached) => {
     const goal = sometimes(lockIsHeld.name, client, isReached)
     expect(lock).not.toHaveExercised(goal, { seeds: 3 })
+    expect(run).not.toHaveExercised(goal)
+    expect(run).toHaveExercised(sometimes(lockIsHeld.name, client, () => true))
   },
 )
 

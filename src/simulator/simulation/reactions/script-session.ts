@@ -152,7 +152,10 @@ export class ScriptSession {
       },
       check(condition, message) {
         is.ensure(
-          typeof condition !== 'function' && typeof message !== 'boolean',
+          typeof condition !== 'function' &&
+            typeof message !== 'boolean' &&
+            // `ok || 'a message'`, which is always truthy.
+            !(message === undefined && typeof condition === 'string' && / /.test(condition)),
           "Expected a script's check to be given true or false, then a message, as in ctx.check(term === 1, 'the term is 1').",
         )
         if (!condition) throw new ScriptFailure(message)
