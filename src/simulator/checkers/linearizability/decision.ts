@@ -61,7 +61,10 @@ export function decide<State, Input, Output>(
   if (decision.verdict === 'unknown' || fitted.identity || hasBuiltInStep(model)) return decision
   if (decision.verdict === 'not-linearizable') {
     const ordered = new LinearizationSearch(timeline, fitted, true)
-    const ignoresOrder = ordered.run({ steps: extraSteps + 2 * search.steps }) === 'unknown'
+    const shortLimits = { ...limits, steps: extraSteps + 2 * search.steps }
+    const ignoresOrder = ordered.run(shortLimits) === 'unknown'
+    // If `stop` ended it, the violation is unconfirmed.
+    if (ignoresOrder && shortLimits.steps >= 0) return { verdict: 'unknown' }
     if (ordered.furthest <= search.furthest)
       return { ...decision, reached: ordered.furthest, ignoresOrder }
   } else if (isLegalOrder(decision.order(), timeline, fitted)) return decision

@@ -99,6 +99,24 @@ describe('a model that ignores the order of a Set', () => {
     })
   })
 
+  test('stop ends the confirmation of a violation', () => {
+    const rounds = 'abcdefghijklmnopqrstuvwxyzABCD'.match(/.../g)!.map(put)
+    const history = createHistory(...rounds, [['has', 'a', false]])
+    // The first search ends before it polls `stop`.
+    const merging = { ...model, identity: (keys) => [...keys].sort().join() }
+    const stop = () => true
+    expect(checkLinearizability(history, merging, { stop }).verdict).toBe('not-linearizable')
+    expect(checkLinearizability(history, model, { stop }).verdict).toBe('unknown')
+  })
+
+  test('a violation names no assumption if the state has no order to vary', () => {
+    const list = createCache({ pack: (keys) => ({ keys }), unpack: ({ keys }) => keys }, 3)
+    const history = createHistory(put('abcde'), put('fghij'), [['has', 'a', true]])
+    const result = checkLinearizability(history, list)
+    expect(result).toMatchObject({ violation: { explanation: expect.any(String) } })
+    expect(JSON.stringify(result)).not.toContain('identity')
+  })
+
   test('a read may return a copy of the state in another order', () => {
     const reversing: typeof model = {
       ...model,
