@@ -41,6 +41,9 @@ type BasicSim = Omit<Sim, 'parameters' | 'operations'>
 /** The function that starts an async node, or a handler node (one made with `defineNode`). */
 export type NodeDeclaration = ((node: SimNode) => unknown) | NodeSpec
 
+/** Matches a condition that needs a value to be missing, as in `!a.value && !b.value`. */
+const waitsForCrash = /(![\w$.[\]]*value|value ===? (undefined|void 0))\s*($|&&|\))/
+
 export class TestRun {
   readonly state: RunState
   readonly declarations = new Map<string, NodeDeclaration>()
@@ -338,7 +341,7 @@ export class TestRun {
     const check = () => {
       this.readNodes.clear()
       const value = evaluate()
-      if (value) this.warnOfMissingValues(caller)
+      if (value) this.warnOfMissingValues(caller, condition)
       if (value) caller.wake(() => resolve(value))
       return Boolean(value)
     }
@@ -346,12 +349,17 @@ export class TestRun {
     return promise
   }
 
-  /** `a.value?.x === b.value?.x` is true while neither node has a value. */
-  private warnOfMissingValues({ instance }: Incarnation): void {
+  /**
+   * `a.value?.x === b.value?.x` is true while neither node has a value. If the last node that was
+   * read has one, it may have met the condition alone, as in `some`.
+   */
+  private warnOfMissingValues({ instance }: Incarnation, condition: unknown): void {
     const names = [...this.readNodes]
-    const isUnstarted = (name: string) =>
-      instance.environment.now === 0 && !this.incarnations.get(name)?.result
-    if (names.some(isUnstarted) || (names[1] && !names.some((name) => this.findReadyNode(name))))
+    const last = names.at(-1)
+    const isUnstarted =
+      last && instance.environment.now === 0 && !this.incarnations.get(last)?.result
+    const areAllDown = names[1] && !names.some((name) => this.findReadyNode(name))
+    if (isUnstarted || (areAllDown && !waitsForCrash.test(`${condition}`)))
       this.state.warnings.add(
         'sim.until was met while nodes that it reads were down or had not started. Wait for their values too.',
       )

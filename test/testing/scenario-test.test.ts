@@ -184,6 +184,18 @@ it('a condition that is met while the nodes are down', () => simulated({ seed: 1
   await sim.sleep(1)
   await sim.until(() => a.value?.name === b.value?.name)
 }))
+it('a correct wait for crashes', () => simulated({ seed: 1, faults: ['a', 'b'].map((name) => at(5, crash(name))) }, async (sim) => {
+  const [a, b] = ['a', 'b'].map((name) => sim.node(name, () => ({ name })))
+  await sim.sleep(1)
+  await sim.until(() => !a.value && !b.value)
+  await sim.until(() => [a, b].every((node) => node.value === undefined))
+}))
+it('a correct wait for the first node', () => simulated({ seed: 1 }, async (sim) => {
+  const slow = sim.node('a', () => new Promise((resolve) => setTimeout(resolve, 5, { name: 'a' })))
+  const nodes = [slow, sim.node('b', () => ({ name: 'b' }))]
+  await sim.until(() => nodes.some((node) => node.value?.name))
+  await sim.until(() => slow.value)
+}))
 it('a node that never returns', () => simulated({ seed: 1 }, async (sim) => {
   const node = sim.node('a', () => new Promise(() => {}))
   sim.always(() => !node.value?.isBroken)
@@ -382,6 +394,8 @@ describe('the front ends', { tags: 'slow' }, () => {
 
   it.for([
     'a correct receive loop',
+    'a correct wait for crashes',
+    'a correct wait for the first node',
     'a correct script',
     'a correct run',
     'a correct observer',
