@@ -1,6 +1,6 @@
 import { loadSingleScenario } from '../../runner/loader/scenario-loader.ts'
 import { runInlineOrInWorker } from '../../runner/threads/main-thread.ts'
-import type { ComparedRun, DiffResult, DiffTask } from '../../runner/workers/diff-worker.ts'
+import { type ComparedRun, compareRuns, type DiffResult } from '../../runner/workers/diff-worker.ts'
 import { serialize } from '../../simulator/data/serialize.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { pluralize } from '../../simulator/kernel/number-format.ts'
@@ -32,13 +32,13 @@ export async function diffCommand(
     const failure = parseSavedFailure(argument) ?? (await recordGuidedRun(loaded, argument))
     return failure ? { failure } : { seed: argument }
   }
-  const task: DiffTask = {
+  const task = {
     file,
     a: await parseComparedRun(a),
     b: await parseComparedRun(b),
     context: parseContextLines(options.context),
   }
-  const result = await runInlineOrInWorker<DiffTask, never, DiffResult>('diff-worker', task, {
+  const result = await runInlineOrInWorker('diff-worker', compareRuns, task, {
     stall: parseTime(options.stall) / 1000,
   })
   console.log(

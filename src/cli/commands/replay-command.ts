@@ -4,7 +4,12 @@ import { describeIgnoredMessages } from '../../explore/ignored-messages.ts'
 import { parseBreakpoint } from '../../explore/replay/breakpoint.ts'
 import { formatExportMessage } from '../../runner/reports/run-export.ts'
 import { runInlineOrInWorker } from '../../runner/threads/main-thread.ts'
-import type { NodeSnapshot, ReplayResult, ReplayTask } from '../../runner/workers/replay-worker.ts'
+import {
+  type NodeSnapshot,
+  type ReplayResult,
+  type ReplayTask,
+  replayRun,
+} from '../../runner/workers/replay-worker.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
@@ -137,10 +142,11 @@ function executeReplay(
   { file, seed, failure, stall }: ReplayTarget,
   rest: Pick<ReplayTask, 'until' | 'exportTo' | 'transcript'>,
 ): Promise<ReplayResult> {
-  return runInlineOrInWorker<ReplayTask, string, ReplayResult>(
+  return runInlineOrInWorker(
     'replay-worker',
+    replayRun,
     { file, seed, failure, ...rest },
-    { stall, onProgress: (lines) => console.log(lines) },
+    { stall, onProgress: console.log },
   )
 }
 

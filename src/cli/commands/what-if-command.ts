@@ -4,7 +4,7 @@
 import { formatCommand } from '../../corpus/shell-command.ts'
 import type { WhatIf } from '../../explore/replay/what-if.ts'
 import { runInlineOrInWorker } from '../../runner/threads/main-thread.ts'
-import type { WhatIfResult, WhatIfTask } from '../../runner/workers/what-if-worker.ts'
+import { compareChangedRun } from '../../runner/workers/what-if-worker.ts'
 import { describeTimedFault } from '../../simulator/faults/describe.ts'
 import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { parseFault, parseTimedFault } from '../../simulator/faults/parse.ts'
@@ -59,12 +59,8 @@ export async function runWhatIf(
   { file, seed, failure, stall }: ReplayTarget,
   change: WhatIf,
 ): Promise<ExitCode> {
-  const task: WhatIfTask = { file, seed, failure, change }
-  const result = await runInlineOrInWorker<WhatIfTask, never, WhatIfResult>(
-    'what-if-worker',
-    task,
-    { stall },
-  )
+  const task = { file, seed, failure, change }
+  const result = await runInlineOrInWorker('what-if-worker', compareChangedRun, task, { stall })
   const { previousViolations, run, script, dueFaults, difference, token } = result
   const violated = run.violations.map(({ property }) => property)
   const changes = [

@@ -60,5 +60,5 @@ export async function checkReproducible(
 async function runFreshCopy(file: ScenarioFile, plan: Plan): Promise<RunSummary | null> {
   const copy = await loadFreshScenario(file)
   if (copy === null) return null
-  return runWithTimeout(() => new Simulation(copy, { plan, record: true }).run())?.answer ?? null
+  return runWithTimeout(() => new Simulation(copy, { plan, record: true }).run())
 }

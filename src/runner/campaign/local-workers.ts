@@ -97,7 +97,7 @@ export class LocalWorkers implements Workers {
   /** Returns `null` on timeout, in which case a worker thread must redo the whole task. */
   private async runOnMainThread(task: RunTask): Promise<WorkResult | null> {
     const scenario = await loadScenario(task.file)
-    const run = () => runWithTimeout(() => runTask(scenario, task))?.answer ?? null
+    const run = () => runWithTimeout(() => runTask(scenario, task))
     const result = this.mainThreadEvents < SHORT_RUN_EVENTS ? withLateOptimization(run) : run()
     this.mainThreadEvents += result?.batch.events ?? 0
     if (result === null) task.vitals.fill(0)

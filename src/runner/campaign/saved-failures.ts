@@ -13,7 +13,7 @@ import { identifyFailure } from '../../simulator/simulation/properties/failure-i
 import { planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
 import { runInlineOrInWorker } from '../threads/main-thread.ts'
-import type { CorpusTask } from '../workers/corpus-worker.ts'
+import { replayEach } from '../workers/corpus-worker.ts'
 import type { ScenarioOutcome } from './parallel-campaign.ts'
 
 /** Replays a scenario's saved failures. `stall` is the watchdog timeout in wall-clock ms. */
@@ -27,10 +27,11 @@ export async function replaySavedFailures(
     const remaining = saved.slice(outcomes.length)
     const completed: SavedOutcome[] = []
     try {
-      const results = await runInlineOrInWorker<CorpusTask, SavedOutcome, readonly SavedOutcome[]>(
+      const results = await runInlineOrInWorker(
         'corpus-worker',
+        replayEach,
         { file, saved: remaining },
-        { stall, onProgress: (outcome) => completed.push(outcome) },
+        { stall, onProgress: (outcome: SavedOutcome) => completed.push(outcome) },
       )
       outcomes.push(...results)
     } catch (error) {

@@ -9,7 +9,7 @@ import {
   drainMessages,
   runInWorker,
   type ScenarioTask,
-  type ScenarioWorker,
+  type ScenarioWork,
   type ThreadOptions,
 } from './thread-task.ts'
 import { createVitals, isDebugging } from './watchdog.ts'
@@ -29,30 +29,21 @@ let timeoutContext: Context | undefined
 /**
  * Runs the synchronous part of `work` on this thread, with a timeout of `MAIN_THREAD_TIMEOUT_MS`
  * unless a debugger is attached.
- * @returns the work's result as `answer`, or `null` on timeout
+ * @returns the work's result, or `null` on timeout
  */
-export function runWithTimeout<Result>(work: () => Result): { readonly answer: Result } | null {
-  if (isDebugging()) return { answer: work() }
+export function runWithTimeout<Result>(work: () => Result): Result | null {
+  if (isDebugging()) return work()
   timeoutContext ??= createContext()
   timeoutContext.work = work
   const options = { timeout: MAIN_THREAD_TIMEOUT_MS, displayErrors: false }
   try {
-    return { answer: runInContext('work()', timeoutContext, options) }
+    return runInContext('work()', timeoutContext, options)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error
     // The timeout skipped `finally` blocks, so the simulator's traps are still on the globals.
     restoreGlobals()
     return null
   }
-}
-
-/** Worker modules whose tasks usually finish faster than a thread starts. */
-const workerModules = {
-  'corpus-worker': () => import('../workers/corpus-worker.ts'),
-  'diff-worker': () => import('../workers/diff-worker.ts'),
-  'replay-worker': () => import('../workers/replay-worker.ts'),
-  'verify-worker': () => import('../workers/verify-worker.ts'),
-  'what-if-worker': () => import('../workers/what-if-worker.ts'),
 }
 
 /** Scenarios that have run on this thread and may have modified module-level state. */
@@ -62,15 +53,17 @@ const scenariosAlreadyRun = new WeakSet<Scenario>()
  * Runs a worker module's task on the main thread, and falls back to a new worker thread on timeout.
  * Most tasks finish before a worker could load the engine. Either way, the task sees fresh module
  * state.
+ * @param module the name of the worker module whose default export runs `work`
  * @throws UsageError in the same cases as a task in a worker thread.
  */
 export async function runInlineOrInWorker<Task extends ScenarioTask, Progress, Result>(
-  module: keyof typeof workerModules,
-  task: Task,
+  module: string,
+  work: ScenarioWork<Task, Result>,
+  task: NoInfer<Task>,
   options: Omit<ThreadOptions<Progress>, 'nodes'>,
 ): Promise<Result> {
-  const inlineResult = await tryRunInline<Task, Progress, Result>(module, task, options.onProgress)
-  if (inlineResult !== null) return inlineResult.answer
+  const result = await tryRunInline(work, task, options.onProgress, module === 'corpus-worker')
+  if (result !== null) return result
   const { nodes } = await loadScenario(task.file)
   return await runInWorker(module, task, { ...options, nodes: Object.keys(nodes) })
 }
@@ -80,31 +73,26 @@ export async function runInlineOrInWorker<Task extends ScenarioTask, Progress, R
  * this thread.
  */
 export async function tryRunInline<Task extends ScenarioTask, Progress, Result>(
-  module: keyof typeof workerModules,
-  task: Task,
+  work: ScenarioWork<Task, Result>,
+  task: NoInfer<Task>,
   onProgress?: (progress: Progress) => void,
-): Promise<{ readonly answer: Result } | null> {
+  optimizesLate = false,
+): Promise<Result | null> {
   const scenario = await loadScenario(task.file)
   if (scenariosAlreadyRun.has(scenario)) return null
   scenariosAlreadyRun.add(scenario)
-  const { default: work } = (await workerModules[module]()) as unknown as {
-    readonly default: ScenarioWorker<Task, Result>
-  }
   const { port1, port2 } = new MessageChannel()
   try {
     const run = () =>
-      runWithTimeout(() =>
-        // `here` runs the task on the calling thread.
-        work.here(scenario, { ...task, vitals: createVitals(), port: port2 }),
-      )
-    const inlineResult = module === 'corpus-worker' ? withLateOptimization(run) : run()
+      runWithTimeout(() => work(scenario, { ...task, vitals: createVitals(), port: port2 }))
+    const inlineResult = optimizesLate ? withLateOptimization(run) : run()
     // Yield to the event loop so that a pending Ctrl-C is handled.
     if (inlineResult === null) return await setImmediate(null)
-    const answer = await inlineResult.answer
+    const result = await inlineResult
     // An unhandled rejection ends the command, and must do so before its result is printed.
     await setImmediate()
     for (const progress of drainMessages<Progress>(port1)) onProgress?.(progress)
-    return { answer }
+    return result
   } finally {
     port1.close()
   }

@@ -53,24 +53,20 @@ export function defineWorker<Task, Result>(work: (task: Task & ThreadTask) => Pr
   }
 }
 
-/** A scenario task that can run in a worker thread or inline. */
-export interface ScenarioWorker<Task, Result> {
-  (task: Task & ThreadTask): Promise<Reply<Result>>
-  /**
-   * Runs the task on the calling thread. Must run all user code before its first `await`, because
-   * the timeout covers only the synchronous part.
-   */
-  readonly here: (scenario: Scenario, task: Task & ThreadTask) => Result | Promise<Result>
-}
+/**
+ * A scenario task. To be run inline too, it must run all user code before its first `await`,
+ * because the main thread's timeout covers only the synchronous part.
+ */
+export type ScenarioWork<Task, Result> = (
+  scenario: Scenario,
+  task: Task & ThreadTask,
+) => Result | Promise<Result>
 
 /** Like {@link defineWorker}, but loads the task's scenario first. */
 export function defineScenarioWorker<Task extends ScenarioTask, Result>(
-  runInline: ScenarioWorker<Task, Result>['here'],
-): ScenarioWorker<Task, Result> {
-  const work = defineWorker(async (task: Task & ThreadTask) =>
-    runInline(await loadScenario(task.file), task),
-  )
-  return Object.assign(work, { here: runInline })
+  work: ScenarioWork<Task, Result>,
+) {
+  return defineWorker<Task, Result>(async (task) => work(await loadScenario(task.file), task))
 }
 
 /** Yields the messages that are queued on a port. */

@@ -4,7 +4,12 @@ import { MAIN_THREAD_TIMEOUT_MS, tryRunInline } from '../threads/main-thread.ts'
 import { runInWorker } from '../threads/thread-task.ts'
 import { isDebugging } from '../threads/watchdog.ts'
 import type { ShardTask } from '../workers/verify-shard-worker.ts'
-import type { VerifyMessage, VerifyResult, VerifyTask } from '../workers/verify-worker.ts'
+import {
+  searchAndExplain,
+  type VerifyMessage,
+  type VerifyResult,
+  type VerifyTask,
+} from '../workers/verify-worker.ts'
 import { SearchAbandonedError } from './main-thread-attempt.ts'
 
 interface VerifyThreadsOptions {
@@ -35,11 +40,8 @@ export async function runModelChecker(
         links: [],
         ...(!isDebugging() && { inlineTimeoutMs: MAIN_THREAD_TIMEOUT_MS }),
       }
-      const done = await tryRunInline<VerifyTask, VerifyMessage, VerifyResult>(
-        'verify-worker',
-        attempt,
-      )
-      if (done !== null) return done.answer
+      const result = await tryRunInline(searchAndExplain, attempt)
+      if (result !== null) return result
     } catch (error) {
       if (!(error instanceof SearchAbandonedError)) throw error
     }
@@ -54,7 +56,7 @@ export async function runModelChecker(
   })
   const startWorkers = () => {
     for (const { port2: link } of channels) {
-      const shard: ShardTask = { file, search, link }
+      const shard = { file, search, link }
       runInWorker<ShardTask, never, never>('verify-shard-worker', shard, {
         ...options,
         transfer: [link],

@@ -1,8 +1,9 @@
 import type { SavedFailure } from '../../corpus/corpus.ts'
 import { replaySaved } from '../../corpus/replay-saved.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { defineScenarioWorker, type ScenarioTask, type ThreadTask } from '../threads/thread-task.ts'
 
-export interface CorpusTask extends ScenarioTask {
+interface CorpusTask extends ScenarioTask {
   readonly saved: readonly SavedFailure[]
 }
 
@@ -10,10 +11,12 @@ export interface CorpusTask extends ScenarioTask {
  * Replays a scenario's saved failures. Posts each outcome immediately, in case a later replay
  * hangs. The `vitals` option receives the watchdog's progress counters.
  */
-export default defineScenarioWorker((scenario, { saved, vitals, port }: CorpusTask & ThreadTask) =>
-  saved.map((entry) => {
+export function replayEach(scenario: Scenario, { saved, vitals, port }: CorpusTask & ThreadTask) {
+  return saved.map((entry) => {
     const outcome = replaySaved(scenario, entry, { vitals })
     port.postMessage(outcome)
     return outcome
-  }),
-)
+  })
+}
+
+export default defineScenarioWorker(replayEach)

@@ -8,16 +8,17 @@ import {
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { restrictToFailure } from '../../explore/replay/replay.ts'
 import { planOf } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import type { RunSummary } from '../threads/run-summary.ts'
-import { defineScenarioWorker, type ScenarioTask } from '../threads/thread-task.ts'
+import { defineScenarioWorker, type ScenarioTask, type ThreadTask } from '../threads/thread-task.ts'
 
 /** A run to compare, identified by a seed or a saved failure. */
 export type ComparedRun = { readonly seed: string } | { readonly failure: FailureRecord }
 
-export interface DiffTask extends ScenarioTask {
+interface DiffTask extends ScenarioTask {
   readonly a: ComparedRun
   readonly b: ComparedRun
   /** Number of transcript lines to show before and after the divergence. */
@@ -39,7 +40,7 @@ export interface DiffResult {
 }
 
 /** Records both runs and finds their first divergence. */
-export default defineScenarioWorker<DiffTask, DiffResult>((scenario, task) => {
+export function compareRuns(scenario: Scenario, task: DiffTask & ThreadTask): DiffResult {
   const { a, b, context, vitals } = task
   // A violation ends a run, so both must check the same properties: the saved failure's, if there
   // is one.
@@ -62,7 +63,9 @@ export default defineScenarioWorker<DiffTask, DiffResult>((scenario, task) => {
       parting: partingOf(left.trace!, right.trace!, difference, context),
     },
   }
-})
+}
+
+export default defineScenarioWorker(compareRuns)
 
 function summarizeRun({ verdict, violations, events, endedAt, hash }: Run): DiffResult['a'] {
   return { verdict, violations, events, endedAt, hash }

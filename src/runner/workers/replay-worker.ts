@@ -5,11 +5,12 @@ import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { classifyReplay, restrictToFailure } from '../../explore/replay/replay.ts'
 import { deserialize, serialize } from '../../simulator/data/serialize.ts'
 import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { Simulation } from '../../simulator/simulation/simulation.ts'
 import { formatTranscript } from '../../simulator/trace/transcript.ts'
 import { type ExportTarget, writeExport } from '../reports/export-file.ts'
 import { type RunSummary, toRunSummary } from '../threads/run-summary.ts'
-import { defineScenarioWorker, type ScenarioTask } from '../threads/thread-task.ts'
+import { defineScenarioWorker, type ScenarioTask, type ThreadTask } from '../threads/thread-task.ts'
 
 /** Names a run of a scenario. */
 export interface RunReference extends ScenarioTask {
@@ -54,7 +55,10 @@ export interface NodeSnapshot {
 const LINES_PER_MESSAGE = 1_000
 
 /** Runs a seed or saved failure and posts its transcript in batches of lines. */
-export default defineScenarioWorker<ReplayTask, ReplayResult>(async (scenario, task) => {
+export async function replayRun(
+  scenario: Scenario,
+  task: ReplayTask & ThreadTask,
+): Promise<ReplayResult> {
   const { seed, failure, until = null, exportTo = null, vitals, port } = task
   const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
   const plan = failure?.plan ?? task.explicitPlan ?? planOf(scenario, seed!)
@@ -99,4 +103,6 @@ export default defineScenarioWorker<ReplayTask, ReplayResult>(async (scenario, t
     dueFaults: plan.faults.filter(({ at }) => at <= endedAt).length,
     lines: run.trace!.events.length,
   }
-})
+}
+
+export default defineScenarioWorker(replayRun)

@@ -2,7 +2,7 @@ import type { MessagePort } from 'node:worker_threads'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import { activities, runAsActivity } from '../../simulator/kernel/activity.ts'
 import { getErrorMessage } from '../../simulator/kernel/errors.ts'
-import { expectsViolation } from '../../simulator/simulation/scenario/scenario.ts'
+import { expectsViolation, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { VerifyProgress } from '../../verify/progress.ts'
 import type { Verification } from '../../verify/verification.ts'
 import { isShardable, verify } from '../../verify/verify.ts'
@@ -56,78 +56,81 @@ export interface VerifyResult {
  * Runs the search and shrinks its counterexample. A single-threaded search is synchronous: if it
  * rejected a promise just as the main-thread timeout fired, the rejection would be unhandled.
  */
-export default defineScenarioWorker(
-  (scenario, task: VerifyTask & ThreadTask): VerifyResult | Promise<VerifyResult> => {
-    const { search, time, budget, links, forceParallel, checkpoint, resume, vitals, port } = task
-    const startTime = Date.now()
-    let lastReportTime = startTime
-    const isStopped = () => Atomics.load(vitals, watchdogLayout.stopOffset) === 1
-    const options = {
-      ...search,
-      // The counters that the watchdog reads.
-      vitals,
-      stop: () =>
-        isStopped() ? 'stopped' : time !== null && Date.now() - startTime > time ? 'time' : null,
-      progress: (progress: VerifyProgress) => {
-        if (
-          task.inlineTimeoutMs &&
-          willExceedLimit(progress, Date.now() - startTime, task.inlineTimeoutMs)
-        )
-          throw new SearchAbandonedError()
-        if (Date.now() - lastReportTime < 100) return
-        lastReportTime = Date.now()
-        port.postMessage(progress satisfies VerifyMessage)
-      },
-    } as const
-    const previousElapsedMs = resume?.took ?? 0
-    let isSaved = false
-    const save = (state: SearchState) => {
-      const { path, identity } = checkpoint!
-      const header = {
-        ...identity,
-        took: previousElapsedMs + Date.now() - startTime,
-        states: state.levels.states,
-      }
-      try {
-        writeCheckpoint(path, header, state)
-        isSaved = true
-      } catch (error) {
-        // Keep searching: the progress is valuable, and the next checkpoint may succeed.
-        isSaved = false
-        const checkpointError = getErrorMessage(error)
-        port.postMessage({ checkpointError } satisfies VerifyMessage)
-      }
-    }
-    const conclude = (verification: Verification): VerifyResult => {
-      const took = previousElapsedMs + Date.now() - startTime
-      // Keep those that a simulation reproduces (`replays`), and skip liveness counterexamples
-      // (those with a `cycle`). Shrinking could turn one into an unfair run that just withholds
-      // messages.
-      const replayable = verification.violations.filter(
-        ({ replays, cycle }) => replays && cycle === undefined,
+export function searchAndExplain(
+  scenario: Scenario,
+  task: VerifyTask & ThreadTask,
+): VerifyResult | Promise<VerifyResult> {
+  const { search, time, budget, links, forceParallel, checkpoint, resume, vitals, port } = task
+  const startTime = Date.now()
+  let lastReportTime = startTime
+  const isStopped = () => Atomics.load(vitals, watchdogLayout.stopOffset) === 1
+  const options = {
+    ...search,
+    // The counters that the watchdog reads.
+    vitals,
+    stop: () =>
+      isStopped() ? 'stopped' : time !== null && Date.now() - startTime > time ? 'time' : null,
+    progress: (progress: VerifyProgress) => {
+      if (
+        task.inlineTimeoutMs &&
+        willExceedLimit(progress, Date.now() - startTime, task.inlineTimeoutMs)
       )
-      const toExplain =
-        replayable.find(({ property }) => !expectsViolation(scenario, property)) ?? replayable[0]
-      const explanation =
-        toExplain === undefined
-          ? null
-          : explainWithinBudget(scenario, toExplain.plan, toExplain.property, {
-              vitals,
-              budget,
-              isInterrupted: isStopped,
-            })
-      return { verification, explanation, took, isSaved }
+        throw new SearchAbandonedError()
+      if (Date.now() - lastReportTime < 100) return
+      lastReportTime = Date.now()
+      port.postMessage(progress satisfies VerifyMessage)
+    },
+  } as const
+  const previousElapsedMs = resume?.took ?? 0
+  let isSaved = false
+  const save = (state: SearchState) => {
+    const { path, identity } = checkpoint!
+    const header = {
+      ...identity,
+      took: previousElapsedMs + Date.now() - startTime,
+      states: state.levels.states,
     }
-    const isSingleThreaded = links.length === 0 && checkpoint === null && resume === null
-    if (isSingleThreaded || !isShardable(search.order, scenario))
-      return conclude(runAsActivity(activities.events, () => verify(scenario, options)))
-    return runParallelSearch(scenario, {
-      ...options,
-      links: links.map((link) => new ShardLink(link)),
-      forceParallel,
-      startWorkers: () => port.postMessage('share' satisfies VerifyMessage),
-      from: resume === null ? null : readCheckpoint(resume.path),
-      save: checkpoint === null ? null : save,
-    }).then(conclude)
-  },
-)
+    try {
+      writeCheckpoint(path, header, state)
+      isSaved = true
+    } catch (error) {
+      // Keep searching: the progress is valuable, and the next checkpoint may succeed.
+      isSaved = false
+      const checkpointError = getErrorMessage(error)
+      port.postMessage({ checkpointError } satisfies VerifyMessage)
+    }
+  }
+  const conclude = (verification: Verification): VerifyResult => {
+    const took = previousElapsedMs + Date.now() - startTime
+    // Keep those that a simulation reproduces (`replays`), and skip liveness counterexamples
+    // (those with a `cycle`). Shrinking could turn one into an unfair run that just withholds
+    // messages.
+    const replayable = verification.violations.filter(
+      ({ replays, cycle }) => replays && cycle === undefined,
+    )
+    const toExplain =
+      replayable.find(({ property }) => !expectsViolation(scenario, property)) ?? replayable[0]
+    const explanation =
+      toExplain === undefined
+        ? null
+        : explainWithinBudget(scenario, toExplain.plan, toExplain.property, {
+            vitals,
+            budget,
+            isInterrupted: isStopped,
+          })
+    return { verification, explanation, took, isSaved }
+  }
+  const isSingleThreaded = links.length === 0 && checkpoint === null && resume === null
+  if (isSingleThreaded || !isShardable(search.order, scenario))
+    return conclude(runAsActivity(activities.events, () => verify(scenario, options)))
+  return runParallelSearch(scenario, {
+    ...options,
+    links: links.map((link) => new ShardLink(link)),
+    forceParallel,
+    startWorkers: () => port.postMessage('share' satisfies VerifyMessage),
+    from: resume === null ? null : readCheckpoint(resume.path),
+    save: checkpoint === null ? null : save,
+  }).then(conclude)
+}
+
+export default defineScenarioWorker(searchAndExplain)

@@ -6,18 +6,19 @@ import { restrictToFailure } from '../../explore/replay/replay.ts'
 import { encodeToken } from '../../explore/replay/token.ts'
 import { applyWhatIf, type WhatIf } from '../../explore/replay/what-if.ts'
 import { planOf } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import { type RunSummary, toRunSummary } from '../threads/run-summary.ts'
-import { defineScenarioWorker } from '../threads/thread-task.ts'
+import { defineScenarioWorker, type ThreadTask } from '../threads/thread-task.ts'
 import type { RunReference } from './replay-worker.ts'
 
-export interface WhatIfTask extends RunReference {
+interface WhatIfTask extends RunReference {
   /** What to remove from, or add to, the plan (the run's inputs). */
   readonly change: WhatIf
 }
 
 /** The result of running a modified plan. */
-export interface WhatIfResult {
+interface WhatIfResult {
   /**
    * The properties that the original run violated. For a saved failure, only its own property is
    * checked.
@@ -38,7 +39,7 @@ export interface WhatIfResult {
 }
 
 /** Runs the original and the modified plan, and compares them. */
-export default defineScenarioWorker<WhatIfTask, WhatIfResult>((scenario, task) => {
+export function compareChangedRun(scenario: Scenario, task: WhatIfTask & ThreadTask): WhatIfResult {
   const { file, seed, failure, change, vitals } = task
   const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
   const plan = failure?.plan ?? planOf(scenario, seed!)
@@ -68,4 +69,6 @@ export default defineScenarioWorker<WhatIfTask, WhatIfResult>((scenario, task) =
         ? null
         : encodeToken(createFailureRecord(scenario, changed, property, origin)),
   }
-})
+}
+
+export default defineScenarioWorker(compareChangedRun)

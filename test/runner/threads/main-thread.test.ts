@@ -4,7 +4,7 @@ import { UsageError } from '../../../src/simulator/kernel/errors.ts'
 import { withDeterminismGuard } from '../../../src/simulator/simulation/determinism-guard.ts'
 
 it('work on the main thread returns its result and propagates its errors', () => {
-  expect(runWithTimeout(() => [7])).toEqual({ answer: [7] })
+  expect(runWithTimeout(() => [7])).toEqual([7])
   const throwing = () => {
     throw new UsageError('Expected a node.')
   }
