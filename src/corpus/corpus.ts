@@ -2,7 +2,7 @@
 // seed.
 
 import { randomUUID } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { dirname, join, sep } from 'node:path'
 import { type FailureRecord, parseFailure } from '../explore/replay/failure-record.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
@@ -10,7 +10,7 @@ import { hashText } from '../simulator/kernel/text-hash.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import { writeFileAtomically } from './atomic-write.ts'
 import { formatFailureJson } from './failure-json.ts'
-import { isFile } from './project.ts'
+import { isFile, isFolder } from './project.ts'
 import { readTextFile } from './text-file.ts'
 
 /** A failure record and the corpus file that holds it. */
@@ -37,7 +37,7 @@ export interface Corpus {
  */
 export function readCorpus(folder: string): Corpus {
   if (!existsSync(folder)) return { saved: [], unreadable: [] }
-  if (!statSync(folder).isDirectory())
+  if (!isFolder(folder))
     throw new UsageError(
       `Expected the corpus to be a folder of saved failures, got the file '${folder}'.`,
     )
@@ -133,6 +133,6 @@ export function saveFailure(folder: string, failure: FailureRecord) {
   return { path, isNew: true }
 }
 
-export function removeFailure({ path }: Pick<SavedFailure, 'path'>): void {
+export function removeFailure(path: string): void {
   rmSync(path)
 }

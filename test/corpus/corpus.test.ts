@@ -105,7 +105,7 @@ describe('the corpus', () => {
   it('removes a failure', () => {
     mkdirSync(join(folder, 'raft'))
     const { path } = saveFailure(folder, failure)
-    removeFailure({ path })
+    removeFailure(path)
     expect(readCorpus(folder).saved).toEqual([])
   })
 

@@ -11,11 +11,6 @@ import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { console, writeJsonLine } from '../output/console.ts'
 
 interface CheckHistoryCommandOptions extends HistoryCheckOptions {
-  readonly format?: string
-  /** `independent` if values are `[key, value]` pairs, or `single`. */
-  readonly keys?: string
-  /** `file` or `time`: which order counts if timestamps go backwards. */
-  readonly order?: string
   /** The time limit, such as `30s`. */
   readonly budget: string
   readonly json?: true

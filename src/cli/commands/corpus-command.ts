@@ -70,7 +70,7 @@ export async function corpusPruneCommand(options: PruneOptions): Promise<ExitCod
             : null
     if (reason === null) continue
     removed++
-    if (!options.dryRun) removeFailure(saved)
+    if (!options.dryRun) removeFailure(saved.path)
     console.log(`${options.dryRun ? 'would remove' : 'removed'} ${saved.path}: ${reason}`)
   }
   console.log(
@@ -153,18 +153,11 @@ function statusIcon(outcome: SavedOutcome): string {
 }
 
 function describeOutcome({ outcome, property, message }: SavedOutcome): string {
-  switch (outcome) {
-    case 'reproduced':
-      return `'${property}' still fails`
-    case 'drifted':
-      return `'${property}' still fails, but the run has changed`
-    case 'passes':
-      return `'${property}' holds now`
-    case 'unfit':
-      return `cannot be replayed: ${message}`
-    case 'undecided':
-      return `${message}`
-    default:
-      return outcome satisfies never
-  }
+  return {
+    reproduced: `'${property}' still fails`,
+    drifted: `'${property}' still fails, but the run has changed`,
+    passes: `'${property}' holds now`,
+    unfit: `cannot be replayed: ${message}`,
+    undecided: `${message}`,
+  }[outcome]
 }

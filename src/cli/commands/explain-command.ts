@@ -95,7 +95,7 @@ export async function explainCommand(
   const record = createRecordFromExplanation(explanation, origin)
   const { plan, property } = record
   const command = formatCommand('replay', encodeToken(record))
-  const full = options.full === true
+  const { full } = options
   const hints = formatExplanationHints(explanation, { budget, full }, 'flags')
   const text = [explanationText(explanation, { full }), ...hints].join('\n\n')
   const width = process.stdout.isTTY ? process.stdout.columns : Infinity
@@ -126,7 +126,7 @@ export async function explainCommand(
       property !== noCrash.name ||
       createFailureRecord(scenario, original.plan, property, origin).message === original.message
     if (originalPath !== path && !usedOtherSeed && existsSync(originalPath) && isSameError()) {
-      removeFailure({ path: originalPath })
+      removeFailure(originalPath)
       console.log(`Removed ${originalPath}, which it replaces.`)
     }
   }

@@ -68,7 +68,7 @@ export async function learnCommand(
     if (options.check)
       return await checkExercises(named === null ? course.exercises : [named], grader, options)
     const workspace = Workspace.at(options.folder)
-    const first = named ?? findNextExercise(course, workspace, { fast: options.fast ?? false })
+    const first = named ?? findNextExercise(course, workspace, options.fast)
     if (options.list) {
       console.log(formatContents(course, workspace, first))
       return exitCodes.ok

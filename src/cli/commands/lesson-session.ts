@@ -118,7 +118,7 @@ export function createLessonSession(
     const isDone = workspace.isDone(exercise)
     if (key === 'n' || (key === 'return' && isDone)) {
       part = undefined
-      await openExercise(findNext(exercise))
+      await openExercise(findNextExercise(course, workspace, options.fast, exercise))
     } else if (key === 'r') await gradeAndShow()
     else if (key === 'h') {
       workspace.revealHint(exercise)
@@ -140,14 +140,6 @@ export function createLessonSession(
       console.log(colorize('dim', '\nWriting the report …'))
       console.log(await showAttempt({ workspace, exercise, files: readFiles(exercise), run }))
     }
-  }
-
-  /** Returns the next unfinished exercise, wrapping around at the end. */
-  function findNext(exercise: ExerciseFolder): ExerciseFolder | null {
-    return findNextExercise(course, workspace, {
-      fast: options.fast ?? false,
-      after: exercise,
-    })
   }
 
   async function openExercise(exercise: ExerciseFolder | null): Promise<void> {

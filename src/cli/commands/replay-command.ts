@@ -15,7 +15,7 @@ import { formatTime } from '../../simulator/kernel/time.ts'
 import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
-import { parseExportTarget } from '../options/export-target.ts'
+import { type ExportOptions, parseExportTarget } from '../options/export-target.ts'
 import { getSeedArgs } from '../options/parameters.ts'
 import { type ReplayTarget, type RunSelectionOptions, selectRun } from '../options/run-selection.ts'
 import { colorize } from '../output/colors.ts'
@@ -29,12 +29,10 @@ import {
 import { requireReportName, writeReport } from '../pages/html-report.ts'
 import { parseWhatIf, runWhatIf, type WhatIfOptions } from './what-if-command.ts'
 
-interface ReplayCommandOptions extends RunSelectionOptions, WhatIfOptions {
+interface ReplayCommandOptions extends RunSelectionOptions, WhatIfOptions, ExportOptions {
   /** Where to stop: a time, an event number or an event's description. */
   readonly until?: string
   readonly expectPass?: true
-  readonly export?: string
-  readonly format?: string
   readonly report?: string
 }
 

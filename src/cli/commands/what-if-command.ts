@@ -89,6 +89,5 @@ export async function runWhatIf(
       ...(token === null ? [] : ['', `To replay that:\n  ${formatCommand('replay', token)}`]),
     ].join('\n'),
   )
-  if (run.verdict === 'violated') return exitCodes.violated
-  return run.verdict === 'undecided' ? exitCodes.undecided : exitCodes.ok
+  return run.verdict === 'passed' ? exitCodes.ok : exitCodes[run.verdict]
 }

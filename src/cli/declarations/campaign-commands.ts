@@ -37,7 +37,7 @@ export function addRunCommands(program: Command): void {
     .option(...STALL_OPTION)
     .option('--corpus <folder>', 'folder of saved failures', defaultCorpusFolder())
     .option('--no-corpus', 'do not replay or save failures')
-    .action(lazyAction(async () => (await import('../commands/merge-command.ts')).mergeCommand))
+    .action(lazyAction(() => import('../commands/merge-command.ts'), 'mergeCommand'))
 
   program
     .command('worker')
@@ -49,7 +49,7 @@ export function addRunCommands(program: Command): void {
     )
     .option('--jobs <threads>', 'worker threads (default: one per core)')
     .option('--idle <time>', 'exit after being idle for this long')
-    .action(lazyAction(async () => (await import('../commands/worker-command.ts')).workerCommand))
+    .action(lazyAction(() => import('../commands/worker-command.ts'), 'workerCommand'))
 
   program
     .command('ledger')
@@ -58,9 +58,7 @@ export function addRunCommands(program: Command): void {
     .option('--since <time>', 'count runs that started within this period as recent', '24h')
     .option('--report <file>', 'write an HTML report of failures, coverage and speed over time')
     .option('--json', 'print one JSON object per scenario')
-    .action(
-      lazyAction(async () => (await import('../commands/campaign-log-command.ts')).ledgerCommand),
-    )
+    .action(lazyAction(() => import('../commands/campaign-log-command.ts'), 'ledgerCommand'))
 
   program
     .command('sweep')
@@ -80,7 +78,7 @@ export function addRunCommands(program: Command): void {
     .option('--json', 'print one JSON object per combination of values')
     .option('--jobs <threads>', 'worker threads (default: one per core)')
     .option(...STALL_OPTION)
-    .action(lazyAction(async () => (await import('../commands/sweep-command.ts')).sweepCommand))
+    .action(lazyAction(() => import('../commands/sweep-command.ts'), 'sweepCommand'))
 
   program
     .command('ui')
@@ -91,5 +89,5 @@ export function addRunCommands(program: Command): void {
     .option('--port <port>', 'local port to serve on (default: any free port)')
     .option('--no-open', 'do not open a browser')
     .option(...STALL_OPTION)
-    .action(lazyAction(async () => (await import('../commands/ui-command.ts')).uiCommand))
+    .action(lazyAction(() => import('../commands/ui-command.ts'), 'uiCommand'))
 }

@@ -44,7 +44,7 @@ export function addDebugCommands(program: Command): void {
     )
     .option('--report <file>', 'write the run as an HTML report')
     .option(...STALL_OPTION)
-    .action(lazyAction(async () => (await import('../commands/replay-command.ts')).replayCommand))
+    .action(lazyAction(() => import('../commands/replay-command.ts'), 'replayCommand'))
 
   program
     .command('explain')
@@ -71,7 +71,7 @@ export function addDebugCommands(program: Command): void {
     .option(...STALL_OPTION)
     .option('--corpus <folder>', 'where the shrunk failure is saved', defaultCorpusFolder())
     .option('--no-corpus', 'do not save the failure')
-    .action(lazyAction(async () => (await import('../commands/explain-command.ts')).explainCommand))
+    .action(lazyAction(() => import('../commands/explain-command.ts'), 'explainCommand'))
 
   program
     .command('verify')
@@ -118,7 +118,7 @@ export function addDebugCommands(program: Command): void {
     .option('--step', 'explore interactively: choose each step, see its effects, and undo it')
     .option('--json', 'print one JSON object per line')
     .option(...STALL_OPTION)
-    .action(lazyAction(async () => (await import('../commands/verify-command.ts')).verifyCommand))
+    .action(lazyAction(() => import('../commands/verify-command.ts'), 'verifyCommand'))
 
   program
     .command('mutate')
@@ -135,7 +135,7 @@ export function addDebugCommands(program: Command): void {
     .option('--jobs <threads>', 'worker threads (default: one per core)')
     .option('--json', 'print one JSON object per line')
     .option('--stall <time>', 'treat a handler that runs this long as an infinite loop', '5s')
-    .action(lazyAction(async () => (await import('../commands/mutate-command.ts')).mutateCommand))
+    .action(lazyAction(() => import('../commands/mutate-command.ts'), 'mutateCommand'))
 
   program
     .command('diff')
@@ -146,5 +146,5 @@ export function addDebugCommands(program: Command): void {
     .option('--context <lines>', 'transcript lines to show around the divergence', '5')
     .option('--json', 'print the result as JSON')
     .option(...STALL_OPTION)
-    .action(lazyAction(async () => (await import('../commands/diff-command.ts')).diffCommand))
+    .action(lazyAction(() => import('../commands/diff-command.ts'), 'diffCommand'))
 }

@@ -8,7 +8,7 @@ export function addLearningCommands(program: Command): void {
     .description('find, shrink and explain a bug in Raft, in about ten seconds')
     .option('--report <file>', 'where to write the HTML report', 'lightcone-demo.html')
     .option('--no-open', 'do not open the report in a browser')
-    .action(lazyAction(async () => (await import('../commands/demo-command.ts')).demoCommand))
+    .action(lazyAction(() => import('../commands/demo-command.ts'), 'demoCommand'))
 
   program
     .command('new')
@@ -19,7 +19,7 @@ export function addLearningCommands(program: Command): void {
       'start from a conformance suite: consensus, replicated-log, atomic-commit or placement',
     )
     .option('--service', 'start from an HTTP service with a real PostgreSQL')
-    .action(lazyAction(async () => (await import('../commands/new-command.ts')).newCommand))
+    .action(lazyAction(() => import('../commands/new-command.ts'), 'newCommand'))
 
   program
     .command('play')
@@ -28,7 +28,7 @@ export function addLearningCommands(program: Command): void {
     .option('--site <folder>', 'write static pages that work offline, instead of serving them')
     .option('--port <port>', 'local port to serve on (default: any free port)')
     .option('--no-open', 'do not open a browser')
-    .action(lazyAction(async () => (await import('../commands/play-command.ts')).playCommand))
+    .action(lazyAction(() => import('../commands/play-command.ts'), 'playCommand'))
 
   program
     .command('learn')
@@ -54,7 +54,7 @@ export function addLearningCommands(program: Command): void {
       'for teachers: copy lightcone and the course, or the exercises named, without solutions',
     )
     .option('--site <folder>', 'export the course as a static website')
-    .action(lazyAction(async () => (await import('../commands/learn-command.ts')).learnCommand))
+    .action(lazyAction(() => import('../commands/learn-command.ts'), 'learnCommand'))
 
   program
     .command('grade')
@@ -68,5 +68,5 @@ export function addLearningCommands(program: Command): void {
     .option('--csv <file>', 'write the points as CSV, one row per student')
     .option('--junit <file>', 'write JUnit XML')
     .option('--gradescope <file>', "write Gradescope's results.json, for one student")
-    .action(lazyAction(async () => (await import('../commands/grade-command.ts')).gradeCommand))
+    .action(lazyAction(() => import('../commands/grade-command.ts'), 'gradeCommand'))
 }

@@ -10,7 +10,7 @@ export function addInspectionCommands(program: Command): void {
     .argument('[scenarios...]')
     .option('--bugs', 'list the bugs planted in the built-in protocols and systems')
     .option('--json', 'print one JSON object per line')
-    .action(lazyAction(async () => (await import('../commands/list-command.ts')).listCommand))
+    .action(lazyAction(() => import('../commands/list-command.ts'), 'listCommand'))
 
   const corpus = program.command('corpus').description('manage saved failures')
 
@@ -20,9 +20,7 @@ export function addInspectionCommands(program: Command): void {
     .option('--corpus <folder>', 'folder of saved failures', defaultCorpusFolder())
     .option(...STALL_OPTION)
     .option('--json', 'print one JSON object per line')
-    .action(
-      lazyAction(async () => (await import('../commands/corpus-command.ts')).corpusListCommand),
-    )
+    .action(lazyAction(() => import('../commands/corpus-command.ts'), 'corpusListCommand'))
 
   corpus
     .command('prune')
@@ -31,9 +29,7 @@ export function addInspectionCommands(program: Command): void {
     .option('--dry-run', 'only print what would be removed')
     .option('--corpus <folder>', 'folder of saved failures', defaultCorpusFolder())
     .option(...STALL_OPTION)
-    .action(
-      lazyAction(async () => (await import('../commands/corpus-command.ts')).corpusPruneCommand),
-    )
+    .action(lazyAction(() => import('../commands/corpus-command.ts'), 'corpusPruneCommand'))
 
   program
     .command('check-history')
@@ -62,9 +58,5 @@ export function addInspectionCommands(program: Command): void {
     .option('--order <by>', 'file or time: which order of events counts if timestamps go backwards')
     .option('--budget <time>', 'time limit for reading and checking', '30s')
     .option('--json', 'print the result as JSON')
-    .action(
-      lazyAction(
-        async () => (await import('../commands/check-history-command.ts')).checkHistoryCommand,
-      ),
-    )
+    .action(lazyAction(() => import('../commands/check-history-command.ts'), 'checkHistoryCommand'))
 }

@@ -1,14 +1,15 @@
 import type { ExitCode } from '../exit-codes.ts'
 
+/** Commander passes a command its arguments and options, which are untyped. */
+type Action = (...args: never[]) => Promise<ExitCode>
+
 /**
  * Wraps a command so that its result becomes the process exit code. Commands import their code
  * lazily, so that `--help` does not load the engine.
  */
-export function withExitCode<Args extends unknown[]>(
-  command: (...args: Args) => Promise<ExitCode>,
-) {
-  return async (...args: Args) => {
-    process.exitCode = await command(...args)
+export function withExitCode(command: Action) {
+  return async (...args: unknown[]) => {
+    process.exitCode = await command(...(args as never[]))
   }
 }
 
@@ -31,8 +32,9 @@ export const PARAM_OPTION = [
 ] as const
 
 /** An action whose module is loaded only when it runs, so that the other commands start sooner. */
-export function lazyAction<Args extends unknown[]>(
-  load: () => Promise<(...args: Args) => Promise<ExitCode>>,
+export function lazyAction<Name extends string>(
+  load: () => Promise<Record<NoInfer<Name>, Action>>,
+  name: Name,
 ) {
-  return withExitCode(async (...args: Args) => (await load())(...args))
+  return withExitCode(async (...args) => (await load())[name](...args))
 }

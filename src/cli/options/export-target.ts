@@ -3,18 +3,17 @@ import { isFolder } from '../../corpus/project.ts'
 import { type ExportTarget, formats } from '../../runner/reports/export-file.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 
+export interface ExportOptions {
+  readonly export?: string
+  readonly format?: string
+}
+
 /**
  * Resolves `--export` and `--format` (by default, inferred from the extension). Returns `null`
  * without `--export`.
  * @throws UsageError if the format is unknown or the path is not a valid output file.
  */
-export function parseExportTarget({
-  export: path,
-  format,
-}: {
-  readonly export?: string
-  readonly format?: string
-}): ExportTarget | null {
+export function parseExportTarget({ export: path, format }: ExportOptions): ExportTarget | null {
   if (path === undefined) {
     if (format === undefined) return null
     throw new UsageError(`Expected --export with the file to write, got --format alone.`)

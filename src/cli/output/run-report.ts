@@ -49,7 +49,7 @@ export function formatRunDetails(report: RunReport): string {
     ...outcomes.map((outcome, row) => [...failures[row]!, ...formatStatisticalProblems(outcome)]),
     formatVerdictTable(outcomes, report),
     verbose ? formatMetricsReport(outcomes) : [],
-    [...splitWarnings(report).shown, ...formatCoverageReport(outcomes)],
+    [...splitWarnings(report).shown, ...outcomes.flatMap(formatCoverageReport)],
     strict && code === exitCodes.undecided ? formatStrictReport(outcomes) : [],
   ]
     .map(joinLines)
@@ -92,11 +92,12 @@ export function formatRunTotals(report: RunReport): string {
 function splitWarnings(report: RunReport) {
   const [shown, hidden]: [string[], string[]] = [[], []]
   for (const row of groupRows(report.outcomes, report)) {
-    const vacuity = [...formatVacuityReport(row), ...formatIgnoredReport(row)]
+    const vacuity = [...row.flatMap(formatVacuityReport), ...row.flatMap(formatIgnoredReport)]
     if (row.length === 1) shown.push(...vacuity)
     else hidden.push(...vacuity)
-    if (report.verbose) shown.push(...formatCoverageGaps(row))
-    else hidden.push(...formatCoverageGaps(row))
+    const gaps = row.flatMap(formatCoverageGaps)
+    if (report.verbose) shown.push(...gaps)
+    else hidden.push(...gaps)
   }
   return { shown, hidden }
 }
@@ -113,7 +114,7 @@ export function listTestResults(report: RunReport): TestResult[] {
       ...formatSavedReport(saved.filter(({ scenario }) => scenario === name)),
       ...failures[row]!,
       ...formatStatisticalProblems(outcome),
-      ...formatVacuityReport([outcome]),
+      ...formatVacuityReport(outcome),
     ])
     const status = getReportedStatus(outcome, report)
     const elapsedMs = report.elapsedMs[row]

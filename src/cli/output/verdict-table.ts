@@ -163,32 +163,26 @@ export function formatResult(outcome: ScenarioOutcome, { saved }: TableOptions):
 }
 
 /** Lists the properties that were never evaluated and the faults that were never injected. */
-export function formatVacuityReport(outcomes: readonly ScenarioOutcome[]): string[] {
-  return outcomes.flatMap(({ scenario, batch, file }) => {
-    const { notExercised } = evaluateBatch(scenario, batch)
-    const names = [...new Set([...notExercised, ...listIdleCallbacks(batch)])].map((name) =>
-      Object.hasOwn(batch.properties, name) ? `'${name}'` : name,
-    )
-    return names.length === 0 ? [] : [`${file.name}: not exercised: ${names.join(', ')}`]
-  })
+export function formatVacuityReport({ scenario, batch, file }: ScenarioOutcome): string[] {
+  const { notExercised } = evaluateBatch(scenario, batch)
+  const names = [...new Set([...notExercised, ...listIdleCallbacks(batch)])].map((name) =>
+    Object.hasOwn(batch.properties, name) ? `'${name}'` : name,
+  )
+  return names.length === 0 ? [] : [`${file.name}: not exercised: ${names.join(', ')}`]
 }
 
 /**
  * Lists the fault coverage points (situations in which a fault could be injected) that no run hit
  * (`neverMet`).
  */
-export function formatCoverageGaps(outcomes: readonly ScenarioOutcome[]): string[] {
-  return outcomes.flatMap(({ scenario, batch, file }) =>
-    evaluateBatch(scenario, batch).neverMet.map((message) => `${file.name}: ${message}`),
-  )
+export function formatCoverageGaps({ scenario, batch, file }: ScenarioOutcome): string[] {
+  return evaluateBatch(scenario, batch).neverMet.map((message) => `${file.name}: ${message}`)
 }
 
 /** Lists the mistakes in a copy of a scenario, and the message types that have no handler. */
-export function formatIgnoredReport(outcomes: readonly ScenarioOutcome[]): string[] {
-  return outcomes.flatMap(({ scenario, batch, file }) =>
-    [...listCopyWarnings(scenario), ...describeIgnoredMessages(scenario, batch.ignored)].map(
-      (message) => `${file.name}: ${message}`,
-    ),
+export function formatIgnoredReport({ scenario, batch, file }: ScenarioOutcome): string[] {
+  return [...listCopyWarnings(scenario), ...describeIgnoredMessages(scenario, batch.ignored)].map(
+    (message) => `${file.name}: ${message}`,
   )
 }
 
@@ -206,14 +200,12 @@ export function formatStrictReport(outcomes: readonly ScenarioOutcome[]): string
       ]
 }
 
-/** With `--until-quiet`, estimates for each scenario whether more seeds would add coverage. */
-export function formatCoverageReport(outcomes: readonly ScenarioOutcome[]): string[] {
-  return outcomes.flatMap(({ file, novelty }) => {
-    if (novelty === null) return []
-    return [
-      `${file.name}: ${pluralize(novelty.runs, 'seed')} reached ${pluralize(novelty.stateCount, 'abstract state')}; a further seed would reach a new one with a probability of about ${formatPercentage(novelty.nextRunProbability)}, any of the next 1,000 with at most ${formatPercentage(novelty.probabilityWithin(1_000))}`,
-    ]
-  })
+/** With `--until-quiet`, estimates whether more seeds would add coverage. */
+export function formatCoverageReport({ file, novelty }: ScenarioOutcome): string[] {
+  if (novelty === null) return []
+  return [
+    `${file.name}: ${pluralize(novelty.runs, 'seed')} reached ${pluralize(novelty.stateCount, 'abstract state')}; a further seed would reach a new one with a probability of about ${formatPercentage(novelty.nextRunProbability)}, any of the next 1,000 with at most ${formatPercentage(novelty.probabilityWithin(1_000))}`,
+  ]
 }
 
 function formatPercentage(probability: number): string {

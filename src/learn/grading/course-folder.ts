@@ -74,19 +74,17 @@ export function findExercise({ exercises }: CourseFolder, name: string): Exercis
   )
 }
 
-interface NextExerciseOptions {
-  /** Consider only the last exercise of each topic. */
-  readonly fast: boolean
-  readonly after?: ExerciseFolder
-}
-
-/** Returns the next unfinished exercise, wrapping around at the end; `null` if all are done. */
+/**
+ * Returns the next unfinished exercise, wrapping around at the end; `null` if all are done.
+ * @param isFast Whether to consider only the last exercise of each topic.
+ */
 export function findNextExercise(
   { topics, exercises }: CourseFolder,
   workspace: Pick<Workspace, 'isDone'>,
-  { fast, after }: NextExerciseOptions,
+  isFast = false,
+  after?: ExerciseFolder,
 ): ExerciseFolder | null {
-  const candidates = fast ? topics.flatMap((topic) => topic.exercises.slice(-1)) : exercises
+  const candidates = isFast ? topics.flatMap((topic) => topic.exercises.slice(-1)) : exercises
   const from = after === undefined ? 0 : exercises.indexOf(after) + 1
   const isAhead = (exercise: ExerciseFolder) => exercises.indexOf(exercise) >= from
   const unfinished = candidates.filter((exercise) => !workspace.isDone(exercise))

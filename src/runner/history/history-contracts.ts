@@ -86,14 +86,12 @@ function formatExplanation(
   verdict: HistoryVerdict['verdict'],
   findings: readonly string[],
 ): string {
-  if (verdict === 'unknown')
-    return [
-      'There were no reads, so this history could not have shown a violation.',
-      ...findings,
-    ].join('\n')
-  return verdict === 'valid'
-    ? ['The history satisfies the contract.', ...findings].join('\n')
-    : findings.join('\n')
+  const headings = {
+    unknown: ['There were no reads, so this history could not have shown a violation.'],
+    valid: ['The history satisfies the contract.'],
+    invalid: [],
+  }
+  return [...headings[verdict], ...findings].join('\n')
 }
 
 /** The operation names that a model accepts. */

@@ -41,7 +41,7 @@ import type { CheckerHooks, HistoryChecker, ParsedHistory } from './history-chec
 import { type Contract, contracts, normalizeHistory, type Vocabulary } from './history-contracts.ts'
 import { checkEachKey, type KeyVerdict } from './independent-keys.ts'
 
-/** The command-line options that select the model to check a history against. */
+/** The command-line options that say how to read a history, and which model to check it against. */
 export interface HistoryCheckOptions {
   readonly model?: string
   /** The value before the first write: `nil` or JSON. */
@@ -51,6 +51,11 @@ export interface HistoryCheckOptions {
   readonly consistency?: string
   /** Comma-separated assumptions, which depend on the model. */
   readonly assume?: string
+  readonly format?: string
+  /** `independent` if values are `[key, value]` pairs, or `single`. */
+  readonly keys?: string
+  /** `file` or `time`: which order counts if timestamps go backwards. */
+  readonly order?: string
 }
 
 /**

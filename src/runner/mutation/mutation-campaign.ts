@@ -13,13 +13,6 @@ import type { Baseline, BaselineRun, MutantResult } from './trial.ts'
 const baselineMultiple = 100
 const eventLimitMin = 100_000
 
-/** Returns the event limit for mutants in a scenario, given by its index. */
-function computeEventLimit(baselineRuns: readonly BaselineRun[], scenario: number): number {
-  return baselineRuns
-    .filter((run) => run.scenario === scenario)
-    .reduce((limit, { events }) => Math.max(limit, baselineMultiple * events), eventLimitMin)
-}
-
 interface MutationOptions {
   readonly jobs: number
   readonly seeds: SeedRange
@@ -61,10 +54,11 @@ export function createMutationCampaign(
     baselineRuns: readonly BaselineRun[],
     onResult: (mutant: number, result: MutantResult) => void,
   ): Promise<void> {
-    const scenarios = new Set(baselineRuns.map(({ scenario }) => scenario))
-    const eventLimits = new Map(
-      [...scenarios].map((scenario) => [scenario, computeEventLimit(baselineRuns, scenario)]),
-    )
+    const eventLimits = new Map<number, number>()
+    for (const { scenario, events } of baselineRuns) {
+      const limit = eventLimits.get(scenario) ?? eventLimitMin
+      eventLimits.set(scenario, Math.max(limit, baselineMultiple * events))
+    }
     const remaining = mutantIds.values()
     const work = async () => {
       for (const mutant of remaining) {

@@ -19,11 +19,6 @@ export interface CheckHistoryTask extends HistoryCheckOptions {
   readonly path: string
   /** Delivers standard input in chunks, followed by `null`. */
   readonly input: MessagePort | null
-  readonly format?: string
-  /** `independent` if values are `[key, value]` pairs, or `single`. */
-  readonly keys?: string
-  /** `file` or `time`: which order counts if timestamps go backwards. */
-  readonly order?: string
   /** Deadline, as a `Date.now()` timestamp. */
   readonly end: number
 }

@@ -25,7 +25,7 @@ import { formatTime, type Micros, parseTime } from '../../../simulator/kernel/ti
 import { planOf } from '../../../simulator/simulation/scenario/plan.ts'
 import { getMessage, hasOwnMessage } from '../../../simulator/trace/violation-text.ts'
 import { createInterruptSignal, type ExitCode, exitCodes, STDOUT_CLOSED } from '../../exit-codes.ts'
-import { parseExportTarget } from '../../options/export-target.ts'
+import { type ExportOptions, parseExportTarget } from '../../options/export-target.ts'
 import { getSeedArgs } from '../../options/parameters.ts'
 import { parseReporters, type ReporterOptions } from '../../options/reporters.ts'
 import { console, writeJsonLine } from '../../output/console.ts'
@@ -43,13 +43,11 @@ import { formatAnnotations } from '../../reporters/github-actions.ts'
 import { formatJunit } from '../../reporters/junit.ts'
 
 /** The reporting options shared by `run` and `merge`. */
-export interface ReportingOptions extends ReporterOptions {
+export interface ReportingOptions extends ReporterOptions, ExportOptions {
   readonly verbose?: true
   /** Exit as undecided if a fault was never injected or a property never evaluated. */
   readonly strict?: true
   readonly report?: string | undefined
-  readonly export?: string
-  readonly format?: string
   /** Watchdog timeout for one handler, such as `10s`. */
   readonly stall: string
   /** The folder of saved failures; false for none. */
