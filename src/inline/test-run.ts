@@ -128,7 +128,8 @@ export class TestRun {
 
   private warnOfUncheckedMessage({ lastSend, instance }: Incarnation): void {
     if (lastSend?.at !== instance.environment.now) return
-    if (mayAssert(this.incarnations.get(lastSend.to)?.messageHandler))
+    const hasInvariant = [...this.watchers].some(({ abandon }) => !abandon)
+    if (hasInvariant || mayAssert(this.incarnations.get(lastSend.to)?.messageHandler))
       this.state.warnings.add(
         `the test ended before its last message reached the checks of '${lastSend.to}'. Use sim.call, or wait.`,
       )

@@ -77,11 +77,14 @@ export function withOnlyProperty(scenario: Scenario, property: Property | null):
 
 /** Returns the name of the first violated property that the scenario does not expect to fail. */
 export function findUnexpectedViolation(
-  { violates }: Scenario,
+  { holds, violates }: Scenario,
   { violations }: Run,
 ): string | undefined {
-  return violations.find(({ property }) => !violates.some(({ name }) => name === property))
-    ?.property
+  // A copy of a scenario may list a property under both.
+  return violations.find(({ property }) => {
+    const isViolated = ({ name }: Property) => name === property
+    return holds.some(isViolated) || !violates.some(isViolated)
+  })?.property
 }
 
 /** The result of a run that checked a single property. */

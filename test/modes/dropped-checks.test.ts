@@ -377,13 +377,29 @@ describe('the result of a filter', () => {
   })
 })
 
+it('a property under holds fails, although a copy keeps it under violates', () => {
+  const copy = { ...create({ holds: [], violates: [failing] }), holds: [failing] }
+  expect(run(copy)).not.toUphold()
+  expect(() => expect(copy).toUphold({ seeds: 1 })).toThrow('listed under violates too')
+})
+
 describe('a check that would read nothing', () => {
   const play = (script) =>
     run(scriptedScenario({ title: 'Test', node: kind(), peers: ['n2'], script }))
 
+  it("is refused if it takes a script's send for its message", () => {
+    const read = (select) =>
+      play(function* (ctx) {
+        ctx.check(select(yield* ctx.expect({ type: 'add' })) === undefined, 'has entries')
+      })
+    expect(() => read((send) => send.entries)).toThrow('message.entries')
+    expect(read((send) => send.message.entries).verdict).toBe('violated')
+  })
+
   it.for([
     (ctx) => ctx.check(no, 'is true'),
     (ctx) => ctx.check('is true', false),
+    (ctx) => ctx.check(4, 5),
     (ctx) => ctx.check(no() || 'is not true'),
     (ctx) => ctx.forbid({ type: 'add', entries: expect.any(Array) }),
     (ctx) => ctx.forbid({ type: 'add', entries: [expect.anything()] }),

@@ -196,6 +196,12 @@ it('a correct wait for the first node', () => simulated({ seed: 1 }, async (sim)
   await sim.until(() => nodes.some((node) => node.value?.name))
   await sim.until(() => slow.value)
 }))
+it('a last message under an invariant', () => simulated({ seed: 1 }, async (sim) => {
+  let count = 0
+  sim.node('a', (node) => node.onMessage(() => void count++))
+  sim.always(() => count === 0)
+  sim.send('a', 1)
+}))
 it('a node that never returns', () => simulated({ seed: 1 }, async (sim) => {
   const node = sim.node('a', () => new Promise(() => {}))
   sim.always(() => !node.value?.isBroken)
@@ -365,6 +371,7 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['an accepted undecided run', 'accepted an undecided run'],
     ['a condition that is met before the start', 'had not started'],
     ['a condition that is met while the nodes are down', 'were down'],
+    ['a last message under an invariant', 'before its last message'],
     ['a check in braces', 'Remove its braces'],
     ['an async method in a check', 'calls an async function'],
     ['a task that outlasts the run', 'was dropped'],

@@ -33,6 +33,7 @@ export const checkMistakes: Mistakes = [
     /((?<!\$)\{|[};]|[\w\]"] *\r?\n)\s*(?!return|throw|[.?])(new )?([\w$.?!]|\[[^[\]]*\])+(\.(every|some|includes|has)_|\s*([<>]=?|[=!]==?)\s*[\w$.?"[\]]+)(\s*\|\|\s*")?[\s;]*\}/,
     'discards the result of the last statement in a block. Add return.',
   ],
+  [/([{;]|\bif *[_#])\s*new \w*Error[_#]\s*[;}\r\n]/, 'creates an error without throwing it.'],
   [
     // A function without parameters may read a getter for its effect, as `should` does too.
     /(?<!(\(\)|_) *)=> *\{\s*(?!return|debugger|[\w.]*\.should\.)(\w+: *)?[a-zA-Z\d$.?]+[\s;]*\}/,

@@ -116,7 +116,7 @@ export interface Model<State, Input, Output> {
    * Returns a value that is `===` exactly for equal states. The default is their canonical JSON,
    * which keeps the order of keys, a `Map` and a `Set` only if `step` is seen to depend on it. A
    * pass is always exact. If a violation has too many orders to try, its explanation says so; give
-   * `identity` to settle it.
+   * `identity` to settle it, which also saves the cost of confirming each violation.
    */
   identity?(state: State): unknown
 

@@ -153,7 +153,7 @@ export class ScriptSession {
       check(condition, message) {
         is.ensure(
           typeof condition !== 'function' &&
-            typeof message !== 'boolean' &&
+            !['boolean', 'number'].includes(typeof message) &&
             // `ok || 'a message'`, which is always truthy.
             !(message === undefined && typeof condition === 'string' && / /.test(condition)),
           "Expected a script's check to be given true or false, then a message, as in ctx.check(term === 1, 'the term is 1').",
@@ -184,7 +184,7 @@ export class ScriptSession {
     const deadline = this.now + (options.within ?? seconds(1))
     for (;;) {
       const index = this.mailbox.findIndex(matches)
-      if (index >= 0) return this.mailbox.splice(index, 1)[0]!
+      if (index >= 0) return guardSend(this.mailbox.splice(index, 1)[0]!)
       if (this.now >= deadline) return null
       yield deadline
     }
@@ -229,4 +229,19 @@ export class ScriptSession {
 /** Formats `because`, the protocol rule that the user cites, as a suffix for a failure message. */
 function formatRule({ because }: PatternOptions): string {
   return because === undefined ? '' : `: ${because}`
+}
+
+/** Copies a send, and refuses `reply.granted` for `reply.message.granted`, which would be undefined. */
+function guardSend(send: Send): Send {
+  const copy = { ...send }
+  for (const field of Object.keys(send.message))
+    if (!(field in copy))
+      Object.defineProperty(copy, field, {
+        get() {
+          throw new UsageError(
+            `Expected a script to read message.${field} of a send, got ${field}.`,
+          )
+        },
+      })
+  return copy
 }
