@@ -35,6 +35,14 @@ export const checkMistakes: Mistakes = [
   ],
   [/([{;]|\bif *[_#])\s*new \w*Error[_#]\s*[;}\r\n]/, 'creates an error without throwing it.'],
   [
+    /\.(every|some|filter|find)\(\s*async\b/,
+    'tests items with an async function, whose promise is always truthy.',
+  ],
+  [
+    /\.forEach\(\s*async[^()#]*\)((?!await)[^{}])*expect/,
+    'calls expect() before a forEach(async …) has finished. Use a for loop.',
+  ],
+  [
     // A function without parameters may read a getter for its effect, as `should` does too.
     /(?<!(\(\)|_) *)=> *\{\s*(?!return|debugger|[\w.]*\.should\.)(\w+: *)?[a-zA-Z\d$.?]+[\s;]*\}/,
     'has a function that returns nothing. Remove its braces, or write ({ … }) for an object.',
@@ -45,7 +53,7 @@ const predicateMistakes: Mistakes = [
   ...checkMistakes,
   [/^(?!.*\.(to[A-Z.]|not\.)).*(?<![\w$.])expect\(/s, noMatcher],
   [
-    /\.forEach\([^()]*(\breturn\s*(" *[;}+\r\n]|false|!1)|=>([^(){}=]|[=!<>]=)*\|\|\s*")[^()]*\)/,
+    /\.forEach\([^()]*(\breturn\s*(" *[;}+\r\n]|false|!1)|=>([^(){}=]|[=!<>]=)*\|\|\s*"|=>[^(){}=&|]* ([<>]=?|[=!]==?) (?=[^()&|?#]*\)))[^()]*\)/,
     'returns a verdict inside forEach(), which discards it. Use a for loop.',
   ],
 ]
