@@ -10,7 +10,6 @@ import type {
 } from '../../simulator/checkers/property.ts'
 import type { TraceMonitor } from '../../simulator/checkers/trace-monitor.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
-import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Interceptor } from '../../simulator/simulation/interceptor.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import {
@@ -125,8 +124,8 @@ export function findPropertyReads(
     for (const name of stateHooks) {
       const notify = inner[name]?.bind(inner)
       if (notify === undefined) continue
-      const probe = ({ index }: NodeView, now: Micros) =>
-        record(() => notify(watchedNodes[index]!, now))
+      const probe = ({ index }: NodeView, argument: never) =>
+        record(() => notify(watchedNodes[index]!, argument))
       Object.assign(inner, { [name]: probe })
     }
     const { ended, onOutput, onSend } = inner

@@ -53,14 +53,27 @@ export function always(
       // `evaluation.answer(node)` evaluates the predicate after that node has changed.
       let evaluation = prepareEvaluation(kinds, predicate, nodes)
       let checkCount = 0
+      // By node: a violation that is reported once its write is durable, unless it crashes first.
+      const deferred = new Map<NodeView | null, string>()
+      const evaluate = (node: NodeView | null) =>
+        toViolationMessage(requireAnswer(evaluation.answer(node), name))
       const changed = (node: NodeView | null) => {
         checkCount++
-        return toViolationMessage(requireAnswer(evaluation.answer(node), name))
+        const message = evaluate(node)
+        if (deferred.size === 0) return message
+        const earlier = node?.up ? deferred.get(node) : null
+        deferred.delete(node)
+        return message ?? earlier ?? null
       }
       return {
         changed,
-        // Records a change that is not checked now, because it is not yet durable.
-        missed: (node) => evaluation.missed?.(node),
+        // Another node may end the violation before this one's write is durable.
+        missed(node, isWholeStep) {
+          if (!isWholeStep) return evaluation.missed?.(node)
+          const message = evaluate(node)
+          if (message !== null)
+            deferred.set(node, `${message || 'violated'}, when ${node.id} began its latest write`)
+        },
         /**
          * On a membership change; `isThere` is true for a joining node and false for one that left.
          */

@@ -82,9 +82,10 @@ export interface Monitor {
   changed?(node: NodeView, now: Micros): string | null
   /**
    * Called instead of `changed` while the node's writes are not yet durable. The change is not
-   * checked now, but is visible when another node changes.
+   * checked now, but is visible when another node changes. `isWholeStep` is set if the
+   * property reads the node itself, and not one of its parts, of which a step may change several.
    */
-  missed?: ((node: NodeView) => void) | undefined
+  missed?: ((node: NodeView, isWholeStep?: boolean) => void) | undefined
   /**
    * Whether the monitor currently needs `changed` calls. Polled at the start of the run and after
    * each `changed` and `healed`. If omitted, the monitor is always active.

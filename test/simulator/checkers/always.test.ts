@@ -1,3 +1,4 @@
+import { at, cluster, crash, defineNode, ms, scenario, simulate, summed } from 'lightcone'
 import { expect, it } from 'vitest'
 import { always } from '../../../src/simulator/checkers/always.ts'
 import { alwaysStep } from '../../../src/simulator/checkers/always-step.ts'
@@ -106,4 +107,38 @@ it('sometimes is not reached by an empty list, and refuses a promise', () => {
   expect(countReached((states) => states.map(() => false))).toBe(0)
   expect(countReached((states) => states.filter(() => true))).toBe(1)
   expect(() => countReached(async () => false)).toThrow(/returned a promise/)
+})
+
+const holder = defineNode('holder', {
+  initial: () => ({ held: 0 }),
+  persistent: ['held'],
+  boot: (_state, ctx) => ctx.after(ctx.self === 'n1' ? ms(10) : ctx.options.secondAt, 'take'),
+  timeout: {
+    take(state, ctx) {
+      state.held = 1
+      ctx.after(ms(40), 'drop')
+    },
+    drop(state) {
+      state.held = 0
+    },
+  },
+})
+
+it.for([
+  (all) => all.filter(({ held }) => held).length <= 1,
+  summed(
+    ({ held }) => ({ held }),
+    ({ held }) => held <= 1,
+  ),
+])('always finds an overlap that is shorter than a write (%#)', (predicate) => {
+  const run = (secondAt, faults = []) => {
+    const parts = { nodes: cluster(2, holder({ secondAt })), storage: { persist: ms(5) }, faults }
+    const holds = [always('one holder', holder, predicate)]
+    return simulate(scenario({ title: 'Lease', ...parts, until: ms(200), holds }), { seed: 1 })
+  }
+  expect(run(ms(49)).violations).toMatchObject([
+    { at: ms(54), message: 'violated, when n2 began its latest write' },
+  ])
+  expect(run(ms(51)).violations).toEqual([])
+  expect(run(ms(49), [at(ms(52), crash('n2'))]).violations).toEqual([])
 })

@@ -207,7 +207,11 @@ export class PropertyChecker {
     const view = this.views[instance.index]
     // A copy of a run checks no properties, and has no views.
     if (view === undefined) return
-    for (const { monitor, isActive } of this.properties) if (isActive) monitor.missed?.(view)
+    for (const tracked of this.properties)
+      if (tracked.isActive && tracked.monitor.missed)
+        callMonitor(tracked, () =>
+          tracked.monitor.missed!(view, tracked.property.kinds.includes(view.kind)),
+        )
   }
 
   /**
