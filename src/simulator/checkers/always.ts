@@ -77,9 +77,11 @@ export function always(
         /**
          * On a membership change; `isThere` is true for a joining node and false for one that left.
          */
-        regrouped({ isThere }) {
+        regrouped(node) {
+          // Like a crash, a removal loses the pending write.
+          deferred.delete(node)
           evaluation = prepareEvaluation(kinds, predicate, nodes)
-          return isThere ? null : changed(null)
+          return node.isThere ? null : changed(null)
         },
         // The number of checks that could have failed.
         exercised: () => checkCount,

@@ -82,8 +82,8 @@ export interface Monitor {
   changed?(node: NodeView, now: Micros): string | null
   /**
    * Called instead of `changed` while the node's writes are not yet durable. The change is not
-   * checked now, but is visible when another node changes. `isWholeStep` is set if the
-   * property reads the node itself, and not one of its parts, of which a step may change several.
+   * checked now, but is visible when another node changes. `isWholeStep` is set if the property has
+   * no `news` and reads the node itself, not one of its parts, of which a step may change several.
    */
   missed?: ((node: NodeView, isWholeStep?: boolean) => void) | undefined
   /**
@@ -341,4 +341,12 @@ function describeResult(result: unknown): string {
 export function filterByKind<State>(nodes: WatchedNodes, kind: NodeKind<State>): NodeView<State>[] {
   // All nodes of a kind have the state type declared in `defineNode`.
   return nodes.filter((node) => node.kind === kind.kind) as unknown as NodeView<State>[]
+}
+
+/**
+ * Whether `changed` follows each of the node's steps and crashes. A dirty tracker (`news`) may skip
+ * the crash that loses a pending write.
+ */
+export function readsEveryStep({ kinds, news }: Property, { kind }: WatchedNodes[number]): boolean {
+  return news === undefined && kinds.includes(kind)
 }

@@ -1,4 +1,15 @@
-import { at, cluster, crash, defineNode, ms, scenario, simulate, summed } from 'lightcone'
+import {
+  addNode,
+  at,
+  cluster,
+  crash,
+  defineNode,
+  ms,
+  removeNode,
+  scenario,
+  simulate,
+  summed,
+} from 'lightcone'
 import { expect, it } from 'vitest'
 import { always } from '../../../src/simulator/checkers/always.ts'
 import { alwaysStep } from '../../../src/simulator/checkers/always-step.ts'
@@ -124,21 +135,55 @@ const holder = defineNode('holder', {
   },
 })
 
+const hasOneHolder = (all) => all.filter(({ held }) => held).length <= 1
+
+/** n1 holds from 10 to 50 ms, n2 from `secondAt`, and each write takes 5 ms. */
+function runLease(holds, faults = [], secondAt = ms(49)) {
+  const parts = { nodes: cluster(2, holder({ secondAt })), storage: { persist: ms(5) }, faults }
+  return simulate(scenario({ title: 'Lease', ...parts, until: ms(200), holds }), { seed: 1 })
+}
+
 it.for([
-  (all) => all.filter(({ held }) => held).length <= 1,
+  hasOneHolder,
   summed(
     ({ held }) => ({ held }),
     ({ held }) => held <= 1,
   ),
 ])('always finds an overlap that is shorter than a write (%#)', (predicate) => {
-  const run = (secondAt, faults = []) => {
-    const parts = { nodes: cluster(2, holder({ secondAt })), storage: { persist: ms(5) }, faults }
-    const holds = [always('one holder', holder, predicate)]
-    return simulate(scenario({ title: 'Lease', ...parts, until: ms(200), holds }), { seed: 1 })
-  }
-  expect(run(ms(49)).violations).toMatchObject([
+  const holds = [always('one holder', holder, predicate)]
+  expect(runLease(holds).violations).toMatchObject([
     { at: ms(54), message: 'violated, when n2 began its latest write' },
   ])
-  expect(run(ms(51)).violations).toEqual([])
-  expect(run(ms(49), [at(ms(52), crash('n2'))]).violations).toEqual([])
+  expect(runLease(holds, [], ms(51)).violations).toEqual([])
+  expect(runLease(holds, [at(ms(52), crash('n2'))]).violations).toEqual([])
+})
+
+it('always finds a short overlap although another property has its name', () => {
+  const holds = [hasOneHolder, (all) => all.length > 0].map((test) => always('safe', holder, test))
+  expect(runLease(holds).violations).toMatchObject([{ at: ms(54) }])
+})
+
+it('always forgets the pending write of a node that is removed and added again', () => {
+  const faults = [at(ms(52), removeNode('n2')), at(ms(100), addNode('n2'))]
+  expect(runLease([always('one holder', holder, hasOneHolder)], faults).violations).toEqual([])
+})
+
+it('always forgets a lost write although its dirty tracker skips the crash', () => {
+  const news = () => {
+    let last = 0
+    return {
+      of({ held }) {
+        const dirtyMask = held ^ last
+        last = held
+        return dirtyMask
+      },
+    }
+  }
+  const holds = [{ ...always('one holder', holder, hasOneHolder), news }]
+  expect(runLease(holds, [at(ms(52), crash('n2', { lasts: ms(10) }))]).violations).toEqual([])
+})
+
+it('always refuses a predicate that mutates a state whose write is pending', () => {
+  const assigns = (all) => all.every((state) => Object.assign(state, { held: 0 }))
+  expect(() => runLease([always('is free', holder, assigns)])).toThrow('mutated n1')
 })

@@ -7,6 +7,7 @@ import {
   type NodeView,
   type Property,
   type Rule,
+  readsEveryStep,
   toViolationMessage,
   type WatchedNodes,
 } from '../property.ts'
@@ -49,7 +50,8 @@ class ConjunctionMonitor extends CombinedMonitor implements TraceMonitor {
 
   /** Called for a change that is not checked now, because it is not yet durable. */
   missed(node: NodeView): void {
-    for (const { monitor } of this.inner) monitor.missed?.(node)
+    for (const { monitor, property } of this.inner)
+      monitor.missed?.(node, readsEveryStep(property, node as WatchedNodes[number]))
   }
 
   /** Called when a node joins or leaves the cluster. */

@@ -32,6 +32,8 @@ export class Observer implements EffectReader {
   private recordedCount = 0
   /** Used only in checked runs. */
   private readonly guard = new PredicateGuard()
+  /** For steps whose write is pending. It has its own budget, so as not to use up that of `guard`. */
+  private readonly pendingGuard = new PredicateGuard()
   private listener: ReturnType<NodeWatcher> | null
 
   constructor(
@@ -102,7 +104,8 @@ export class Observer implements EffectReader {
    * durable.
    */
   onUncheckedChange(instance: NodeInstance): void {
-    this.checker.onUncheckedChange(instance)
+    if (this.recorder.sharingDetector === null) this.checker.onUncheckedChange(instance)
+    else this.pendingGuard.run([instance], () => this.checker.onUncheckedChange(instance))
     this.feed?.holdUntilDurable(instance)
   }
 

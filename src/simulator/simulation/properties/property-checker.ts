@@ -1,5 +1,5 @@
 import { nodeViewGuard } from '../../checkers/node-view-guard.ts'
-import { type Ending, type Property, undecided } from '../../checkers/property.ts'
+import { type Ending, type Property, readsEveryStep, undecided } from '../../checkers/property.ts'
 import type { TraceMonitor } from '../../checkers/trace-monitor.ts'
 import { describeErrorOrigin } from '../../kernel/error-origin.ts'
 import { UsageError } from '../../kernel/errors.ts'
@@ -210,7 +210,7 @@ export class PropertyChecker {
     for (const tracked of this.properties)
       if (tracked.isActive && tracked.monitor.missed)
         callMonitor(tracked, () =>
-          tracked.monitor.missed!(view, tracked.property.kinds.includes(view.kind)),
+          tracked.monitor.missed!(view, readsEveryStep(tracked.property, view)),
         )
   }
 
