@@ -42,7 +42,7 @@ type BasicSim = Omit<Sim, 'parameters' | 'operations'>
 export type NodeDeclaration = ((node: SimNode) => unknown) | NodeSpec
 
 /** Matches a condition that needs a value to be missing, as in `!a.value && !b.value`. */
-const waitsForCrash = /(![\w$.[\]]*value|value ===? (undefined|void 0))\s*($|&&|\))/
+const waitsForCrash = /(![\w$.[\]]*value|value ===? (undefined|null|void 0))\s*($|&&|\))/
 
 export class TestRun {
   readonly state: RunState
@@ -128,10 +128,12 @@ export class TestRun {
 
   private warnOfUncheckedMessage({ lastSend, instance }: Incarnation): void {
     if (lastSend?.at !== instance.environment.now) return
-    const hasInvariant = [...this.watchers].some(({ abandon }) => !abandon)
+    const hasInvariant =
+      this.state.receivedAt.get(lastSend.to) !== lastSend.at &&
+      [...this.watchers].some(({ abandon }) => !abandon)
     if (hasInvariant || mayAssert(this.incarnations.get(lastSend.to)?.messageHandler))
       this.state.warnings.add(
-        `the test ended before its last message reached the checks of '${lastSend.to}'. Use sim.call, or wait.`,
+        `the test ended before its last message reached '${lastSend.to}' and was checked. Use sim.call, or wait.`,
       )
   }
 
@@ -139,6 +141,7 @@ export class TestRun {
   startNode(instance: NodeInstance): void {
     const node = this.createIncarnation(instance)
     const start = this.declarations.get(node.name) as (node: SimNode) => unknown
+    if (expectsError(start)) this.state.nodesExpectingErrors.add(node.name)
     node.describer?.variables.watch('start', start)
     const setResult = (value: unknown) => {
       node.result = { value }

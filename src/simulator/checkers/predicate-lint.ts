@@ -39,7 +39,7 @@ export const checkMistakes: Mistakes = [
     'tests items with an async function, whose promise is always truthy.',
   ],
   [
-    /\.forEach\(\s*async[^()#]*\)((?!await)[^{}])*expect/,
+    /\.forEach\(\s*async[^()#]*\)((?!await|=>|sim\.always)[^{}])*expect(?!\(\s*await)/,
     'calls expect() before a forEach(async …) has finished. Use a for loop.',
   ],
   [

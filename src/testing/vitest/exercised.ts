@@ -60,7 +60,8 @@ export function toHaveExercised(
 function withGoal(received: unknown, goal: Property): unknown {
   if (isScenario(received)) return { ...received, reaches: [goal] }
   const scenario = isRun(received) && findScenario(received)
-  return scenario && !scenario.reaches.includes(goal)
+  // The run of an inline test, whose body is a driver, cannot be repeated outside `simulated`.
+  return scenario && !scenario.reaches.includes(goal) && !scenario.nodes.test?.definition.isDriver
     ? simulate({ ...scenario, reaches: [goal] }, getReplayOptions(received, scenario))
     : received
 }

@@ -88,6 +88,7 @@ it.for([
   '() => { expect(a).to.be.true; expect(b).toBeTruthy() }',
   'e=>{return[e.a,e.b].every(f)}',
   'e=>{if(e.a)return}',
+  '(sim) => { ids.forEach(async (id) => { await put(id) }); sim.always(() => expect(n).toBe(1)) }',
   '() => all.forEach((n) => n.stock < 0 && fail(n))',
   '() => all.forEach((n) => (n.stock < 0 ? fail(n) : null))',
   '() => all.forEach((n) => (isLow[n.id] = n.stock < 2))',

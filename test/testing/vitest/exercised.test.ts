@@ -1,4 +1,5 @@
-import { sometimes } from 'lightcone'
+import { defineNode, sometimes } from 'lightcone'
+import { simulated } from 'lightcone/inline'
 import { expect, it } from 'vitest'
 import '../../../src/testing/vitest.ts'
 import { batchFromRun, emptyBatch, mergeBatches } from '../../../src/explore/batch.ts'
@@ -33,6 +34,16 @@ it.for([() => false, (clients) => clients.map(() => null)])(
     expect(run).toHaveExercised(sometimes(lockIsHeld.name, client, () => true))
   },
 )
+
+it('the runs of an inline test match a goal by its name', async () => {
+  const idle = defineNode('idle', { initial: () => ({}), on: {} })
+  const createGoal = () => sometimes('has started', idle, () => true)
+  const runs = await simulated({ seeds: 2, corpus: false, reaches: [createGoal()] }, (sim) => {
+    sim.node('a', idle())
+  })
+  expect(runs[0]).toHaveExercised(createGoal())
+  expect(runs[1]).toHaveExercised(createGoal())
+})
 
 it('the failure message lists what was exercised', () => {
   expect(messageOf(() => expect(brief).toHaveExercised('crash'))).toBe(
