@@ -33,32 +33,31 @@ interface BatchVerdict {
 }
 
 export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
-  const countViolations = (name: string) => batch.properties[name]?.violated ?? 0
   const judgements = checkStatisticalProperties(scenario, batch)
   const undecidedNames = Object.keys(judgements).filter(
     (name) => judgements[name]!.answer === 'undecided',
   )
+  const holds = scenario.holds.map(({ name }) => name)
+  const violates = scenario.violates.map(({ name }) => name)
   const violated = [
     ...new Set([
-      ...scenario.holds
-        .filter(({ name }) => countViolations(name) > 0 || judgements[name]?.answer === 'violated')
-        .map(({ name }) => name),
+      ...holds.filter(
+        (name) => batch.properties[name]?.violated || judgements[name]?.answer === 'violated',
+      ),
       // Such as a handler that throws, which no scenario has to list.
       ...batch.failures.map(({ property }) => property),
     ]),
   ]
   const shown = new Set(batch.shown.map(({ property }) => property))
-  const notShown = scenario.violates
-    .filter(({ name }) =>
-      judgements[name] ? judgements[name].answer === 'holds' : !shown.has(name),
-    )
-    .map(({ name }) => name)
+  const notShown = violates.filter((name) =>
+    judgements[name] ? judgements[name].answer === 'holds' : !shown.has(name),
+  )
   const notReached = scenario.reaches
     .filter(({ name }) => !batch.properties[name]?.exercised)
     .map(({ name }) => name)
-  const notEvaluated = [...scenario.holds, ...scenario.violates]
-    .filter(({ name }) => name !== noCrash.name && !batch.properties[name]?.exercised)
-    .map(({ name }) => name)
+  const notEvaluated = [...holds, ...violates].filter(
+    (name) => name !== noCrash.name && !batch.properties[name]?.exercised,
+  )
   const notInjected = Object.keys(batch.faults).filter((kind) => !batch.faults[kind])
   const asDeclared =
     violated.length +

@@ -4,6 +4,7 @@ import type {
   FaultCoveragePoint,
 } from '../simulator/simulation/faults/fault-coverage.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { joinPhrases } from './explain/event-text.ts'
 
 /** With fewer opportunities than this, a missed coverage point is probably just bad luck. */
 const opportunitiesMin = 100
@@ -35,7 +36,7 @@ export function describeCoverageGaps(
   return [...groups.values()].slice(0, warningsMax).map((group) => {
     const { danger, kind, chances } = group[0]!
     const names = group.map(({ what }) => `'${what}'`)
-    return warningFormatters[danger](kind, formatAlternatives(names.slice(0, namesMax)), chances)
+    return warningFormatters[danger](kind, joinPhrases(names.slice(0, namesMax), 'or'), chances)
   })
 }
 
@@ -73,8 +74,4 @@ export function mergeFaultCoverage(
       met: sumBy(points, ({ met }) => met),
       chances: sumBy(points, ({ chances }) => chances),
     }))
-}
-
-function formatAlternatives(names: readonly string[]): string {
-  return names.length === 1 ? names[0]! : `${names.slice(0, -1).join(', ')} or ${names.at(-1)}`
 }

@@ -1,11 +1,10 @@
 import { alwaysWithMemory } from '../simulator/checkers/always-with-memory.ts'
 import { watchView } from '../simulator/checkers/arguments.ts'
-import { eventually } from '../simulator/checkers/eventually.ts'
+import { type EventuallyOptions, eventually } from '../simulator/checkers/eventually.ts'
 import type { Property } from '../simulator/checkers/property.ts'
 import { clone } from '../simulator/data/clone.ts'
 import { equal } from '../simulator/data/equal.ts'
 import { formatValue } from '../simulator/data/format.ts'
-import type { Micros } from '../simulator/kernel/time.ts'
 import type { NodeKind } from '../simulator/node/context.ts'
 import * as is from '../simulator/options/checks.ts'
 import { refuseExtraArgument } from '../simulator/options/extra-arguments.ts'
@@ -83,7 +82,7 @@ export function validity<State>(
 export function everyoneDecides<State>(
   kind: NodeKind<State>,
   decided: Decided<State>,
-  options: { readonly within?: Micros } = {},
+  options: EventuallyOptions = {},
 ): Property {
   return eventually(
     'everyone decides',

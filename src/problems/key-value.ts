@@ -8,6 +8,7 @@ import {
 } from '../simulator/checkers/property.ts'
 import { getField, setField } from '../simulator/data/kind.ts'
 import type { NodeId, NodeKind } from '../simulator/node/context.ts'
+import { indexById } from './node-lists.ts'
 
 /**
  * The version of a write, ordered by counter and then by writer so that no two writes share one
@@ -102,7 +103,7 @@ export function noAcknowledgedWriteLost<StoreState, DirectoryState>({
 }: ReplicatedCells<StoreState, DirectoryState>): Property {
   const createLossCheck = (nodes: WatchedNodes) => {
     const servers = nodes.filter(({ kind }) => kind === store.kind)
-    const byId = new Map(servers.map((server) => [server.id, server]))
+    const byId = indexById(servers)
     const directories = nodes.filter(({ kind }) => kind === directory.kind)
     return (key: string, version: Version): string | null => {
       const holders = replicas(

@@ -72,7 +72,7 @@ function createProbeReports(owner: EmulatedProcess) {
   return { stateProviders, beginTurn, refreshExposedState, endTurn, submit, expose, resetState }
 }
 
-export const getProbeReports = perProcess((owner) => createProbeReports(owner))
+export const getProbeReports = perProcess(createProbeReports)
 
 function toPlainData(value: unknown): unknown {
   if (value instanceof Error) return value.message

@@ -68,8 +68,6 @@ export function createColouring(runs: RunSelection) {
   return { watchedField, watchedFieldChanges, marks, types, hues, trackMarks, getLaneMarks }
 }
 
-export type Colouring = ReturnType<typeof createColouring>
-
 function listMessageTypes({ flights }: ShownRun): string[] {
   const counts = countBy(flights, ({ message }) => message.type)
   return [...counts].sort((a, b) => b[1] - a[1]).map(([type]) => type)

@@ -241,7 +241,6 @@ export function createViewer(embedded: EmbeddedData) {
     speed,
     comparedTo,
     cone,
-    step,
     nodeStates,
     comparisonStates,
     replayHashes,

@@ -55,7 +55,7 @@ export function computeCausalSlice(
   events: readonly TraceEvent[],
   violation: Violation,
   vitals?: Int32Array,
-  stop: () => boolean = () => false,
+  stop = () => false,
 ): ReadonlySet<number> | undefined {
   if (events.length > runLengthMax || stop()) return undefined
   if (scenario.holds.some(({ type }) => type === 'eventually')) return undefined

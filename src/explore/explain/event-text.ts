@@ -38,10 +38,10 @@ export function truncateLine(text: string, lengthMax = lineLengthMax): string {
 }
 
 /** Joins phrases as in `a, b and c`. */
-export function joinWithAnd(phrases: readonly string[]): string {
+export function joinPhrases(phrases: readonly string[], conjunction = 'and'): string {
   return phrases.length < 2
     ? phrases.join('')
-    : `${phrases.slice(0, -1).join(', ')} and ${phrases.at(-1)}`
+    : `${phrases.slice(0, -1).join(', ')} ${conjunction} ${phrases.at(-1)}`
 }
 
 /**

@@ -6,7 +6,7 @@ import type { Violation } from '../../simulator/simulation/properties/violation.
 import { describeThrow, isFailedAssertion } from '../../simulator/trace/violation-text.ts'
 import { formatRunName } from '../guided/run-name.ts'
 import type { PlanSize } from '../shrink/plan-size.ts'
-import { joinWithAnd, lineLengthMax, truncateLine } from './event-text.ts'
+import { joinPhrases, lineLengthMax, truncateLine } from './event-text.ts'
 import type { Explanation } from './explain.ts'
 import type { Brief, BriefStep } from './timeline/brief.ts'
 
@@ -185,7 +185,7 @@ function formatPlanSize({ faults, operations, pins }: PlanSize, messages: string
   const phrases = counts
     .filter(([count]) => count > 0)
     .map(([count, noun]) => `${count} ${count === 1 ? noun.slice(0, -1) : noun}`)
-  return phrases.length === 0 ? 'no faults' : joinWithAnd(phrases)
+  return phrases.length === 0 ? 'no faults' : joinPhrases(phrases)
 }
 
 function indent(text: string): string {

@@ -2,7 +2,7 @@ import { getClientName, type History, type Operation } from '../../simulator/che
 import type { Property } from '../../simulator/checkers/property.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { abbreviate } from '../../simulator/trace/abbreviate.ts'
-import { joinWithAnd } from './event-text.ts'
+import { joinPhrases } from './event-text.ts'
 
 /** The operations that a history checker objects to. */
 export interface HistoryEvidence {
@@ -74,7 +74,7 @@ export function describePendingOperations(history: History): string | null {
   })
   const named =
     pending.length > 3 ? [...pending.slice(0, 2), `${pending.length - 2} more`] : pending
-  return pending.length === 0 ? null : `${joinWithAnd(named)} never returned`
+  return pending.length === 0 ? null : `${joinPhrases(named)} never returned`
 }
 
 /**

@@ -8,7 +8,7 @@ import { abbreviate } from '../../simulator/trace/abbreviate.ts'
 import { formatMessage } from '../../simulator/trace/message-text.ts'
 import { hasOwnMessage, isFailedAssertion } from '../../simulator/trace/violation-text.ts'
 import type { FinalNode } from './causal-trace.ts'
-import { joinWithAnd, truncateLine } from './event-text.ts'
+import { joinPhrases, truncateLine } from './event-text.ts'
 import { describePendingOperations, type HistoryEvidence } from './history-evidence.ts'
 import type { Necessity } from './necessity.ts'
 import { type Findings, findRetries } from './timeline/anchors.ts'
@@ -112,7 +112,7 @@ export function describeNecessaryFaults(
   if (needed.length > faultsNamedMax) phrases.push(`${needed.length - faultsNamedMax} more`)
   // Removing any fault changes the later draws of a random network, which may hide the failure.
   const caveat = isRandom ? ' A fault may matter only because it shifts random message delays.' : ''
-  return `It needs ${isComplete ? '' : 'at least '}${joinWithAnd(phrases)}.${caveat}`
+  return `It needs ${isComplete ? '' : 'at least '}${joinPhrases(phrases)}.${caveat}`
 }
 
 /**

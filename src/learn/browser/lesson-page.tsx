@@ -101,7 +101,7 @@ function Hints({ lesson }: { lesson: Lesson }) {
         </section>
       ))}
       {revealed < hints.length && (
-        <button type="button" onClick={() => lesson.revealHint()}>
+        <button type="button" onClick={lesson.revealHint}>
           {revealed === 0 ? 'Give me a hint' : 'Another hint'}
         </button>
       )}

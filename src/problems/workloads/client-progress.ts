@@ -1,6 +1,5 @@
 import { type EventuallyOptions, eventually } from '../../simulator/checkers/eventually.ts'
 import type { NodeView, Property } from '../../simulator/checkers/property.ts'
-import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId, NodeKind } from '../../simulator/node/context.ts'
 
 /** A client's progress through its planned operations. */
@@ -18,7 +17,7 @@ export interface ClientProgress {
  */
 export function createOperationsReturnProperty<State extends ClientProgress>(
   kind: NodeKind<State>,
-  options: { readonly within?: Micros } = {},
+  options: EventuallyOptions = {},
 ): Property {
   return createProgressProperty(
     'every operation returns',

@@ -1,5 +1,6 @@
 // A simulated client of a key-value store, which records its reads and writes in the history.
 
+import type { EventuallyOptions } from '../../simulator/checkers/eventually.ts'
 import type { RegisterInput } from '../../simulator/checkers/models/register.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
@@ -152,8 +153,6 @@ function* callWithRetries(
 }
 
 /** Once faults stop, every operation of a key-value client returns, within `within` µs if given. */
-export function everyKeyValueOperationReturns(
-  options: { readonly within?: Micros } = {},
-): Property {
+export function everyKeyValueOperationReturns(options: EventuallyOptions = {}): Property {
   return createOperationsReturnProperty(keyValueClient, options)
 }

@@ -1,3 +1,4 @@
+import type { EventuallyOptions } from '../../simulator/checkers/eventually.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Context, NodeId, NodeKind } from '../../simulator/node/context.ts'
@@ -144,7 +145,7 @@ export function lockWorker<Client, Service>(
 }
 
 /** Once faults stop, every worker finishes all its turns, within `within` µs if given. */
-export function everyWorkerHasItsTurns(options: { readonly within?: Micros } = {}): Property {
+export function everyWorkerHasItsTurns(options: EventuallyOptions = {}): Property {
   return createProgressProperty(
     'every worker has its turns',
     lockWorkerKind,

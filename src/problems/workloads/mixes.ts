@@ -27,7 +27,7 @@ export function registerWorkload(options: KeyOptions = {}): Workload<RegisterInp
         ? { f: 'read', key }
         : { f: 'write', key, value: `${client}.${operationNumber}` }
     },
-    isRead: ({ f }) => f === 'read',
+    isRead,
   }
 }
 
@@ -50,7 +50,7 @@ export function casWorkload(
       if (roll === 1) return { f: 'write', key, value: drawValue() }
       return roll === 2 ? { f: 'cas', key, value: [drawValue(), drawValue()] } : { f: 'read', key }
     },
-    isRead: ({ f }) => f === 'read',
+    isRead,
   }
 }
 
@@ -68,7 +68,7 @@ export function keyValueWorkload(options: KeyOptions = {}): Workload<KeyValueInp
       if (roll <= 5) return { f: 'read', key }
       return roll <= 9 ? { f: 'append', key, value } : { f: 'write', key, value: [value] }
     },
-    isRead: ({ f }) => f === 'read',
+    isRead,
   }
 }
 
@@ -82,7 +82,7 @@ export function counterWorkload(options: KeyOptions = {}): Workload<CounterInput
       const key = chooseKey(random)
       return random.chance(2, 3) ? { f: 'add', key, value: random.int(1, 9) } : { f: 'read', key }
     },
-    isRead: ({ f }) => f === 'read',
+    isRead,
   }
 }
 
@@ -183,6 +183,10 @@ export function bankWorkload(accounts: readonly string[], most = 20): Workload<B
       const [from, to] = random.sample(accounts, 2) as [string, string]
       return { f: 'transfer', from, to, amount: random.int(1, most) }
     },
-    isRead: ({ f }) => f === 'read',
+    isRead,
   }
+}
+
+function isRead({ f }: { readonly f: string }): boolean {
+  return f === 'read'
 }

@@ -73,7 +73,10 @@ export function endOperation<Options>(state: RegisterClient, ctx: Ctx<Options>):
   scheduleNextOperation(state, ctx)
 }
 
-function scheduleNextOperation<Options>(state: RegisterClient, ctx: Ctx<Options>): void {
-  const planned = ctx.operations[state.over] as PlannedOperation<RegisterInput> | undefined
+export function scheduleNextOperation<Options>(
+  state: ClientProgress,
+  ctx: Pick<Ctx<Options>, 'operations' | 'after'>,
+): void {
+  const planned = ctx.operations[state.over] as PlannedOperation<unknown> | undefined
   if (planned !== undefined) ctx.after(planned.after, 'next')
 }

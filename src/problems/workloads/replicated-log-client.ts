@@ -1,5 +1,6 @@
 // A simulated client of a replicated log, which records its operations in the history.
 
+import type { EventuallyOptions } from '../../simulator/checkers/eventually.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { NodeId, ProgramContext, Wait } from '../../simulator/node/context.ts'
@@ -180,6 +181,6 @@ function isResponseTo({ type }: LogRequest, response: LogResponse): boolean {
 }
 
 /** Once faults stop, every operation of a `logClient` returns, within `within` µs if given. */
-export function everyOperationReturns(options: { readonly within?: Micros } = {}): Property {
+export function everyOperationReturns(options: EventuallyOptions = {}): Property {
   return createOperationsReturnProperty(logClient, options)
 }

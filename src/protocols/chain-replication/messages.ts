@@ -1,7 +1,7 @@
 import type { LogRequest, LogResponse } from '../../problems/replicated-log.ts'
 import type { LoggedCommand, Replica } from '../../problems/sessions.ts'
 import type { Disconnected } from '../../simulator/node/connection.ts'
-import type { Caller, MessagesByType, NodeId } from '../../simulator/node/context.ts'
+import type { Caller, NodeId } from '../../simulator/node/context.ts'
 
 /** The chain's membership, as decided by the master. */
 export interface Configuration {
@@ -78,5 +78,3 @@ export type ChainMessage =
   | { readonly type: 'incomplete' }
   /** The full state, after `applied` updates. */
   | { readonly type: 'copy'; readonly applied: number; readonly replica: Replica }
-
-export type Messages = MessagesByType<ChainMessage>

@@ -10,14 +10,13 @@ import {
   restoreCapture,
 } from '../../simulator/checkers/changes/captured-state.ts'
 import { isTracked, withChangeTracking } from '../../simulator/checkers/changes/change-tracking.ts'
-import { eventually } from '../../simulator/checkers/eventually.ts'
+import { type EventuallyOptions, eventually } from '../../simulator/checkers/eventually.ts'
 import {
   type Answer,
   createKindProperty,
   type Property,
 } from '../../simulator/checkers/property.ts'
 import { fingerprint } from '../../simulator/data/fingerprint.ts'
-import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { hmac } from '../../simulator/node/hmac.ts'
 import { chainMaster } from './master.ts'
@@ -136,7 +135,7 @@ export const inprocessRequests = createKindProperty(
 )
 
 /** Liveness: every recovered server rejoins the chain, within `within` µs after faults stop. */
-export function chainIsWhole(options: { readonly within?: Micros } = {}): Property {
+export function chainIsWhole(options: EventuallyOptions = {}): Property {
   return eventually(
     'the chain is whole',
     chainMaster,

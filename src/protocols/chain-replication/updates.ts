@@ -21,7 +21,7 @@ import {
 } from './state.ts'
 
 /** Routes a client request: updates go to the head, queries to the tail (§3). */
-export function handleRequest(state: ChainServer, message: LogRequest, ctx: Ctx): void {
+function handleRequest(state: ChainServer, message: LogRequest, ctx: Ctx): void {
   if (serve(state, message, ctx.caller, ctx)) return
   const { chain = [] } = state.configuration ?? {}
   const server = message.type === 'query' ? chain.at(-1) : chain[0]

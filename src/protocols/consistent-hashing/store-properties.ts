@@ -4,13 +4,12 @@
 import { compareVersions, neverWritten, noAcknowledgedWriteLost } from '../../problems/key-value.ts'
 import { indexById, listIds, numberedIds } from '../../problems/node-lists.ts'
 import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
-import { eventually } from '../../simulator/checkers/eventually.ts'
+import { type EventuallyOptions, eventually } from '../../simulator/checkers/eventually.ts'
 import { linearizable } from '../../simulator/checkers/linearizable.ts'
 import { register } from '../../simulator/checkers/models/register.ts'
 import type { Answer, Property } from '../../simulator/checkers/property.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { getField } from '../../simulator/data/kind.ts'
-import type { Micros } from '../../simulator/kernel/time.ts'
 import { type MembershipService, membershipService } from './membership-service.ts'
 import { getPartitioning, type Partitioning, type Repartitioning } from './partitioning.ts'
 import type { Member } from './placement/placement.ts'
@@ -163,13 +162,8 @@ export const noAcknowledgedStoreWriteLost: Property = {
   }),
 }
 
-interface DeadlineOptions {
-  /** The deadline after faults stop, in µs. Defaults to the end of the run. */
-  readonly within?: Micros
-}
-
 /** Once faults stop, every membership change completes and all nodes install the last view. */
-export function allReachTheLastView(options: DeadlineOptions = {}): Property {
+export function allReachTheLastView(options: EventuallyOptions = {}): Property {
   return eventually(
     'all nodes reach the last view',
     { services: membershipService, stores: storeNode },
@@ -197,7 +191,7 @@ function formatPendingMembers({ view, transferred }: MembershipService): string 
  * Once faults stop, the newest version of every key ends up on exactly its N replicas: stale
  * replicas are repaired, and nodes that lost their disk are rebuilt.
  */
-export function everyKeyOnItsReplicas(options: DeadlineOptions = {}): Property {
+export function everyKeyOnItsReplicas(options: EventuallyOptions = {}): Property {
   return eventually(
     'every key on its replicas',
     { services: membershipService, stores: storeNode },
@@ -240,6 +234,6 @@ export const storeSafety: readonly Property[] = [
 ]
 
 /** The store's liveness properties, checked once faults stop. Clients have their own. */
-export function storeLiveness(options: DeadlineOptions = {}): readonly Property[] {
+export function storeLiveness(options: EventuallyOptions = {}): readonly Property[] {
   return [allReachTheLastView(options), everyKeyOnItsReplicas(options)]
 }

@@ -4,10 +4,9 @@
 import { always } from '../../simulator/checkers/always.ts'
 import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
 import { each } from '../../simulator/checkers/each.ts'
-import { eventually } from '../../simulator/checkers/eventually.ts'
+import { type EventuallyOptions, eventually } from '../../simulator/checkers/eventually.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { sum } from '../../simulator/data/collections.ts'
-import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId, NodeKind } from '../../simulator/node/context.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { type Opinions, standingOf } from './state.ts'
@@ -20,7 +19,7 @@ import { swim } from './swim.ts'
 export function everybodyKnowsWhoHasGone(
   detector: NodeKind<Opinions>,
   gone: readonly NodeId[],
-  options: { readonly within?: Micros } = {},
+  options: EventuallyOptions = {},
 ): Property {
   is.list(is.name())(gone, 'the members of everybodyKnowsWhoHasGone()')
   return eventually(

@@ -1,4 +1,3 @@
-import type { MessagesByType } from '../../simulator/node/context.ts'
 import type { Ballot } from './ballot.ts'
 
 /** A proposed value: any plain data except `null`. */
@@ -42,5 +41,3 @@ export type PaxosMessage =
   /** A client's request, and the response to it. */
   | { readonly type: 'propose'; readonly value: Value }
   | { readonly type: 'decided'; readonly value: Value }
-
-export type Messages = MessagesByType<PaxosMessage>

@@ -4,9 +4,9 @@
 import { agreement, everyoneDecides, validity } from '../../problems/consensus.ts'
 import { alwaysStepUncopied } from '../../simulator/checkers/always-step.ts'
 import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
+import type { EventuallyOptions } from '../../simulator/checkers/eventually.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { fingerprint } from '../../simulator/data/fingerprint.ts'
-import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeKind } from '../../simulator/node/context.ts'
 import { type Acceptor, acceptor } from './acceptor.ts'
 import { checkDeciders, type Deciders, formsQuorum } from './acceptor-quorums.ts'
@@ -29,10 +29,10 @@ export const learnersValidity = (proposed: readonly unknown[]): Property =>
   validity(learner, getDecision, proposed)
 
 /** Every `paxos()` node eventually decides. */
-export const everyPaxosNodeDecides = (options: { readonly within?: Micros } = {}): Property =>
+export const everyPaxosNodeDecides = (options: EventuallyOptions = {}): Property =>
   everyoneDecides(paxos, getDecision, options)
 /** Every standalone learner eventually decides. */
-export const everyLearnerDecides = (options: { readonly within?: Micros } = {}): Property =>
+export const everyLearnerDecides = (options: EventuallyOptions = {}): Property =>
   everyoneDecides(learner, getDecision, options)
 
 /**

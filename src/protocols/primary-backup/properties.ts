@@ -2,13 +2,12 @@
 
 import { createLeaseInvariant } from '../../problems/leases.ts'
 import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
-import { eventually } from '../../simulator/checkers/eventually.ts'
+import { type EventuallyOptions, eventually } from '../../simulator/checkers/eventually.ts'
 import {
   createMemoryProperty,
   filterByKind,
   type Property,
 } from '../../simulator/checkers/property.ts'
-import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { primaryBackupMaster } from './master.ts'
 import { type PrimaryBackupOptions, type PrimaryBackupServer, primaryBackup } from './server.ts'
@@ -101,7 +100,7 @@ export const primaryBackupInvariants: readonly Property[] = [
 /**
  * Liveness: every recovered server becomes a backup again, within `within` µs after faults stop.
  */
-export function allServersServe(options: { readonly within?: Micros } = {}): Property {
+export function allServersServe(options: EventuallyOptions = {}): Property {
   return eventually(
     'all servers serve',
     primaryBackupMaster,

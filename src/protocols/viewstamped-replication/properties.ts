@@ -3,10 +3,9 @@
 import { compareAppliedLogs, isSameEntry, sameLogSameState } from '../../problems/replicated-log.ts'
 import { alwaysStep } from '../../simulator/checkers/always-step.ts'
 import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
-import { eventually } from '../../simulator/checkers/eventually.ts'
+import { type EventuallyOptions, eventually } from '../../simulator/checkers/eventually.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { formatValue } from '../../simulator/data/format.ts'
-import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { getOpNumber, type ViewstampedReplica } from './state.ts'
 import { viewstampedReplication } from './viewstamped-replication.ts'
@@ -137,7 +136,7 @@ export const viewstampedInvariants: readonly Property[] = [
  * Liveness: once a majority is up and messages arrive, all running replicas are in the same view.
  * `within` is the deadline after faults stop, in µs.
  */
-export function viewstampedPrimary(options: { readonly within?: Micros } = {}): Property {
+export function viewstampedPrimary(options: EventuallyOptions = {}): Property {
   return eventually(
     'a primary is followed',
     viewstampedReplication,

@@ -69,8 +69,7 @@ class Channel {
 const getChannels = perProcess(() => new Map<Name, Channel>())
 
 function channel(name: Name): Channel {
-  const channels = getChannels()
-  return getOrCreate(channels, name, () => new Channel(name))
+  return getOrCreate(getChannels(), name, () => new Channel(name))
 }
 
 const phases = ['start', 'end', 'asyncStart', 'asyncEnd', 'error'] as const

@@ -356,8 +356,7 @@ const getLoadedBuiltins = perProcess(() => new Map<string, unknown>())
 function loadBuiltin(specifier: string): unknown {
   if (!isBuiltinModule(specifier)) return undefined
   const name = specifier.replace(/^node:/, '')
-  const cache = getLoadedBuiltins()
-  return getOrCreate(cache, name, () => (CUSTOM_BUILTINS[name] ?? instantiate)(name))
+  return getOrCreate(getLoadedBuiltins(), name, () => (CUSTOM_BUILTINS[name] ?? instantiate)(name))
 }
 
 export const getModules = perProcess((owner) => {

@@ -3,6 +3,7 @@
 import { Console } from 'node:console'
 import { StringDecoder } from 'node:string_decoder'
 import { format } from 'node:util'
+import { fromKeys } from '../../simulator/data/collections.ts'
 import { currentProcess, type EmulatedProcess, HandleRef, perProcess } from '../emulated-process.ts'
 import { share } from '../realm/patches.ts'
 import { stream } from './streams.ts'
@@ -40,7 +41,7 @@ function createOutput(owner: EmulatedProcess) {
   }
 }
 
-export const getOutput = perProcess((owner) => createOutput(owner))
+export const getOutput = perProcess(createOutput)
 
 function createOutputStream(fd: Descriptor): NodeJS.WritableStream {
   const decoder = new StringDecoder()
@@ -123,11 +124,11 @@ const timeLog = (label = 'default') =>
   log(`${label}: ${(currentProcess().steadyNow - getConsoleTimers().get(label)!) / 1_000}ms`)
 
 const methods = {
-  ...Object.fromEntries(
-    DELEGATED_METHODS.map((name) => [
-      name,
-      (...args: unknown[]) => Reflect.apply(getNativeConsole()[name], null, args),
-    ]),
+  ...fromKeys(
+    DELEGATED_METHODS,
+    (name) =>
+      (...args: unknown[]) =>
+        Reflect.apply(getNativeConsole()[name], null, args),
   ),
   Console,
   log,

@@ -184,4 +184,4 @@ function createOpenFiles({ host, launch }: EmulatedProcess) {
   }
 }
 
-export const getOpenFiles = perProcess((owner) => createOpenFiles(owner))
+export const getOpenFiles = perProcess(createOpenFiles)

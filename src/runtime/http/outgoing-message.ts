@@ -174,8 +174,8 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
     const { socket } = this
     if (socket !== null && this.#queuedWrites === null)
       return socket.writable && Socket.send(socket, bytes, done)
-    if (this.#queuedWrites === null) this.#queuedWrites = [{ bytes, done }]
-    else this.#queuedWrites.push({ bytes, done })
+    this.#queuedWrites ??= []
+    this.#queuedWrites.push({ bytes, done })
     this.#queuedBytes += bytes.length
     return this.#queuedBytes < highWaterMark
   }

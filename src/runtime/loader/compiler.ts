@@ -19,6 +19,7 @@ import {
   libraryRequire,
 } from '../../compiler/files.ts'
 import { findPosition, type Position, PositionMap } from '../../compiler/source-map.ts'
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import { undoShift } from './column-shifts.ts'
@@ -117,15 +118,14 @@ const MAX_CACHED_FUNCTIONS = 10_000
  */
 export function compileFunction(texts: readonly string[], isAsync = false): Compiled['run'] {
   const key = JSON.stringify([isAsync, texts])
-  if (!functionCache.has(key)) {
+  return getOrCreate(functionCache, key, () => {
     if (functionCache.size === MAX_CACHED_FUNCTIONS) functionCache.clear()
     const source = `return ${new (isAsync ? NativeAsyncFunction : Function)(...texts)}`
     const { code } = withoutDeterminismGuard(() =>
       lower(source, parse(source, 'commonjs').program, { isStrict: false }),
     )
-    functionCache.set(key, new Function('$lc', '$global', '$declared', code) as Compiled['run'])
-  }
-  return functionCache.get(key)!
+    return new Function('$lc', '$global', '$declared', code) as Compiled['run']
+  })
 }
 
 function translate(path: string, inputs: InputTracker, forceModule: boolean): Translated {

@@ -5,11 +5,14 @@ import {
 } from '../../problems/workloads/client-progress.ts'
 import { registerWorkload } from '../../problems/workloads/mixes.ts'
 import {
-  createThinkTimeSampler,
   type PaceOptions,
-  paceShape,
+  type PlannedOperation,
+  planOperations,
+  workloadShape,
 } from '../../problems/workloads/pace.ts'
-import { checkWorkload, type Workload } from '../../problems/workloads/workload.ts'
+import { scheduleNextOperation } from '../../problems/workloads/register-client.ts'
+import type { Workload } from '../../problems/workloads/workload.ts'
+import type { EventuallyOptions } from '../../simulator/checkers/eventually.ts'
 import type { ReadWrite, Transaction } from '../../simulator/checkers/isolation/transaction.ts'
 import type { CasRegisterInput } from '../../simulator/checkers/models/cas-register.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
@@ -102,12 +105,6 @@ type Settings = CassandraClientOptions & { readonly servers: readonly NodeId[] }
 type Message = Statement | StatementResponse | Disconnected
 type Ctx = Context<Message, Settings, 'next' | 'timeout'>
 
-interface PlannedOperation {
-  /** Think time before the operation, in µs. */
-  readonly after: Micros
-  readonly input: CassandraInput
-}
-
 /** The only column that the client reads and writes. */
 const column = 'value'
 
@@ -127,14 +124,8 @@ const definition = defineNode<CassandraClient, Message, Settings, 'next' | 'time
         current: null,
       }
     },
-    operations(options, random, { self }) {
-      const { workload = registerWorkload(), operations = 10 } = options
-      const pause = createThinkTimeSampler(options)
-      return Array.from({ length: operations }, (_, index): PlannedOperation => {
-        const after = pause(random)
-        return { after, input: workload.next(random, self, index + 1) }
-      })
-    },
+    operations: (options, random, { self }) =>
+      planOperations<CassandraInput>(options, options.workload ?? registerWorkload(), random, self),
     boot(state, ctx) {
       state.planned = ctx.operations.length
       // Clients start at different nodes, as they would behind a load balancer.
@@ -156,7 +147,7 @@ const definition = defineNode<CassandraClient, Message, Settings, 'next' | 'time
     },
     timeout: {
       next(state, ctx) {
-        const { input } = ctx.operations[state.over] as PlannedOperation
+        const { input } = ctx.operations[state.over] as PlannedOperation<CassandraInput>
         state.current = {
           operation: ctx.invoke(input),
           input,
@@ -180,9 +171,7 @@ const checkOptions = is.options<CassandraClientOptions>({
   reads: checkConsistency,
   serial: is.boolean(),
   attempts: is.integer(),
-  ...paceShape,
-  workload: checkWorkload,
-  operations: is.size({ min: 0 }),
+  ...workloadShape,
   timeout: is.time(),
   bug: (bug) => selectRules(bug as string),
 })
@@ -208,14 +197,8 @@ export const cassandraClient = withParsedOptions(definition, (options: Cassandra
  * Liveness: once the cluster has healed, every client operation returns or is abandoned. `within`
  * is the time allowed for that, in µs.
  */
-export const everyCassandraOperationReturns = (
-  options: { readonly within?: Micros } = {},
-): Property => createOperationsReturnProperty(cassandraClient, options)
-
-function scheduleNextOperation(state: CassandraClient, ctx: Ctx): void {
-  const planned = ctx.operations[state.over] as PlannedOperation | undefined
-  if (planned !== undefined) ctx.after(planned.after, 'next')
-}
+export const everyCassandraOperationReturns = (options: EventuallyOptions = {}): Property =>
+  createOperationsReturnProperty(cassandraClient, options)
 
 type Step =
   | ReadWrite

@@ -68,11 +68,11 @@ export const repairHandlers = {
         type: 'sync',
         repair: repair.name,
         leaves,
-        rows: collectRowsInLeaves(state, leaves, ctx.self, ctx.from, ctx),
+        rows: collectRowsInLeaves(state, leaves, ctx.self, ctx),
       })
   },
   sync(state, { repair, leaves, rows }, ctx) {
-    const localRows = collectRowsInLeaves(state, leaves, ctx.from, ctx.from, ctx)
+    const localRows = collectRowsInLeaves(state, leaves, ctx.from, ctx)
     // The message may be older than the ring.
     for (const [key, row] of Object.entries(rows))
       if (isReplica(state, key, ctx)) applyWrite(state, key, row, ctx)
@@ -104,7 +104,6 @@ function collectRowsInLeaves(
   state: CassandraNode,
   leaves: readonly number[],
   primary: NodeId,
-  other: NodeId,
   ctx: Ctx,
 ) {
   const placement = getLayout(state, ctx)
@@ -113,7 +112,7 @@ function collectRowsInLeaves(
     return (
       !isSystemKey(key) &&
       natural[0] === primary &&
-      natural.includes(other) &&
+      natural.includes(ctx.from) &&
       leaves.includes(leafForKey(key))
     )
   })

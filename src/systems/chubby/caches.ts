@@ -32,7 +32,7 @@ function isInvalidationPending({ master }: MasterContext, session: SessionId, pa
 }
 
 /** Lists the file's changes that wait for invalidations or for their commit. */
-export function listPendingChanges(cell: MasterContext, path: Path): Change[] {
+function listPendingChanges(cell: MasterContext, path: Path): Change[] {
   const { changes, underWay } = getFileUsage(cell, path)
   const proposed = underWay === 0 ? [] : Object.values(cell.master.proposals)
   return [

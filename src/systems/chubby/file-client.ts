@@ -6,9 +6,9 @@ import {
   type RegisterClientOptions,
   registerClient,
 } from '../../problems/workloads/register-client.ts'
+import type { EventuallyOptions } from '../../simulator/checkers/eventually.ts'
 import type { RegisterInput } from '../../simulator/checkers/models/register.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
-import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Context } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
@@ -84,7 +84,7 @@ export const chubbyFileClient = withParsedOptions(
  * Liveness: once the cell has healed, every client operation returns. `within` is the time allowed
  * for that, in µs.
  */
-export const everyFileOperationReturns = (options: { readonly within?: Micros } = {}): Property =>
+export const everyFileOperationReturns = (options: EventuallyOptions = {}): Property =>
   createOperationsReturnProperty(chubbyFileClient, options)
 
 function sendOperation(state: RegisterClient, input: RegisterInput, ctx: Ctx): void {

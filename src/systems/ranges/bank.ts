@@ -5,11 +5,12 @@ import { type Balances, type BankInput, bank } from '../../problems/machines/ban
 import { createOperationsReturnProperty } from '../../problems/workloads/client-progress.ts'
 import { bankWorkload } from '../../problems/workloads/mixes.ts'
 import { type PaceOptions, planOperations } from '../../problems/workloads/pace.ts'
+import type { EventuallyOptions } from '../../simulator/checkers/eventually.ts'
 import { impossible, type Model } from '../../simulator/checkers/linearizability/model.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { setField } from '../../simulator/data/kind.ts'
-import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import { ms } from '../../simulator/kernel/time.ts'
 import type { Wait } from '../../simulator/node/context.ts'
 import { defineProgram } from '../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../simulator/node/parsed-options.ts'
@@ -130,5 +131,5 @@ export function bankModel(accounts: Readonly<Balances>): Model<Balances, BankInp
  * Liveness: once the stores have healed, every transfer and balance read returns. `within` is the
  * time allowed for that, in µs.
  */
-export const everyTransferReturns = (options: { readonly within?: Micros } = {}): Property =>
+export const everyTransferReturns = (options: EventuallyOptions = {}): Property =>
   createOperationsReturnProperty(rangeBank, options)

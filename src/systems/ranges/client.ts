@@ -15,6 +15,7 @@ import {
   planOperations,
 } from '../../problems/workloads/pace.ts'
 import { checkWorkload, type Workload } from '../../problems/workloads/workload.ts'
+import type { EventuallyOptions } from '../../simulator/checkers/eventually.ts'
 import type { KeyValueInput } from '../../simulator/checkers/models/key-value.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
@@ -174,7 +175,7 @@ export const rangeClient = withOptionChecks(
  * Liveness: once the stores have healed, every client operation returns. `within` is the time
  * allowed for that, in µs.
  */
-export const everyRangeOperationReturns = (options: { readonly within?: Micros } = {}): Property =>
+export const everyRangeOperationReturns = (options: EventuallyOptions = {}): Property =>
   createOperationsReturnProperty(rangeClient, options)
 
 /** Executes a client's planned operations one after the other, and records them in the history. */

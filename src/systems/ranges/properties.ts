@@ -1,10 +1,9 @@
 import { createRecoveryProperty } from '../../problems/recovery-property.ts'
 import { entriesFrom, getCurrentConfiguration } from '../../protocols/raft/log.ts'
 import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
-import { eventually } from '../../simulator/checkers/eventually.ts'
+import { type EventuallyOptions, eventually } from '../../simulator/checkers/eventually.ts'
 import { filterByKind, type Property } from '../../simulator/checkers/property.ts'
 import { equal } from '../../simulator/data/equal.ts'
-import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import type { RangeCommand } from './range.ts'
 import { type KeySpan, spansOverlap } from './routes.ts'
@@ -98,7 +97,7 @@ export const movesWaitForSplits = alwaysWithMemory(
  * Liveness: once the stores have healed, every key is in exactly one range with a serving leader.
  * `within` is the time allowed for that, in µs.
  */
-export function everyKeyIsServed(options: { readonly within?: Micros } = {}): Property {
+export function everyKeyIsServed(options: EventuallyOptions = {}): Property {
   return eventually(
     'every key is served',
     rangeStore,

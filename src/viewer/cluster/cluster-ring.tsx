@@ -44,7 +44,7 @@ export function ClusterRing() {
         size={[360, 300]}
         nodes={nodes}
         messages={messages}
-        onNode={(node, event) => openNodeMenu(node, event)}
+        onNode={openNodeMenu}
       />
       {activeBands.length > 0 && (
         <figcaption>{activeBands.map(({ label }) => label).join('; ')}</figcaption>

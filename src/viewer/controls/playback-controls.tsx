@@ -114,7 +114,7 @@ export function PlaybackControls() {
           <Button title="Zoom in (+)" aria-label="Zoom in" onClick={() => viewport.zoomBy(2)}>
             +
           </Button>
-          <Button title="Show the whole run (0)" onClick={() => viewport.showAll()}>
+          <Button title="Show the whole run (0)" onClick={viewport.showAll}>
             All
           </Button>
           <Button

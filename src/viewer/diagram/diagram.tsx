@@ -35,11 +35,7 @@ export function Diagram() {
       {branchRun && <Track key="branch" run={branchRun} colours={colours} />}
       {runs.stepEntries.value !== null && (
         <label class="routine-switch" title="A">
-          <input
-            type="checkbox"
-            checked={viewport.focus.value === null}
-            onChange={() => toggleFocus()}
-          />{' '}
+          <input type="checkbox" checked={viewport.focus.value === null} onChange={toggleFocus} />{' '}
           Show routine messages and events
         </label>
       )}

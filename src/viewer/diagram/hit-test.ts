@@ -9,6 +9,7 @@ import {
   entryToX,
   type FlightPath,
   getOpacity,
+  listUnfoldedFlights,
   type Scene,
   xToPosition,
 } from './scene.ts'
@@ -79,9 +80,7 @@ function findNearestEvent(scene: Scene, x: number, y: number): number | null {
 function findNearestFlight(scene: Scene, x: number, y: number): Flight | null {
   let best: Flight | null = null
   let distance = 6
-  const { axis, view, run } = scene
-  for (const flight of run.flightIndex.between(axis.timeAt(view.from), axis.timeAt(view.to) + 1)) {
-    if (scene.isHidden(flight) || scene.folding.isFolded(flight)) continue
+  for (const flight of listUnfoldedFlights(scene)) {
     const candidateDistance = distanceToSegment(x, y, computeFlightPath(scene, flight))
     if (candidateDistance < distance) {
       distance = candidateDistance

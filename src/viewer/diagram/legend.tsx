@@ -52,7 +52,7 @@ export function Legend({ colours }: { colours: ReadonlySignal<Colours | null> })
         )}
         <MessageTypeToggles />
         <ul class="signs">
-          {listLegendSymbols(run, hasLeader).map(({ meaning, icon }) => (
+          {listLegendSymbols(run, hasLeader).map(([meaning, icon]) => (
             <li key={meaning}>
               <svg width="26" height="14" viewBox="0 0 26 14" aria-hidden="true">
                 {icon}

@@ -144,3 +144,10 @@ function getMedianLatency(timeline: Timeline, flights: readonly Flight[]): numbe
 export function xToPosition({ view, width }: Scene, x: number): number {
   return view.from + (x / width) * (view.to - view.from)
 }
+
+/** The flights in view that are neither hidden nor part of a fold. */
+export function listUnfoldedFlights({ run, isHidden, folding, view, axis }: Scene): Flight[] {
+  return run.flightIndex
+    .between(axis.timeAt(view.from), axis.timeAt(view.to) + 1)
+    .filter((flight) => !folding.isFolded(flight) && !isHidden(flight))
+}

@@ -13,7 +13,7 @@ export function FailureSummary() {
   return (
     <section class="failure" aria-label="What went wrong">
       <p class="headline">
-        <Button title={shownViolation.message} onClick={() => showFailure()}>
+        <Button title={shownViolation.message} onClick={showFailure}>
           ✗ {shownViolation.message.split('\n', 1)[0]}
         </Button>
       </p>

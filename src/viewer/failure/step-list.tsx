@@ -72,10 +72,10 @@ function RunChoice() {
   if (shrunk === null) return null
   return (
     <span>
-      <Button aria-pressed={run.value === shrunk} onClick={() => showFailure()}>
+      <Button aria-pressed={run.value === shrunk} onClick={showFailure}>
         Shrunk run
       </Button>{' '}
-      <Button aria-pressed={run.value === original} onClick={() => showOriginalRun()}>
+      <Button aria-pressed={run.value === original} onClick={showOriginalRun}>
         Original run
       </Button>
     </span>

@@ -99,7 +99,7 @@ export function reconstructFlights(timeline: Timeline): Flight[] {
     for (const { sent, at, message, isMatched, duplicated, arrival } of arrivals) {
       if (isMatched || arrival < timeline.end) continue
       const [from, to] = link.split('>').map(Number) as [number, number]
-      const unfinished = { origin: -1, end: -1, status: 'flying', endedAt: timeline.end } as const
+
       flights.push({
         sent,
         from,
@@ -108,7 +108,10 @@ export function reconstructFlights(timeline: Timeline): Flight[] {
         due: arrival,
         duplicated,
         message: message as Flight['message'],
-        ...unfinished,
+        origin: -1,
+        end: -1,
+        status: 'flying',
+        endedAt: timeline.end,
       })
     }
   return flights.sort((a, b) => a.sentAt - b.sentAt || a.sent - b.sent)

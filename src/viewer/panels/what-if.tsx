@@ -6,7 +6,7 @@ import type { Fault } from '../../simulator/faults/fault.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
 import type { PartitionShape } from '../../simulator/network/partition.ts'
 import { Button } from '../controls/button.tsx'
-import { delayPin, dropPin } from '../model/what-if/changes.ts'
+import { delayPin, dropPin, findRemovedFaults } from '../model/what-if/changes.ts'
 import { pinSentMessage } from '../model/what-if/pins.ts'
 import { useViewer } from '../viewer-context.ts'
 import { BranchSummary } from './branch-summary.tsx'
@@ -39,9 +39,7 @@ export function WhatIf() {
   const inject = (fault: Fault) => addChange({ type: 'inject', timed: { at: now + 1, fault } })
   const lasts = duration.value === null ? {} : { lasts: duration.value }
   // Indices into the faults of the run's plan (its inputs).
-  const removedFaults = new Set(
-    runs.changes.value.flatMap((change) => (change.type === 'without' ? [change.fault] : [])),
-  )
+  const removedFaults = findRemovedFaults(runs.changes.value)
   const nodeFaults: Record<string, Fault> = {
     crashes: { type: 'crash', node: node.value, ...lasts },
     restarts: { type: 'restart', node: node.value },
@@ -74,8 +72,7 @@ export function WhatIf() {
           aria-label="How long"
           value={String(duration.value)}
           onChange={(event) => {
-            duration.value =
-              durations.find(([, time]) => String(time) === event.currentTarget.value)?.[1] ?? null
+            duration.value = durations[event.currentTarget.selectedIndex]![1]
           }}
         >
           {durations.map(([label, time]) => (

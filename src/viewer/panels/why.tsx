@@ -200,7 +200,7 @@ function FailureExplanation({
       </details>
       {!isShown && (
         <p>
-          <Button onClick={() => showFailure()}>Show this run</Button>
+          <Button onClick={showFailure}>Show this run</Button>
         </p>
       )}
       <ol class="story">

@@ -106,10 +106,10 @@ export function Clock({ playground }: Props) {
       <Button title="Previous event (←)" onClick={() => playground.rewind()}>
         Back
       </Button>
-      <Button class="primary" title="Space" onClick={() => playground.togglePlaying()}>
+      <Button class="primary" title="Space" onClick={playground.togglePlaying}>
         {playground.isPlaying.value ? 'Pause' : 'Play'}
       </Button>
-      <Button title="Next event (→)" onClick={() => playground.step()}>
+      <Button title="Next event (→)" onClick={playground.step}>
         Step
       </Button>
       <input

@@ -22,7 +22,7 @@ try {
   playground.openLink()
   render(<PlaygroundPage playground={playground} />, root)
   addEventListener('keydown', (event) => handleKey(playground, event))
-  addEventListener('hashchange', () => playground.openLink())
+  addEventListener('hashchange', playground.openLink)
   addEventListener(
     'pointerdown',
     ({ target }) => {

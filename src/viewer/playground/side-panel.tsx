@@ -121,12 +121,12 @@ function StoryCard({ playground }: Props) {
         </b>{' '}
         {steps[position.step]!.text}
       </p>
-      <Button class="primary" title="N" onClick={() => playground.continueStory()}>
+      <Button class="primary" title="N" onClick={playground.continueStory}>
         {isOver ? 'Play on freely' : isStepDone ? 'Next' : 'Skip ahead'}
       </Button>{' '}
       <Button onClick={() => playground.restart(setup, position)}>Repeat</Button>{' '}
       {position.step > 0 && (
-        <Button title="P" onClick={() => playground.rewindStory()}>
+        <Button title="P" onClick={playground.rewindStory}>
           Previous
         </Button>
       )}{' '}
@@ -153,8 +153,7 @@ function ViolationCard({ playground, violation }: Props & { violation: Violation
       </p>
       <p class="reason">{message}</p>
       <Button onClick={() => playground.showTrace(violation)}>Shrink and explain</Button>{' '}
-      <Button onClick={() => playground.togglePlaying()}>Go on</Button>{' '}
-      <Button onClick={save}>Save</Button>
+      <Button onClick={playground.togglePlaying}>Go on</Button> <Button onClick={save}>Save</Button>
       <small>
         <code>npx lightcone explain failure.json</code> makes the saved file a regression test.
       </small>

@@ -3,6 +3,7 @@ import type { DataNode } from '../../systems/hdfs/data-node/state.ts'
 import type { JournalNode } from '../../systems/hdfs/journal-node.ts'
 import { type BlockInfo, listFilesBelow } from '../../systems/hdfs/name-node/namespace.ts'
 import type { NameNode } from '../../systems/hdfs/name-node/state.ts'
+import { Grid } from './shared/grid.tsx'
 import type { ProtocolView } from './shared/protocol-view.ts'
 
 const rowsMax = 100
@@ -36,51 +37,39 @@ export default {
     )
     if (rows.length === 0) return <p class="empty">There is no block yet.</p>
     const dataNodes = nodes.filter(({ kind }) => kind === 'hdfs-data-node')
+    const titles = dataNodes.map(({ id, state, up }) => (
+      <>
+        {id} <small>{up ? (state as DataNode).rack : 'down'}</small>
+      </>
+    ))
     return (
-      <table class="grid">
-        <thead>
-          <tr>
-            <th scope="col">records</th>
-            <th scope="col">stamp</th>
-            {dataNodes.map(({ id, state, up }) => (
-              <th key={id} scope="col">
-                {id} <small>{up ? (state as DataNode).rack : 'down'}</small>
-              </th>
-            ))}
+      <Grid titles={['records', 'stamp', ...titles]}>
+        {rows.slice(0, rowsMax).map(([path, block]) => (
+          <tr key={block.id}>
+            <th scope="row">
+              {path} <small>{block.id}</small>
+            </th>
+            <td class={block.state === 'complete' ? '' : 'open'} title={block.state}>
+              {block.generationStamp}
+            </td>
+            {dataNodes.map(({ id, state, up }) => {
+              const isReplicationPending =
+                latest.pending[block.id]?.some(({ target }) => target === id) ?? false
+              const [text, tone] = createReplicaCell(state as DataNode, block, isReplicationPending)
+              return (
+                <td key={id} class={up ? tone : ''}>
+                  {text}
+                </td>
+              )
+            })}
           </tr>
-        </thead>
-        <tbody>
-          {rows.slice(0, rowsMax).map(([path, block]) => (
-            <tr key={block.id}>
-              <th scope="row">
-                {path} <small>{block.id}</small>
-              </th>
-              <td class={block.state === 'complete' ? '' : 'open'} title={block.state}>
-                {block.generationStamp}
-              </td>
-              {dataNodes.map(({ id, state, up }) => {
-                const isReplicationPending =
-                  latest.pending[block.id]?.some(({ target }) => target === id) ?? false
-                const [text, tone] = createReplicaCell(
-                  state as DataNode,
-                  block,
-                  isReplicationPending,
-                )
-                return (
-                  <td key={id} class={up ? tone : ''}>
-                    {text}
-                  </td>
-                )
-              })}
-            </tr>
-          ))}
-          {rows.length > rowsMax && (
-            <tr>
-              <td colSpan={dataNodes.length + 2}>and {rows.length - rowsMax} more blocks</td>
-            </tr>
-          )}
-        </tbody>
-      </table>
+        ))}
+        {rows.length > rowsMax && (
+          <tr>
+            <td colSpan={dataNodes.length + 2}>and {rows.length - rowsMax} more blocks</td>
+          </tr>
+        )}
+      </Grid>
     )
   },
 } satisfies ProtocolView<NameNode | JournalNode | DataNode>

@@ -6,7 +6,7 @@ import { appendTo, increment, sumBy } from '../../../simulator/data/collections.
 import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
 import type { FinalNode } from '../causal-trace.ts'
 import { renderDiagram } from '../diagram.ts'
-import { formatTimeColumn, joinWithAnd, truncateLine } from '../event-text.ts'
+import { formatTimeColumn, joinPhrases, truncateLine } from '../event-text.ts'
 import { type Findings, findAnchors, type StepReason } from './anchors.ts'
 import { type Line, linesMax, selectLines } from './selection.ts'
 import {
@@ -240,7 +240,7 @@ function formatLine(
   const recipients = listDistinctRecipients(line).map(({ event }) => event.node!)
   let trigger = formatTrigger(first, lengths.message, context.isImportant)
   if (recipients.length > 1)
-    trigger = trigger.replace(`${node} `, `${joinWithAnd(recipients)} `).replace(' gets ', ' get ')
+    trigger = trigger.replace(`${node} `, `${joinPhrases(recipients)} `).replace(' gets ', ' get ')
   const remarks = listRemarks(first, context)
   if (line.length > recipients.length)
     remarks.push(`${line.length} times, until ${formatTime(line.at(-1)!.event.at)}`)

@@ -2,14 +2,13 @@
 // its application state and message counts.
 
 import { always } from '../../../simulator/checkers/always.ts'
-import { eventually } from '../../../simulator/checkers/eventually.ts'
+import { type EventuallyOptions, eventually } from '../../../simulator/checkers/eventually.ts'
 import {
   createKindProperty,
   type NodeView,
   type Property,
 } from '../../../simulator/checkers/property.ts'
 import { formatValue } from '../../../simulator/data/format.ts'
-import type { Micros } from '../../../simulator/kernel/time.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import type { GlobalState } from '../process.ts'
 import { countSent, getSentLog } from './process-point.ts'
@@ -136,7 +135,7 @@ export function rollbackIsBounded(options: { readonly checkpoints: number }): Pr
 }
 
 /** Liveness: every process resumes normal execution, within `within` µs after faults stop. */
-export function everybodyGoesOn(options: { readonly within?: Micros } = {}): Property {
+export function everybodyGoesOn(options: EventuallyOptions = {}): Property {
   return eventually(
     'everybody goes on',
     recoverable,

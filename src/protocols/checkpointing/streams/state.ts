@@ -1,11 +1,6 @@
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { Disconnected } from '../../../simulator/node/connection.ts'
-import type {
-  Connection,
-  Context,
-  MessagesByType,
-  NodeId,
-} from '../../../simulator/node/context.ts'
+import type { Connection, Context, NodeId } from '../../../simulator/node/context.ts'
 import type { StreamBug } from './bugs.ts'
 
 /** Options for `streamTask`. A task without inputs is a source; one without outputs is a sink. */
@@ -115,8 +110,6 @@ export type StreamMessage =
   | (WithAttempt & { readonly type: 'trigger'; readonly checkpoint: number })
   | (WithAttempt & { readonly type: 'checkpointDone'; readonly checkpoint: number })
   | (WithAttempt & { readonly type: 'complete'; readonly checkpoint: number })
-
-export type Messages = MessagesByType<StreamMessage>
 
 /** The timer `next` processes the next item, and `repeat` resends a failure report. */
 export type Ctx = Context<StreamMessage, StreamTaskOptions, 'next' | 'repeat'>

@@ -77,6 +77,6 @@ export const placementBugs: Readonly<Record<PlacementBug, PlacementMutant>> = {
     id: 'H4',
     brokenRule: 'placement by `hash mod n`: nearly all keys move when a node joins',
     violates: 'bounded movement',
-    plant: (members) => modulo(members),
+    plant: modulo,
   },
 }

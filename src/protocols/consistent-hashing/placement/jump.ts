@@ -5,6 +5,7 @@ import {
   addMember,
   clampReplicaCount,
   createMembership,
+  listMemberIds,
   type Membership,
   removeMember,
   requireEqualWeights,
@@ -70,7 +71,7 @@ export class JumpPlacement implements Placement {
   constructor(members: readonly Member[]) {
     this.members = createMembership(members)
     requireEqualWeights(this.members, 'jump hash')
-    this.nodes = Object.freeze(this.members.map(({ id }) => id))
+    this.nodes = listMemberIds(this.members)
     this.#buckets = sortIntoBuckets(this.members)
   }
 

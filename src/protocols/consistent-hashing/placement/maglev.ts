@@ -7,6 +7,7 @@ import {
   clampReplicaCount,
   createMembership,
   getMember,
+  listMemberIds,
   type Membership,
   removeMember,
   sumWeights,
@@ -99,7 +100,7 @@ export class MaglevPlacement implements Placement {
   constructor(members: readonly Member[], options: MaglevOptions = {}) {
     const { tableSize = TABLE_SIZE } = checkOptions(options, 'maglevPlacement()')
     this.members = createMembership(members)
-    this.nodes = Object.freeze(this.members.map(({ id }) => id))
+    this.nodes = listMemberIds(this.members)
     this.tableSize = tableSize
     if (tableSize < members.length) {
       throw new UsageError(

@@ -99,7 +99,7 @@ export function requireEqualWeights(membership: Membership, algorithm: string): 
  * buckets. Thus `n10` comes after `n9`, and nodes that join as n1, n2, … are appended.
  */
 export function sortIntoBuckets(membership: Membership): readonly string[] {
-  return membership.map(({ id }) => id).sort((a, b) => a.length - b.length || (a < b ? -1 : 1))
+  return listMemberIds(membership).toSorted((a, b) => a.length - b.length || (a < b ? -1 : 1))
 }
 
 /** Validates `replicas`, and caps it at the number of available nodes. */
@@ -110,4 +110,8 @@ export function clampReplicaCount(replicas: number, available: number): number {
     )
   }
   return replicas < available ? replicas : available
+}
+
+export function listMemberIds(membership: Membership): readonly string[] {
+  return Object.freeze(membership.map(({ id }) => id))
 }

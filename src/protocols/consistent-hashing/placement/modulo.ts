@@ -4,6 +4,7 @@ import {
   addMember,
   clampReplicaCount,
   createMembership,
+  listMemberIds,
   type Membership,
   removeMember,
   requireEqualWeights,
@@ -28,7 +29,7 @@ export class ModuloPlacement implements Placement {
   constructor(members: readonly Member[]) {
     this.members = createMembership(members)
     requireEqualWeights(this.members, 'hash mod n')
-    this.nodes = Object.freeze(this.members.map(({ id }) => id))
+    this.nodes = listMemberIds(this.members)
     this.#buckets = sortIntoBuckets(this.members)
   }
 

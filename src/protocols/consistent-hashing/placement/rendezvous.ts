@@ -7,6 +7,7 @@ import {
   clampReplicaCount,
   createMembership,
   getMember,
+  listMemberIds,
   type Membership,
   removeMember,
   sumWeights,
@@ -40,7 +41,7 @@ export class RendezvousPlacement implements Placement {
 
   constructor(members: readonly Member[]) {
     this.members = createMembership(members)
-    this.nodes = Object.freeze(this.members.map(({ id }) => id))
+    this.nodes = listMemberIds(this.members)
     this.#nodeHashes = this.nodes.map((id) => keyHash(id, 0, new Word64()))
     this.#scores = new Float64Array(this.nodes.length)
   }

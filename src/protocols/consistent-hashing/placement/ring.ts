@@ -4,6 +4,7 @@ import {
   addMember,
   clampReplicaCount,
   getMember,
+  listMemberIds,
   type Membership,
   removeMember,
 } from './membership.ts'
@@ -56,7 +57,7 @@ export class RingPlacement implements Placement {
     this.#definition = definition
     this.algorithm = definition.algorithm
     this.members = definition.members
-    this.nodes = Object.freeze(definition.members.map(({ id }) => id))
+    this.nodes = listMemberIds(definition.members)
     this.circumference = definition.circumference
     const points = definition.members.flatMap((member, owner) => {
       const positions = definition.virtualNodes(member)

@@ -1,10 +1,9 @@
 import { compareAppliedLogs, sameLogSameState } from '../../../problems/replicated-log.ts'
 import { alwaysStepUncopied } from '../../../simulator/checkers/always-step.ts'
 import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
-import { eventually } from '../../../simulator/checkers/eventually.ts'
+import { type EventuallyOptions, eventually } from '../../../simulator/checkers/eventually.ts'
 import type { Property } from '../../../simulator/checkers/property.ts'
 import { fingerprint } from '../../../simulator/data/fingerprint.ts'
-import type { Micros } from '../../../simulator/kernel/time.ts'
 import { checkDeciders, type Deciders, formsQuorum } from '../acceptor-quorums.ts'
 import { compareBallots, describeDecrease, formatBallot } from '../ballot.ts'
 import { multiPaxos } from './multi-paxos.ts'
@@ -80,7 +79,7 @@ export const multiPaxosPromisesKept = alwaysStepUncopied(
  * Progress: once a majority is up and messages arrive, there is a leader that all others follow.
  * `within` is the deadline after faults stop, in µs.
  */
-export function multiPaxosLeader(options: { readonly within?: Micros } = {}): Property {
+export function multiPaxosLeader(options: EventuallyOptions = {}): Property {
   return eventually(
     'a leader is followed',
     multiPaxos,

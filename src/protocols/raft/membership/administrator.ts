@@ -2,7 +2,7 @@
 
 import { getGrowingTimeout, pickNextServer } from '../../../problems/server-rotation.ts'
 import { readUptime } from '../../../problems/uptime.ts'
-import { eventually } from '../../../simulator/checkers/eventually.ts'
+import { type EventuallyOptions, eventually } from '../../../simulator/checkers/eventually.ts'
 import type { Property } from '../../../simulator/checkers/property.ts'
 import { type Micros, ms, seconds } from '../../../simulator/kernel/time.ts'
 import type { NodeId, ProgramContext } from '../../../simulator/node/context.ts'
@@ -165,7 +165,7 @@ function* callUntilDone(state: RaftAdministrator, ctx: Ctx, request: Administrat
  * Once faults stop, every administrator request is completed or refused, within `within` µs if
  * given.
  */
-export function everyChangeIsAnswered(options: { readonly within?: Micros } = {}): Property {
+export function everyChangeIsAnswered(options: EventuallyOptions = {}): Property {
   return eventually(
     'every change is answered',
     raftAdministrator,

@@ -10,7 +10,7 @@ import {
 } from '../../../problems/replicated-log.ts'
 import { alwaysStepUncopied } from '../../../simulator/checkers/always-step.ts'
 import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
-import { eventually } from '../../../simulator/checkers/eventually.ts'
+import { type EventuallyOptions, eventually } from '../../../simulator/checkers/eventually.ts'
 import {
   type Answer,
   createKindProperty,
@@ -21,7 +21,6 @@ import {
 } from '../../../simulator/checkers/property.ts'
 import { clone } from '../../../simulator/data/clone.ts'
 import { formatValue } from '../../../simulator/data/format.ts'
-import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { NodeId, NodeKind } from '../../../simulator/node/context.ts'
 import { entryAt, getCurrentConfiguration, lastIndex, lastTerm, termAt } from '../log.ts'
 import { isMajority, listServers } from '../membership/configuration.ts'
@@ -392,7 +391,7 @@ export function raftProperties(kind: NodeKind<RaftState>): readonly Property[] {
 }
 
 /** Once faults stop, a leader is elected that a majority of its configuration follows. */
-export function leaderIsElected(options: { readonly within?: Micros } = {}): Property {
+export function leaderIsElected(options: EventuallyOptions = {}): Property {
   return eventually(
     'a leader is elected',
     raft,
@@ -416,7 +415,7 @@ export function leaderIsElected(options: { readonly within?: Micros } = {}): Pro
  * Once faults stop, every member applies all that the leader has applied. The leader sends entries
  * "until all followers eventually store all log entries" (§5.3).
  */
-export function everyServerCatchesUp(options: { readonly within?: Micros } = {}): Property {
+export function everyServerCatchesUp(options: EventuallyOptions = {}): Property {
   return eventually(
     'every server catches up',
     raft,

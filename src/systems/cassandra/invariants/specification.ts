@@ -1,6 +1,7 @@
 // What the invariants expect of rows and consistency levels. It shares no code with `mergeRows` and
 // `requiredAcks`, so that it notices their bugs.
 
+import { indexById } from '../../../problems/node-lists.ts'
 import {
   type ConfiguredNodeView,
   filterByKind,
@@ -18,7 +19,7 @@ import { type CassandraNode, findLayout } from '../state.ts'
 export type Server = ConfiguredNodeView<CassandraNode, CassandraSettings>
 
 export const indexServers = (nodes: WatchedNodes): ReadonlyMap<NodeId, Server> =>
-  new Map((filterByKind(nodes, cassandra) as Server[]).map((server) => [server.id, server]))
+  indexById(filterByKind(nodes, cassandra) as Server[])
 
 export const getRow = ({ rows }: CassandraNode, key: string): Row => getField(rows, key) ?? emptyRow
 

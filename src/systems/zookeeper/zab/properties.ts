@@ -3,9 +3,8 @@
 
 import { isSameEntry } from '../../../problems/replicated-log.ts'
 import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
-import { eventually } from '../../../simulator/checkers/eventually.ts'
+import { type EventuallyOptions, eventually } from '../../../simulator/checkers/eventually.ts'
 import type { Property } from '../../../simulator/checkers/property.ts'
-import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { createDeliveryProperty, formatZxid, isEstablished } from './delivery-observer.ts'
 import { isSameZxid, logLength, type Transaction, type Zxid, zxidAt } from './history.ts'
@@ -218,7 +217,7 @@ export const zabSafety: readonly Property[] = [
  * Liveness: once the ensemble has healed, a leader is established and every server catches up with
  * it. `within` is the time allowed for that, in µs.
  */
-export function everyServerIsSynchronized(options: { readonly within?: Micros } = {}): Property {
+export function everyServerIsSynchronized(options: EventuallyOptions = {}): Property {
   return eventually(
     'every server is synchronized',
     zab,

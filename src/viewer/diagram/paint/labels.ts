@@ -75,7 +75,7 @@ export function createLabels(context: CanvasRenderingContext2D, colours: Colours
           bottom: centreY + half,
         })
       }
-      if (boxes.some((box) => findOverlap(box))) continue
+      if (boxes.some(findOverlap)) continue
       occupied.push(...boxes)
       context.save()
       context.translate(x, y)

@@ -5,6 +5,7 @@ import {
   computeFlightPath,
   type FlightPath,
   getOpacity,
+  listUnfoldedFlights,
   type Painting,
   type Scene,
   timeToX,
@@ -30,10 +31,11 @@ const minLabelGap = 150
  * @returns a callback that labels them; call it after all other labels are placed
  */
 export function paintFlights(scene: Painting): () => void {
-  const { context } = scene
+  const { context, lanes } = scene
   const batches = new Map<string, { flight: Flight; alpha: number; paths: FlightPath[] }>()
   const lines: { flight: Flight; path: FlightPath }[] = []
-  for (const flight of listVisibleFlights(scene)) {
+  for (const flight of listUnfoldedFlights(scene)) {
+    if (!lanes.isShown(flight.from) || !lanes.isShown(flight.to)) continue
     const alpha = scene.cone === null ? 1 : getFlightOpacity(scene, flight)
     if (alpha === 0) continue
     const path = computeFlightPath(scene, flight)
@@ -70,18 +72,6 @@ function labelFlights(
       continue
     labelPositions.set(`${flight.from} ${label}`, [...positions, path.x0])
   }
-}
-
-function listVisibleFlights({ run, isHidden, folding, lanes, view, axis }: Scene): Flight[] {
-  return run.flightIndex
-    .between(axis.timeAt(view.from), axis.timeAt(view.to) + 1)
-    .filter(
-      (flight) =>
-        !folding.isFolded(flight) &&
-        !isHidden(flight) &&
-        lanes.isShown(flight.from) &&
-        lanes.isShown(flight.to),
-    )
 }
 
 /** The lesser opacity of the events that sent the message (`origin`) and ended it (`end`). */

@@ -32,9 +32,7 @@ export function applyChanges(
   shrunk: Plan | null = null,
 ): Plan {
   const base = selectBasePlan(original, changes, live, shrunk)
-  const removed = new Set(
-    changes.flatMap((change) => (change.type === 'without' ? [change.fault] : [])),
-  )
+  const removed = findRemovedFaults(changes)
   let plan: Plan = { ...base, faults: base.faults.filter((_, index) => !removed.has(index)) }
   for (const change of changes)
     if (change.type === 'chances')
@@ -125,4 +123,9 @@ export function delayPin(pin: Pin, delay: number): Pin {
 /** Returns a pin that drops the message, and so omits any corruption of it (`damage`). */
 export function dropPin({ damage: _, ...pin }: Pin): Pin {
   return { ...pin, arrivals: [] }
+}
+
+/** The indexes, in the base plan, of the faults that `changes` leave out. */
+export function findRemovedFaults(changes: readonly Change[]): Set<number> {
+  return new Set(changes.flatMap((change) => (change.type === 'without' ? change.fault : [])))
 }

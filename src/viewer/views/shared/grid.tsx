@@ -5,15 +5,15 @@ export function Grid({
   titles,
   children,
 }: {
-  titles: readonly string[]
+  titles: readonly ComponentChildren[]
   children: ComponentChildren
 }) {
   return (
     <table class="grid">
       <thead>
         <tr>
-          {titles.map((title) => (
-            <th key={title} scope="col">
+          {titles.map((title, column) => (
+            <th key={column} scope="col">
               {title}
             </th>
           ))}
