@@ -8,7 +8,7 @@ import { restoreHooks } from '../simulator/simulation/determinism-guard.ts'
 import { getModules } from './builtins/module-registry.ts'
 import { getOutput } from './builtins/standard-streams.ts'
 import { getImmediates } from './builtins/timers.ts'
-import { ProgramDescriber } from './describe/program-describer.ts'
+import { createProgramDescriber } from './describe/program-describer.ts'
 import { EmulatedProcess } from './emulated-process.ts'
 import { createVolume } from './files/volume.ts'
 import type { LaunchConfig } from './launch.ts'
@@ -119,7 +119,7 @@ export function createProgramNode<State>(
     boot,
     on,
     timeout,
-    createDescriber: (instance: NodeInstance) => new ProgramDescriber(instance),
+    createDescriber: (instance: NodeInstance) => createProgramDescriber(instance),
     hashProgram: () => [launch.entry, ...launch.replacements.values()].map(hashProgram).join(''),
   }
   return { kind, definition: definition as unknown as NodeDefinition, options: {} }

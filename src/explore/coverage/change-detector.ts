@@ -6,49 +6,49 @@ import { StateAbstraction } from './state-abstraction.ts'
 /**
  * Detects changes of abstract state: a coarse summary of the nodes' states, as defined by the
  * scenario's `abstract` function or else by `StateAbstraction`.
+ * @param kinds The node kinds to observe.
  */
-export class ChangeDetector {
-  private readonly abstraction: StateAbstraction
+export function createChangeDetector(
+  nodes: WatchedNodes,
+  kinds: readonly string[],
+  abstract: Scenario['abstract'],
+) {
+  let descriptionHash = 0
+  const watched = nodes.filter(({ kind }) => kinds.includes(kind))
+  const abstraction = new StateAbstraction(watched)
   /** Maps a node's index in the run to its index in the abstraction. */
-  private readonly abstractionIndexes: readonly number[]
-  private readonly describeAbstractState: (() => string) | null
-  private descriptionHash = 0
-
-  /** @param kinds The node kinds to observe. */
-  constructor(nodes: WatchedNodes, kinds: readonly string[], abstract: Scenario['abstract']) {
-    const watched = nodes.filter(({ kind }) => kinds.includes(kind))
-    this.abstraction = new StateAbstraction(watched)
-    this.abstractionIndexes = nodes.map((node) => watched.indexOf(node))
-    const states = {}
-    for (const node of nodes)
-      Object.defineProperty(states, node.id, { enumerable: true, get: () => node.state })
-    this.describeAbstractState = abstract === null ? null : () => abstract(states)
-  }
+  const abstractionIndexes = nodes.map((node) => watched.indexOf(node))
+  const states = {}
+  for (const node of nodes)
+    Object.defineProperty(states, node.id, { enumerable: true, get: () => node.state })
+  const describeAbstractState: (() => string) | null =
+    abstract === null ? null : () => abstract(states)
 
   /**
    * Updates the abstraction after a node's event, and returns whether the abstract state changed.
    */
-  detectChange({ index }: NodeView): boolean {
-    if (this.describeAbstractState !== null) {
-      const before = this.descriptionHash
-      this.descriptionHash = hashText(this.describeAbstractState())
-      return this.descriptionHash !== before
+  function detectChange({ index }: NodeView): boolean {
+    if (describeAbstractState !== null) {
+      const before = descriptionHash
+      descriptionHash = hashText(describeAbstractState())
+      return descriptionHash !== before
     }
-    const abstractionIndex = this.abstractionIndexes[index]!
-    const before = this.abstraction.getAbstractState(abstractionIndex)
-    this.abstraction.update(abstractionIndex)
-    return this.abstraction.getAbstractState(abstractionIndex) !== before
+    const abstractionIndex = abstractionIndexes[index]!
+    const before = abstraction.getAbstractState(abstractionIndex)
+    abstraction.update(abstractionIndex)
+    return abstraction.getAbstractState(abstractionIndex) !== before
   }
 
   /** Returns the hashes of the current abstract state of the node and of the whole cluster. */
-  getAbstractStates({ index }: NodeView): readonly number[] {
-    if (this.describeAbstractState !== null) return [this.descriptionHash]
-    return [
-      this.abstraction.getAbstractState(this.abstractionIndexes[index]!),
-      this.abstraction.getClusterShape(),
-    ]
+  function getAbstractStates({ index }: NodeView): readonly number[] {
+    if (describeAbstractState !== null) return [descriptionHash]
+    return [abstraction.getAbstractState(abstractionIndexes[index]!), abstraction.getClusterShape()]
   }
+
+  return { detectChange, getAbstractStates }
 }
+
+export type ChangeDetector = ReturnType<typeof createChangeDetector>
 
 /** Returns the scenario's node kinds, excluding clients. */
 export function listKindsUnderTest({ nodes }: Scenario): string[] {

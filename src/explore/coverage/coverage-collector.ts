@@ -2,7 +2,7 @@ import { hashText } from '../../simulator/kernel/text-hash.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import type { NodeWatcher } from '../../simulator/simulation/simulation-options.ts'
-import { ChangeDetector, listKindsUnderTest } from './change-detector.ts'
+import { createChangeDetector, listKindsUnderTest } from './change-detector.ts'
 import type { RunCoverage } from './run-coverage.ts'
 
 /**
@@ -17,7 +17,7 @@ export class CoverageCollector {
   watch(scenario: Scenario): NodeWatcher {
     const kinds = listKindsUnderTest(scenario)
     return (nodes) => {
-      const detector = new ChangeDetector(nodes, kinds, scenario.abstract)
+      const detector = createChangeDetector(nodes, kinds, scenario.abstract)
       return (node) => {
         if (!kinds.includes(nodes[node.index]!.kind) || !detector.detectChange(node)) return
         for (const state of detector.getAbstractStates(node)) this.reached.add(state)

@@ -56,80 +56,68 @@ interface LinkEffect {
 const medianDraw = 0x8000_0000
 const highDraw = 0xff00_0000
 
-/** Derives the limits of each link from a sample of the scenario's generated faults. */
-export class AllowedDeliveries {
-  /** The median latency between the first and the last server in µs, at least 1. */
-  readonly typicalLatency: Micros
-  /**
-   * Whether the scenario limits how many nodes may be cut off. Losing chosen messages could cut off
-   * more, so it is then not allowed.
-   */
-  readonly limitsPartitions: boolean
-  /** Whether the scenario's faults allow losing, delaying or duplicating chosen messages. */
-  readonly canDisturbMessages: boolean
-  private readonly scenario: Scenario
-  private readonly nodes: readonly string[]
-  private readonly network: Network
-  private readonly faults: readonly SampledFault[]
-  private readonly effects: readonly LinkEffect[]
+/**
+ * Derives the limits of each link from a sample of the scenario's generated faults.
+ * @param limitsPartitions Whether the scenario limits how many nodes may be cut off. Losing chosen
+ * messages could cut off more, so it is then not allowed.
+ */
+export function createAllowedDeliveries(
+  scenario: Scenario,
+  faults: readonly SampledFault[],
+  limitsPartitions: boolean,
+) {
   /** The links that some partition cuts, by `from · nodeCount + to`. */
-  private cutLinks: Map<number, OutageLimit> | null = null
-  private readonly limitsByLink = new Map<number, LinkLimits>()
-
-  constructor(scenario: Scenario, faults: readonly SampledFault[], limitsPartitions: boolean) {
-    const { machines, network } = scenario
-    const nodes = Object.keys(scenario.nodes)
-    const locations =
-      Object.keys(machines).length > 0
-        ? resolveLocations(nodes, machines, network.topology ?? null)
-        : null
-    this.scenario = scenario
-    this.nodes = nodes
-    this.network = new Network(nodes, network, 'link limits', locations)
-    this.faults = faults
-    this.effects = faults.flatMap(describeEffect)
-    this.limitsPartitions = limitsPartitions
-    this.canDisturbMessages = faults.some(
-      ({ fault: { type } }) =>
-        type === 'degrade' || type === 'delay' || (type === 'partition' && !limitsPartitions),
-    )
-    const isServer = (id: string) => !scenario.nodes[id]!.definition.client
-    const first = nodes.findIndex(isServer)
-    const last = nodes.findLastIndex(isServer)
-    const behaviour =
-      first !== last && this.network.crossesMachines(first, last)
-        ? this.network.getBehaviour(first, last)
-        : this.network.defaultBehaviour
-    this.typicalLatency = Math.max(1, behaviour.latency(medianDraw))
-  }
+  let cutLinks: Map<number, OutageLimit> | null = null
+  const limitsByLink = new Map<number, LinkLimits>()
+  const { machines, network: options } = scenario
+  const nodes = Object.keys(scenario.nodes)
+  const locations =
+    Object.keys(machines).length > 0
+      ? resolveLocations(nodes, machines, options.topology ?? null)
+      : null
+  const network = new Network(nodes, options, 'link limits', locations)
+  const effects = faults.flatMap(describeEffect)
+  /** Whether the scenario's faults allow losing, delaying or duplicating chosen messages. */
+  const canDisturbMessages = faults.some(
+    ({ fault: { type } }) =>
+      type === 'degrade' || type === 'delay' || (type === 'partition' && !limitsPartitions),
+  )
+  const isServer = (id: string) => !scenario.nodes[id]!.definition.client
+  const first = nodes.findIndex(isServer)
+  const last = nodes.findLastIndex(isServer)
+  const behaviour =
+    first !== last && network.crossesMachines(first, last)
+      ? network.getBehaviour(first, last)
+      : network.defaultBehaviour
+  /** The median latency between the first and the last server in µs, at least 1. */
+  const typicalLatency = Math.max(1, behaviour.latency(medianDraw))
 
   /** Returns the limits of the link between two nodes, given by their indexes. */
-  getLimits(from: number, to: number): LinkLimits {
-    const link = from * this.nodes.length + to
-    let limits = this.limitsByLink.get(link)
+  function getLimits(from: number, to: number): LinkLimits {
+    const link = from * nodes.length + to
+    let limits = limitsByLink.get(link)
     if (limits === undefined) {
-      limits = this.computeLimits(from, to)
-      this.limitsByLink.set(link, limits)
+      limits = computeLimits(from, to)
+      limitsByLink.set(link, limits)
     }
     return limits
   }
 
-  private computeLimits(from: number, to: number): LinkLimits {
-    const behaviour = this.network.getBehaviour(from, to)
-    const sender = this.nodes[from]!
-    const receiver = this.nodes[to]!
-    const isRemote = this.network.crossesMachines(from, to)
+  function computeLimits(from: number, to: number): LinkLimits {
+    const behaviour = network.getBehaviour(from, to)
+    const sender = nodes[from]!
+    const receiver = nodes[to]!
+    const isRemote = network.crossesMachines(from, to)
     const canReorder = isRemote && !behaviour.isFifo
-    const { network } = this.scenario
-    const linkOptions = network.links?.[`${sender}>${receiver}`]
-    let canDuplicate = canReorder && (linkOptions?.duplication ?? network.duplication ?? 0) > 0
+    const linkOptions = options.links?.[`${sender}>${receiver}`]
+    let canDuplicate = canReorder && (linkOptions?.duplication ?? options.duplication ?? 0) > 0
     let loss: OutageLimit | null = null
     let delay: OutageLimit | null = null
     let latencyMax = behaviour.latency(highDraw)
     let clogMax = 0
     let extraDelayMax = 0
     let isSlowed = false
-    for (const effect of isRemote ? this.effects : []) {
+    for (const effect of isRemote ? effects : []) {
       const { senders, receivers, outage, latency, replays } = effect
       if (senders?.includes(sender) === false || receivers?.includes(receiver) === false) continue
       const slows = canReorder && latency !== null
@@ -142,9 +130,9 @@ export class AllowedDeliveries {
       extraDelayMax = Math.max(extraDelayMax, effect.delay)
     }
     // A chosen arrival time overrides the link's own loss, and must not revive a dead link.
-    const isDead = (linkOptions?.loss ?? network.loss ?? 0) >= 1_000_000
+    const isDead = (linkOptions?.loss ?? options.loss ?? 0) >= 1_000_000
     return {
-      loss: isRemote && !this.limitsPartitions ? widen(loss, this.findCutLimit(from, to)) : null,
+      loss: isRemote && !limitsPartitions ? widen(loss, findCutLimit(from, to)) : null,
       delay: isDead ? null : delay,
       canDuplicate: !isDead && canDuplicate,
       // A message that was overtaken on a slow link may then be held back by a clog as well.
@@ -153,20 +141,23 @@ export class AllowedDeliveries {
     }
   }
 
-  private findCutLimit(from: number, to: number): OutageLimit | null {
-    const { nodes } = this
-    if (this.cutLinks === null) {
+  function findCutLimit(from: number, to: number): OutageLimit | null {
+    if (cutLinks === null) {
       const indexes = mapToIndexes(nodes)
-      this.cutLinks = new Map()
-      for (const { fault, limits } of this.faults)
+      cutLinks = new Map()
+      for (const { fault, limits } of faults)
         for (const [a, b] of fault.type === 'partition' ? listCutPairs(fault.cut, nodes) : []) {
           const link = indexes.get(a)! * nodes.length + indexes.get(b)!
-          this.cutLinks.set(link, widen(this.cutLinks.get(link) ?? null, limits.outage)!)
+          cutLinks.set(link, widen(cutLinks.get(link) ?? null, limits.outage)!)
         }
     }
-    return this.cutLinks.get(from * nodes.length + to) ?? null
+    return cutLinks.get(from * nodes.length + to) ?? null
   }
+
+  return { typicalLatency, limitsPartitions, canDisturbMessages, getLimits }
 }
+
+export type AllowedDeliveries = ReturnType<typeof createAllowedDeliveries>
 
 /** Returns the limit that allows the longer outages. */
 function widen(a: OutageLimit | null, b: OutageLimit | null): OutageLimit | null {

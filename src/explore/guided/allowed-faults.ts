@@ -9,7 +9,7 @@
 
 import { appendTo, getOrCreate } from '../../simulator/data/collections.ts'
 import type { Fault, TimedFault } from '../../simulator/faults/fault.ts'
-import type { FaultGenerator, FaultOutlook, Span } from '../../simulator/faults/generator.ts'
+import type { FaultGenerator, Span } from '../../simulator/faults/generator.ts'
 import { faultLabel } from '../../simulator/faults/label.ts'
 import { listUnavoidableFaults } from '../../simulator/faults/program-faults.ts'
 import { faultTraits, getDuration, isStandaloneKind } from '../../simulator/faults/traits.ts'
@@ -22,7 +22,7 @@ import {
   type Plan,
 } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { AllowedDeliveries, type OutageLimit } from './allowed-deliveries.ts'
+import { createAllowedDeliveries, type OutageLimit } from './allowed-deliveries.ts'
 import type { OutageLimiter } from './outage-limiter.ts'
 
 /**
@@ -95,42 +95,33 @@ export function listDatabases({ nodes }: Scenario): string[] {
 }
 
 /** The faults that guided runs may inject into one scenario. */
-export class AllowedFaults {
-  /** The nodes of the system under test, and the time in µs by which all faults must end. */
-  readonly context: FaultOutlook
-  /** What may happen to individual messages. */
-  readonly deliveries: AllowedDeliveries
-  private readonly scenario: Scenario
-  /** Every fault of the sampled schedules. */
-  readonly sampled: readonly FaultTemplate[]
-  private readonly generators: readonly FaultGenerator[]
+export function createAllowedFaults(scenario: Scenario) {
   /** By fault kind, then by the node that the fault is aimed at. */
-  private readonly templates = new Map<AimedFaultKind, Map<string, FaultTemplate[]>>()
+  const templates = new Map<AimedFaultKind, Map<string, FaultTemplate[]>>()
+  /** The nodes of the system under test, and the time in µs by which all faults must end. */
+  const context = getFaultContext(scenario)
+  const generators = scenario.faults.filter((source) => 'generate' in source)
+  /** Every fault of the sampled schedules. */
+  const sampled = generators.flatMap((generator, index) => sample(generator, index))
+  /** What may happen to individual messages. */
+  const deliveries = createAllowedDeliveries(
+    scenario,
+    sampled,
+    generators.some((generator) => limitsPartitions(generator)),
+  )
 
-  constructor(scenario: Scenario) {
-    this.scenario = scenario
-    this.context = getFaultContext(scenario)
-    this.generators = scenario.faults.filter((source) => 'generate' in source)
-    this.sampled = this.generators.flatMap((generator, index) => this.sample(generator, index))
-    this.deliveries = new AllowedDeliveries(
-      scenario,
-      this.sampled,
-      this.generators.some((generator) => this.limitsPartitions(generator)),
-    )
-  }
-
-  allows(kind: AimedFaultKind): boolean {
-    return this.templates.has(kind)
+  function allows(kind: AimedFaultKind): boolean {
+    return templates.has(kind)
   }
 
   /** Lists the nodes that a kind of fault can be aimed at. */
-  listTargets(kind: AimedFaultKind): string[] {
-    return [...(this.templates.get(kind)?.keys() ?? [])]
+  function listTargets(kind: AimedFaultKind): string[] {
+    return [...(templates.get(kind)?.keys() ?? [])]
   }
 
   /** Lists the faults of a kind that can be aimed at a node. */
-  listTemplates(kind: AimedFaultKind, node: string): readonly FaultTemplate[] {
-    return this.templates.get(kind)?.get(node) ?? []
+  function listTemplates(kind: AimedFaultKind, node: string): readonly FaultTemplate[] {
+    return templates.get(kind)?.get(node) ?? []
   }
 
   /**
@@ -139,46 +130,45 @@ export class AllowedFaults {
    * reordered writes.
    * @param outages If given, the seed's network faults and slowdowns are kept, as far as it allows.
    */
-  createBasePlan(seed: string, outages?: OutageLimiter): Plan {
-    const omitted = this.generators.filter(
+  function createBasePlan(seed: string, outages?: OutageLimiter): Plan {
+    const omitted = generators.filter(
       ({ kinds }) => outages === undefined && kinds.every(isStandaloneKind),
     )
-    const plan = createPlanWithout(omitted, this.scenario, seed)
+    const plan = createPlanWithout(omitted, scenario, seed)
     const isKept = ({ at, fault }: TimedFault) => {
-      if (this.isExplicit(fault) || !isMovable(fault)) return true
+      if (isExplicit(fault) || !isMovable(fault)) return true
       if (outages === undefined || stopsNode(fault)) return false
       const lasts = getDuration(fault)!
-      const limit = this.sampled.find(
+      const limit = sampled.find(
         ({ fault: { type }, limits }) => type === fault.type && lasts <= limits.outage.durationMax,
       )?.limits.outage
       if (limit === undefined || lasts > outages.getDurationMax(fault, at, limit)) return false
       outages.addFault(fault, at, lasts, limit)
       return true
     }
-    return { ...plan, faults: [...this.drawUnavoidableFaults(seed), ...plan.faults.filter(isKept)] }
+    return { ...plan, faults: [...drawUnavoidableFaults(seed), ...plan.faults.filter(isKept)] }
   }
 
   /** Whether the scenario lists this very fault, as opposed to a generator drawing it. */
-  isExplicit(fault: Fault): boolean {
+  function isExplicit(fault: Fault): boolean {
     // Only listed faults can have a predicate, and a plan holds copies of those.
     if (fault.type === 'delay' && fault.where !== undefined) return true
-    return this.scenario.faults.some((source) => 'fault' in source && source.fault === fault)
+    return scenario.faults.some((source) => 'fault' in source && source.fault === fault)
   }
 
-  private drawUnavoidableFaults(seed: string): TimedFault[] {
-    const programs = listPrograms(this.scenario)
-    if (programs.length === 0 || this.context.until === 0) return []
+  function drawUnavoidableFaults(seed: string): TimedFault[] {
+    const programs = listPrograms(scenario)
+    if (programs.length === 0 || context.until === 0) return []
     const random = new Random(`${seed}/unavoidable faults`)
     return programs
-      .filter((id) => this.scenario.nodes[id]!.definition.database === undefined)
+      .filter((id) => scenario.nodes[id]!.definition.database === undefined)
       .flatMap(listUnavoidableFaults)
       .filter(() => random.chance(1, 2))
       .map((fault) => ({ at: 0, fault }))
   }
 
   /** Adds the templates of a generator, and returns all faults that it drew. */
-  private sample(generator: FaultGenerator, index: number): FaultTemplate[] {
-    const { context } = this
+  function sample(generator: FaultGenerator, index: number): FaultTemplate[] {
     const schedules = Array.from({ length: sampleCount }, (_, number) =>
       generator
         .generate(new Random(`sample ${number}/faults/${index}`), context)
@@ -210,7 +200,7 @@ export class AllowedFaults {
       for (const [kind, targets] of classifyFault(fault))
         for (const node of targets)
           appendTo(
-            getOrCreate(this.templates, kind, () => new Map()),
+            getOrCreate(templates, kind, () => new Map()),
             node,
             template,
           )
@@ -219,13 +209,26 @@ export class AllowedFaults {
   }
 
   /** Whether a generator's budget counts the nodes that partitions cut off. */
-  private limitsPartitions({ within, kinds }: FaultGenerator): boolean {
-    const groups = this.context.nodes.map((node) => [node])
+  function limitsPartitions({ within, kinds }: FaultGenerator): boolean {
+    const groups = context.nodes.map((node) => [node])
     const fault: Fault = { type: 'partition', cut: { shape: 'groups', groups }, lasts: 1 }
     const cutsLinks = kinds.some((kind) => /^(?:partition|clog)/.test(kind))
-    return cutsLinks && groups.length > 1 && within?.([{ at: 0, fault }], this.context).length === 0
+    return cutsLinks && groups.length > 1 && within?.([{ at: 0, fault }], context).length === 0
+  }
+
+  return {
+    context,
+    deliveries,
+    sampled,
+    allows,
+    listTargets,
+    listTemplates,
+    createBasePlan,
+    isExplicit,
   }
 }
+
+export type AllowedFaults = ReturnType<typeof createAllowedFaults>
 
 /** Whether the fault takes a node down. */
 export function stopsNode({ type }: Fault): boolean {

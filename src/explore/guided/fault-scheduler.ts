@@ -20,44 +20,41 @@ export interface ScheduledFault extends FaultTemplate {
  * scenario's crashes are rare, its replicas may need the time in between to recover lost state. A
  * guided run can hold up that recovery, so the scheduler counts a node that has had a rare crash as
  * down for good, and reports when such nodes exceed the budget.
+ * @param allowsRecovery Whether to refuse crashes that would set `mayPreventRecovery`.
  */
-export class FaultScheduler {
+export function createFaultScheduler(
+  { simulation, outages, random, end, allowedFaults }: RunContext,
+  allowsRecovery: boolean,
+) {
   /** Whether more nodes have had rare crashes than may be down at once. */
-  mayPreventRecovery = false
-  private readonly allowsRecovery: boolean
+  let mayPreventRecovery = false
   /** Each node's first crash from a generator that seldom crashes nodes, with its end removed. */
-  private readonly rareCrashes = new Map<string, TimedFault>()
-  private readonly context: RunContext
-  /** The faults that generators drew before the run. */
-  private readonly generated: readonly TimedFault[]
-  /** Whether a `heal` fault would end nothing but the faults injected here. */
-  private readonly ownsNetwork: boolean
-  private readonly scheduled: ScheduledFault[] = []
+  const rareCrashes = new Map<string, TimedFault>()
+  const scheduled: ScheduledFault[] = []
   /** The scheduled faults that have not ended. */
-  private active: ScheduledFault[] = []
-
-  /** @param allowsRecovery Whether to refuse crashes that would set `mayPreventRecovery`. */
-  constructor(context: RunContext, allowsRecovery: boolean) {
-    this.allowsRecovery = allowsRecovery
-    const { faults, conditions } = context.simulation.plan
-    this.context = context
-    this.generated = faults.filter(({ fault }) => !context.allowedFaults.isExplicit(fault))
-    this.ownsNetwork =
-      conditions.length === 0 &&
-      !faults.some(({ fault }) => /^(?:partition|clog|degrade|delay|outage)$/.test(fault.type))
-  }
+  let active: ScheduledFault[] = []
+  const { faults, conditions } = simulation.plan
+  /** The faults that generators drew before the run. */
+  const generated = faults.filter(({ fault }) => !allowedFaults.isExplicit(fault))
+  /** Whether a `heal` fault would end nothing but the faults injected here. */
+  const ownsNetwork =
+    conditions.length === 0 &&
+    !faults.some(({ fault }) => /^(?:partition|clog|degrade|delay|outage)$/.test(fault.type))
 
   /** Lists the injected faults with their final durations, for a replay. */
-  listFaults(): TimedFault[] {
-    return this.scheduled.map(toTimedFault)
+  function listFaults(): TimedFault[] {
+    return scheduled.map(toTimedFault)
   }
 
   /**
    * Injects a fault at the first idle time from `earliest` on, for `min` to `max` µs or else the nearest allowed duration.
    * Returns `null` if that is not possible.
    */
-  inject(template: FaultTemplate, earliest: Micros, [min, max]: Span): ScheduledFault | null {
-    const { simulation, outages, random, end } = this.context
+  function inject(
+    template: FaultTemplate,
+    earliest: Micros,
+    [min, max]: Span,
+  ): ScheduledFault | null {
     const { fault, limits } = template
     const at = simulation.findIdleTime(earliest)
     const [shortest, longest] = limits.durations
@@ -67,21 +64,19 @@ export class FaultScheduler {
       end - at - 1,
       outages.getDurationMax(fault, at, limits.outage),
     )
-    const scheduled = { fault, limits, at, lasts }
-    if (lasts < shortest || this.hasReachedCountMax(template) || !this.isWithinBudget(scheduled))
-      return null
-    if (!this.admitRareCrash(template)) return null
+    const candidate = { fault, limits, at, lasts }
+    if (lasts < shortest || hasReachedCountMax(template) || !isWithinBudget(candidate)) return null
+    if (!admitRareCrash(template)) return null
     outages.addFault(fault, at, lasts, limits.outage)
-    this.scheduled.push(scheduled)
-    this.active.push(scheduled)
+    scheduled.push(candidate)
+    active.push(candidate)
     // `strikeLater` injects a fault after a delay.
-    simulation.strikeLater(at - simulation.now, toTimedFault(scheduled).fault)
-    return scheduled
+    simulation.strikeLater(at - simulation.now, toTimedFault(candidate).fault)
+    return candidate
   }
 
   /** Ends a fault at time `at`, unless that is too soon. Returns whether it is over by then. */
-  endBy(scheduled: ScheduledFault, at: Micros): boolean {
-    const { simulation } = this.context
+  function endBy(scheduled: ScheduledFault, at: Micros): boolean {
     const { fault, limits } = scheduled
     if (scheduled.at + scheduled.lasts <= at) return true
     if (at - scheduled.at < limits.durations[0]) return false
@@ -92,7 +87,7 @@ export class FaultScheduler {
         at - simulation.now,
         (fault.type === 'pause' ? resume : restart)(fault.node),
       )
-    else if (this.ownsNetwork && !this.active.some(isOtherNetworkFault))
+    else if (ownsNetwork && !active.some(isOtherNetworkFault))
       simulation.strikeLater(at - simulation.now, heal())
     else return false
     scheduled.lasts = at - scheduled.at
@@ -100,48 +95,56 @@ export class FaultScheduler {
   }
 
   /** Records the fault if it is a rare crash. Returns false if it must not be injected. */
-  private admitRareCrash({ fault, limits }: FaultTemplate): boolean {
-    const { rareCrashes } = this
+  function admitRareCrash({ fault, limits }: FaultTemplate): boolean {
     if (fault.type !== 'crash' && fault.type !== 'wipe') return true
     if (!limits.isRare || rareCrashes.has(fault.node)) return true
     const permanent = { at: 0, fault: { type: fault.type, node: fault.node } }
     const all = [...rareCrashes.values(), permanent]
-    const admitted = limits.generator.within?.(all, this.context.allowedFaults.context)
+    const admitted = limits.generator.within?.(all, allowedFaults.context)
     if ((admitted?.length ?? 1) < all.length) {
-      if (this.allowsRecovery) return false
-      this.mayPreventRecovery = true
+      if (allowsRecovery) return false
+      mayPreventRecovery = true
     }
     rareCrashes.set(fault.node, permanent)
     return true
   }
 
-  private hasReachedCountMax({ fault, limits }: FaultTemplate): boolean {
+  function hasReachedCountMax({ fault, limits }: FaultTemplate): boolean {
     const isSameKind = (other: FaultTemplate) =>
       other.limits.generator === limits.generator && other.fault.type === fault.type
     return (
-      Number.isFinite(limits.countMax) &&
-      this.scheduled.filter(isSameKind).length >= limits.countMax
+      Number.isFinite(limits.countMax) && scheduled.filter(isSameKind).length >= limits.countMax
     )
   }
 
-  private isWithinBudget(candidate: ScheduledFault): boolean {
-    const { simulation, allowedFaults } = this.context
+  function isWithinBudget(candidate: ScheduledFault): boolean {
     const { generator } = candidate.limits
-    this.active = this.active.filter(({ at, lasts }) => at + lasts >= simulation.now)
-    const active = this.active.filter(({ limits }) => limits.generator === generator)
+    active = active.filter(({ at, lasts }) => at + lasts >= simulation.now)
+    const ofGenerator = active.filter(({ limits }) => limits.generator === generator)
     if (generator.within === undefined)
-      return !stopsNode(candidate.fault) || !active.some(({ fault }) => stopsNode(fault))
+      return !stopsNode(candidate.fault) || !ofGenerator.some(({ fault }) => stopsNode(fault))
     const others = [
-      ...this.generated.filter(
+      ...generated.filter(
         ({ fault }) => fault.type === 'restart' || generator.kinds.includes(faultLabel(fault)),
       ),
-      ...active.map(toTimedFault),
+      ...ofGenerator.map(toTimedFault),
     ]
     const countAdmitted = (faults: readonly TimedFault[]) =>
       faults.length === 0 ? 0 : generator.within!(sortByTime(faults), allowedFaults.context).length
     return countAdmitted([...others, toTimedFault(candidate)]) > countAdmitted(others)
   }
+
+  return {
+    get mayPreventRecovery() {
+      return mayPreventRecovery
+    },
+    listFaults,
+    inject,
+    endBy,
+  }
 }
+
+export type FaultScheduler = ReturnType<typeof createFaultScheduler>
 
 function toTimedFault({ at, fault, lasts }: ScheduledFault): TimedFault {
   return { at, fault: { ...fault, lasts } as Fault }

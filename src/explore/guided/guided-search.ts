@@ -8,8 +8,8 @@ import { drawParameters, selectVariant } from '../../simulator/simulation/scenar
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { listPaths } from '../checked-runs.ts'
-import { AllowedFaults, hasAimableFaults } from './allowed-faults.ts'
-import { GuidedRun, type GuidedRunOptions } from './guided-run.ts'
+import { type AllowedFaults, createAllowedFaults, hasAimableFaults } from './allowed-faults.ts'
+import { createGuidedRun, type GuidedRunOptions } from './guided-run.ts'
 import { parseGuidedRunNumber } from './run-name.ts'
 import { listTurns, type StrategyKind } from './strategy/strategy.ts'
 import { profileSeed, profileTraffic } from './strategy/traffic-profile.ts'
@@ -106,7 +106,7 @@ export class GuidedSearch {
     this.turns ??= this.planTurns(progress)
     const identity = { seed, kind: this.turns.at((runNumber - 1) % this.turns.length)! }
     const start = (options: GuidedRunOptions, isRecorded: boolean) =>
-      new GuidedRun(checked, allowedFaults, identity, { ...options, until }, isRecorded)
+      createGuidedRun(checked, allowedFaults, identity, { ...options, until }, isRecorded)
     const recordPlan = () => {
       const recorded = start(progress, true)
       return recorded.toPlan(recorded.execute())
@@ -132,7 +132,7 @@ export class GuidedSearch {
       const checked = hasEndlessFaults(scenario)
         ? { ...scenario, holds: scenario.holds.filter((property) => !isLiveness(property)) }
         : scenario
-      variant = { scenario, checked, allowedFaults: new AllowedFaults(scenario) }
+      variant = { scenario, checked, allowedFaults: createAllowedFaults(scenario) }
       if (this.variants.size >= cachedVariantsMax) this.variants.clear()
       this.variants.set(key, parameters && !this.variants.has(key) ? null : variant)
     }

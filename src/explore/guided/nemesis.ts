@@ -68,55 +68,60 @@ export interface NemesisStrategy {
 const followUpsMax = 2
 
 /** Injects one family of faults (a nemesis, in Jepsen's terms) right after selected steps. */
-export class Nemesis {
-  private readonly context: RunContext
-  private readonly strategy: NemesisStrategy
-  private readonly scheduler: FaultScheduler
-  private readonly selector: StepSelector
-  private readonly servers: readonly number[]
-  /** By node index: messages sent to other servers since the last fault. */
-  private readonly sendCounts: Int32Array
-  private previous: { readonly target: number; readonly fault: ScheduledFault } | null = null
+export function createNemesis(
+  context: RunContext,
+  strategy: NemesisStrategy,
+  scheduler: FaultScheduler,
+) {
+  const { random, allowedFaults, outages, end, simulation, nodes, fixedTarget, crashesOneNode } =
+    context
+  const {
+    lastMessages,
+    lateBy,
+    idleMax,
+    followsUpOneIn,
+    faultsWithoutProgressMax,
+    kinds,
+    durations,
+    cooldown,
+    isRolling,
+    isImmediate,
+    delayMax,
+    targets,
+  } = strategy
+  let previous: { readonly target: number; readonly fault: ScheduledFault } | null = null
   /** No fault is injected before this time, in µs. */
-  private readyAt: Micros = 0
-  private lastFaultAt: Micros
-  private readonly quota: Quota
+  let readyAt: Micros = 0
   /** The faults since a client operation last succeeded, and when the first of them began, in µs. */
-  private withoutProgress = { faults: 0, since: 0 }
+  let withoutProgress = { faults: 0, since: 0 }
   /** The last step that triggered a fault of its own node, and the end of that fault, in µs. */
-  private interrupted = { node: -1, at: -1, until: -1 }
+  let interrupted = { node: -1, at: -1, until: -1 }
   /** Until when steps count as right after a fault, in µs, and how many more faults may follow. */
-  private followUp = { until: 0, left: 0 }
-
-  constructor(context: RunContext, strategy: NemesisStrategy, scheduler: FaultScheduler) {
-    this.context = context
-    this.strategy = strategy
-    this.scheduler = scheduler
-    this.selector = new StepSelector(context.random, strategy.steps)
-    this.servers = context.isServer.flatMap((isServer, index) => (isServer ? index : []))
-    this.sendCounts = new Int32Array(context.nodes.length)
-    this.lastFaultAt = context.simulation.now
-    this.quota = new Quota(30, 120, context.end)
-  }
+  const followUp = { until: 0, left: 0 }
+  const selector = createStepSelector(random, strategy.steps)
+  const servers = context.isServer.flatMap((isServer, index) => (isServer ? index : []))
+  /** By node index: messages sent to other servers since the last fault. */
+  const sendCounts = new Int32Array(nodes.length)
+  let lastFaultAt = simulation.now
+  const quota = new Quota(30, 120, end)
 
   /** Decides the delivery of a message whose sender is about to be hit; `null` for any other. */
-  decide(sent: OutgoingMessage): DeliveryDecision | null {
+  function decide(sent: OutgoingMessage): DeliveryDecision | null {
     const { from, to, sentAt } = sent
-    const { node, at, until } = this.interrupted
+    const { node, at, until } = interrupted
     if (at !== sentAt || node !== from) return null
-    const { random, allowedFaults, outages, end } = this.context
     const { delayMax, behaviour } = allowedFaults.deliveries.getLimits(from, to)
-    const delivery = random.pick(this.strategy.lastMessages)
+    const delivery = random.pick(lastMessages)
     if (delivery === 'lost' && outages.canLose(sent)) return lost
     if (delivery !== 'late' || !outages.canDelay(sent)) return null
-    const wanted = until - sentAt + drawDuration(random, ...this.strategy.lateBy)
+    const wanted = until - sentAt + drawDuration(random, ...lateBy)
     const delay = Math.min(wanted, delayMax, end - sentAt)
     // A normal latency of the link, drawn from a random 32-bit word.
     return delay > behaviour.latency(random.word()) ? { arrivals: [delay] } : null
   }
 
-  countSend(node: number): void {
-    this.sendCounts[node]!++
+  function countSend(node: number): void {
+    sendCounts[node]!++
   }
 
   /**
@@ -125,48 +130,44 @@ export class Nemesis {
    * @param detail Tells steps of that kind apart, for example by the type of the message sent.
    * @param lossyPartition If given, it emulates `partition` faults by losing messages.
    */
-  onStep(
+  function onStep(
     signal: Signal,
     detail: number,
     actor: number,
     now: Micros,
     lossyPartition: LossyPartition | null,
   ): boolean {
-    const isDue =
-      this.selector.select(signal, detail, now) || now - this.lastFaultAt > this.strategy.idleMax
-    if (isDue && now >= this.readyAt && this.quota.isAvailable(now) && !this.awaitsProgress(now)) {
-      const isInjected = this.injectFault(actor, now, lossyPartition)
-      if (isInjected) this.followUp.left = followUpsMax
+    const isDue = selector.select(signal, detail, now) || now - lastFaultAt > idleMax
+    if (isDue && now >= readyAt && quota.isAvailable(now) && !awaitsProgress(now)) {
+      const isInjected = injectFault(actor, now, lossyPartition)
+      if (isInjected) followUp.left = followUpsMax
       return isInjected
     }
     const followsUp =
       signal === 'send' &&
-      now < this.followUp.until &&
-      this.followUp.left > 0 &&
-      drawOneIn(this.context.random, this.strategy.followsUpOneIn) &&
-      this.injectFault(actor, now, lossyPartition)
-    if (followsUp) this.followUp.left--
+      now < followUp.until &&
+      followUp.left > 0 &&
+      drawOneIn(random, followsUpOneIn) &&
+      injectFault(actor, now, lossyPartition)
+    if (followsUp) followUp.left--
     return followsUp
   }
 
-  private awaitsProgress(now: Micros): boolean {
-    const { faults, since } = this.withoutProgress
-    if (faults > 0 && isStalled(this.context.simulation.history, since))
-      return faults >= this.strategy.faultsWithoutProgressMax
-    this.withoutProgress = { faults: 0, since: now }
+  function awaitsProgress(now: Micros): boolean {
+    const { faults, since } = withoutProgress
+    if (faults > 0 && isStalled(simulation.history, since))
+      return faults >= faultsWithoutProgressMax
+    withoutProgress = { faults: 0, since: now }
     return false
   }
 
-  private injectFault(actor: number, now: Micros, lossyPartition: LossyPartition | null): boolean {
-    const { context, scheduler, previous } = this
-    const { random, nodes, allowedFaults } = context
-    const { kinds, durations, cooldown, isRolling } = this.strategy
+  function injectFault(actor: number, now: Micros, lossyPartition: LossyPartition | null): boolean {
     const kind = random.pick(kinds)
-    const target = this.selectTarget(kind, actor)
-    this.lastFaultAt = now
-    this.sendCounts.fill(0)
+    const target = selectTarget(kind, actor)
+    lastFaultAt = now
+    sendCounts.fill(0)
     const template = random.pick(allowedFaults.listTemplates(kind, nodes[target]!))
-    let at = now + this.drawDelay(actor, now)
+    let at = now + drawDelay(actor, now)
     let lasts: Micros
     if (lossyPartition !== null && template.fault.type === 'partition') {
       const [min, max] = durations
@@ -174,7 +175,7 @@ export class Nemesis {
       lossyPartition.begin(template.fault.cut, target, at, lasts)
     } else {
       if (isRolling && previous !== null) {
-        at = context.simulation.findIdleTime(at)
+        at = simulation.findIdleTime(at)
         const isActive = previous.fault.at + previous.fault.lasts > at
         if ((isActive && previous.target === target) || !scheduler.endBy(previous.fault, at))
           return false
@@ -182,44 +183,40 @@ export class Nemesis {
       }
       const fault = scheduler.inject(template, at, durations)
       if (fault === null) return false
-      this.previous = { target, fault }
+      previous = { target, fault }
       at = fault.at
       lasts = fault.lasts
-      this.followUp.until = at + lasts + 2 * allowedFaults.deliveries.typicalLatency
+      followUp.until = at + lasts + 2 * allowedFaults.deliveries.typicalLatency
     }
-    if (target === actor) this.interrupted = { node: actor, at: now, until: at + lasts }
-    this.quota.use()
-    this.withoutProgress.faults++
-    this.readyAt = at + random.int(0, cooldown)
+    if (target === actor) interrupted = { node: actor, at: now, until: at + lasts }
+    quota.use()
+    withoutProgress.faults++
+    readyAt = at + random.int(0, cooldown)
     return true
   }
 
   /** Draws the time in µs until the fault. It may fall into a blocking call of the actor. */
-  private drawDelay(actor: number, now: Micros): Micros {
-    const { random, simulation } = this.context
-    if (this.strategy.isImmediate) return 1
+  function drawDelay(actor: number, now: Micros): Micros {
+    if (isImmediate) return 1
     const busyFor = simulation.hosts[actor]!.busyUntil - now
     if (busyFor > 1 && random.chance(1, 2)) return random.int(1, busyFor)
-    return delayMin + random.int(0, this.strategy.delayMax)
+    return delayMin + random.int(0, delayMax)
   }
 
-  private selectTarget(kind: AimedFaultKind, actor: number): number {
-    const { random, nodes, allowedFaults, fixedTarget, crashesOneNode } = this.context
+  function selectTarget(kind: AimedFaultKind, actor: number): number {
     if (kind === 'wipe') {
       // Only one node ever loses its disk, so that replicated data survives.
       const candidates = allowedFaults.listTargets(kind)
       return nodes.indexOf(candidates[fixedTarget % candidates.length]!)
     }
-    const preferred =
-      kind === 'crash' && crashesOneNode ? fixedTarget : this.findPreferredTarget(actor)
+    const preferred = kind === 'crash' && crashesOneNode ? fixedTarget : findPreferredTarget(actor)
     return preferred !== null && allowedFaults.listTemplates(kind, nodes[preferred]!).length > 0
       ? preferred
       : nodes.indexOf(random.pick(allowedFaults.listTargets(kind)))
   }
 
-  private findPreferredTarget(actor: number): number | null {
-    const { servers, sendCounts } = this
-    const choice = this.context.random.pick(this.strategy.targets)
+  function findPreferredTarget(actor: number): number | null {
+    const choice = random.pick(targets)
     switch (choice) {
       case 'actor':
         return actor
@@ -231,7 +228,11 @@ export class Nemesis {
         return choice satisfies never
     }
   }
+
+  return { decide, countSend, onStep }
 }
+
+export type Nemesis = ReturnType<typeof createNemesis>
 
 /** The number of recent operations that `isStalled` reads. */
 const recentOperationCount = 16
@@ -278,23 +279,15 @@ export interface StepSelection {
 const occurrencesPerLevel = 4
 
 /** Selects the steps of a run after which a fault is injected. */
-class StepSelector {
-  private readonly random: Random
-  private readonly strategy: StepSelection
-  private readonly steps = new Map<number, { isEligible: boolean; count: number; at: Micros }>()
-
-  constructor(random: Random, strategy: StepSelection) {
-    this.random = random
-    this.strategy = strategy
-  }
+function createStepSelector(random: Random, strategy: StepSelection) {
+  const { signals, eligibleOneIn, selectsOneIn, damping, memory } = strategy
+  const steps = new Map<number, { isEligible: boolean; count: number; at: Micros }>()
 
   /**
    * Records a step, and returns whether it is selected.
    * @param detail Tells the steps of one signal apart.
    */
-  select(signal: Signal, detail: number, now: Micros): boolean {
-    const { random, steps } = this
-    const { signals, eligibleOneIn, selectsOneIn, damping, memory } = this.strategy
+  function select(signal: Signal, detail: number, now: Micros): boolean {
     const signalIndex = signals.indexOf(signal)
     if (signalIndex < 0) return false
     // The mask keeps the key a small integer, which V8 hashes fastest.
@@ -314,4 +307,6 @@ class StepSelector {
     const level = damping === 'count' ? Math.ceil(step.count / occurrencesPerLevel) : 1
     return random.chance(1, selectsOneIn * level)
   }
+
+  return { select }
 }

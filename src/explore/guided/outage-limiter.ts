@@ -25,70 +25,65 @@ interface Outage {
   end: Micros
 }
 
-export class OutageLimiter {
-  private readonly nodes: readonly string[]
-  private readonly deliveries: AllowedDeliveries
-  private readonly isEnabled: boolean
+export function createOutageLimiter(
+  nodes: readonly string[],
+  deliveries: AllowedDeliveries,
+  isEnabled: boolean,
+) {
   /** In time order, by `from · nodeCount + to`. A node's own are those of its link to itself. */
-  private readonly outages: (Outage[] | undefined)[] = []
+  const outagesByLink: (Outage[] | undefined)[] = []
   /** By message class and link: when the first of the latest consecutive disturbances was. */
-  private readonly disturbedSince = new Map<number, Micros>()
-
-  constructor(nodes: readonly string[], deliveries: AllowedDeliveries, isEnabled: boolean) {
-    this.nodes = nodes
-    this.deliveries = deliveries
-    this.isEnabled = isEnabled
-  }
+  const disturbedSince = new Map<number, Micros>()
 
   /** Returns how long a fault that starts at `at` may last, in µs. Negative if it must not start. */
-  getDurationMax(fault: Fault, at: Micros, limit: OutageLimit): Micros {
-    const ends = this.listAffectedLinks(fault).map((link) => this.findLatestEnd(link, at, limit))
+  function getDurationMax(fault: Fault, at: Micros, limit: OutageLimit): Micros {
+    const ends = listAffectedLinks(fault).map((link) => findLatestEnd(link, at, limit))
     return ends.reduce((a, b) => Math.min(a, b), Infinity) - at
   }
 
-  addFault(fault: Fault, at: Micros, lasts: Micros, limit: OutageLimit): void {
-    for (const link of this.listAffectedLinks(fault)) this.add(link, at, at + lasts, limit)
+  function addFault(fault: Fault, at: Micros, lasts: Micros, limit: OutageLimit): void {
+    for (const link of listAffectedLinks(fault)) add(link, at, at + lasts, limit)
   }
 
-  canLose(sent: Transmission): boolean {
-    return this.canDisturb(sent, this.deliveries.getLimits(sent.from, sent.to).loss)
+  function canLose(sent: Transmission): boolean {
+    return canDisturb(sent, deliveries.getLimits(sent.from, sent.to).loss)
   }
 
-  canDelay(sent: Transmission): boolean {
-    return this.canDisturb(sent, this.deliveries.getLimits(sent.from, sent.to).delay)
+  function canDelay(sent: Transmission): boolean {
+    return canDisturb(sent, deliveries.getLimits(sent.from, sent.to).delay)
   }
 
   /** Records a message, with the delays of its copies; `undefined` if the network decides. */
-  addMessage(sent: Transmission, arrivals: readonly Micros[] | undefined): void {
-    if (!this.isEnabled) return
+  function addMessage(sent: Transmission, arrivals: readonly Micros[] | undefined): void {
+    if (!isEnabled) return
     const { from, to, sentAt } = sent
-    const key = this.getClassKey(sent)
+    const key = getClassKey(sent)
     // The first copy of a duplicated message is on time.
     if (arrivals === undefined || arrivals.length > 1) {
-      this.disturbedSince.delete(key)
+      disturbedSince.delete(key)
       return
     }
-    if (!this.disturbedSince.has(key)) this.disturbedSince.set(key, sentAt)
-    const { loss, delay } = this.deliveries.getLimits(from, to)
-    this.add(this.getLink(from, to), sentAt, sentAt, (arrivals.length === 0 ? loss : delay)!)
+    if (!disturbedSince.has(key)) disturbedSince.set(key, sentAt)
+    const { loss, delay } = deliveries.getLimits(from, to)
+    add(getLink(from, to), sentAt, sentAt, (arrivals.length === 0 ? loss : delay)!)
   }
 
-  private canDisturb(sent: Transmission, limit: OutageLimit | null): boolean {
-    if (limit === null || !this.isEnabled) return limit !== null
+  function canDisturb(sent: Transmission, limit: OutageLimit | null): boolean {
+    if (limit === null || !isEnabled) return limit !== null
     const { from, to, sentAt } = sent
     return (
-      sentAt - (this.disturbedSince.get(this.getClassKey(sent)) ?? sentAt) < limit.durationMax &&
-      sentAt < this.findLatestEnd(this.getLink(from, to), sentAt, limit)
+      sentAt - (disturbedSince.get(getClassKey(sent)) ?? sentAt) < limit.durationMax &&
+      sentAt < findLatestEnd(getLink(from, to), sentAt, limit)
     )
   }
 
-  private findLatestEnd(
+  function findLatestEnd(
     link: number,
     at: Micros,
     { durationMax, recoveryTime }: OutageLimit,
   ): Micros {
     let latest = at + durationMax
-    for (const { start, end } of this.outages[link] ?? []) {
+    for (const { start, end } of outagesByLink[link] ?? []) {
       if (end + recoveryTime <= at) continue
       if (start - recoveryTime >= latest) break
       latest = Math.min(latest, start + durationMax)
@@ -97,8 +92,8 @@ export class OutageLimiter {
     return latest
   }
 
-  private add(link: number, start: Micros, end: Micros, { recoveryTime }: OutageLimit): void {
-    const outages = (this.outages[link] ??= [])
+  function add(link: number, start: Micros, end: Micros, { recoveryTime }: OutageLimit): void {
+    const outages = (outagesByLink[link] ??= [])
     const first = outages.findLastIndex((other) => other.end + recoveryTime <= start) + 1
     let next = first
     for (; next < outages.length && outages[next]!.start - recoveryTime < end; next++) {
@@ -108,11 +103,9 @@ export class OutageLimiter {
     outages.splice(first, next - first, { start, end })
   }
 
-  private listAffectedLinks(fault: Fault): number[] {
-    if (!this.isEnabled || fault.type === 'slow') return []
-    const { nodes } = this
-    const toLink = (from: string, to: string) =>
-      this.getLink(nodes.indexOf(from), nodes.indexOf(to))
+  function listAffectedLinks(fault: Fault): number[] {
+    if (!isEnabled || fault.type === 'slow') return []
+    const toLink = (from: string, to: string) => getLink(nodes.indexOf(from), nodes.indexOf(to))
     if ('node' in fault) return [toLink(fault.node, fault.node)]
     if (fault.type === 'partition')
       return listCutPairs(fault.cut, nodes).map(([from, to]) => toLink(from, to))
@@ -122,11 +115,15 @@ export class OutageLimiter {
     )
   }
 
-  private getLink(from: number, to: number): number {
-    return from * this.nodes.length + to
+  function getLink(from: number, to: number): number {
+    return from * nodes.length + to
   }
 
-  private getClassKey({ from, to, messageClass }: Transmission): number {
-    return messageClass * this.nodes.length * this.nodes.length + this.getLink(from, to)
+  function getClassKey({ from, to, messageClass }: Transmission): number {
+    return messageClass * nodes.length * nodes.length + getLink(from, to)
   }
+
+  return { getDurationMax, addFault, canLose, canDelay, addMessage }
 }
+
+export type OutageLimiter = ReturnType<typeof createOutageLimiter>

@@ -70,44 +70,36 @@ const staleRepliesMax = 3
  * them in bursts when their sender or receiver has another role or incarnation. It also answers
  * requests with the replies to earlier ones, which arrive before the real replies can.
  */
-export class StaleMessages {
-  private readonly context: RunContext
-  private strategy = archiveOnly
-  private readonly arrivals: ChangedArrivals
-  private readonly archive: MessageArchive
+export function createStaleMessages(
+  { random, allowedFaults, outages, isServer, end, simulation, nodes }: RunContext,
+  arrivals: ChangedArrivals,
+) {
+  let strategy = archiveOnly
   /** By message class. */
-  private isArchived: boolean[] = []
-  /** By node index: when late messages arrive, in µs. What it sends at these times is a reply. */
-  private readonly lateArrivals: Set<Micros>[]
+  let isArchived: boolean[] = []
   /** By link: the class of the last message, until one is sent in the other direction. */
-  private readonly unanswered = new Map<number, number>()
+  const unanswered = new Map<number, number>()
   /** By message class: the class that first followed it in the other direction. */
-  private readonly replyClasses: number[] = []
+  const replyClasses: number[] = []
   /** By message class. */
-  private getsStaleReplies: boolean[] = []
+  let getsStaleReplies: boolean[] = []
   /** The decision for the last request, which also applies to the rest of its broadcast. */
-  private lastRequest: { readonly sent: OutgoingMessage; readonly isAnswered: boolean } | null =
-    null
+  let lastRequest: { readonly sent: OutgoingMessage; readonly isAnswered: boolean } | null = null
   /** When an isolated server gets its next burst, in µs. */
-  private nextBurstAt: Micros = 0
-  /** A late message may change a role, which triggers another burst. The quota damps that. */
-  private readonly burstQuota: Quota
+  let nextBurstAt: Micros = 0
   /** By class of the reply, so that heartbeats leave enough for rare requests. */
-  private readonly replyQuotas: Quota[] = []
-
-  constructor(context: RunContext, arrivals: ChangedArrivals) {
-    this.context = context
-    this.arrivals = arrivals
-    this.burstQuota = new Quota(60, 300, context.end)
-    this.archive = new MessageArchive(context.nodes.length)
-    this.lateArrivals = context.nodes.map(() => new Set())
-  }
+  const replyQuotas: Quota[] = []
+  /** A late message may change a role, which triggers another burst. The quota damps that. */
+  const burstQuota = new Quota(60, 300, end)
+  const archive = new MessageArchive(nodes.length)
+  /** By node index: when late messages arrive, in µs. What it sends at these times is a reply. */
+  const lateArrivals: Set<Micros>[] = nodes.map(() => new Set())
 
   /** Begins a phase. With `null`, messages are only archived. */
-  setStrategy(strategy: StaleMessageStrategy | null): void {
-    this.strategy = strategy ?? archiveOnly
-    this.isArchived = []
-    this.getsStaleReplies = []
+  function setStrategy(phaseStrategy: StaleMessageStrategy | null): void {
+    strategy = phaseStrategy ?? archiveOnly
+    isArchived = []
+    getsStaleReplies = []
   }
 
   /**
@@ -115,20 +107,18 @@ export class StaleMessages {
    * @param isCut Whether an emulated partition would lose it.
    * @param epoch The sender's epoch: its number of restarts and role changes.
    */
-  onSend(sent: OutgoingMessage, isCut: boolean, epoch: number): boolean {
-    const { strategy, archive } = this
-    const { random, allowedFaults, outages, isServer, end } = this.context
+  function onSend(sent: OutgoingMessage, isCut: boolean, epoch: number): boolean {
     const { from, to, messageClass, sentAt } = sent
     if (!isServer[from] || !isServer[to]) return isCut
     const { delay, canDuplicate, delayMax } = allowedFaults.deliveries.getLimits(from, to)
     const canLose = outages.canLose(sent)
-    const isReplyToLate = this.lateArrivals[from]!.has(sentAt)
+    const isReplyToLate = lateArrivals[from]!.has(sentAt)
     let isLost = isReplyToLate ? canLose && drawOneIn(random, strategy.losesReplyOneIn) : isCut
-    if (strategy.answersClassOneIn > 0 && this.deliverStaleReplies(sent))
+    if (strategy.answersClassOneIn > 0 && deliverStaleReplies(sent))
       isLost ||= canLose && drawOneIn(random, strategy.losesRequestOneIn)
-    this.isArchived[messageClass] ??= drawOneIn(random, strategy.archivesClassOneIn)
+    isArchived[messageClass] ??= drawOneIn(random, strategy.archivesClassOneIn)
     // In a replay, a delay fault would also hold the late copies of a message.
-    if (!this.isArchived[messageClass] || this.context.simulation.mayDelay(sent)) return isLost
+    if (!isArchived[messageClass] || simulation.mayDelay(sent)) return isLost
     // A withheld message may never be sampled, so the link must allow its loss.
     isLost ||= canLose && drawOneIn(random, strategy.withholdsOneIn) && archive.isFirst(sent, epoch)
     if (isLost ? delay !== null : canDuplicate)
@@ -141,63 +131,59 @@ export class StaleMessages {
     return isLost
   }
 
-  onRoleChange(node: number): void {
-    const { random, nodes } = this.context
-    const { burstsAtChangeOneIn } = this.strategy
-    if (drawOneIn(random, burstsAtChangeOneIn)) this.deliverBurst(node)
-    if (drawOneIn(random, 2 * burstsAtChangeOneIn))
-      this.deliverBurst(random.int(0, nodes.length - 1))
+  function onRoleChange(node: number): void {
+    const { burstsAtChangeOneIn } = strategy
+    if (drawOneIn(random, burstsAtChangeOneIn)) deliverBurst(node)
+    if (drawOneIn(random, 2 * burstsAtChangeOneIn)) deliverBurst(random.int(0, nodes.length - 1))
   }
 
-  onRestart(node: number): void {
-    if (drawOneIn(this.context.random, this.strategy.burstsAtRestartOneIn)) this.deliverBurst(node)
+  function onRestart(node: number): void {
+    if (drawOneIn(random, strategy.burstsAtRestartOneIn)) deliverBurst(node)
   }
 
   /** Called after each event while a server is isolated. Sends it a burst now and then. */
-  whileIsolated(node: number, now: Micros): void {
-    const interval = this.strategy.isolatedBurstInterval
-    if (now < this.nextBurstAt || !Number.isFinite(interval)) return
-    this.nextBurstAt = now + this.context.random.int(0, 2 * interval)
-    this.deliverBurst(node)
+  function whileIsolated(node: number, now: Micros): void {
+    const interval = strategy.isolatedBurstInterval
+    if (now < nextBurstAt || !Number.isFinite(interval)) return
+    nextBurstAt = now + random.int(0, 2 * interval)
+    deliverBurst(node)
   }
 
   /** Delivers several archived messages that were sent to the node, or by it. */
-  private deliverBurst(node: number): void {
-    const { random, simulation } = this.context
-    const { burstMax, isBurstOneClass: isOneClass, burstSpread } = this.strategy
+  function deliverBurst(node: number): void {
+    const { burstMax, isBurstOneClass: isOneClass, burstSpread } = strategy
     const { now } = simulation
-    if (!this.burstQuota.isAvailable(now)) return
+    if (!burstQuota.isAvailable(now)) return
     const count = random.int(1, burstMax)
     const includesOutgoing = random.chance(1, 2)
     const isSelected = ({ from, to }: OutgoingMessage) =>
       to === node || (includesOutgoing && from === node)
-    for (const archived of this.archive.sample(random, isSelected, { count, isOneClass, now }))
-      this.deliver(archived, drawDuration(random, burstSpread / 15, burstSpread), this.burstQuota)
+    for (const archived of archive.sample(random, isSelected, { count, isOneClass, now }))
+      deliver(archived, drawDuration(random, burstSpread / 15, burstSpread), burstQuota)
   }
 
   /** May answer a message with earlier replies to its class. Returns whether it did. */
-  private deliverStaleReplies(sent: OutgoingMessage): boolean {
-    const { random, allowedFaults } = this.context
-    const { answersClassOneIn, answersRequestOneIn } = this.strategy
+  function deliverStaleReplies(sent: OutgoingMessage): boolean {
+    const { answersClassOneIn, answersRequestOneIn } = strategy
     const { from, to, messageClass, sentAt } = sent
-    this.learnReplyClass(sent)
-    const replyClass = this.replyClasses[messageClass]
-    this.getsStaleReplies[messageClass] ??= drawOneIn(random, answersClassOneIn)
-    if (replyClass === undefined || !this.getsStaleReplies[messageClass]) return false
-    const last = this.lastRequest?.sent
-    const quota = (this.replyQuotas[replyClass] ??= new Quota(20, 80, this.context.end))
+    learnReplyClass(sent)
+    const replyClass = replyClasses[messageClass]
+    getsStaleReplies[messageClass] ??= drawOneIn(random, answersClassOneIn)
+    if (replyClass === undefined || !getsStaleReplies[messageClass]) return false
+    const last = lastRequest?.sent
+    const quota = (replyQuotas[replyClass] ??= new Quota(20, 80, end))
     if (last?.sentAt !== sentAt || last.from !== from || last.messageClass !== messageClass) {
       const isAnswered = quota.isAvailable(sentAt) && drawOneIn(random, answersRequestOneIn)
-      this.lastRequest = { sent, isAnswered }
+      lastRequest = { sent, isAnswered }
     }
-    if (!this.lastRequest!.isAnswered) return false
+    if (!lastRequest!.isAnswered) return false
     const { typicalLatency } = allowedFaults.deliveries
-    const candidates = this.archive
+    const candidates = archive
       .list(replyClass, to, from)
       .filter(({ expiresAt }) => expiresAt > sentAt)
     return random
       .sample(candidates, staleRepliesMax)
-      .map((reply) => this.deliver(reply, delayMin + random.int(0, typicalLatency), quota))
+      .map((reply) => deliver(reply, delayMin + random.int(0, typicalLatency), quota))
       .includes(true)
   }
 
@@ -205,17 +191,15 @@ export class StaleMessages {
    * Assumes that a message is the reply to the last one in the other direction. The first guess is
    * kept, because faults make later ones less reliable.
    */
-  private learnReplyClass({ from, to, messageClass }: OutgoingMessage): void {
-    const { unanswered, replyClasses } = this
-    const { length } = this.context.nodes
+  function learnReplyClass({ from, to, messageClass }: OutgoingMessage): void {
+    const { length } = nodes
     const requestClass = unanswered.get(to * length + from) ?? -1
     unanswered.set(to * length + from, -1).set(from * length + to, messageClass)
     if (requestClass >= 0) replyClasses[requestClass] ??= messageClass
   }
 
   /** Delivers a message after `delay` µs, if the link allows that. Returns whether it does. */
-  private deliver(archived: ArchivedMessage, delay: Micros, quota: Quota): boolean {
-    const { random, simulation, allowedFaults } = this.context
+  function deliver(archived: ArchivedMessage, delay: Micros, quota: Quota): boolean {
     const { sent, expiresAt, wasDelivered } = archived
     const { canDuplicate, behaviour } = allowedFaults.deliveries.getLimits(sent.from, sent.to)
     const arrival = simulation.findIdleTime(
@@ -225,11 +209,15 @@ export class StaleMessages {
     archived.wasDelivered = true
     quota.use()
     simulation.deliverLater(arrival - simulation.now, sent)
-    this.arrivals.add(sent, arrival)
-    this.lateArrivals[sent.to]!.add(arrival)
+    arrivals.add(sent, arrival)
+    lateArrivals[sent.to]!.add(arrival)
     return true
   }
+
+  return { setStrategy, onSend, onRoleChange, onRestart, whileIsolated }
 }
+
+export type StaleMessages = ReturnType<typeof createStaleMessages>
 
 /** A message that may be delivered late. */
 interface ArchivedMessage {

@@ -27,49 +27,42 @@ export function findDescriber(instance: NodeInstance): ProgramDescriber | null {
 }
 
 /** Describes the events of one node, through all of its processes. */
-export class ProgramDescriber implements EventDescriber {
-  readonly notes = new EventNotes()
-  readonly files = createFileActivity(this.notes, () =>
-    Math.max(this.instance.busyUntil, this.instance.environment.now),
+export function createProgramDescriber(instance: NodeInstance) {
+  const notes = new EventNotes()
+  const files = createFileActivity(notes, () =>
+    Math.max(instance.busyUntil, instance.environment.now),
   )
-  readonly sockets: SocketActivity
-  private readonly instance: NodeInstance
   /** The code that first called `lightcone/probe` in this event, for example to expose state. */
-  private probeOrigin: Origin | undefined
+  let probeOrigin: Origin | undefined
   /** The latest event in which each async call did something that is shown. */
-  private readonly lastSteps = new WeakMap<AsyncCall, EventRef>()
+  const lastSteps = new WeakMap<AsyncCall, EventRef>()
   /** The events in which something went wrong, such as a broken connection or a lost write. */
-  private readonly anomalies: EventRef[] = []
-
-  constructor(instance: NodeInstance) {
-    this.instance = instance
-    this.sockets = new SocketActivity(this.notes, instance)
-    describers.set(instance, this)
-  }
+  const anomalies: EventRef[] = []
+  const sockets = new SocketActivity(notes, instance)
 
   /** Starts to track the async calls of a new process. */
-  noteProcessStart(image: ProjectImage): AsyncCalls {
-    this.forgetProcess()
-    this.notes.calls = new AsyncCalls(image, () => ({
-      since: this.instance.environment.now,
-      event: this.notes.current,
+  function noteProcessStart(image: ProjectImage): AsyncCalls {
+    forgetProcess()
+    notes.calls = new AsyncCalls(image, () => ({
+      since: instance.environment.now,
+      event: notes.current,
     }))
-    return this.notes.calls
+    return notes.calls
   }
 
   /** Adds no text, because the trace already records the exit. */
-  noteProcessEnd(isFailure: boolean): void {
-    this.notes.isNotable = true
-    this.notes.isAnomaly ||= isFailure
-    this.forgetProcess()
+  function noteProcessEnd(isFailure: boolean): void {
+    notes.isNotable = true
+    notes.isAnomaly ||= isFailure
+    forgetProcess()
   }
 
   /** Returns a function to call whenever the timer that the running code creates has fired. */
-  trackTimer(name: string, delay: Micros): (earliness: Micros) => void {
-    const origin = this.notes.captureOrigin()
+  function trackTimer(name: string, delay: Micros): (earliness: Micros) => void {
+    const origin = notes.captureOrigin()
     return (earliness) => {
       const early = earliness > 0 ? ` ${formatTime(earliness)} early` : ''
-      this.notes.addCause({
+      notes.addCause({
         text: `${name}(${delay / 1_000} ms) fires${early}`,
         origin,
         isTimer: true,
@@ -78,21 +71,20 @@ export class ProgramDescriber implements EventDescriber {
   }
 
   /** Notes a call of `lightcone/probe` that properties can see. */
-  noteProbeCall(): void {
-    this.notes.isNotable = true
-    this.probeOrigin ??= this.notes.captureOrigin()
+  function noteProbeCall(): void {
+    notes.isNotable = true
+    probeOrigin ??= notes.captureOrigin()
   }
 
-  describe({
+  function describe({
     index,
     kind,
     peer,
     detail,
   }: Parameters<EventDescriber['describe']>[0]): EventDescription {
-    if (kind === 'lost') return this.describeLoss(Object(detail).message, peer)
-    const { notes, probeOrigin } = this
+    if (kind === 'lost') return describeLoss(Object(detail).message, peer)
     if (kind === 'crash')
-      for (const call of this.forgetProcess()) notes.addEffect({ text: `interrupts ${call}` })
+      for (const call of forgetProcess()) notes.addEffect({ text: `interrupts ${call}` })
     const { causes, effects, isNotable, isAnomaly, current } = notes
     const isLifecycle = kind === 'boot' || kind === 'crash'
     const cause = isLifecycle ? undefined : causes.shift()
@@ -100,47 +92,46 @@ export class ProgramDescriber implements EventDescriber {
     const isRoutine =
       !isLifecycle && !isNotable && effects.length === 0 && isRuntimeEvent(kind, detail)
     if (!isRoutine)
-      this.linkToEarlierSteps([origin, probeOrigin, ...effects.map(({ origin }) => origin)])
+      linkToEarlierSteps([origin, probeOrigin, ...effects.map(({ origin }) => origin)])
     current.index = index
-    if (isAnomaly) this.anomalies.push(current)
+    if (isAnomaly) anomalies.push(current)
     const dependsOn = notes.dependencies.map((event) => event.index)
     notes.clear()
-    this.probeOrigin = undefined
+    probeOrigin = undefined
     const fallback = detail === 'restart' ? 'is restarted by its supervisor' : 'continues'
     const text = cause?.text ?? (kind === 'timeout' ? fallback : undefined)
     const site = origin?.site ?? origin?.packageSite
     return {
-      ...(text && { text: this.formatTrigger(text, cause?.origin), label: toLabel(text) }),
+      ...(text && { text: formatTrigger(text, cause?.origin), label: toLabel(text) }),
       ...(site && { source: formatCallSite(site) }),
       effects: [...causes, ...effects].map(formatAction),
       isRoutine,
       isIo: cause !== undefined && cause.isTimer !== true,
       isAnomaly,
       dependsOn,
-      isUnresolved: () => this.listUnresolvedEvents().includes(current),
+      isUnresolved: () => listUnresolvedEvents().includes(current),
     }
   }
 
-  describeDeliveryAt(recipient: string, message: unknown): EventDescription | undefined {
+  function describeDeliveryAt(recipient: string, message: unknown): EventDescription | undefined {
     const packet = message as Packet
     if (packet.type === 'ACCEPT' || packet.type === 'WINDOW') return { isRoutine: true }
     if (packet.type !== 'DATA') return undefined
-    const text = `gets ${formatData(packet.bytes)} from ${this.instance.id}`
+    const text = `gets ${formatData(packet.bytes)} from ${instance.id}`
     return { text: `${recipient} ${text}`, label: toLabel(text) }
   }
 
-  listPending(): string[] {
-    if (!this.instance.up) return []
+  function listPending(): string[] {
+    if (!instance.up) return []
     return [
-      ...(this.notes.calls?.listPendingAwaits() ?? []),
-      ...this.sockets.listUnanswered(),
-      ...this.files.listInProgress(),
+      ...(notes.calls?.listPendingAwaits() ?? []),
+      ...sockets.listUnanswered(),
+      ...files.listInProgress(),
     ]
   }
 
   /** Makes the event depend on the previous step of each async call that acted in it. */
-  private linkToEarlierSteps(origins: readonly (Origin | undefined)[]): void {
-    const { notes, lastSteps } = this
+  function linkToEarlierSteps(origins: readonly (Origin | undefined)[]): void {
     for (const origin of origins) {
       const call = findOwnCall(origin?.call)
       if (call === undefined) continue
@@ -150,34 +141,51 @@ export class ProgramDescriber implements EventDescriber {
   }
 
   /** Lists the events that began a stuck `await`, and the first anomaly since. */
-  private listUnresolvedEvents(): (EventRef | undefined)[] {
-    const start = this.notes.calls?.findStuckAwait() as EventRef | undefined
-    if (start === undefined || !this.instance.up) return []
-    return [start, this.anomalies.find(({ index }) => index >= start.index)]
+  function listUnresolvedEvents(): (EventRef | undefined)[] {
+    const start = notes.calls?.findStuckAwait() as EventRef | undefined
+    if (start === undefined || !instance.up) return []
+    return [start, anomalies.find(({ index }) => index >= start.index)]
   }
 
   /** Formats a cause with its subject: `n1 [worker#2]: mkdir('a') completes via mkdirp/index.js:9`. */
-  private formatTrigger(text: string, origin: Origin | undefined): string {
+  function formatTrigger(text: string, origin: Origin | undefined): string {
     const call = origin && nameConcurrentCall(origin)
-    const subject = `${this.instance.id}${call ? ` [${call}]` : ''}${/^\w+\(/.test(text) ? ':' : ''}`
+    const subject = `${instance.id}${call ? ` [${call}]` : ''}${/^\w+\(/.test(text) ? ':' : ''}`
     return `${subject} ${text}${origin?.site && origin.packageSite ? ` via ${formatCallSite(origin.packageSite)}` : ''}`
   }
 
   /** Returns the `fs` calls that the end of the process interrupts. */
-  private forgetProcess(): string[] {
-    this.sockets.clear()
-    return this.files.takeInterrupted(this.instance.environment.now)
+  function forgetProcess(): string[] {
+    sockets.clear()
+    return files.takeInterrupted(instance.environment.now)
   }
 
-  private describeLoss(packet: Packet | null, peer: string | null): EventDescription {
+  function describeLoss(packet: Packet | null, peer: string | null): EventDescription {
     if (packet === null || !isRuntimeEvent('deliver', packet)) return {}
-    const { id } = this.instance
+    const { id } = instance
     if (packet.type === 'DATA' || packet.type === 'UDP')
       return { text: `${id} never gets ${formatData(packet.bytes)} from ${peer}` }
     if (packet.type === 'SYN') return { text: `${id} never gets a connection from ${peer}` }
     return { isRoutine: true }
   }
+
+  const describer = {
+    notes,
+    files,
+    sockets,
+    noteProcessStart,
+    noteProcessEnd,
+    trackTimer,
+    noteProbeCall,
+    describe,
+    describeDeliveryAt,
+    listPending,
+  }
+  describers.set(instance, describer)
+  return describer
 }
+
+export type ProgramDescriber = ReturnType<typeof createProgramDescriber>
 
 /** Whether an event is one of the runtime's own, as opposed to a signal or an adapter's message. */
 function isRuntimeEvent(kind: string, detail: unknown): boolean {

@@ -66,67 +66,59 @@ export function applyTransaction(
   submission: Submission,
 ): { readonly outcome: Outcome; readonly changes: readonly Change[] } {
   const { session } = submission
-  const transaction = new TreeTransaction(tree, zxid, session)
+  const transaction = createTreeTransaction(tree, zxid, session)
   if (submission.type === 'createSession') tree.sessions[session] = submission.timeout
   else if (tree.sessions[session] === undefined)
     return { outcome: { refused: 'sessionExpired' }, changes: [] }
   else if (submission.type === 'request') return transaction.execute(submission.request)
   else {
     delete tree.sessions[session]
-    for (const path of Object.keys(tree.ephemerals[session] ?? {})) transaction.delete({ path })
+    for (const path of Object.keys(tree.ephemerals[session] ?? {}))
+      transaction.deleteZnode({ path })
     delete tree.ephemerals[session]
   }
   return { outcome: { value: null }, changes: transaction.changes }
 }
 
 /** Applies operations to the tree atomically, rolling back with an undo log if one fails. */
-class TreeTransaction {
-  readonly changes: Change[] = []
-  private readonly undoLog: (readonly [Path, Znode | undefined])[] = []
-  private readonly tree: Tree
-  private readonly zxid: Zxid
-  private readonly session: SessionId
+function createTreeTransaction(tree: Tree, zxid: Zxid, session: SessionId) {
+  const changes: Change[] = []
+  const undoLog: (readonly [Path, Znode | undefined])[] = []
 
-  constructor(tree: Tree, zxid: Zxid, session: SessionId) {
-    this.tree = tree
-    this.zxid = zxid
-    this.session = session
-  }
-
-  execute(request: WriteRequest) {
+  function execute(request: WriteRequest) {
     if (request.type === 'sync') return { outcome: { value: null }, changes: [] }
     const operations = request.type === 'multi' ? request.operations : [request]
     const values: unknown[] = []
     for (const operation of operations) {
-      const outcome = this.applyOperation(operation)
+      const outcome = applyOperation(operation)
       if ('refused' in outcome) {
-        for (const [path, znode] of this.undoLog.reverse()) this.setZnode(path, znode)
+        for (const [path, znode] of undoLog.reverse()) setZnode(path, znode)
         return { outcome, changes: [] }
       }
       values.push(outcome.value)
     }
     return {
       outcome: { value: request.type === 'multi' ? values : values[0] },
-      changes: this.changes,
+      changes: changes,
     }
   }
 
-  private applyOperation(operation: Operation): Outcome {
+  function applyOperation(operation: Operation): Outcome {
     switch (operation.type) {
       case 'create':
-        return this.create(operation)
+        return create(operation)
       case 'delete':
-        return this.delete(operation)
+        return deleteZnode(operation)
       case 'setData':
-        return this.setData(operation)
+        return setData(operation)
       case 'check':
-        return this.withVersionCheck(operation, ({ stat }) => ({ value: stat }))
+        return withVersionCheck(operation, ({ stat }) => ({ value: stat }))
       default:
         return operation satisfies never
     }
   }
 
-  private create({
+  function create({
     path: requestedPath,
     data,
     ephemeral,
@@ -135,81 +127,80 @@ class TreeTransaction {
     if (!/^(\/[^/]+)+$/.test(sequential ? `${requestedPath}0` : requestedPath))
       return { refused: 'badArguments' }
     const parentKey = getParentPath(requestedPath)
-    const parent = this.tree.znodes[parentKey]
+    const parent = tree.znodes[parentKey]
     if (parent === undefined) return { refused: 'noNode' }
     if (parent.owner !== null) return { refused: 'noChildrenForEphemerals' }
     const path = sequential
       ? `${requestedPath}${String(parent.created).padStart(10, '0')}`
       : requestedPath
-    if (this.tree.znodes[path] !== undefined) return { refused: 'nodeExists' }
-    const { zxid } = this
-    this.put(path, {
+    if (tree.znodes[path] !== undefined) return { refused: 'nodeExists' }
+    put(path, {
       data,
       stat: { czxid: zxid, mzxid: zxid, pzxid: zxid, version: 0 },
-      owner: ephemeral ? this.session : null,
+      owner: ephemeral ? session : null,
       numChildren: 0,
       created: 0,
     })
-    this.put(parentKey, {
+    put(parentKey, {
       ...parent,
       numChildren: parent.numChildren + 1,
       created: parent.created + 1,
       stat: { ...parent.stat, pzxid: zxid },
     })
-    this.changes.push({ type: 'created', path }, { type: 'childrenChanged', path: parentKey })
+    changes.push({ type: 'created', path }, { type: 'childrenChanged', path: parentKey })
     return { value: path }
   }
 
-  delete(operation: { readonly path: Path; readonly version?: number }): Outcome {
+  function deleteZnode(operation: { readonly path: Path; readonly version?: number }): Outcome {
     if (operation.path === '/') return { refused: 'badArguments' }
-    return this.withVersionCheck(operation, ({ numChildren }) => {
+    return withVersionCheck(operation, ({ numChildren }) => {
       if (numChildren > 0) return { refused: 'notEmpty' }
       const { path } = operation
       const parentKey = getParentPath(path)
-      const parent = this.tree.znodes[parentKey]!
-      this.put(path, undefined)
-      this.put(parentKey, {
+      const parent = tree.znodes[parentKey]!
+      put(path, undefined)
+      put(parentKey, {
         ...parent,
         numChildren: parent.numChildren - 1,
-        stat: { ...parent.stat, pzxid: this.zxid },
+        stat: { ...parent.stat, pzxid: zxid },
       })
-      this.changes.push({ type: 'deleted', path }, { type: 'childrenChanged', path: parentKey })
+      changes.push({ type: 'deleted', path }, { type: 'childrenChanged', path: parentKey })
       return { value: null }
     })
   }
 
-  private setData(operation: Extract<Operation, { type: 'setData' }>): Outcome {
-    return this.withVersionCheck(operation, (znode) => {
+  function setData(operation: Extract<Operation, { type: 'setData' }>): Outcome {
+    return withVersionCheck(operation, (znode) => {
       const { path, data } = operation
       // Field by field, because spreads take many times as long.
       const { owner, numChildren, created } = znode
       const { czxid, pzxid, version } = znode.stat
-      const stat = { czxid, mzxid: this.zxid, pzxid, version: version + 1 }
-      this.put(path, { data, stat, owner, numChildren, created })
-      this.changes.push({ type: 'dataChanged', path })
+      const stat = { czxid, mzxid: zxid, pzxid, version: version + 1 }
+      put(path, { data, stat, owner, numChildren, created })
+      changes.push({ type: 'dataChanged', path })
       return { value: stat }
     })
   }
 
   /** Runs `action` if the znode exists and has the requested version, if any. */
-  private withVersionCheck(
+  function withVersionCheck(
     { path, version }: { readonly path: Path; readonly version?: number },
     action: (znode: Znode) => Outcome,
   ): Outcome {
-    const znode = this.tree.znodes[path]
+    const znode = tree.znodes[path]
     if (znode === undefined) return { refused: 'noNode' }
     return version === undefined || version === znode.stat.version
       ? action(znode)
       : { refused: 'badVersion' }
   }
 
-  private put(path: Path, znode: Znode | undefined): void {
-    this.undoLog.push([path, this.tree.znodes[path]])
-    this.setZnode(path, znode)
+  function put(path: Path, znode: Znode | undefined): void {
+    undoLog.push([path, tree.znodes[path]])
+    setZnode(path, znode)
   }
 
-  private setZnode(path: Path, znode: Znode | undefined): void {
-    const { znodes, children, ephemerals } = this.tree
+  function setZnode(path: Path, znode: Znode | undefined): void {
+    const { znodes, children, ephemerals } = tree
     const { owner } = znode ?? znodes[path]!
     if (znode === undefined) delete znodes[path]
     else znodes[path] = znode
@@ -221,4 +212,6 @@ class TreeTransaction {
     if (znode === undefined) delete owned[path]
     else owned[path] = true
   }
+
+  return { changes, execute, deleteZnode }
 }

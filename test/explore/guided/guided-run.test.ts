@@ -13,8 +13,8 @@ import {
   simulate,
 } from 'lightcone'
 import { expect, it } from 'vitest'
-import { AllowedFaults } from '../../../src/explore/guided/allowed-faults.ts'
-import { GuidedRun } from '../../../src/explore/guided/guided-run.ts'
+import { createAllowedFaults } from '../../../src/explore/guided/allowed-faults.ts'
+import { createGuidedRun } from '../../../src/explore/guided/guided-run.ts'
 import { listTurns } from '../../../src/explore/guided/strategy/strategy.ts'
 import { filterByBudget } from '../../../src/simulator/faults/budget.ts'
 import { cases } from '../../cases.ts'
@@ -26,11 +26,11 @@ const servers = ['n1', 'n2', 'n3']
 /** Executes guided runs of a short Raft scenario, and returns each with its plan. */
 function record(faults: Scenario['faults'], count: number, options = {}) {
   const scenario = { ...plainRaft(undefined, faults), healAt, until: seconds(2), holds: [] }
-  const allowedFaults = new AllowedFaults(scenario)
+  const allowedFaults = createAllowedFaults(scenario)
   const turns = listTurns(allowedFaults, { hasDatagrams: true, settlesEarly: false })
   return Array.from({ length: count }, (_, number) => {
     const identity = { seed: `game ${number}`, kind: turns[number % turns.length] }
-    const guided = new GuidedRun(scenario, allowedFaults, identity, options, true)
+    const guided = createGuidedRun(scenario, allowedFaults, identity, options, true)
     const run = guided.execute()
     return { scenario, run, plan: guided.toPlan(run) }
   })

@@ -13,8 +13,8 @@ import { multiPaxos, multiPaxosStateMachineSafety } from 'lightcone/paxos'
 import { expect, it } from 'vitest'
 import { createPlainScenario } from '../../../../bench/bugs/plain.ts'
 import twoPhaseCommit from '../../../../bench/search/tuned/two-phase-commit.js'
-import { AllowedFaults } from '../../../../src/explore/guided/allowed-faults.ts'
-import { GuidedRun } from '../../../../src/explore/guided/guided-run.ts'
+import { createAllowedFaults } from '../../../../src/explore/guided/allowed-faults.ts'
+import { createGuidedRun } from '../../../../src/explore/guided/guided-run.ts'
 import {
   drawInterruptedBroadcasts,
   drawMessagesAcrossCuts,
@@ -51,9 +51,9 @@ it.for([
   { tags: 'slow' },
   ([bug, kind, create]) => {
     const faulty = create(bug)
-    const allowedFaults = new AllowedFaults(faulty)
+    const allowedFaults = createAllowedFaults(faulty)
     for (let number = 1; number <= 2_000; number++) {
-      const guided = new GuidedRun(
+      const guided = createGuidedRun(
         faulty,
         allowedFaults,
         { seed: `game ${number}`, kind },

@@ -1,6 +1,6 @@
 import { chaos, cluster, crashes, defineNode, ms, pauses, scenario, seconds } from 'lightcone'
 import { expect, it } from 'vitest'
-import { AllowedFaults } from '../../../../src/explore/guided/allowed-faults.ts'
+import { createAllowedFaults } from '../../../../src/explore/guided/allowed-faults.ts'
 import { listTurns } from '../../../../src/explore/guided/strategy/strategy.ts'
 import { profileTraffic } from '../../../../src/explore/guided/strategy/traffic-profile.ts'
 
@@ -20,7 +20,7 @@ const greeter = defineNode('greeter', {
 function listNames(faults, { servers = 3, repeats = true } = {}) {
   const nodes = cluster(servers, greeter({ repeats }))
   const testScenario = scenario({ title: 'Greetings', nodes, faults, until: seconds(1) })
-  const allowedFaults = new AllowedFaults(testScenario)
+  const allowedFaults = createAllowedFaults(testScenario)
   const traffic = profileTraffic(testScenario, allowedFaults, { until: seconds(1) })
   return listTurns(allowedFaults, traffic).map((kind) => (kind === 'mixed' ? kind : kind.name))
 }
