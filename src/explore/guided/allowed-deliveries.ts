@@ -22,7 +22,7 @@ interface SampledFault {
 }
 
 /** What a guided run may do to a link's messages. */
-interface LinkLimits {
+export interface LinkLimits {
   /** For how long messages may be lost; `null` if they may not. */
   readonly loss: OutageLimit | null
   /** For how long messages may be delayed while later ones overtake them; `null` if they may not. */
