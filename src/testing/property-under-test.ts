@@ -11,8 +11,10 @@ import type { Property } from '../simulator/checkers/property.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { parseName } from '../simulator/kernel/nearest.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
+import { scriptPropertyName } from '../simulator/simulation/reactions/script.ts'
 import { hasProperties, type Scenario } from '../simulator/simulation/scenario/scenario.ts'
-import type { Run } from '../simulator/simulation/simulation.ts'
+import { simulate } from '../simulator/simulation/simulate.ts'
+import type { Run, SimulationOptions } from '../simulator/simulation/simulation.ts'
 
 /**
  * Returns the given property, or the scenario's property with that name.
@@ -102,6 +104,26 @@ export function warnOfVacuousRun({ holds }: Scenario, { properties }: Run): void
   if (!properties.some((it) => it.exercised && checked.some(({ name }) => name === it.name)))
     for (const property of checked.flatMap(listOriginals))
       warnOfAssumption(property, 'exercised', 'was not exercised in a run.')
+}
+
+/** A test of one property ignores a script's result, but a script that fails skips its later steps. */
+export function warnOfFailedScript(
+  scenario: Scenario,
+  property: Property | null,
+  runs: readonly SimulationOptions[],
+): void {
+  const script = scenario.holds.find(({ name }) => name === scriptPropertyName)
+  if (!script || !property) return
+  for (const options of runs) {
+    const { violations, plan } = simulate(withOnlyProperty(scenario, script), options)
+    const failure = violations.find((it) => it.property === script.name)
+    if (failure) {
+      console.warn(
+        `Warning: the script fails with seed ${plan.seed}, so '${property.name}' was checked without its later steps: ${failure.message}`,
+      )
+      return
+    }
+  }
 }
 
 export function printPropertyWarnings({ holds }: Scenario): void {

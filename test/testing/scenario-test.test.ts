@@ -238,6 +238,12 @@ for (const [title, text] of [['a cut run', '{'], ['a correct run', '{}']])
 const measuring = { a: withBoot((_, ctx) => ctx.measure('latency', 500)) }
 const slow = scenario({ title: 'Slow', nodes: measuring, until: 1, holds: [percentile('fast', 'latency', 99, { below: 50 })] })
 it('a discarded result of assert', () => check(passes, { runs: 1, assert: (run) => { run.verdict === 'none' } }))
+const scripted = (isOk) => scriptedScenario({ title: 'Scripted', node: defineNode('quiet', { initial: () => ({}) })(), until: 9, *script(ctx) { ctx.check(isOk, 'planted'); yield* ctx.sleep(1) } })
+const anyTrace = () => traceProperty('p', { memory: () => [], atEnd: () => true })
+it('a failed script', () => expect(scripted(false)).toUphold(anyTrace(), { seeds: 2 }))
+it('a run of a failed script', () => expect(simulate(scripted(false), { seed: 1 })).toUphold(anyTrace()))
+it('plans of a failed script', () => check(scripted(false), { assert: anyTrace(), runs: 2 }))
+it('a sound script', () => expect(scripted(true)).toUphold(anyTrace(), { seeds: 2 }))
 it('a lost verdict in one run', () => expect(simulate(slow, { seed: 1 })).toUphold(traceProperty('p', { memory: () => [1], atEnd: (all) => all.every((n) => n < 0 || 'positive') })))
 it('a vacuous run', () => expect(simulate(slow, { seed: 1 })).toUphold(traceProperty('p', { memory: () => [], onOutput: () => false })))
 it('a vacuous run without a crash', () => expect(simulate({ ...slow, holds: [noCrash, traceProperty('p', { memory: () => [], onOutput: () => false })] }, { seed: 1 })).toUphold())
@@ -377,6 +383,9 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['a task that outlasts the run', 'was dropped'],
     ['a message inside every', 'inside every'],
     ['a discarded result of assert', 'Add return'],
+    ['a failed script', 'the script fails with seed 1'],
+    ['a run of a failed script', 'the script fails with seed 1'],
+    ['plans of a failed script', 'the script fails with seed 1'],
     ['a lost verdict in one run', 'inside every'],
     ['a vacuous run', "'p' was not exercised"],
     ['a vacuous run without a crash', "'p' was not exercised"],
@@ -404,6 +413,7 @@ describe('the front ends', { tags: 'slow' }, () => {
     'a correct wait for crashes',
     'a correct wait for the first node',
     'a correct script',
+    'a sound script',
     'a correct run',
     'a correct observer',
     'a delivered message',

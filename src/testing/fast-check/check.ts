@@ -30,6 +30,7 @@ import {
   findUnexpectedViolation,
   printPropertyWarnings,
   resolveProperty,
+  warnOfFailedScript,
   warnOfSkippedDistributions,
   withOnlyProperty,
 } from '../property-under-test.ts'
@@ -145,6 +146,11 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
     const mistake = typeof assert === 'function' && lintPredicate(assert)
     if (mistake) console.warn(`Warning: assert ${mistake}`)
     printPropertyWarnings(checked)
+    warnOfFailedScript(
+      scenario,
+      property,
+      Array.from({ length: runs }, (_, index) => ({ seed: index + 1 })),
+    )
     // Only a function lets such a run pass.
     const { failures, undecided } = context.campaign.batch
     if (undecided > 0)

@@ -24,6 +24,7 @@ import {
   findUnexpectedViolation,
   printPropertyWarnings,
   resolveProperty,
+  warnOfFailedScript,
   warnOfSkippedDistributions,
   warnOfVacuousRun,
   withOnlyProperty,
@@ -140,6 +141,7 @@ function checkRun(
   const checkedRun = wasChecked ? run : simulate(checked, getReplayOptions(run, scenario))
   const violated = findUnexpectedViolation(checked, checkedRun)
   if (violated === undefined) {
+    if (!wasChecked) warnOfFailedScript(scenario, property, [getReplayOptions(run, scenario)])
     warnOfVacuousRun(checked, checkedRun)
     printPropertyWarnings(checked)
   }
@@ -219,6 +221,12 @@ function checkScenario(
     warnsOfVacuity: true,
     savesFailures: !state.isNot,
   })
+  if (verdict === 'passed')
+    warnOfFailedScript(
+      scenario,
+      property,
+      Array.from(listSeeds(first, last), (seed) => ({ seed })),
+    )
   return {
     isMet: state.isNot
       ? verdict === 'violated' && includesProperty(violated, property)
