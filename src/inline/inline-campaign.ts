@@ -17,7 +17,13 @@ import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import { type Plan, planOf, validatePlan } from '../simulator/simulation/scenario/plan.ts'
 import { selectVariant } from '../simulator/simulation/scenario/swarm.ts'
 import { listCopyWarnings } from '../simulator/simulation/scenario/validate-scenario.ts'
-import { type Run, Simulation, type SimulationOptions } from '../simulator/simulation/simulation.ts'
+import {
+  findScenario,
+  type Run,
+  rememberScenario,
+  Simulation,
+  type SimulationOptions,
+} from '../simulator/simulation/simulation.ts'
 import {
   printPropertyWarnings,
   warnOfSkippedDistributions,
@@ -95,7 +101,7 @@ export class InlineCampaign {
       if (isFirst) this.requireRepeatable(run)
       first ??= run
       const { trace: _, ...withoutTrace } = run
-      runs.push(isFirst ? withoutTrace : run)
+      runs.push(isFirst ? rememberScenario(withoutTrace, findScenario(run)!) : run)
       return run
     })
     if (isSingleRun) campaign.run(plan ?? planOf(scenario, seed!))

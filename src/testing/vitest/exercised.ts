@@ -15,7 +15,7 @@ import { isScenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import { findScenario, type Run } from '../../simulator/simulation/simulation.ts'
 import { type MatcherResult, toMatcherResult } from './expectation.ts'
-import { getReplayOptions, isRun } from './received.ts'
+import { getReplayOptions, isInlineTest, isRun } from './received.ts'
 
 /**
  * Counts by name of injected fault kinds, exercised properties (evaluated where they could have
@@ -60,8 +60,7 @@ export function toHaveExercised(
 function withGoal(received: unknown, goal: Property): unknown {
   if (isScenario(received)) return { ...received, reaches: [goal] }
   const scenario = isRun(received) && findScenario(received)
-  // The run of an inline test, whose body is a driver, cannot be repeated outside `simulated`.
-  return scenario && !scenario.reaches.includes(goal) && !scenario.nodes.test?.definition.isDriver
+  return scenario && !scenario.reaches.includes(goal) && !isInlineTest(scenario)
     ? simulate({ ...scenario, reaches: [goal] }, getReplayOptions(received, scenario))
     : received
 }

@@ -15,7 +15,7 @@ import {
   withOnlyProperty,
 } from '../property-under-test.ts'
 import { type MatcherResult, toMatcherResult } from './expectation.ts'
-import { isRun } from './received.ts'
+import { isInlineTest, isRun } from './received.ts'
 import { type ExplainedOptions, explainInTest, toUphold } from './uphold.ts'
 
 const checkOptions = is.options<ExplainedOptions>(explanationChecks)
@@ -48,7 +48,7 @@ export function toBeLinearizable<State, Input, Output>(
     if (verdict === 'linearizable')
       return `Expected a history that is not linearizable (${model.name}), but its ${history.length} operations have a valid sequential order.`
     // Rerun its inputs (`plan`) with linearizability as the only property, so it can be shrunk.
-    if (source) {
+    if (source && !isInlineTest(source)) {
       const property = linearizable(model)
       const scenario = withOnlyProperty(source, property)
       const { plan } = received

@@ -32,16 +32,25 @@ export function getScenario(run: Run): Scenario {
   return scenario
 }
 
+/** Whether it is the scenario of an inline test, which cannot run outside `simulated`. */
+export function isInlineTest({ nodes }: Scenario): boolean {
+  return nodes.test?.definition.isDriver === true
+}
+
 /**
  * The options that repeat a run, including its early end if it was cut short.
- * @throws UsageError for a run with manually injected faults.
+ * @throws UsageError for a run with manually injected faults, or of an inline test.
  */
-export function getReplayOptions(run: Run, { until }: Scenario): SimulationOptions {
+export function getReplayOptions(run: Run, scenario: Scenario): SimulationOptions {
+  if (isInlineTest(scenario))
+    throw new UsageError(
+      'Expected a run of simulate(…), got one of simulated(…), which no matcher can repeat. simulated checks determinism itself, and the properties in its option holds.',
+    )
   if (runsWithInjectedFaults.has(run))
     throw new UsageError(
       'Expected a run that its plan can reproduce, got one with manually injected faults; list the faults or the property in the scenario.',
     )
   const { plan, verdict, endedAt } = run
-  const endedEarly = verdict === 'undecided' && endedAt < until
+  const endedEarly = verdict === 'undecided' && endedAt < scenario.until
   return { plan, ...(endedEarly && { until: endedAt }) }
 }

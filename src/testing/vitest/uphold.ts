@@ -33,7 +33,7 @@ import { formatUndecided, replaySavedFailure } from '../saved-plans.ts'
 import { locateScenario } from '../scenario-file.ts'
 import { type ScenarioTest, testScenario } from '../scenario-test.ts'
 import { type Expectation, getPalette, type MatcherResult, toMatcherResult } from './expectation.ts'
-import { getReplayOptions, getScenario, isRun } from './received.ts'
+import { getReplayOptions, getScenario, isInlineTest, isRun } from './received.ts'
 
 /** How a failure is explained. */
 export interface ExplainedOptions extends ReportOptions {
@@ -131,11 +131,12 @@ function checkRun(
   const checked = withOnlyProperty(scenario, property)
   warnOfSkippedDistributions(checked)
   const isInjected = runsWithInjectedFaults.has(run)
+  const isRepeatable = !isInjected && !isInlineTest(scenario)
   const wasChecked =
     property === null ||
     ([noCrash, ...scenario.holds, ...scenario.violates].includes(property) &&
       (run.verdict === 'passed' ||
-        (isInjected && findUnexpectedViolation(checked, run) === property.name)))
+        (!isRepeatable && findUnexpectedViolation(checked, run) === property.name)))
   // Another property's violation may have ended the run early, so repeat it with only this
   // property.
   const checkedRun = wasChecked ? run : simulate(checked, getReplayOptions(run, scenario))
@@ -158,8 +159,8 @@ function checkRun(
       : violated === undefined,
     text: () => {
       if (violated === undefined) return `Expected the run not to uphold ${subject}, but it does.`
-      if (isInjected)
-        return `After the injected faults, '${violated}' does not hold${formatMessageSuffix(run.violations.find((it) => it.property === violated)!)}`
+      if (!isRepeatable)
+        return `${isInjected ? 'After the injected faults, ' : ''}'${violated}' does not hold${formatMessageSuffix(run.violations.find((it) => it.property === violated)!)}`
       const isDeclared = declaresProperty(scenario, property)
       const failing = { scenario: checked, plan: run.plan, property: violated, isDeclared }
       return explainInTest(state, options, failing)
