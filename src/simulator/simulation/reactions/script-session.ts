@@ -9,7 +9,7 @@ import { UsageError } from '../../kernel/errors.ts'
 import { formatTime, type Micros, seconds } from '../../kernel/time.ts'
 import { checkMessage } from '../../node/argument-checks.ts'
 import type { AnyMessage, NodeId } from '../../node/context.ts'
-import type { Output, Send } from '../../node/effects.ts'
+import type { Output, Send, SendWithOrigin } from '../../node/effects.ts'
 import * as is from '../../options/checks.ts'
 import { formatMessage } from '../../trace/message-text.ts'
 import { evaluateFilter } from '../filter.ts'
@@ -233,8 +233,21 @@ function formatRule({ because }: PatternOptions): string {
 
 /** Copies a send, and refuses `reply.granted` for `reply.message.granted`, which would be undefined. */
 function guardSend(send: Send): Send {
-  const copy = { ...send }
-  for (const field of Object.keys(send.message))
+  // The original has internal fields, which cannot be cloned, and computes `bytes` on demand.
+  const { from, to, at, incarnation, message, call, part } = send as SendWithOrigin
+  const copy = {
+    from,
+    to,
+    at,
+    incarnation,
+    message,
+    call,
+    part,
+    get bytes() {
+      return send.bytes
+    },
+  }
+  for (const field of Object.keys(message))
     if (!(field in copy))
       Object.defineProperty(copy, field, {
         get() {

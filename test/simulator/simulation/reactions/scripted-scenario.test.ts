@@ -106,3 +106,22 @@ test('a run resumed from a checkpoint continues the script', () => {
   expect(trace!.checkpoints.findLatest(() => true)).not.toBeNull()
   expect(rewind(trace!, world.until)).toEqual({ ...whole.states })
 })
+
+test('a received send has its size, and can be cloned', () => {
+  const script: Script = function* (ctx) {
+    const send = yield* ctx.expect({ type: 'count' })
+    expect(send.bytes).toBe(JSON.stringify(send.message).length)
+    expect(structuredClone(send)).toEqual(send)
+  }
+  expect(findFailure(script)).toBeUndefined()
+})
+
+test('forbid ignores the messages that were sent before it', () => {
+  const script: Script = function* (ctx) {
+    yield* ctx.sleep(ms(15))
+    ctx.forbid({ type: 'count', count: 1 })
+    yield* ctx.sleep(ms(15))
+    yield* ctx.expect({ type: 'count', count: 1 }, { within: 0 })
+  }
+  expect(findFailure(script)).toBeUndefined()
+})
