@@ -5,7 +5,7 @@
 import { AssertionError } from 'node:assert'
 import { findCurrentNode } from './incarnation.ts'
 import type { RunState } from './run-state.ts'
-import { findVitestExports } from './vitest-state.ts'
+import { findCustomMatcherError, findVitestExports } from './vitest-state.ts'
 
 const observedError = new Proxy(Error, {
   construct(target, args, newTarget) {
@@ -18,7 +18,11 @@ const observedError = new Proxy(Error, {
 
 /** Makes the `super(…)` of the errors of `assert` and `expect` report to the current run. */
 export function observeAssertionErrors(): void {
-  for (const errorClass of [AssertionError, findVitestExports()?.chai?.AssertionError])
+  for (const errorClass of [
+    AssertionError,
+    findVitestExports()?.chai?.AssertionError,
+    findCustomMatcherError(),
+  ])
     if (errorClass && Object.getPrototypeOf(errorClass) === Error)
       Object.setPrototypeOf(errorClass, observedError)
 }

@@ -145,6 +145,19 @@ export function findAssertionPrototype(): object | undefined {
   return prototype
 }
 
+/** Returns the error class of custom matchers, which vitest does not export. `toBeOneOf` is one. */
+export function findCustomMatcherError(): unknown {
+  const expect = getExpect()
+  const assertionCalls = countAssertions()
+  try {
+    return Object(expect?.(0)).toBeOneOf?.([1])
+  } catch (error) {
+    return Object(error).constructor
+  } finally {
+    expect?.setState({ assertionCalls })
+  }
+}
+
 function listCurrentTests(): Task[] {
   const current = getCurrentTask()
   return current === undefined ? [] : listRunningTests(current.file ?? current)

@@ -19,7 +19,14 @@ async function findWarning(body) {
   return describeHiddenFailure(state!, '1')
 }
 
+expect.extend({
+  toFail: () => ({ pass: false, message: () => 'planted' }),
+  toFailLater: async () => ({ pass: false, message: () => 'planted' }),
+})
+
 const checks = {
+  'a custom matcher': async () => expect(1).toFail(),
+  'an async custom matcher': async () => expect(1).toFailLater(),
   expect: async () => expect(1, 'planted').toBe(2),
   assert: async () => assert.equal(1, 2, 'planted'),
   resolves: () => expect(Promise.resolve(1), 'planted').resolves.toBe(2),
