@@ -1,7 +1,11 @@
 // Evaluates the functions that a test gives to `sim.until` and `sim.always`.
 
 import { types } from 'node:util'
-import { conditionMistakes, lintPredicate } from '../simulator/checkers/predicate-lint.ts'
+import {
+  asyncItemTest,
+  conditionMistakes,
+  lintPredicate,
+} from '../simulator/checkers/predicate-lint.ts'
 import { getOrCreate } from '../simulator/data/collections.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { isThenable } from '../simulator/node/step.ts'
@@ -22,7 +26,7 @@ export function guardCondition(
   const source = String(condition)
   const refuse = (mistake: string) =>
     state.refuse(new UsageError(`The function given to ${method} ${mistake}.`))
-  if (/\.(every|some|filter|find)\(\s*async\b/.test(source))
+  if (asyncItemTest.test(source))
     throw refuse('tests items with an async function. It must be synchronous')
   if (types.isGeneratorFunction(condition)) throw refuse('is a generator. Remove the *')
   const mistake = getOrCreate(

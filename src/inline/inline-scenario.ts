@@ -82,7 +82,7 @@ export class InlineScenario {
   requiredAwaits: readonly string[] = []
   /** Covers all runs before the latest. */
   readonly idleFaults = new IdleFaults()
-  readonly test: InlineTest
+  private readonly test: InlineTest
   private readonly runs = new WeakMap<object, TestRun>()
   private readonly compilePrograms = shareProgramsBetweenRuns()
   /** Set while `explain` withholds an event, to test whether the failure needs it. */

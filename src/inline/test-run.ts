@@ -3,7 +3,6 @@
 // on it unchanged. Invariant: a promise of the API is settled only in an event of the node that
 // asked for it, so the code of a crashed or paused node is never resumed.
 
-import { types } from 'node:util'
 import { describeFault } from '../simulator/faults/describe.ts'
 import type { Fault } from '../simulator/faults/fault.ts'
 import { listFaultWarnings, validateFault } from '../simulator/faults/validate.ts'
@@ -17,13 +16,13 @@ import * as is from '../simulator/options/checks.ts'
 import type { DriverControl } from '../simulator/simulation/loop/driver-control.ts'
 import { getNodeLocations } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
-import { mayAssert } from './assertion-sites.ts'
 import { createResultCheck, guardCondition } from './conditions.ts'
 import { expectsError } from './hidden-failures.ts'
 import { findCurrentNode, Incarnation } from './incarnation.ts'
 import { runAsOwner } from './ownership.ts'
 import { finishUnawaitedWork, runFinishHooks, waitForAssertions } from './run-ending.ts'
 import type { RunState } from './run-state.ts'
+import { warnOfGenerator, warnOfMissingValues, warnOfUncheckedMessage } from './run-warnings.ts'
 import type { NodeHandle, Sim, SimNode } from './sim-interface.ts'
 import { createRejection, createSimNode, reportMisuse } from './sim-node.ts'
 import { type CapturedStack, captureStack } from './stack-frames.ts'
@@ -40,9 +39,6 @@ type BasicSim = Omit<Sim, 'parameters' | 'operations'>
 
 /** The function that starts an async node, or a handler node (one made with `defineNode`). */
 export type NodeDeclaration = ((node: SimNode) => unknown) | NodeSpec
-
-/** Matches a condition that needs a value to be missing, as in `!a.value && !b.value`. */
-const waitsForCrash = /(![\w$.[\]]*value|value ===? (undefined|null|void 0))\s*($|&&|\))/
 
 export class TestRun {
   readonly state: RunState
@@ -81,7 +77,7 @@ export class TestRun {
     const end = () => {
       this.state.isFinished = true
       if (runsToEndTime) return
-      this.warnOfUncheckedMessage(test)
+      warnOfUncheckedMessage(test, this.incarnations, this.watchers)
       if (test.unawaited!.size > 0)
         this.state.warnings.add(
           'the test ended during a sim.sleep or sim.call. Add await, or use sim.send.',
@@ -124,17 +120,6 @@ export class TestRun {
   /** Whether a `handle.run` or `sim.until` of the test's body has not settled. */
   get hasPendingWaits(): boolean {
     return [...this.watchers].some(({ abandon, owner }) => abandon && owner.continuations)
-  }
-
-  private warnOfUncheckedMessage({ lastSend, instance }: Incarnation): void {
-    if (lastSend?.at !== instance.environment.now) return
-    const hasInvariant =
-      this.state.receivedAt.get(lastSend.to) !== lastSend.at &&
-      [...this.watchers].some(({ abandon }) => !abandon)
-    if (hasInvariant || mayAssert(this.incarnations.get(lastSend.to)?.messageHandler))
-      this.state.warnings.add(
-        `the test ended before its last message reached '${lastSend.to}' and was checked. Use sim.call, or wait.`,
-      )
   }
 
   /** Starts or restarts an async node. */
@@ -198,7 +183,7 @@ export class TestRun {
       name !== testNodeName && !this.declarations.has(name),
       `The node name '${name}' is taken. Names must be unique, and '${testNodeName}' is the test body.`,
     )
-    this.warnOfGenerator(declaration)
+    warnOfGenerator(this.state, declaration)
     this.declarations.set(name, declaration)
     const instance = this.control.instances.find(({ id }) => id === name)
     const getValue = isAsync
@@ -210,7 +195,7 @@ export class TestRun {
         isAsync,
         `run() needs an async node, but '${name}' is a handler node. Use sim.send or sim.call.`,
       )
-      this.warnOfGenerator(task)
+      warnOfGenerator(this.state, task)
       return this.runOnNode(name, task)
     }
     const readAsyncValue = () => {
@@ -232,11 +217,6 @@ export class TestRun {
         return Reflect.get(handle, key)
       },
     })
-  }
-
-  private warnOfGenerator(task: unknown): void {
-    if (types.isGeneratorFunction(task))
-      this.state.warnings.add('a node or task is a generator, which is not run. Remove the *.')
   }
 
   /** Returns the node if it is up and its function has returned. */
@@ -345,28 +325,14 @@ export class TestRun {
     const check = () => {
       this.readNodes.clear()
       const value = evaluate()
-      if (value) this.warnOfMissingValues(caller, condition)
-      if (value) caller.wake(() => resolve(value))
-      return Boolean(value)
+      if (!value) return false
+      const nodes = [...this.readNodes].map((name) => this.incarnations.get(name))
+      warnOfMissingValues(caller, condition, nodes)
+      caller.wake(() => resolve(value))
+      return true
     }
     this.watchers.watch(caller, check, () => reject(createUnfinishedError('sim.until', origin)))
     return promise
-  }
-
-  /**
-   * `a.value?.x === b.value?.x` is true while neither node has a value. If the last node that was
-   * read has one, it may have met the condition alone, as in `some`.
-   */
-  private warnOfMissingValues({ instance }: Incarnation, condition: unknown): void {
-    const names = [...this.readNodes]
-    const last = names.at(-1)
-    const isUnstarted =
-      last && instance.environment.now === 0 && !this.incarnations.get(last)?.result
-    const areAllDown = names[1] && !names.some((name) => this.findReadyNode(name))
-    if (isUnstarted || (areAllDown && !waitsForCrash.test(`${condition}`)))
-      this.state.warnings.add(
-        'sim.until was met while nodes that it reads were down or had not started. Wait for their values too.',
-      )
   }
 
   private always(test: Incarnation, check: () => unknown): void {

@@ -3,6 +3,8 @@
 
 import { commentOrLiteral } from '../data/source-text.ts'
 
+export const asyncItemTest = /\.(every|some|filter|find)\(\s*async\b/
+
 const noMatcher = 'calls expect() without a matcher. Add one, such as toBe(true).'
 
 /**
@@ -34,10 +36,7 @@ export const checkMistakes: Mistakes = [
     'discards the result of the last statement in a block. Add return.',
   ],
   [/([{;]|\bif *[_#])\s*new \w*Error[_#]\s*[;}\r\n]/, 'creates an error without throwing it.'],
-  [
-    /\.(every|some|filter|find)\(\s*async\b/,
-    'tests items with an async function, whose promise is always truthy.',
-  ],
+  [asyncItemTest, 'tests items with an async function, whose promise is always truthy.'],
   [
     /\.forEach\(\s*async[^()#]*\)((?!await|=>|sim\.always)[^{}])*expect(?!\(\s*await)/,
     'calls expect() before a forEach(async …) has finished. Use a for loop.',
