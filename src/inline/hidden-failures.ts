@@ -38,6 +38,6 @@ export function describeHiddenFailure(state: RunState, seed: string): string | u
       error.operator === 'fail' ||
       !state.nodesExpectingErrors.has(node)
     )
-      return `an assertion failed on '${node}' with seed ${seed}, but a catch or a pending finally hid the error: ${error.message}\nIf the check is retried on purpose, use sim.until.`
+      return `an assertion failed on '${node}' with seed ${seed}, but a catch or a pending finally hid the error: ${error.message}\nIgnore this if the test expects that error or retries the check; expect(…).rejects, toThrow and sim.until do so without a warning.`
   return undefined
 }

@@ -7,7 +7,8 @@ import type { RunState } from './run-state.ts'
 import type { Watchers } from './watchers.ts'
 
 /** Matches a condition that needs a value to be missing, as in `!a.value && !b.value`. */
-const waitsForCrash = /(![\w$.[\]]*value|value ===? (undefined|null|void 0))\s*($|&&|\))/
+const waitsForCrash =
+  /(![\w$.[\]]*value|value ===? (undefined|null|void 0)|\.some\([^.]*\.value( !==? (undefined|null|void 0))?)\s*($|&&|\))/
 
 /**
  * `a.value?.x === b.value?.x` is true while neither node has a value. If the last of the `nodes`
@@ -22,7 +23,7 @@ export function warnOfMissingValues(
   const areAllDown = nodes.length > 1 && !nodes.some((node) => node?.isAlive && node.result)
   if (isUnstarted || (areAllDown && !waitsForCrash.test(`${condition}`)))
     run.warnings.add(
-      'sim.until was met while nodes that it reads were down or had not started. Wait for their values too.',
+      'sim.until was met while nodes that it reads were down or had not started. Unless that is intended, wait for their values too.',
     )
 }
 

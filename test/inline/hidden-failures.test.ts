@@ -76,3 +76,15 @@ it('leaves assertion errors as they were', async () => {
   expect(error).toBeInstanceOf(Error)
   expect(error.stack.split('\n')[1]).toContain('hidden-failures.test.ts')
 })
+
+it('says that a retried or expected failure can be ignored', async () => {
+  const retry = async (_, sim) => {
+    for (let attempt = 1; ; attempt++)
+      try {
+        return expect(attempt).toBe(2)
+      } catch {
+        await sim.sleep(1)
+      }
+  }
+  expect(await findWarning(retry)).toContain('Ignore this if')
+})

@@ -184,10 +184,17 @@ it('a condition that is met while the nodes are down', () => simulated({ seed: 1
   await sim.sleep(1)
   await sim.until(() => a.value?.name === b.value?.name)
 }))
+it('a field of nodes that are down', () => simulated({ seed: 1, faults: ['a', 'b'].map((name) => at(5, crash(name))) }, async (sim) => {
+  const nodes = ['a', 'b'].map((name) => sim.node(name, () => ({ isBusy: true })))
+  await sim.sleep(1)
+  await sim.until(() => !nodes.some((node) => node.value?.isBusy))
+}))
 it('a correct wait for crashes', () => simulated({ seed: 1, faults: ['a', 'b'].map((name) => at(5, crash(name))) }, async (sim) => {
   const [a, b] = ['a', 'b'].map((name) => sim.node(name, () => ({ name })))
   await sim.sleep(1)
   await sim.until(() => !a.value && !b.value)
+  await sim.until(() => ![a, b].some((node) => node.value))
+  await sim.until(() => ![a, b].some((node) => node.value !== undefined))
   await sim.until(() => [a, b].every((node) => node.value === undefined))
 }))
 it('a correct wait for the first node', () => simulated({ seed: 1 }, async (sim) => {
@@ -383,6 +390,7 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['a task that outlasts the run', 'was dropped'],
     ['a message inside every', 'inside every'],
     ['a discarded result of assert', 'Add return'],
+    ['a field of nodes that are down', 'were down'],
     ['a failed script', 'the script fails with seed 1'],
     ['a run of a failed script', 'the script fails with seed 1'],
     ['plans of a failed script', 'the script fails with seed 1'],

@@ -36,7 +36,10 @@ export const checkMistakes: Mistakes = [
     'discards the result of the last statement in a block. Add return.',
   ],
   [/([{;]|\bif *[_#])\s*new \w*Error[_#]\s*[;}\r\n]/, 'creates an error without throwing it.'],
-  [asyncItemTest, 'tests items with an async function, whose promise is always truthy.'],
+  [
+    asyncItemTest,
+    'tests items with an async function, whose promise is always truthy. Ignore this for a stream.',
+  ],
   [
     /\.forEach\(\s*async[^()#]*\)((?!await|=>|sim\.always)[^{}])*expect(?!\(\s*await)/,
     'calls expect() before a forEach(async …) has finished. Use a for loop.',
@@ -94,9 +97,13 @@ export function lintPredicate(
     .replace(commentOrLiteral, (text) => (/^\/[/*]/.test(text) ? '' : '"'))
     // vitest renames its imports.
     .replace(/(\(0, ?)?__vi\w+\.expect\)?/g, 'expect')
+    // A stream awaits the result of its callback.
+    .replace(/(\bReadable\b([^;\n]|\n\s*\.)*\)\s*)\.filter/g, '$1.map')
   for (let previous = ''; code !== previous; ) {
     // Formatters put the body of a callback in parentheses.
     code = code.replace(/=>\s*\((?!\s*\{)([^()]*)\)(?=[\s,]*\))/g, '=> $1')
+    // A `some` whose callback has a side effect is a loop that can stop early.
+    code = code.replace(/\.some(?=\([^()]*[{;]\s*[\w.]+(_[;\n]|\+\+| \+?= ))/g, '.loop')
     const mistake = mistakes.find(([pattern]) => pattern.test(code))
     if (mistake) return mistake[1]
     previous = code
