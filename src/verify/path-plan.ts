@@ -1,6 +1,6 @@
 import { getOrCreate, increment } from '../simulator/data/collections.ts'
 import { stateFingerprint } from '../simulator/data/fingerprint.ts'
-import { crash, restart, type TimedFault, writeBack } from '../simulator/faults/fault.ts'
+import { crash, pause, restart, type TimedFault, writeBack } from '../simulator/faults/fault.ts'
 import { type Micros, ms } from '../simulator/kernel/time.ts'
 import { type Disconnected, getPeer } from '../simulator/node/connection.ts'
 import type { Connection, NodeId } from '../simulator/node/context.ts'
@@ -51,7 +51,8 @@ export function createPlanForPath(
   let now = 0
   for (const step of steps) {
     if (step.type === 'tick') now += clock!.tick - (hasShortTicks ? stepCount : 0)
-    else if (step.type !== 'begin') now += stepInterval
+    // A break needs a free microsecond before it, in which a backlog can arrive.
+    else if (step.type !== 'begin') now += Math.max(stepInterval, step.type === 'break' ? 2 : 1)
     if (step.type !== 'tick') script.add(step, now)
   }
   const initial = steps.flatMap(({ node, initial: fields }) =>
@@ -64,7 +65,7 @@ export function createPlanForPath(
     ...(initial.length > 0 && {
       initial: Object.fromEntries(initial),
     }),
-    faults: script.faults,
+    faults: script.faults.sort((a, b) => a.at - b.at),
     conditions: [],
     operations,
     // Liveness is checked only at the end of the full scenario.
@@ -100,7 +101,7 @@ interface TimerSetting {
 class PinScript {
   readonly faults: TimedFault[] = []
   readonly messages: SentMessage[] = []
-  readonly connections = new ConnectionPins()
+  readonly connections = new ConnectionPins(this.faults)
   private readonly timerSettings: TimerSetting[] = []
   private readonly occurrenceCounts = new Map<string, number>()
 
@@ -190,6 +191,11 @@ interface Stream {
  */
 class ConnectionPins {
   private readonly streams = new Map<string, Stream>()
+  private readonly faults: TimedFault[]
+
+  constructor(faults: TimedFault[]) {
+    this.faults = faults
+  }
 
   /**
    * One pin per segment, and one per stream for its failure. A pin without `arrivals` never takes
@@ -227,7 +233,11 @@ class ConnectionPins {
     const stream = this.getStream(node, over!, now)
     const { sendTimes, arrivalTimes } = stream
     if (type === 'accept' || type === 'deliver') {
-      arrivalTimes.push(now)
+      // A message that outlives its sender's end arrived just before, while this node was paused.
+      const { failure } = this.getStream(stream.from, over!, now)
+      const at = failure ? failure.at - 1 : now
+      if (failure) this.faults.push({ at, fault: pause(node, { lasts: now - at }) })
+      arrivalTimes.push(at)
       return
     }
     const reason = (message as Disconnected | undefined)?.reason ?? 'timed out'

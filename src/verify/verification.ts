@@ -1,12 +1,15 @@
 import { takeAssumptionWarnings } from '../simulator/checkers/assumption-warnings.ts'
 import { lintPredicate } from '../simulator/checkers/predicate-lint.ts'
+import { faultLabel } from '../simulator/faults/label.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
+import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import type { Gap } from './audit/calls.ts'
 import type { Counterexample, Witness } from './counterexample.ts'
 import type { BlockingBound } from './liveness/fair-components.ts'
 import type { VerifyProgress } from './progress.ts'
 import { deadlock } from './states/checked-model.ts'
+import { observesBacklogs } from './states/nodes/model-connections.ts'
 import type { Reductions } from './states/transition-system.ts'
 import { type ExhaustedBound, hasUnexpectedViolation } from './termination.ts'
 
@@ -139,6 +142,10 @@ export function createVerification(
   }
   const verdict = decideAll()
   const warnings = [...outcome.vacuityWarnings, ...takeAssumptionWarnings(scenario.holds)]
+  if (!isComplete && !violated.has(noCrash.name))
+    warnings.push("undecided: 'no-crash' (the search ended early; add noCrash to holds to go on)")
+  if (omitsPauses(scenario))
+    warnings.push('not explored: late timers and long backlogs of paused or slow nodes (use run)')
   for (const bound of ['within', 'mayEnd'] as const) {
     const mistake = lintPredicate(scenario.verify?.[bound])
     if (mistake) warnings.push(`Warning: ${bound} ${mistake}`)
@@ -161,6 +168,20 @@ export function createVerification(
     seed,
     ...(warnings.length > 0 && (verdict === 'verified' || verdict === 'shown') && { warnings }),
   }
+}
+
+/**
+ * Whether the scenario's faults can delay a node in a way that the search does not cover: a timer
+ * fires late, or several events are handled after a peer saw a connection break.
+ */
+function omitsPauses({ verify, holds, violates, faults }: Scenario): boolean {
+  if (!(verify!.clock || verify!.synchronous || observesBacklogs(verify!, [...holds, ...violates])))
+    return false
+  // A trigger or a script may choose any fault.
+  const kinds = faults.map((source) =>
+    'kinds' in source ? source.kinds : 'fault' in source ? faultLabel(source.fault) : 'pause',
+  )
+  return /pause|slow/.test(kinds.join())
 }
 
 /** Whether a result claims that some kind of state does not exist. */

@@ -9,10 +9,10 @@ const world = (...given: Parameters<typeof smallEnsemble>) =>
   scenario({ title: 'A small ensemble', ...smallEnsemble(...given) })
 
 it.each<[string, number, number, Scenario]>([
-  ['two servers, two breaks', 6_203, 46, breaks],
+  ['two servers, two breaks', 6_468, 46, breaks],
   ['two servers, two crashes', 289_174, 54, world(2, { crashes: 2 })],
-  ['two servers, a break and a crash', 101_276, 50, world(2, { breaks: 1, crashes: 1 })],
-  ['three servers, a break', 775_114, 67, world(3, { synchronous: true, breaks: 1 })],
+  ['two servers, a break and a crash', 104_315, 50, world(2, { breaks: 1, crashes: 1 })],
+  ['three servers, a break', 827_946, 67, world(3, { synchronous: true, breaks: 1 })],
   ['three servers, a leader that dies', 42_123, 53, dies],
   ['three servers, snapshots', 2_578, 46, joins],
 ])(

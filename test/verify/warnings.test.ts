@@ -7,6 +7,7 @@ import {
   defineNode,
   eventuallyAlways,
   linearizable,
+  noCrash,
   registerModel,
   scenario,
   serializable,
@@ -146,4 +147,26 @@ test.for([
     expect(verify(subject, { order }).warnings ?? []).toEqual(
       texts.map((text) => expect.stringContaining(text)),
     )
+})
+
+test.for(['breadth', 'depth'])('an expected violation leaves no-crash undecided (%s)', (order) => {
+  const counter = defineNode('counter', {
+    initial: () => ({ count: 0 }),
+    boot: (_, ctx) => ctx.after(1, 'tick'),
+    timeout: {
+      tick(state, ctx) {
+        if (++state.count === 3) throw new Error('too many')
+        ctx.after(1, 'tick')
+      },
+    },
+  })
+  const violates = [always('zero', counter, ([n1]) => n1.count === 0)]
+  const parts = { title: 'counter', nodes: cluster(1, counter()), until: 1e6, verify: {}, violates }
+  const check = (more) => verify(scenario({ ...parts, ...more }), { order })
+  expect(check({})).toMatchObject({
+    verdict: 'shown',
+    warnings: [expect.stringContaining("undecided: 'no-crash'")],
+  })
+  expect(check({ holds: [noCrash] }).verdict).toBe('violated')
+  expect(check({ holds: [noCrash], verify: { timeouts: 2 } }).warnings).toBeUndefined()
 })

@@ -70,8 +70,12 @@ export async function runParallelSearch(
   resetWarnings(scenario)
   const { levels, shard, conclude } = createShardedSearch(scenario, options)
   const { links, startWorkers, forceParallel, save, progress, stop } = options
-  // An older checkpoint lacks states that lead to deadlocks, so such a search starts again.
-  const from = shard.model.mayEnd && !options.from?.levels.findsAllDeadlocks ? null : options.from
+  // An older checkpoint lacks states with deadlocks or backlogs, so such a search starts again.
+  const { findsAllDeadlocks, findsBacklogs } = options.from?.levels ?? {}
+  const isOutdated =
+    (shard.model.mayEnd && !findsAllDeadlocks) ||
+    (shard.system.budgets.connectionBreaksSlot >= 0 && !findsBacklogs)
+  const from = isOutdated ? null : options.from
 
   await begin()
   while (!(await runRounds())) {

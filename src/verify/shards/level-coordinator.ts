@@ -56,6 +56,8 @@ export interface SavedLevels {
   readonly isAudited?: boolean
   /** Absent in older checkpoints, whose searches may have missed deadlocks. */
   readonly findsAllDeadlocks?: true
+  /** Absent in older checkpoints, whose searches ignored paused nodes. */
+  readonly findsBacklogs?: true
 }
 
 /**
@@ -246,6 +248,7 @@ export class LevelCoordinator {
       gaps: [...this.gaps],
       isAudited: this.unsound === null,
       findsAllDeadlocks: true,
+      findsBacklogs: true,
     }
   }
 

@@ -1,5 +1,6 @@
 import { GrowingInts } from '../order/growing-ints.ts'
 import type { Hash64 } from '../reduction/text-hash.ts'
+import { tickInput } from './nodes/local-state.ts'
 import type { LocalStates } from './nodes/local-states.ts'
 import { deltaHighOffset, deltaLowOffset, PairCache, resultOffset } from './pair-cache.ts'
 import { deriveLowHalf, type Hashes, hashQueuedMessage } from './state-hash.ts'
@@ -12,6 +13,7 @@ interface QueueRules {
   readonly isSet: boolean
   /** Some messages travel over connections, each of which is a FIFO link of its own. */
   readonly hasConnections?: boolean
+  readonly hasBacklogs?: boolean
 }
 
 /** The length of a row, followed by the offsets of its fields. */
@@ -217,7 +219,7 @@ export class Configurations {
       if (copies < loopbackCopiesMax) this.insert(envelope)
       else this.hasSkippedLoopback = true
     }
-    return this.intern(next)
+    return this.intern(next, this.local.inputs.items[transition] !== tickInput)
   }
 
   private countCopies(configuration: number, envelope: number): number {
@@ -311,9 +313,13 @@ export class Configurations {
   }
 
   /** Interns a local state with the messages in the scratch space. */
-  private intern(local: number): number {
+  private intern(local: number, hasStepped = false): number {
     if (this.rules.hasConnections) {
-      const remaining = this.local.removeLost(local, this.scratch.subarray(0, this.scratchLength))
+      const remaining = this.local.removeLost(
+        local,
+        this.scratch.subarray(0, this.scratchLength),
+        !hasStepped && !!this.rules.hasBacklogs,
+      )
       this.scratch.set(remaining)
       this.scratchLength = remaining.length
     }

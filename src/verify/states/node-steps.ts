@@ -16,6 +16,7 @@ import {
   encodeTimeoutInput,
 } from './nodes/local-state.ts'
 import type { LocalStates } from './nodes/local-states.ts'
+import { findOverdue } from './nodes/model-connections.ts'
 
 /** The integers per step, followed by the offsets of its fields. */
 export const stepLength = 8
@@ -186,7 +187,11 @@ export class NodeSteps {
     const isLoopback = isMessageStep(type) && local.envelopes.isLoopback(detail)
     const isIdle =
       isMessageStep(type) && !isLoopback && transition !== none && local.isIdle(before, transition)
-    if (isIdle && this.rules.prunesNoOpDeliveries) {
+    if (
+      type === actions.break
+        ? local.isRedundantReset(before, detail)
+        : isIdle && this.rules.prunesNoOpDeliveries
+    ) {
       this.outdated.push(configuration)
       items[step + stepNextOffset] = noStep
       return false
@@ -253,10 +258,14 @@ export class NodeSteps {
     spans.items[offset + spanBeginOffset] = rows.length
     spans.items[offset + spanNoOpCountOffset] = 0
     const messages = configurations.getMessages(configuration)
+    const mayBreak = budgets.connectionBreaksSlot >= 0
+    const overdue =
+      mayBreak && findOverdue(Array.from(messages, (id) => local.envelopes.values[id]!))
     for (let index = 0; index < messages.length; index++) {
       // The id of a message with its sender and receiver.
       const envelope = messages[index]!
       if (index > 0 && configurations.areCopiesOrSameQueue(messages[index - 1]!, envelope)) continue
+      if (overdue && local.envelopes.values[envelope]!.over !== overdue) continue
       const isReady = local.isReadyFor(before, envelope)
       const isLoopback = local.envelopes.isLoopback(envelope)
       if (isReady && (up || isLoopback || (rules.consumes && !rules.keepsIdleMessagesInFlight)))
@@ -269,16 +278,14 @@ export class NodeSteps {
     if (up) {
       for (const [index, timer] of local.locals.timersByState[before]!.entries())
         if (
+          !overdue &&
           (rules.firesEarly || local.locals.durationsByState[before]![index]! === 0) &&
           budgets.mayFire(timer)
         )
           this.add(local.timers.types[timer]!, node, timer)
       // A connection failure is modelled as a pseudo-timer of each open connection.
-      if (budgets.connectionBreaksSlot >= 0)
-        for (const timer of local.locals.listConnectionBreakTimers(
-          before,
-          Array.from(messages, (id) => local.envelopes.values[id]!),
-        ))
+      if (mayBreak && !overdue)
+        for (const timer of local.locals.listConnectionBreakTimers(before))
           this.add(actions.break, node, timer)
       if (budgets.crashesSlot >= 0 && budgets.crashable[node]!) this.add(actions.crash, node, none)
     } else this.add(actions.restart, node, none)

@@ -24,6 +24,7 @@ import {
 } from './node-steps.ts'
 import { bootInput, type Fields, type StepViolation, tickInput } from './nodes/local-state.ts'
 import { LocalStates } from './nodes/local-states.ts'
+import { observesBacklogs } from './nodes/model-connections.ts'
 import { Histories } from './properties/histories.ts'
 import { PropertyMemory } from './properties/memories.ts'
 import { computeIncrementDelta, deriveLowHalf, hashCounter } from './state-hash.ts'
@@ -155,7 +156,13 @@ export class TransitionSystem {
     })
     this.hasClock = clock !== undefined
     this.initialVariants = (bounds.initial ?? [{}]) as readonly InitialOverrides[]
-    this.configurations = new Configurations(this.local, { isOrdered, isSet, hasConnections })
+    const hasBacklogs = observesBacklogs(bounds, properties)
+    this.configurations = new Configurations(this.local, {
+      isOrdered,
+      isSet,
+      hasConnections,
+      hasBacklogs,
+    })
     this.isSynchronous = synchronous
     const { ids } = this.local
     this.nodeCount = ids.length

@@ -1,4 +1,5 @@
 import type { Property } from '../../../simulator/checkers/property.ts'
+import { equal } from '../../../simulator/data/equal.ts'
 import { stateFingerprint } from '../../../simulator/data/fingerprint.ts'
 import { formatValue } from '../../../simulator/data/format.ts'
 import { mapPacked } from '../../../simulator/kernel/map-packed.ts'
@@ -13,6 +14,7 @@ import {
   bootInput,
   crashInput,
   type Envelope,
+  encodeTimeoutInput,
   type Fields,
   isDelivery,
   type LocalRules,
@@ -163,11 +165,13 @@ export class LocalStates {
   }
 
   /** Filters out the pending messages that were lost with their connections. */
-  removeLost(local: number, messages: Int32Array): number[] {
-    const { node, ends } = this.locals.values[local]!
+  removeLost(local: number, messages: Int32Array, mayBePaused: boolean): number[] {
+    const receiver = this.locals.values[local]!
     const all = [...messages]
     const packets = all.map((envelope) => this.envelopes.values[envelope]!)
-    return all.filter((_, index) => !isLost(packets, index, this.ids[node]!, ends))
+    return all.filter(
+      (_, index) => !isLost(packets, index, this.ids[receiver.node]!, receiver, mayBePaused),
+    )
   }
 
   /** Whether a transition changes nothing, sends nothing, violates nothing and notes no target. */
@@ -180,6 +184,26 @@ export class LocalStates {
       transitions.history(transition) === 0 &&
       violations.length + notes.length === 0
     )
+  }
+
+  /**
+   * Whether a timer resets a connection, and the node reacts as it does to a timeout. That timeout
+   * then allows everything that the reset does.
+   */
+  isRedundantReset(local: number, timer: number): boolean {
+    const label = this.timers.values[timer]!
+    const timeout = this.timers.intern(label.replace(/\nreset$/, ''))
+    const describe = (id: number) => {
+      const transition = this.transition(local, encodeTimeoutInput(id))
+      const effects = this.transitionEffects[transition]!
+      const sent = effects.sent.filter((envelope) => !isFailure(this.envelopes.values[envelope]!))
+      return [
+        this.transitions.next(transition),
+        this.transitions.history(transition),
+        { ...effects, sent },
+      ]
+    }
+    return timeout !== timer && equal(describe(timer), describe(timeout))
   }
 
   /** Decodes an input. */

@@ -1,3 +1,4 @@
+import type { Property } from '../../../simulator/checkers/property.ts'
 import { clone } from '../../../simulator/data/clone.ts'
 import {
   connectionName,
@@ -7,10 +8,11 @@ import {
   withDisconnectReason,
 } from '../../../simulator/node/connection.ts'
 import type { AnyMessage, Connection, NodeId } from '../../../simulator/node/context.ts'
+import type { VerifyBounds } from '../../../simulator/simulation/scenario/verify-bounds.ts'
 
 /**
  * The types of segment on a connection. The first three arrive in order. `crash` may overtake any
- * of them; `break` discards everything in flight.
+ * of them; `break` discards everything in flight, except a backlog (see `isLost`).
  */
 type SegmentType = 'connect' | 'message' | 'close' | 'crash' | 'break'
 
@@ -39,6 +41,20 @@ export interface Endpoints {
   older: Record<NodeId, number>
 }
 
+/**
+ * Whether it matters that a paused node handles a message after the sender saw its connection
+ * break, rather than before. The two steps commute, so properties of single states or steps cannot
+ * tell.
+ */
+export function observesBacklogs(
+  { breaks, clock, within }: VerifyBounds,
+  properties: readonly Property[],
+): boolean {
+  const readsOrder = ({ type, rule }: Property) =>
+    type === 'eventually' || (rule && rule.type !== 'state' && rule.type !== 'step')
+  return Boolean(breaks && (clock || within || properties.some(readsOrder)))
+}
+
 /** Whether a segment reports that its connection has failed. */
 export function isFailure({ brings }: Packet): boolean {
   return brings === 'crash' || brings === 'break'
@@ -58,23 +74,52 @@ export function getQueueId(packet: Packet, sender: NodeId): number {
 }
 
 /**
+ * Returns a connection whose end timed out while its node was paused, and has reset the peer. The
+ * notice is in the node's backlog, ahead of all later events. It is a `break` without the
+ * alternative of a reset, which would directly precede it.
+ */
+export function findOverdue(pending: readonly Packet[]): Connection | undefined {
+  return pending.find(
+    ({ over, brings, message }, index) =>
+      brings === 'break' &&
+      (message as Disconnected).reason !== 'reset' &&
+      !(pending[index - 1]?.over === over && pending[index - 1]!.brings === brings),
+  )?.over
+}
+
+/**
  * Whether a pending segment can never be delivered, so that it need not distinguish states. `ends`
  * is the connection state of the receiver, `self`.
+ * @param mayBePaused The receiver has taken no step since the peer saw the connection break, so the
+ *   first message may be waiting in its backlog.
  */
 export function isLost(
   pending: readonly Packet[],
   index: number,
   self: NodeId,
-  ends?: Endpoints,
+  { up, ends }: { readonly up: boolean; readonly ends?: Endpoints | undefined },
+  mayBePaused: boolean,
 ): boolean {
   const packet = pending[index]!
   const { over, brings } = packet
   if (over === undefined) return false
   const isPending = (type: SegmentType) =>
     pending.some((other) => other.over === over && other.brings === type)
-  if (ends?.open[over] === undefined && (!isPending('connect') || isPending('break'))) return true
+  if (ends?.open[over] === undefined) {
+    if (!isPending('connect')) return true
+    // An end cannot have reset its peer without having been accepted.
+    if (isPending('break'))
+      return (
+        !(up && findOverdue(pending.filter((other) => other.over === over))) ||
+        !(brings === 'connect' || brings === 'break')
+      )
+  }
   if (isFailure(packet) && pending.indexOf(packet) < index) return true
-  if (isPending('break')) return brings !== 'break'
+  const isInBacklog =
+    mayBePaused &&
+    brings === 'message' &&
+    pending.findIndex((other) => other.over === over) === index
+  if (isPending('break')) return brings !== 'break' && !isInBacklog
   if (brings !== 'message' || ends === undefined) return false
   return (isPending('close') || isPending('crash')) && isSuperseded(over, self, ends)
 }
@@ -165,11 +210,15 @@ export class ModelConnections {
     if (connect.accepted > (older[initiator] ?? 0)) older[initiator] = connect.accepted
   }
 
-  /** Ends a connection at this node, and returns the message for its handler. */
-  end(connection: Connection, reason: Disconnected['reason']): AnyMessage {
+  /**
+   * Ends a connection at this node, and returns the message for its handler.
+   * @param hasPeerTimedOut See `findOverdue`.
+   */
+  end(connection: Connection, reason: Disconnected['reason'], hasPeerTimedOut = false): AnyMessage {
     const notification = withDisconnectReason(this.ends.open[connection]!, reason)
     delete this.ends.open[connection]
-    if (reason !== 'closed') this.fail(connection, 'break')
+    if (hasPeerTimedOut) this.sendSegment(connection, 'break', createDisconnected('timed out'))
+    else if (reason !== 'closed') this.fail(connection, 'break')
     return notification
   }
 

@@ -43,7 +43,7 @@ export function prepareInput(
   if (name === breakTimer)
     return receive(
       getPeer(key, ctx.self),
-      ctx.connections!.end(key, keyType === 'reset' ? keyType : 'timed out'),
+      ctx.connections!.end(key, keyType === 'reset' ? keyType : 'timed out', keyType === 'reset'),
       key,
     )
   ctx.effects.timers.delete(label)

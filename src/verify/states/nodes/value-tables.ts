@@ -140,16 +140,13 @@ export class LocalStateTable extends Interned<LocalState> {
   }
 
   /**
-   * Returns one pseudo-timer for each open connection (in `ends`) of a node. Firing it breaks the
-   * connection, and the node's end times out. A peer whose `close` is among the `pending` segments
-   * can time out without being notified, so a second pseudo-timer resets that connection.
+   * Returns two pseudo-timers for each open connection (in `ends`) of a node. Firing one breaks the
+   * connection: the node's end times out, or is reset by a peer whose end timed out unnoticed,
+   * because that peer has closed it or is paused.
    */
-  listConnectionBreakTimers(local: number, pending: readonly Envelope[]): number[] {
+  listConnectionBreakTimers(local: number): number[] {
     const open = Object.keys(this.values[local]!.ends?.open ?? {}).sort()
-    const closing = open.filter((connection) =>
-      pending.some(({ over, brings }) => over === connection && brings === 'close'),
-    )
-    return [...open, ...closing.map((connection) => `${connection}\nreset`)].map((key) =>
+    return [...open, ...open.map((connection) => `${connection}\nreset`)].map((key) =>
       this.timers.intern(`${breakTimer}\n${key}`),
     )
   }

@@ -8,16 +8,24 @@ import {
   eventually,
   isolate,
   ms,
+  noCrash,
+  pause,
   percent,
   planOf,
+  type Scenario,
   scenario,
   seconds,
   shrink,
   simulate,
+  traceProperty,
   uniform,
   type VerifyBounds,
   verify,
 } from '../../../../src/index.ts'
+import {
+  runParallelSearch,
+  type SearchState,
+} from '../../../../src/runner/verify/parallel-search.ts'
 import { Random } from '../../../../src/simulator/kernel/random.ts'
 import { cases } from '../../../cases.ts'
 
@@ -107,11 +115,13 @@ describe('in a search, a connection', () => {
 
   it('breaks at either end first, and at most as often as the bounds allow', () => {
     expect(outcomes('+', { breaks: 1 })).toEqual([
+      'reset|',
       'reset|timed out',
       'timed out|',
       'timed out|reset',
       'timed out|timed out',
       '|',
+      '|reset',
       '|timed out',
     ])
     expect(outcomes('++', { breaks: 1 })).not.toContain('timed out timed out|')
@@ -142,6 +152,132 @@ describe('in a search, a connection', () => {
     expect(() => outcomes('+', { breaks: 0, symmetry: [['n1', 'n2']] })).toThrow(
       'leave symmetry out',
     )
+  })
+})
+
+describe('a node that is paused while its connection breaks', () => {
+  /** Opens a connection and writes. When it ends, says so in a datagram. */
+  const writer = defineNode('writer', {
+    initial: () => ({ reason: '' }),
+    boot: (_, ctx) => ctx.send(ctx.connect('store'), { type: 'write' }),
+    on: {
+      disconnected(state, { reason }, ctx) {
+        if (ctx.options.readsReason) state.reason = reason
+        ctx.output({ type: 'abandoned' })
+        ctx.send('store', { type: 'abandoned' })
+      },
+    },
+  })
+  const store = defineNode('store', {
+    initial: () => ({ heard: [] }),
+    on: {
+      write(state, _, ctx) {
+        state.heard.push('write')
+        ctx.output({ type: 'write' })
+      },
+      abandoned: (state) => state.heard.push('abandoned'),
+      disconnected: (state) => state.heard.push('disconnected'),
+    },
+  })
+  const fenced = traceProperty('fenced', {
+    memory: () => ({ isAbandoned: false }),
+    onOutput(memory, { value }) {
+      if (value.type === 'write') return !memory.isAbandoned
+      memory.isAbandoned = true
+      return true
+    },
+  })
+  const pair = (parts: object, readsReason = false) =>
+    scenario({
+      title: 'A writer and a store',
+      nodes: { writer: writer({ readsReason }), store: store() },
+      until: seconds(8),
+      verify: { breaks: 1 },
+      ...parts,
+    })
+
+  it('handles a message after its sender gave up, in a run', () => {
+    const faults = [at(0, pause('store', { lasts: seconds(5) })), at(ms(500), isolate('store'))]
+    expect(simulate(pair({ holds: [fenced], faults }), { seed: 1 }).violations).toHaveLength(1)
+  })
+
+  it.each([{}, { clock: { tick: ms(100), until: ms(200) } }])(
+    'does so in a search with %o, whose counterexample pauses it',
+    (bounds) => {
+      const { violations } = verify(pair({ holds: [fenced] }), { bounds })
+      expect(violations).toMatchObject([
+        { replays: true, plan: { faults: [{ fault: { type: 'pause', node: 'store' } }] } },
+      ])
+    },
+  )
+
+  it('handles its backlog before anything that was sent after the break', () => {
+    const inOrder = always(
+      'in order',
+      { writer, store },
+      ({ writer: [sender], store: [receiver] }) => {
+        const heard = receiver.heard.join()
+        return (
+          !/abandoned.*write/.test(heard) &&
+          !(sender.reason === 'reset' && /^(write,)?abandoned/.test(heard))
+        )
+      },
+    )
+    const { verdicts } = verify(pair({ holds: [inOrder], violates: [fenced] }, true))
+    expect(verdicts).toEqual({ 'in order': 'verified', fenced: 'shown' })
+  })
+
+  it('resets its peer before it has noticed anything', () => {
+    const noticed = always(
+      'noticed',
+      { writer, store },
+      ({ writer: [sender], store: [receiver] }) =>
+        sender.reason !== 'reset' || receiver.heard.includes('disconnected'),
+    )
+    expect(verify(pair({ holds: [noticed] }, true)).violations).toMatchObject([{ replays: true }])
+  })
+
+  it('adds no states if neither the order of events nor the reason is read', () => {
+    expect(verify(pair({})).states).toBe(17)
+  })
+
+  it('makes a search start again from a checkpoint of a version that ignored pauses', async () => {
+    const saved: SearchState[] = []
+    const search = (model: Scenario, bounds: VerifyBounds, from: SearchState | null) =>
+      runParallelSearch(model, {
+        seed: '1',
+        order: 'breadth',
+        walks: 1,
+        bounds,
+        reductions: {},
+        vitals: new Int32Array(2),
+        links: [],
+        startWorkers() {},
+        forceParallel: false,
+        from,
+        save: (state) => saved.push(state),
+        progress() {},
+        stop: () => null,
+      })
+    const model = pair({ holds: [fenced] })
+    await search(model, { depth: 2 }, null)
+    const { parts, levels } = saved[0]!
+    const { findsBacklogs: _, ...older } = levels
+    const countSteps = async (from: typeof older) =>
+      (await search(model, {}, { parts, levels: { ...from, generated: 1_000 } })).generated
+    expect(await countSteps(older)).toBe(verify(model).generated)
+    expect(await countSteps(levels)).toBeGreaterThan(1_000)
+  })
+
+  it('gets a warning only if the faults allow pauses that the search does not cover', () => {
+    const faults = [at(0, pause('store'))]
+    const warn = (parts: object) => verify(pair(parts)).warnings ?? []
+    const ordered = { holds: [noCrash], violates: [fenced] }
+    const warning = [expect.stringContaining('paused or slow')]
+    expect(warn({ ...ordered, faults })).toEqual(warning)
+    expect(warn({ faults, verify: { breaks: 0, synchronous: true } })).toEqual(warning)
+    expect(warn({ ...ordered, faults: [at(0, crash('store'))] })).toEqual([])
+    expect(warn({ faults })).toEqual([])
   })
 })
 
@@ -177,7 +313,7 @@ describe.each(['+AB-', '+A-+B', '+A+B'])('of %s', (script) => {
     const network = { loss: percent(25), latency: uniform(ms(1), ms(80)) }
     for (let seed = 1; seed <= cases(3_000, 200); seed++) {
       const random = new Random(String(seed))
-      const faults = [crash, isolate].map((fault) =>
+      const faults = [crash, isolate, pause].map((fault) =>
         at(
           ms(random.int(1, 900)),
           fault(random.pick(['n1', 'n2'] as const), { lasts: random.pick([ms(5), ms(1_500)]) }),
