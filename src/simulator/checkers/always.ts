@@ -1,6 +1,7 @@
 import type { NodeKind } from '../node/context.ts'
 import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import { validateProperty } from './arguments.ts'
+import { DeferredViolations } from './deferred-violations.ts'
 import { createEvaluator, type Kinds, prepareEvaluation, type StatesOf } from './predicate.ts'
 import {
   type Answer,
@@ -53,33 +54,27 @@ export function always(
       // `evaluation.answer(node)` evaluates the predicate after that node has changed.
       let evaluation = prepareEvaluation(kinds, predicate, nodes)
       let checkCount = 0
-      // By node: a violation that is reported once its write is durable, unless it crashes first.
-      const deferred = new Map<NodeView | null, string>()
+      const deferred = new DeferredViolations()
       const evaluate = (node: NodeView | null) =>
         toViolationMessage(requireAnswer(evaluation.answer(node), name))
       const changed = (node: NodeView | null) => {
         checkCount++
-        const message = evaluate(node)
-        if (deferred.size === 0) return message
-        const earlier = node?.up ? deferred.get(node) : null
-        deferred.delete(node)
-        return message ?? earlier ?? null
+        const earlier = deferred.take(node)
+        return evaluate(node) ?? earlier
       }
       return {
         changed,
-        // Another node may end the violation before this one's write is durable.
-        missed(node, isWholeStep) {
-          if (!isWholeStep) return evaluation.missed?.(node)
-          const message = evaluate(node)
-          if (message !== null)
-            deferred.set(node, `${message || 'violated'}, when ${node.id} began its latest write`)
+        missed(node, now) {
+          deferred.take(node)
+          if (now === undefined) evaluation.missed?.(node)
+          else deferred.add(node, evaluate(node))
         },
         /**
          * On a membership change; `isThere` is true for a joining node and false for one that left.
          */
         regrouped(node) {
           // Like a crash, a removal loses the pending write.
-          deferred.delete(node)
+          deferred.take(node)
           evaluation = prepareEvaluation(kinds, predicate, nodes)
           return node.isThere ? null : changed(null)
         },

@@ -2,6 +2,7 @@ import { formatTime, type Micros } from '../kernel/time.ts'
 import type { NodeKind } from '../node/context.ts'
 import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import { validateProperty } from './arguments.ts'
+import { DeferredViolations } from './deferred-violations.ts'
 import { checkEventuallyOptions, type EventuallyOptions } from './eventually.ts'
 import {
   createEvaluator,
@@ -108,10 +109,15 @@ function monitorDeadline(createEvaluation: () => Evaluation, timeLimit: Micros):
   let hasChanged = false
   let checkCount = 0
   let failureReason: string | null = null
+  const deferred = new DeferredViolations()
 
-  const evaluate = (changed: NodeView | null) => {
+  const findFailure = (changed: NodeView | null) => {
     evaluation ??= createEvaluation()
-    failureReason = toViolationMessage(evaluation.answer(changed))
+    return toViolationMessage(evaluation.answer(changed))
+  }
+  const evaluate = (changed: NodeView | null) => {
+    const earlier = deferred.take(changed)
+    failureReason = findFailure(changed) ?? earlier
     if (hasChanged) checkCount++
   }
   const describeFailure = (at: Micros) =>
@@ -134,12 +140,16 @@ function monitorDeadline(createEvaluation: () => Evaluation, timeLimit: Micros):
       hasChanged = false
     },
     changed,
-    // Records a change that is not checked now, because it is not yet durable.
-    missed: (node) => evaluation?.missed?.(node),
+    missed(node, now) {
+      deferred.take(node)
+      if (now === undefined || deadline === null || now <= deadline) evaluation?.missed?.(node)
+      else deferred.add(node, findFailure(node))
+    },
     /** On a membership change; `isThere` is true for a joining node and false for one that left. */
-    regrouped({ isThere }, now) {
+    regrouped(node, now) {
+      deferred.take(node)
       evaluation = null
-      return isThere ? null : changed(null, now)
+      return node.isThere ? null : changed(null, now)
     },
     isAttentive: () => deadline !== null || !hasChanged,
     healed(now) {

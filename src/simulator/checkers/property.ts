@@ -82,10 +82,10 @@ export interface Monitor {
   changed?(node: NodeView, now: Micros): string | null
   /**
    * Called instead of `changed` while the node's writes are not yet durable. The change is not
-   * checked now, but is visible when another node changes. `isWholeStep` is set if the property has
-   * no `news` and reads the node itself, not one of its parts, of which a step may change several.
+   * checked now, but is visible when another node changes. `now` is given if the monitor may
+   * evaluate the step: it knows of all that the step changed, and `changed` follows, even on a crash.
    */
-  missed?: ((node: NodeView, isWholeStep?: boolean) => void) | undefined
+  missed?: ((node: NodeView, now?: Micros) => void) | undefined
   /**
    * Whether the monitor currently needs `changed` calls. Polled at the start of the run and after
    * each `changed` and `healed`. If omitted, the monitor is always active.

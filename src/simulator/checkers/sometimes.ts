@@ -56,8 +56,7 @@ export function sometimes<State>(
       }
       return {
         changed,
-        // Records a change that is not checked now, because it is not yet durable.
-        missed: (node) => goal.missed?.(node),
+        missed: (node, now) => (now === undefined ? goal.missed?.(node) : changed(node)),
         /**
          * On a membership change; `isThere` is true for a joining node and false for one that left.
          */

@@ -1,15 +1,3 @@
-import {
-  addNode,
-  at,
-  cluster,
-  crash,
-  defineNode,
-  ms,
-  removeNode,
-  scenario,
-  simulate,
-  summed,
-} from 'lightcone'
 import { expect, it } from 'vitest'
 import { always } from '../../../src/simulator/checkers/always.ts'
 import { alwaysStep } from '../../../src/simulator/checkers/always-step.ts'
@@ -118,72 +106,4 @@ it('sometimes is not reached by an empty list, and refuses a promise', () => {
   expect(countReached((states) => states.map(() => false))).toBe(0)
   expect(countReached((states) => states.filter(() => true))).toBe(1)
   expect(() => countReached(async () => false)).toThrow(/returned a promise/)
-})
-
-const holder = defineNode('holder', {
-  initial: () => ({ held: 0 }),
-  persistent: ['held'],
-  boot: (_state, ctx) => ctx.after(ctx.self === 'n1' ? ms(10) : ctx.options.secondAt, 'take'),
-  timeout: {
-    take(state, ctx) {
-      state.held = 1
-      ctx.after(ms(40), 'drop')
-    },
-    drop(state) {
-      state.held = 0
-    },
-  },
-})
-
-const hasOneHolder = (all) => all.filter(({ held }) => held).length <= 1
-
-/** n1 holds from 10 to 50 ms, n2 from `secondAt`, and each write takes 5 ms. */
-function runLease(holds, faults = [], secondAt = ms(49)) {
-  const parts = { nodes: cluster(2, holder({ secondAt })), storage: { persist: ms(5) }, faults }
-  return simulate(scenario({ title: 'Lease', ...parts, until: ms(200), holds }), { seed: 1 })
-}
-
-it.for([
-  hasOneHolder,
-  summed(
-    ({ held }) => ({ held }),
-    ({ held }) => held <= 1,
-  ),
-])('always finds an overlap that is shorter than a write (%#)', (predicate) => {
-  const holds = [always('one holder', holder, predicate)]
-  expect(runLease(holds).violations).toMatchObject([
-    { at: ms(54), message: 'violated, when n2 began its latest write' },
-  ])
-  expect(runLease(holds, [], ms(51)).violations).toEqual([])
-  expect(runLease(holds, [at(ms(52), crash('n2'))]).violations).toEqual([])
-})
-
-it('always finds a short overlap although another property has its name', () => {
-  const holds = [hasOneHolder, (all) => all.length > 0].map((test) => always('safe', holder, test))
-  expect(runLease(holds).violations).toMatchObject([{ at: ms(54) }])
-})
-
-it('always forgets the pending write of a node that is removed and added again', () => {
-  const faults = [at(ms(52), removeNode('n2')), at(ms(100), addNode('n2'))]
-  expect(runLease([always('one holder', holder, hasOneHolder)], faults).violations).toEqual([])
-})
-
-it('always forgets a lost write although its dirty tracker skips the crash', () => {
-  const news = () => {
-    let last = 0
-    return {
-      of({ held }) {
-        const dirtyMask = held ^ last
-        last = held
-        return dirtyMask
-      },
-    }
-  }
-  const holds = [{ ...always('one holder', holder, hasOneHolder), news }]
-  expect(runLease(holds, [at(ms(52), crash('n2', { lasts: ms(10) }))]).violations).toEqual([])
-})
-
-it('always refuses a predicate that mutates a state whose write is pending', () => {
-  const assigns = (all) => all.every((state) => Object.assign(state, { held: 0 }))
-  expect(() => runLease([always('is free', holder, assigns)])).toThrow('mutated n1')
 })

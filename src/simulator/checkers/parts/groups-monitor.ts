@@ -103,9 +103,13 @@ export class GroupsMonitor extends CombinedMonitor implements TraceMonitor {
   }
 
   /** Called for a change that is not checked now, because it is not yet durable. */
-  missed(node: NodeView): void {
+  missed(node: NodeView, now?: Micros): void {
     for (const { group, view } of this.groups.listKnown(node))
       this.innerByGroup.get(group)?.monitor.missed?.(view)
+    // A step may change several parts, so it is evaluated only once all of them are recorded.
+    if (now !== undefined && this.property.news === undefined)
+      for (const { group, view } of this.groups.listMembers(node))
+        this.innerByGroup.get(group)?.monitor.missed?.(view, now)
   }
 
   /** Called when a node joins or leaves the cluster. */

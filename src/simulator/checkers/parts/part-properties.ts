@@ -49,9 +49,12 @@ class ConjunctionMonitor extends CombinedMonitor implements TraceMonitor {
   }
 
   /** Called for a change that is not checked now, because it is not yet durable. */
-  missed(node: NodeView): void {
+  missed(node: NodeView, now?: Micros): void {
     for (const { monitor, property } of this.inner)
-      monitor.missed?.(node, readsEveryStep(property, node as WatchedNodes[number]))
+      monitor.missed?.(
+        node,
+        readsEveryStep(property, node as WatchedNodes[number]) ? now : undefined,
+      )
   }
 
   /** Called when a node joins or leaves the cluster. */

@@ -104,8 +104,9 @@ export class Observer implements EffectReader {
    * durable.
    */
   onUncheckedChange(instance: NodeInstance): void {
-    if (this.recorder.sharingDetector === null) this.checker.onUncheckedChange(instance)
-    else this.pendingGuard.run([instance], () => this.checker.onUncheckedChange(instance))
+    const { now } = this.eventList
+    if (this.recorder.sharingDetector === null) this.checker.onUncheckedChange(instance, now)
+    else this.pendingGuard.run([instance], () => this.checker.onUncheckedChange(instance, now))
     this.feed?.holdUntilDurable(instance)
   }
 

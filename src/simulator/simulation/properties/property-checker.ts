@@ -203,14 +203,14 @@ export class PropertyChecker {
    * Tells monitors, through `missed`, of a change that is not checked now, such as one that is not
    * yet durable.
    */
-  onUncheckedChange(instance: NodeInstance): void {
+  onUncheckedChange(instance: NodeInstance, now: Micros): void {
     const view = this.views[instance.index]
     // A copy of a run checks no properties, and has no views.
     if (view === undefined) return
     for (const tracked of this.properties)
       if (tracked.isActive && tracked.monitor.missed)
         callMonitor(tracked, () =>
-          tracked.monitor.missed!(view, readsEveryStep(tracked.property, view)),
+          tracked.monitor.missed!(view, readsEveryStep(tracked.property, view) ? now : undefined),
         )
   }
 
