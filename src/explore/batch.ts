@@ -261,7 +261,7 @@ export function allowedFaults(scenario: Scenario): string[] {
     if ('generate' in source) return listPossibleKinds(source, context)
     return 'fault' in source ? [faultLabel(source.fault)] : []
   })
-  const possible = listed.filter((kind) => context.nodes.length >= (nodesMinByKind[kind] ?? 1))
+  const possible = listed.filter((kind) => context.nodes.length >= (nodesMinByKind[kind] ?? 0))
   return [...new Set([...possible, ...networkFaults])]
 }
 

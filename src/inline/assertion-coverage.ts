@@ -2,6 +2,7 @@
 // node has made its check. Each gets a conditional breakpoint, which never pauses and removes itself.
 
 import { checkMistakes, lintPredicate } from '../simulator/checkers/predicate-lint.ts'
+import { commentOrLiteral } from '../simulator/data/source-text.ts'
 import { type AssertionSite, listAssertionSites } from './assertion-sites.ts'
 import { setBreakpoint } from './inspector.ts'
 import { cleanups } from './ownership.ts'
@@ -16,11 +17,14 @@ export class AssertionCoverage {
   private hasOtherChecks: boolean
   /** Describes an assertion that is reached, but cannot fail. */
   readonly mistake: string | undefined
+  /** An outer variable that a body without assertions assigns, presumably for a later one. */
+  readonly escapingResult: string | undefined
 
   /** Follows the assertions of `body` until the tracking of owners ends. */
   constructor(body: object, hasProperties: boolean) {
     this.hasOtherChecks = hasProperties || /\.(always|until)\(/.test(`${body}`)
     this.mistake = lintPredicate(body, checkMistakes)
+    this.escapingResult = findEscapingResult(body)
     const markReached = (reachedKey: string) => {
       this.hasOtherChecks = true
       // A function with a breakpoint is slow, so stop following the optional ones too.
@@ -57,4 +61,13 @@ export class AssertionCoverage {
       return kind === 'optional' && hasChecked ? [] : [problem]
     })
   }
+}
+
+function findEscapingResult(body: object): string | undefined {
+  const code = `${body}`.replace(commentOrLiteral, '')
+  if (/expect|assert|throw|class /.test(code)) return undefined
+  // A constant, as in `hasRetried = true`, records that some run did something.
+  return code
+    .match(/(?<=[{;\n]\s*)\w+(?= = (?!true|false))/g)
+    ?.find((name) => !new RegExp(`\\b(let|var|const)\\b[^;\\n]*\\b${name}\\b`).test(code))
 }

@@ -130,6 +130,10 @@ export class InlineCampaign {
             `the value of '${name}' is read, but always undefined. Its function must return one, and not await endless work.`,
           )
       if (coverage.mistake) warnings.add(`the test body ${coverage.mistake}`)
+      if (runs.length > 1 && coverage.escapingResult)
+        warnings.add(
+          `the outer variable '${coverage.escapingResult}' keeps the value of one run only. Check it inside the test body.`,
+        )
       for (const warning of coverage.check(!isSingleRun)) warnings.add(warning)
     }
     if (hiddenFailure) warnings.add(hiddenFailure)

@@ -19,10 +19,10 @@ export function resetWarnings(scenario: Scenario): void {
 /** Returns a warning for each property that has been checked only vacuously, and each idle bound. */
 export function listVacuityWarnings(
   { holds, verify }: Scenario,
-  { local }: TransitionSystem,
+  { local, budgets }: TransitionSystem,
 ): string[] {
   const { timers, firedTimers } = local
-  const { network, drops, synchronous, mayFire } = verify!
+  const { network, drops, crashes, synchronous, mayFire } = verify!
   const timerNames = new Set(
     synchronous ? timers.values.map((_, timer) => timers.getName(timer)) : [],
   )
@@ -46,6 +46,9 @@ export function listVacuityWarnings(
         ),
       network === 'duplicating' && drops === undefined
         ? "not exercised: drops (network: 'duplicating' needs the bound drops)"
+        : [],
+      crashes && !budgets.crashable.includes(true)
+        ? 'not exercised: crashes (clients crash only if mayCrash lists them)'
         : [],
     )
 }

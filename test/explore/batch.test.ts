@@ -5,6 +5,7 @@ import {
   chaos,
   cluster,
   crash,
+  crashes,
   defineNode,
   ms,
   oneIn,
@@ -121,6 +122,16 @@ it.each([
     )
   },
 )
+
+it('reports crashes as unexercised if all nodes are clients', () => {
+  const subject = scenario({
+    title: 'Clients',
+    nodes: { a: defineNode('user', { client: true, initial: () => ({}) })() },
+    faults: [crashes({ every: ms(100), downFor: [ms(1), ms(5)] })],
+    until: seconds(1),
+  })
+  expect(evaluateBatch(subject, emptyBatch(subject)).notExercised).toEqual(['fault crash'])
+})
 
 it('reports violated, missing, unreached and unexercised properties', () => {
   expect(evaluateBatch(rolled, combined)).toEqual({

@@ -191,3 +191,24 @@ describe('a check that no run reaches', () => {
     expect(report(body)).toEqual([])
   })
 })
+
+it('finds an outer variable that only a later assertion can check', () => {
+  const find = (body) => trackOwners(() => new AssertionCoverage(body, false).escapingResult)
+  let total = 0
+  let hasRun = false
+  const escapes = async (sim) => {
+    total = await sim.call('n', 'get')
+  }
+  const checks = async (sim) => {
+    total = await sim.call('n', 'get')
+    expect(total).toBe(2)
+  }
+  const keeps = async (sim) => {
+    let [first, last] = [0, 0]
+    last = await sim.call('n', 'get')
+    first = last
+    hasRun = true
+    return [first, hasRun]
+  }
+  expect([escapes, checks, keeps].map(find)).toEqual(['total', undefined, undefined])
+})

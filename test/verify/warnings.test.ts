@@ -170,3 +170,12 @@ test.for(['breadth', 'depth'])('an expected violation leaves no-crash undecided 
   expect(check({ holds: [noCrash] }).verdict).toBe('violated')
   expect(check({ holds: [noCrash], verify: { timeouts: 2 } }).warnings).toBeUndefined()
 })
+
+test.for([
+  [{ crashes: 1 }, [expect.stringContaining('not exercised: crashes')]],
+  [{ crashes: 1, mayCrash: ['a'] }, []],
+])('the bounds %j with only clients', ([bounds, warnings]) => {
+  const nodes = { a: defineNode('user', { client: true, initial: () => ({}) })() }
+  const subject = scenario({ title: 'Clients', nodes, until: 1e6, verify: bounds })
+  expect(verify(subject).warnings ?? []).toEqual(warnings)
+})

@@ -19,8 +19,8 @@ export function alwaysWithMemory<State, Memory extends object>(
 ): Property {
   refuseExtraArgument('alwaysWithMemory', 4, arguments)
   validateProperty('alwaysWithMemory', name, kind, { memory, observer: observe })
-  const property = createMemoryProperty(name, [kind.kind], {
-    memory: guardMemory(name, memory, observe),
+  const property: Property = createMemoryProperty(name, [kind.kind], {
+    memory: guardMemory(() => property, memory, observe),
     // The observer receives only nodes of this kind.
     observer: () => observe as (memory: Memory, state: unknown, node: NodeView) => Answer,
   })

@@ -1,8 +1,11 @@
+import { clone } from '../data/clone.ts'
 import { equal } from '../data/equal.ts'
 import { isObject } from '../data/kind.ts'
 import * as is from '../options/checks.ts'
-import { invalidValue } from '../options/messages.ts'
+import { invalid, invalidValue } from '../options/messages.ts'
+import { warnOfAssumption } from './assumption-warnings.ts'
 import { isKind, type Kinds, listKindNames } from './predicate.ts'
+import type { Property } from './property.ts'
 
 /**
  * Validates the arguments of a property constructor such as `always`, and returns the fields
@@ -37,10 +40,11 @@ export function validateProperty(
 
 /**
  * Wraps a property's `memory`, so that it refuses a primitive that one of `observers` assigns to.
- * The assignment would change only the parameter, and the property would remember nothing.
+ * The assignment would change only the parameter, and the property would remember nothing. It also
+ * warns of a memory, or a field of one, that keeps what an earlier run has put there.
  */
 export function guardMemory<Memory>(
-  name: string,
+  getProperty: () => Property,
   memory: () => Memory,
   ...observers: unknown[]
 ): () => Memory {
@@ -49,13 +53,21 @@ export function guardMemory<Memory>(
       String(observer),
     ),
   )
-  if (!isAssigned) return memory
+  let firstContents: Map<unknown, unknown> | undefined
   return () => {
     const value = memory()
-    is.ensure(
-      isObject(value),
-      `Expected the memory of '${name}' to be an object, since assigning to a parameter is forgotten; use a field, as in () => ({ count: 0 }).`,
-    )
+    if (isAssigned && !isObject(value))
+      throw invalid(
+        `Expected the memory of '${getProperty().name}' to be an object, since assigning to a parameter is forgotten; use a field, as in () => ({ count: 0 }).`,
+      )
+    const objects = [value, ...Object.values(Object(value))].filter(isObject)
+    firstContents ??= new Map(objects.map((object) => [object, clone(object)]))
+    if (objects.some((object) => !equal(object, firstContents!.get(object) ?? object)))
+      warnOfAssumption(
+        getProperty(),
+        'memory',
+        'keeps its memory from an earlier run, which can hide a violation. Create it inside the function, as in () => new Set().',
+      )
     return value
   }
 }

@@ -13,6 +13,7 @@ type Assumption =
   | 'initial values'
   | 'writes'
   | 'fields'
+  | 'memory'
   | 'sessions'
   | 'checkable'
   | 'samples'

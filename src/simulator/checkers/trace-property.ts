@@ -81,7 +81,7 @@ export function traceProperty<
     (onOutput ?? onSend ?? atEnd) !== undefined,
     `Expected traceProperty('${name}', …) to have onOutput, onSend or atEnd, got none.`,
   )
-  const createMemory = guardMemory(name, options.memory, onOutput, onSend)
+  const createMemory = guardMemory(() => property, options.memory, onOutput, onSend)
   const usage = { isExercised: false }
   const toMessage = (answer: Answer | null) => {
     if (answer === null) return null

@@ -1,10 +1,12 @@
 import {
+  alwaysWithMemory,
   defineNode,
   intactLogs,
   linearizable,
   orderedSequential,
   scenario,
   serializable,
+  traceProperty,
 } from 'lightcone'
 import { describe, expect, test } from 'vitest'
 import { takeAssumptionWarnings } from '../../../src/simulator/checkers/assumption-warnings.ts'
@@ -149,4 +151,25 @@ test('a model that mutates its state gets a warning, also beside a property of t
   expect(check(({ items }, input) => items.push(input) && { items })).toEqual([
     expect.stringContaining('mutates its state'),
   ])
+})
+
+describe.for([
+  (memory, add) => traceProperty('p', { memory, onOutput: add }),
+  (memory, add) => alwaysWithMemory('p', { kind: 'n' }, memory, add),
+])('a memory that outlives its run (%#)', (createProperty) => {
+  test.for([
+    ['is the shared object', (seen) => seen, 1],
+    ['holds the shared object', (seen) => ({ seen }), 1],
+    ['is a copy', (seen) => new Set(seen), 0],
+    ['is emptied first', (seen) => seen.clear() ?? seen, 0],
+  ])('%s', ([, createMemory, count]) => {
+    const seen = new Set()
+    const add = (memory) => (memory.seen ?? memory).add(1).size > 0
+    const property = createProperty(() => createMemory(seen), add)
+    for (const _ of [1, 2]) {
+      const monitor = property.monitor([])
+      expect((monitor.onOutput ?? monitor.changed).call(monitor, { value: {} })).toBeNull()
+    }
+    expect(takeAssumptionWarnings([property])).toHaveLength(count)
+  })
 })
