@@ -36,6 +36,8 @@ try {
   process.exitCode = reportError(error)
 }
 process.off('exit', reportEarlyExit).off('unhandledRejection', exitOnRejection)
+// A real timer in the user's files may still throw, and must not leave a green report.
+process.on('uncaughtExceptionMonitor', (error) => notifyReporters(String(error)))
 
 function exitOnRejection(reason: unknown): never {
   process.off('exit', reportEarlyExit)

@@ -45,7 +45,8 @@ process.on('disconnect', () => process.exit())
 
 /** Resets what a process exit would discard: listeners and cached user modules. */
 function forget() {
-  for (const signal of ['SIGINT', 'SIGTERM']) process.removeAllListeners(signal)
+  for (const event of ['SIGINT', 'SIGTERM', 'uncaughtExceptionMonitor'])
+    process.removeAllListeners(event)
   for (const stream of [process.stdout, process.stderr]) stream.removeAllListeners('error')
   for (const path of Object.keys(cache)) if (path.startsWith(files)) delete cache[path]
 }

@@ -99,6 +99,21 @@ describe('--reporter', () => {
     expect(report).toContain(message)
   })
 
+  it('an error after the verdict replaces the green report', async () => {
+    command.write(
+      'late.ts',
+      `import { defineNode, scenario } from 'lightcone'
+      setInterval(() => process.exitCode === 0 && Promise.reject(new Error('overdraft')), 10)
+      const node = defineNode('node', { initial: () => ({}) })
+      export default scenario({ title: 'Late', nodes: { n1: node() }, until: 1 })`,
+    )
+    const line = 'run late.ts --seeds 1 --jobs 1 --reporter junit --output-file late.xml'
+    // The option gives the command a process of its own.
+    const { code } = await command.run(line.split(' '), { onStderr() {} })
+    expect(code).toBe(1)
+    expect(`${command.read('late.xml')}`).toMatch(/errors="1".*overdraft/s)
+  })
+
   it('sharing on a rare path is refused alike with any --jobs', { tags: 'slow' }, async () => {
     command.write(
       'rare.ts',
