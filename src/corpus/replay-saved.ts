@@ -1,5 +1,5 @@
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
-import { replayWithOriginal } from '../explore/replay/original-plan.ts'
+import { fitsScenario, replayWithOriginal } from '../explore/replay/original-plan.ts'
 import { type Replay, type ReplayOutcome, replay } from '../explore/replay/replay.ts'
 import { equal } from '../simulator/data/equal.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
@@ -19,7 +19,7 @@ export interface SavedOutcome {
   /**
    * `reproduced`: it fails with the saved trace. `drifted`: it fails with a different trace.
    * `unfit`: its saved inputs or property no longer matches the scenario. `undecided` also covers a
-   * scenario that fails to load and a handler that never returns.
+   * scenario that fails to load, a refused mistake in its code and a handler that never returns.
    */
   readonly outcome: ReplayOutcome | 'unfit'
   /** The violation message, or the reason why the replay was inconclusive. */
@@ -46,7 +46,8 @@ export function replayWithAllProperties(
     ({ name, type }) => name !== failure.property && (type === 'always' || type === 'history'),
   )
   const replayRecord = (record: FailureRecord): Replay => {
-    const result = replay(scenario, record, options)
+    // Shared memory could hide the bug.
+    const result = replay(scenario, record, { ...options, messages: 'checked' })
     const { plan } = record
     if (result.outcome !== 'passes' || holds.length === 0) return result
     if (plan !== failure.original && !equal(plan, planOf(scenario, plan.seed))) return result
@@ -59,6 +60,7 @@ export function replayWithAllProperties(
       : result
   }
   return replayWithOriginal(
+    scenario,
     failure,
     replayRecord,
     isStillFailing,
@@ -85,7 +87,8 @@ export function replaySaved(
     return { ...common, outcome, message, ...details, declared }
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
-    return { ...common, outcome: 'unfit', message: error.message, declared }
+    const outcome = fitsScenario(scenario, failure) ? 'undecided' : 'unfit'
+    return { ...common, outcome, message: error.message, declared }
   }
 }
 

@@ -223,6 +223,7 @@ export class InlineCampaign {
         return this.execute({ plan })
       }
       const { result, note } = replayWithOriginal(
+        this.inline.scenario,
         failure,
         replay,
         (run) => run.verdict === 'violated',

@@ -6,6 +6,7 @@ import { replayWithAllProperties } from '../corpus/replay-saved.ts'
 import { formatCommand } from '../corpus/shell-command.ts'
 import { allowedFaults } from '../explore/batch.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
+import { fitsScenario } from '../explore/replay/original-plan.ts'
 import { restrictToFailure } from '../explore/replay/replay.ts'
 import { faultLabel } from '../simulator/faults/label.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
@@ -68,10 +69,10 @@ export function findFailingSavedFailure(
     } catch (error) {
       if (!(error instanceof UsageError)) throw error
       if (!isCertain) continue
-      const advice = `To remove saved failures that do not fit their scenario any more:\n  ${formatCommand('corpus', 'prune')}`
-      return {
-        message: `The saved failure ${path} cannot be replayed: ${error.message}\n${advice}`,
-      }
+      const advice = fitsScenario(scenario, failure)
+        ? ''
+        : `\nTo remove saved failures that do not fit their scenario any more:\n  ${formatCommand('corpus', 'prune')}`
+      return { message: `The saved failure ${path} cannot be replayed: ${error.message}${advice}` }
     }
     if (replayed === null || replayed.finding === 'upheld' || !failsTest(replayed)) continue
     if (replayed.finding === 'undecided')

@@ -1,4 +1,4 @@
-import { cluster, defineNode, scenario, traceProperty } from 'lightcone'
+import { always, cluster, defineNode, scenario, traceProperty } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { hasExpectedOutcome, replaySaved } from '../../src/corpus/replay-saved.ts'
 import { createFailureRecord } from '../../src/explore/replay/create-failure-record.ts'
@@ -101,5 +101,49 @@ describe('a saved failure', () => {
       message: expect.stringContaining("got 'x1'"),
     })
     expect(hasExpectedOutcome(without)).toBe(false)
+  })
+})
+
+describe('a saved failure whose code has a refused mistake', () => {
+  /** n1 sends its log, and appends to it later without sending it again. */
+  const createScenario = (copy, predicate = ([a, b]) => a.log.length === b.log.length) => {
+    const replica = defineNode('replica', {
+      initial: () => ({ log: [] }),
+      boot(state, ctx) {
+        if (ctx.self !== 'n1') return
+        ctx.send('n2', { type: 'log', log: copy(state.log) })
+        ctx.after(500_000, 'append')
+      },
+      timeout: { append: (state) => state.log.push(1) },
+      on: {
+        log(state, { log }) {
+          state.log = log
+        },
+      },
+    })
+    const holds = [always('same length', replica, predicate)]
+    return scenario({ title: 'Logs', nodes: cluster(2, replica()), until: 1_000_000, holds })
+  }
+  const copying = createScenario(structuredClone)
+  const record = createFailureRecord(copying, planOf(copying, 1), 'same length', names)
+  const replayOn = (subject, changes) =>
+    replaySaved(subject, { ...saved, failure: { ...record, ...changes } })
+
+  it('is undecided if shared memory hides it, also after another has been replayed', () => {
+    const sharing = createScenario((log) => log)
+    const shortPlan = { ...record.plan, until: 1000 }
+    expect(replayOn(sharing, { plan: shortPlan }).outcome).toBe('passes')
+    for (const changes of [{}, { plan: shortPlan, original: record.plan }])
+      expect(replayOn(sharing, changes)).toMatchObject({
+        outcome: 'undecided',
+        message: expect.stringContaining('share no memory'),
+      })
+  })
+
+  it('is undecided, and so not pruned, if its predicate throws', () => {
+    expect(replayOn(createScenario(structuredClone, ([a]) => a.typo.length)).outcome).toBe(
+      'undecided',
+    )
+    expect(replayOn(copying, { property: 'renamed' }).outcome).toBe('unfit')
   })
 })

@@ -2,7 +2,10 @@
 // disagree: either the change has fixed only one of them, or shrinking had changed the bug.
 
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import { validatePlan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { FailureRecord } from './failure-record.ts'
+import { restrictToFailure } from './replay.ts'
 
 /** The replay that counts for a saved failure. */
 export interface CheckedReplay<Result> {
@@ -15,11 +18,12 @@ export interface CheckedReplay<Result> {
 
 /**
  * Replays a saved failure and its original. It still fails if either does.
- * @param replay Runs a record's plan. For the original, a `UsageError` means that it no longer fits.
+ * @param replay Runs a record's plan. An original that no longer fits the scenario is ignored.
  * @param fails Whether a result shows the failure.
  * @param originalFails The same for the original, which may have to meet more.
  */
 export function replayWithOriginal<Result>(
+  scenario: Scenario,
   failure: FailureRecord,
   replay: (record: FailureRecord) => Result,
   fails: (result: Result) => boolean,
@@ -37,7 +41,25 @@ export function replayWithOriginal<Result>(
       : { ...shrunk, note: onlyShrunkFails }
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
-    return shrunk
+    if (fails(shrunk.result) || !succeeds(() => validatePlan(scenario, plan))) return shrunk
+    throw error
+  }
+}
+
+/**
+ * Whether the scenario still has a failure's property and accepts its plan. An error in the replay
+ * is then a mistake in the code, and no reason to delete the failure.
+ */
+export function fitsScenario(scenario: Scenario, failure: FailureRecord): boolean {
+  return succeeds(() => validatePlan(restrictToFailure(scenario, failure), failure.plan))
+}
+
+function succeeds(validate: () => void): boolean {
+  try {
+    validate()
+    return true
+  } catch {
+    return false
   }
 }
 

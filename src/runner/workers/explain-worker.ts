@@ -41,6 +41,7 @@ export default defineScenarioWorker<ExplainTask, Explanation | null>((scenario, 
   const failure =
     task.failure &&
     replayWithOriginal(
+      scenario,
       task.failure,
       (record) => replay(scenario, record, { vitals }),
       isStillFailing,
