@@ -108,7 +108,7 @@ export function beginEpoch(log: Log, epoch: number): void {
 
 /** The log's latest leader epoch, or −1 if it has none. */
 export function getLastEpoch({ epochs }: Log): number {
-  return epochs.length === 0 ? -1 : epochs[epochs.length - 1]!.epoch
+  return epochs.at(-1)?.epoch ?? -1
 }
 
 export const getEndPosition = (log: Log): Position => ({
