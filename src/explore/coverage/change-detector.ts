@@ -1,7 +1,7 @@
 import type { NodeView, WatchedNodes } from '../../simulator/checkers/property.ts'
 import { hashText } from '../../simulator/kernel/text-hash.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { StateAbstraction } from './state-abstraction.ts'
+import { createStateAbstraction } from './state-abstraction.ts'
 
 /**
  * Detects changes of abstract state: a coarse summary of the nodes' states, as defined by the
@@ -15,7 +15,7 @@ export function createChangeDetector(
 ) {
   let descriptionHash = 0
   const watched = nodes.filter(({ kind }) => kinds.includes(kind))
-  const abstraction = new StateAbstraction(watched)
+  const abstraction = createStateAbstraction(watched)
   /** Maps a node's index in the run to its index in the abstraction. */
   const abstractionIndexes = nodes.map((node) => watched.indexOf(node))
   const states = {}

@@ -1,6 +1,7 @@
 import { difference } from '../../problems/node-lists.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
+import { getCached } from './bounded-cache.ts'
 import type { ConsistentHashingBug } from './bugs.ts'
 import { type PlacementMutant, placementBugs } from './placement/bugs.ts'
 import { hashRing } from './placement/hash-ring.ts'
@@ -55,14 +56,9 @@ export class Partitioning {
 
   /** The nodes that hold `key`, the primary first (§4.3). */
   preferenceList(key: string): readonly NodeId[] {
-    let list = this.preferenceListCache.get(key)
-    if (list === undefined) {
-      if (this.preferenceListCache.size >= CACHED_PREFERENCE_LISTS_MAX)
-        this.preferenceListCache.clear()
-      list = this.placement.place(key, this.settings.replicas)
-      this.preferenceListCache.set(key, list)
-    }
-    return list
+    return getCached(this.preferenceListCache, CACHED_PREFERENCE_LISTS_MAX, key, () =>
+      this.placement.place(key, this.settings.replicas),
+    )
   }
 
   /** Returns the change from an earlier partitioning to this one. */
@@ -139,19 +135,12 @@ export function getPartitioning(
   const sortedNames = names.toSorted().join(' ')
   const buildFaultyPlacement = bug === null ? undefined : placementMutants[bug]?.plant
   const cacheKey = `${placement}/${virtualNodes}/${replicas}/${bug} ${buildFaultyPlacement ? names.join(' ') : sortedNames}`
-  let partitioning = partitionings.get(cacheKey)
-  if (partitioning === undefined) {
-    if (partitionings.size >= CACHED_PARTITIONINGS_MAX) partitionings.clear()
+  const partitioning = getCached(partitionings, CACHED_PARTITIONINGS_MAX, cacheKey, () => {
     const builtPlacement = buildFaultyPlacement
       ? buildFaultyPlacement(members, { virtualNodes })
       : placements[placement](createMembership(members), virtualNodes)
-    partitioning = new Partitioning(
-      { placement, virtualNodes, replicas, bug },
-      builtPlacement,
-      sortedNames,
-    )
-    partitionings.set(cacheKey, partitioning)
-  }
+    return new Partitioning({ placement, virtualNodes, replicas, bug }, builtPlacement, sortedNames)
+  })
   partitioningByMemberList.set(members, partitioning)
   return partitioning
 }

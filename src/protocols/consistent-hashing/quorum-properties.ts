@@ -9,7 +9,7 @@ import { getOrCreate } from '../../simulator/data/collections.ts'
 import { fingerprint } from '../../simulator/data/fingerprint.ts'
 import { getField, setField } from '../../simulator/data/kind.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
-import { StoreChangeDetector } from './store-change-detector.ts'
+import { createStoreChangeDetector } from './store-change-detector.ts'
 import { storeNode } from './store-node.ts'
 import { getCell, type StoreNode, servesKey } from './store-state.ts'
 
@@ -22,22 +22,17 @@ interface WriteHistory {
 }
 
 /** Finds the keys whose replicas may differ from what they were at the previous call. */
-class AffectedKeys {
-  private readonly stores: readonly NodeView<StoreNode>[]
-  private readonly cursor = new ChangeCursor()
+function createAffectedKeys(stores: readonly NodeView<StoreNode>[]) {
+  const cursor = new ChangeCursor()
   /** Everything but the cells that decides who serves a key; `null` if it was not recorded. */
-  private layout: string | null = null
+  let layout: string | null = null
   /** By node, all keys at the previous call if its changes were unknown. */
-  private readonly earlierKeys = new Map<NodeId, readonly string[]>()
-
-  constructor(stores: readonly NodeView<StoreNode>[]) {
-    this.stores = stores
-  }
+  const earlierKeys = new Map<NodeId, readonly string[]>()
 
   /** Returns `null` if any key may be affected. */
-  advance(): string[] | null {
-    const { stores, layout } = this
-    this.layout = stores.some(isTracked)
+  function advance(): string[] | null {
+    const earlierLayout = layout
+    layout = stores.some(isTracked)
       ? fingerprint(
           stores.map(({ state: { id, admitted, view, settings } }) => [
             id,
@@ -47,22 +42,24 @@ class AffectedKeys {
           ]),
         )
       : null
-    if (this.layout === null) return null
-    const keysByStore = stores.map((store) => this.listChangedKeys(store))
-    return this.layout !== layout || keysByStore.includes(null)
+    if (layout === null) return null
+    const keysByStore = stores.map((store) => listChangedKeys(store))
+    return layout !== earlierLayout || keysByStore.includes(null)
       ? null
       : (keysByStore.flat() as string[])
   }
 
-  private listChangedKeys(store: NodeView<StoreNode>): readonly string[] | null {
-    const earlier = this.earlierKeys.get(store.id)
-    this.earlierKeys.delete(store.id)
-    const changed = this.cursor.advance(store, store.state.cells)
+  function listChangedKeys(store: NodeView<StoreNode>): readonly string[] | null {
+    const earlier = earlierKeys.get(store.id)
+    earlierKeys.delete(store.id)
+    const changed = cursor.advance(store, store.state.cells)
     if (changed !== null) return changed
     const keys = Object.keys(store.state.cells)
-    this.earlierKeys.set(store.id, keys)
+    earlierKeys.set(store.id, keys)
     return earlier === undefined ? null : [...earlier, ...keys]
   }
+
+  return { advance }
 }
 
 /**
@@ -74,11 +71,11 @@ class AffectedKeys {
 export const noReadQuorumIsStale = withChangeTracking(
   {
     // The change detector, which skips the check after events that change nothing relevant.
-    news: () => new StoreChangeDetector(),
+    news: createStoreChangeDetector,
     ...createKindProperty('no read quorum is stale', storeNode, {
       memory: (): WriteHistory => ({ latest: {}, seen: {} }),
       observer(stores) {
-        const affectedKeys = new AffectedKeys(stores)
+        const affectedKeys = createAffectedKeys(stores)
         const findStaleQuorum = (key: string, version: Version): string | null => {
           const stale = new Map<number, NodeId[]>()
           for (const { id, state } of stores) {

@@ -13,14 +13,14 @@ export const dirtyBits = { view: 1, acknowledgements: 2 }
  * Detects changes to the fields of a store node or the membership service that safety properties
  * read, so that most events need no check.
  */
-export class StoreChangeDetector implements News {
-  private viewNumber = -1
-  private isViewComplete = false
-  private incarnation = -1
-  private acknowledged: StoreNode['acknowledged'] = null
+export function createStoreChangeDetector(): News {
+  let viewNumber = -1
+  let isViewComplete = false
+  let lastIncarnation = -1
+  let lastAcknowledged: StoreNode['acknowledged'] = null
 
   /** Returns the dirty mask of the changes since the previous call. */
-  of(state: unknown): number {
+  function of(state: unknown): number {
     const {
       view,
       incarnation = 0,
@@ -29,16 +29,18 @@ export class StoreChangeDetector implements News {
     const number = view === null ? 0 : view.number
     const complete = view?.complete ?? false
     const dirtyMask =
-      (number !== this.viewNumber ? dirtyBits.view : 0) |
-      (complete !== this.isViewComplete ||
-      incarnation !== this.incarnation ||
-      acknowledged !== this.acknowledged
+      (number !== viewNumber ? dirtyBits.view : 0) |
+      (complete !== isViewComplete ||
+      incarnation !== lastIncarnation ||
+      acknowledged !== lastAcknowledged
         ? dirtyBits.acknowledgements
         : 0)
-    this.viewNumber = number
-    this.isViewComplete = complete
-    this.incarnation = incarnation
-    this.acknowledged = acknowledged
+    viewNumber = number
+    isViewComplete = complete
+    lastIncarnation = incarnation
+    lastAcknowledged = acknowledged
     return dirtyMask
   }
+
+  return { of }
 }

@@ -20,7 +20,7 @@ import {
   replicationFactor,
 } from './placement/properties.ts'
 import { getRepartitioning, preferenceList } from './preference-list.ts'
-import { dirtyBits, StoreChangeDetector } from './store-change-detector.ts'
+import { createStoreChangeDetector, dirtyBits } from './store-change-detector.ts'
 import { storeNode } from './store-node.ts'
 import { getCell, type StoreNode } from './store-state.ts'
 import type { View } from './view.ts'
@@ -34,8 +34,6 @@ function memoize<Subject extends object, Result>(compute: (subject: Subject) => 
   const cache = new WeakMap<Subject, Result>()
   return (subject: Subject): Result => getOrCreate(cache, subject, () => compute(subject))
 }
-
-const createChangeDetector = () => new StoreChangeDetector()
 
 /**
  * Creates a property over the views that store nodes install. `check` may see the same view more
@@ -51,7 +49,7 @@ function createViewProperty<Memory extends object>(
   return {
     ...alwaysWithMemory(name, storeNode, createMemory, observe),
     // `news` creates the change detector, and `reads` selects the changes that trigger a check.
-    news: createChangeDetector,
+    news: createStoreChangeDetector,
     reads: dirtyBits.view,
   }
 }
@@ -143,7 +141,7 @@ export const sameMembersPlaceAlike = createViewProperty(
 
 /** No acknowledged write is lost, over any changes of membership. */
 export const noAcknowledgedStoreWriteLost: Property = {
-  news: createChangeDetector,
+  news: createStoreChangeDetector,
   ...noAcknowledgedWriteLost<StoreNode, MembershipService>({
     store: storeNode,
     directory: membershipService,

@@ -1,4 +1,5 @@
 import { difference, without } from '../../problems/node-lists.ts'
+import { getCached } from '../../protocols/consistent-hashing/bounded-cache.ts'
 import { hashRing } from '../../protocols/consistent-hashing/placement/hash-ring.ts'
 import type { RingPlacement } from '../../protocols/consistent-hashing/placement/ring.ts'
 import { getOrCreate, increment } from '../../simulator/data/collections.ts'
@@ -150,17 +151,6 @@ function getTopology(
 }
 
 const KEYS_MAX = 2_000
-
-/** A cache that has more than `sizeMax` entries starts again. */
-function getCached<Value>(
-  cache: Map<string, Value>,
-  sizeMax: number,
-  key: string,
-  create: () => Value,
-): Value {
-  if (cache.size > sizeMax) cache.clear()
-  return getOrCreate(cache, key, create)
-}
 
 /** Replica placement for a ring, including any join or leave in progress. */
 export class ReplicaLayout {

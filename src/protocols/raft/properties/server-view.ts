@@ -37,56 +37,56 @@ export const onLeader = (bits: number) => bits << 4
  * Detects changes to the fields that the Figure 3 properties read, so that events such as most
  * heartbeats need no check. Only the end of the log is compared; log matching covers the rest.
  */
-class ServerChangeDetector implements News {
-  private term = -1
-  private commitIndex = -1
-  private lastApplied = -1
-  private role = ''
-  private lastLogIndex = -1
-  private lastLogTerm = -1
+export function createServerChangeDetector(): News {
+  let term = -1
+  let commitIndex = -1
+  let lastApplied = -1
+  let roleName = ''
+  let lastLogIndex = -1
+  let lastLogTerm = -1
 
   /**
    * Returns the dirty mask of the changes since the previous call. It compares values, because a
    * handler may mutate the role, the last entry or the snapshot in place.
    */
-  of(state: unknown): number {
+  function of(state: unknown): number {
     const server = state as RaftState
     const role = getRoleName(server)
     const end = lastIndex(server)
     const endTerm = lastTerm(server)
     const dirtyMask =
-      (role !== this.role || server.currentTerm !== this.term ? dirtyBits.leadership : 0) |
-      (end !== this.lastLogIndex || endTerm !== this.lastLogTerm ? dirtyBits.log : 0) |
-      (server.commitIndex !== this.commitIndex ? dirtyBits.committed : 0) |
-      (server.lastApplied !== this.lastApplied ? dirtyBits.applied : 0)
-    this.role = role
-    this.term = server.currentTerm
-    this.lastLogIndex = end
-    this.lastLogTerm = endTerm
-    this.commitIndex = server.commitIndex
-    this.lastApplied = server.lastApplied
-    return this.role === 'leader' ? dirtyMask | onLeader(dirtyMask) : dirtyMask
+      (role !== roleName || server.currentTerm !== term ? dirtyBits.leadership : 0) |
+      (end !== lastLogIndex || endTerm !== lastLogTerm ? dirtyBits.log : 0) |
+      (server.commitIndex !== commitIndex ? dirtyBits.committed : 0) |
+      (server.lastApplied !== lastApplied ? dirtyBits.applied : 0)
+    roleName = role
+    term = server.currentTerm
+    lastLogIndex = end
+    lastLogTerm = endTerm
+    commitIndex = server.commitIndex
+    lastApplied = server.lastApplied
+    return roleName === 'leader' ? dirtyMask | onLeader(dirtyMask) : dirtyMask
   }
-}
 
-export const createServerChangeDetector = () => new ServerChangeDetector()
+  return { of }
+}
 
 /** Detects changes to `currentTerm` and `votedFor`. */
-class VoteChangeDetector implements News {
-  private term = -1
-  private votedFor: NodeId | null = null
+export function createVoteChangeDetector(): News {
+  let term = -1
+  let vote: NodeId | null = null
 
   /** Returns 1 if either has changed since the previous call, or else 0. */
-  of(state: unknown): number {
+  function of(state: unknown): number {
     const { currentTerm, votedFor } = state as RaftState
-    if (currentTerm === this.term && votedFor === this.votedFor) return 0
-    this.term = currentTerm
-    this.votedFor = votedFor
+    if (currentTerm === term && votedFor === vote) return 0
+    term = currentTerm
+    vote = votedFor
     return 1
   }
-}
 
-export const createVoteChangeDetector = () => new VoteChangeDetector()
+  return { of }
+}
 
 /**
  * Returns a function that finds the first offset in a server's `log` at which the entry object, its
