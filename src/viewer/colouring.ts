@@ -1,5 +1,5 @@
 import { computed, effect, signal } from '@preact/signals'
-import { countBy } from '../simulator/data/collections.ts'
+import { countBy, sortBy } from '../simulator/data/collections.ts'
 import { type Field, listFieldChanges } from './model/field-changes.ts'
 import { computeFieldMarks } from './model/field-marks.ts'
 import { assignHues, type Hues } from './model/hues.ts'
@@ -70,7 +70,7 @@ export function createColouring(runs: RunSelection) {
 
 function listMessageTypes({ flights }: ShownRun): string[] {
   const counts = countBy(flights, ({ message }) => message.type)
-  return [...counts].sort((a, b) => b[1] - a[1]).map(([type]) => type)
+  return sortBy(counts, ([, count]) => -count).map(([type]) => type)
 }
 
 /** Defers expensive work until after the next frame is painted. */

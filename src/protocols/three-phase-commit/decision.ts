@@ -105,3 +105,15 @@ export function sendNext(site: Site, ctx: Ctx): void {
   ctx.send(next.to, next.message)
   ctx.after(ctx.options.sendingTime ?? 0, 'sending')
 }
+
+/**
+ * Replies with the decision, if there is one, and returns whether it did. A site that has not voted
+ * aborts first.
+ */
+export function replyIfDecided(site: Site, transaction: TransactionId, ctx: Ctx): boolean {
+  if (site.transactions[transaction] === undefined) voteNo(site, transaction)
+  const entry = site.transactions[transaction]!
+  if (isOpen(entry)) return false
+  ctx.reply({ type: entry.status, transaction })
+  return true
+}

@@ -8,16 +8,18 @@ import type { TransactionId } from '../../problems/atomic-commit.ts'
 import { without } from '../../problems/node-lists.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
+import type { NodeParts } from '../../simulator/node/definition-fields.ts'
 import { selectRules } from './bugs.ts'
 import { getResponseTimeout, startPreCommit } from './coordination.ts'
-import { decide, sendToSites } from './decision.ts'
-import type { UndecidedStatus } from './messages.ts'
+import { decide, replyIfDecided, sendToSites } from './decision.ts'
+import type { ThreePhaseCommitMessage, UndecidedStatus } from './messages.ts'
 import {
   type Ctx,
   getActiveTransaction,
   type OpenTransaction,
   type Site,
   type ThreePhaseCommitOptions,
+  type ThreePhaseCommitTimeout,
 } from './site.ts'
 
 /**
@@ -44,25 +46,66 @@ export function electNextCoordinator(site: Site, transaction: TransactionId, ctx
   ctx.after(getCoordinatorTimeout(ctx.options), 'coordinator', transaction)
 }
 
-/**
- * Takes over as coordinator. A site that already coordinates restarts its state request only if it
- * learns of new failures.
- */
-export function handleElected(
-  site: Site,
-  transaction: TransactionId,
-  up: readonly NodeId[],
-  ctx: Ctx,
-): void {
-  const openTransaction = getActiveTransaction(site, transaction)
-  if (openTransaction === null || !up.includes(ctx.self)) return
-  const hasNewFailures = shrinkUpSet(site, transaction, openTransaction, up)
-  if (
-    openTransaction.round === null ||
-    (hasNewFailures && openTransaction.round.awaits === 'states')
-  )
-    requestStates(site, transaction, openTransaction, ctx)
-}
+export const terminationHandlers = {
+  /**
+   * Takes over as coordinator. A site that already coordinates restarts its state request only if it
+   * learns of new failures.
+   */
+  elected(site, { transaction, up }, ctx) {
+    if (replyIfDecided(site, transaction, ctx)) return
+    const openTransaction = getActiveTransaction(site, transaction)
+    if (openTransaction === null || !up.includes(ctx.self)) return
+    const hasNewFailures = shrinkUpSet(site, transaction, openTransaction, up)
+    if (
+      openTransaction.round === null ||
+      (hasNewFailures && openTransaction.round.awaits === 'states')
+    )
+      requestStates(site, transaction, openTransaction, ctx)
+  },
+
+  stateReq(site, { transaction, up }, ctx) {
+    if (replyIfDecided(site, transaction, ctx)) return
+    const openTransaction = getActiveTransaction(site, transaction)
+    if (
+      openTransaction === null ||
+      openTransaction.round !== null ||
+      !up.includes(ctx.self) ||
+      !openTransaction.up.includes(ctx.from)
+    )
+      return
+    shrinkUpSet(site, transaction, openTransaction, up)
+    ctx.reply({
+      type: 'state',
+      transaction,
+      status: openTransaction.status,
+      up: [...openTransaction.up],
+    })
+    ctx.after(getCoordinatorTimeout(ctx.options), 'coordinator', transaction)
+  },
+
+  state(site, { transaction, status, up }, ctx) {
+    if (replyIfDecided(site, transaction, ctx)) return
+    const openTransaction = getActiveTransaction(site, transaction)
+    if (openTransaction?.round?.awaits !== 'states' || !openTransaction.up.includes(ctx.from))
+      return
+    if (shrinkUpSet(site, transaction, openTransaction, up)) {
+      requestStates(site, transaction, openTransaction, ctx)
+      return
+    }
+    // A response to an earlier request: the sender does not yet know of all failures.
+    if (up.length > openTransaction.up.length) return
+    const { reports } = openTransaction.round
+    reports[ctx.from] = status
+    if (openTransaction.up.every((id) => id === ctx.self || reports[id] !== undefined))
+      applyTerminationRule(site, transaction, openTransaction, { ...reports }, ctx)
+  },
+} satisfies NodeParts<
+  Site,
+  ThreePhaseCommitMessage,
+  ThreePhaseCommitOptions,
+  ThreePhaseCommitTimeout,
+  never
+>['on']
 
 function requestStates(
   site: Site,
@@ -77,51 +120,6 @@ function requestStates(
   sendToSites(site, others, { type: 'stateReq', transaction, up: [...openTransaction.up] }, ctx)
   if (others.length === 0) applyTerminationRule(site, transaction, openTransaction, {}, ctx)
   else ctx.after(getResponseTimeout(ctx.options), 'answers', transaction)
-}
-
-export function reportState(
-  site: Site,
-  transaction: TransactionId,
-  up: readonly NodeId[],
-  ctx: Ctx,
-): void {
-  const openTransaction = getActiveTransaction(site, transaction)
-  if (
-    openTransaction === null ||
-    openTransaction.round !== null ||
-    !up.includes(ctx.self) ||
-    !openTransaction.up.includes(ctx.from)
-  )
-    return
-  shrinkUpSet(site, transaction, openTransaction, up)
-  ctx.reply({
-    type: 'state',
-    transaction,
-    status: openTransaction.status,
-    up: [...openTransaction.up],
-  })
-  ctx.after(getCoordinatorTimeout(ctx.options), 'coordinator', transaction)
-}
-
-export function countState(
-  site: Site,
-  transaction: TransactionId,
-  status: UndecidedStatus,
-  up: readonly NodeId[],
-  ctx: Ctx,
-): void {
-  const openTransaction = getActiveTransaction(site, transaction)
-  if (openTransaction?.round?.awaits !== 'states' || !openTransaction.up.includes(ctx.from)) return
-  if (shrinkUpSet(site, transaction, openTransaction, up)) {
-    requestStates(site, transaction, openTransaction, ctx)
-    return
-  }
-  // A response to an earlier request: the sender does not yet know of all failures.
-  if (up.length > openTransaction.up.length) return
-  const { reports } = openTransaction.round
-  reports[ctx.from] = status
-  if (openTransaction.up.every((id) => id === ctx.self || reports[id] !== undefined))
-    applyTerminationRule(site, transaction, openTransaction, { ...reports }, ctx)
 }
 
 /**

@@ -9,24 +9,29 @@ import { withOptionChecks } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { selectRules, threePhaseCommitBugs } from './bugs.ts'
 import { beginTransaction, countAck, countVote } from './coordination.ts'
-import { becomeCommittable, decide, prepare, readWork, sendNext, voteNo } from './decision.ts'
+import {
+  becomeCommittable,
+  decide,
+  prepare,
+  readWork,
+  replyIfDecided,
+  sendNext,
+  voteNo,
+} from './decision.ts'
 import type { ThreePhaseCommitMessage } from './messages.ts'
 import { recordRecoveredSite, recover, requestDecision } from './recovery.ts'
 import {
   type Ctx,
   getActiveTransaction,
-  isOpen,
   type Site,
   type ThreePhaseCommitOptions,
   type ThreePhaseCommitTimeout,
 } from './site.ts'
 import {
-  countState,
   electNextCoordinator,
   getCoordinatorTimeout,
-  handleElected,
-  reportState,
   retryWithResponders,
+  terminationHandlers,
 } from './termination.ts'
 
 const definition = defineNode<
@@ -101,15 +106,7 @@ const definition = defineNode<
       if (site.transactions[transaction] === undefined) voteNo(site, transaction)
       else decide(site, transaction, 'abort', ctx)
     },
-    elected(site, { transaction, up }, ctx) {
-      if (!replyIfDecided(site, transaction, ctx)) handleElected(site, transaction, up, ctx)
-    },
-    stateReq(site, { transaction, up }, ctx) {
-      if (!replyIfDecided(site, transaction, ctx)) reportState(site, transaction, up, ctx)
-    },
-    state(site, { transaction, status, up }, ctx) {
-      if (!replyIfDecided(site, transaction, ctx)) countState(site, transaction, status, up, ctx)
-    },
+    ...terminationHandlers,
     recovered(site, { transaction, status, up }, ctx) {
       if (!replyIfDecided(site, transaction, ctx))
         recordRecoveredSite(site, transaction, { status, up: [...up] }, ctx)
@@ -182,18 +179,6 @@ function castVote(
   ctx.output({ type: 'prepared', transaction, work })
   ctx.reply({ type: 'yes', transaction, result: readWork(site, work, ctx) })
   ctx.after(getCoordinatorTimeout(ctx.options), 'coordinator', transaction)
-}
-
-/**
- * Replies with the decision, if there is one, and returns whether it did. A site that has not voted
- * aborts first.
- */
-function replyIfDecided(site: Site, transaction: TransactionId, ctx: Ctx): boolean {
-  if (site.transactions[transaction] === undefined) voteNo(site, transaction)
-  const entry = site.transactions[transaction]!
-  if (isOpen(entry)) return false
-  ctx.reply({ type: entry.status, transaction })
-  return true
 }
 
 /** Adapts sites to the atomic commitment properties. */

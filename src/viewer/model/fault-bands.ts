@@ -1,4 +1,4 @@
-import { countBy } from '../../simulator/data/collections.ts'
+import { countBy, sortBy } from '../../simulator/data/collections.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { describeFault } from '../../simulator/faults/describe.ts'
 import { type Fault, isPermanent } from '../../simulator/faults/fault.ts'
@@ -80,7 +80,7 @@ export function computeBands(timeline: Timeline): Band[] {
     }
   }
   close(() => true, timeline.end)
-  return bands.sort((a, b) => a.from - b.from)
+  return sortBy(bands, ({ from }) => from)
 }
 
 const canHeal = ({ fault }: OpenBand) => fault === null || !isPermanent(fault)

@@ -4,7 +4,7 @@
 import type { History, Operation } from '../../../simulator/checkers/history.ts'
 import { createHistoryProperty } from '../../../simulator/checkers/history-property.ts'
 import type { Property } from '../../../simulator/checkers/property.ts'
-import { appendTo } from '../../../simulator/data/collections.ts'
+import { appendTo, sortBy } from '../../../simulator/data/collections.ts'
 import { fingerprint } from '../../../simulator/data/fingerprint.ts'
 import type { HdfsAnswer, HdfsRequest } from '../requests.ts'
 
@@ -70,7 +70,7 @@ function createPerFileProperty(
         .map((operation) => getRecordsRead(operation) ?? [])
         .reduce((a, b) => (b.length > a.length ? b : a))
       const violation = check({
-        events: events.sort((a, b) => a.at - b.at),
+        events: sortBy(events, ({ at }) => at),
         longest: fingerprintAll(longest),
       })
       return violation === null ? [] : [`${path}: ${violation}`]
