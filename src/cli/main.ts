@@ -37,7 +37,10 @@ try {
 }
 process.off('exit', reportEarlyExit).off('unhandledRejection', exitOnRejection)
 // A real timer in the user's files may still throw, and must not leave a green report.
-process.on('uncaughtExceptionMonitor', (error) => notifyReporters(String(error)))
+process.on('uncaughtExceptionMonitor', (error) => {
+  if (!process.exitCode && process.listenerCount('uncaughtException') === 0)
+    notifyReporters(String(error))
+})
 
 function exitOnRejection(reason: unknown): never {
   process.off('exit', reportEarlyExit)

@@ -66,8 +66,8 @@ export class AssertionCoverage {
 function findEscapingResult(body: object): string | undefined {
   const code = `${body}`.replace(commentOrLiteral, '')
   if (/expect|assert|throw|class /.test(code)) return undefined
-  // A constant, as in `hasRetried = true`, records that some run did something.
+  // The assignment of a computed value must be the only use of the name.
   return code
-    .match(/(?<=[{;\n]\s*)\w+(?= = (?!true|false))/g)
-    ?.find((name) => !new RegExp(`\\b(let|var|const)\\b[^;\\n]*\\b${name}\\b`).test(code))
+    .match(/(?<=[{;\n]\s*)\w+(?= = (await |\w+[.(]))/g)
+    ?.find((name) => code.split(new RegExp(`\\b${name}\\b`)).length === 2)
 }

@@ -119,7 +119,7 @@ export function createProgramNode<State>(
     boot,
     on,
     timeout,
-    createDescriber: (instance: NodeInstance) => createProgramDescriber(instance),
+    createDescriber: createProgramDescriber,
     hashProgram: () => [launch.entry, ...launch.replacements.values()].map(hashProgram).join(''),
   }
   return { kind, definition: definition as unknown as NodeDefinition, options: {} }

@@ -106,6 +106,9 @@ export function warnOfVacuousRun({ holds }: Scenario, { properties }: Run): void
       warnOfAssumption(property, 'exercised', 'was not exercised in a run.')
 }
 
+/** How many seeds are repeated for `warnOfFailedScript`. */
+export const scriptRunsMax = 10
+
 /** A test of one property ignores a script's result, but a script that fails skips its later steps. */
 export function warnOfFailedScript(
   scenario: Scenario,
@@ -113,7 +116,7 @@ export function warnOfFailedScript(
   runs: readonly SimulationOptions[],
 ): void {
   const script = scenario.holds.find(({ name }) => name === scriptPropertyName)
-  if (!script || !property) return
+  if (!script || !property || property === script) return
   for (const options of runs) {
     const { violations, plan } = simulate(withOnlyProperty(scenario, script), options)
     const failure = violations.find((it) => it.property === script.name)

@@ -10,6 +10,7 @@ import { fitsScenario } from '../explore/replay/original-plan.ts'
 import { restrictToFailure } from '../explore/replay/replay.ts'
 import { faultLabel } from '../simulator/faults/label.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
+import { SharingError } from '../simulator/simulation/isolation/object-contents.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { contradictsFixedParameters } from '../simulator/simulation/scenario/swarm.ts'
@@ -68,7 +69,7 @@ export function findFailingSavedFailure(
       replayed = isCertain ? replayOwn(scenario, selected) : replayTentatively(scenario, failure)
     } catch (error) {
       if (!(error instanceof UsageError)) throw error
-      if (!isCertain) continue
+      if (!isCertain && !(error instanceof SharingError)) continue
       const advice = fitsScenario(scenario, failure)
         ? ''
         : `\nTo remove saved failures that do not fit their scenario any more:\n  ${formatCommand('corpus', 'prune')}`

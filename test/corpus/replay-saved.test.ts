@@ -145,5 +145,7 @@ describe('a saved failure whose code has a refused mistake', () => {
       'undecided',
     )
     expect(replayOn(copying, { property: 'renamed' }).outcome).toBe('unfit')
+    const pins = [{ from: 'n1', to: 'renamed', nth: 1, arrivals: [] }]
+    expect(replayOn(copying, { plan: { ...record.plan, pins } }).outcome).toBe('unfit')
   })
 })

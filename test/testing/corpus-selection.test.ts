@@ -5,6 +5,7 @@ import { afterAll, describe, expect, it } from 'vitest'
 import '../../src/testing/vitest.ts'
 import { saveFailure } from '../../src/corpus/corpus.ts'
 import { createFailureRecord } from '../../src/explore/replay/create-failure-record.ts'
+import { always, cluster, defineNode, scenario } from '../../src/index.ts'
 import { withParameters } from '../../src/simulator/simulation/scenario/parameters.ts'
 import { planOf } from '../../src/simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'
@@ -100,6 +101,33 @@ describe('a saved failure is replayed', () => {
     save(root, 'rare')
     const copy = { ...(await load(root, 'rare.ts')), title: 'A copy' }
     expectFailure(copy, "It was saved for 'rare'", { corpus: join(root, 'corpus') })
+  })
+
+  it('and refused if shared memory hides it, although its scenario is uncertain', () => {
+    const createScenario = (copy) => {
+      const replica = defineNode('replica', {
+        initial: () => ({ log: [] }),
+        boot(state, ctx) {
+          if (ctx.self !== 'n1') return
+          ctx.send('n2', { type: 'log', log: copy(state.log) })
+          ctx.after(500_000, 'append')
+        },
+        timeout: { append: (state) => state.log.push(1) },
+        on: {
+          log(state, { log }) {
+            state.log = log
+          },
+        },
+      })
+      const holds = [always('never 7', replica, ([a, b]) => a.log.length === b.log.length)]
+      return scenario({ title: 'Logs', nodes: cluster(2, replica()), until: 1_000_000, holds })
+    }
+    const root = createProject({})
+    save(root, 'logs', createScenario(structuredClone))
+    const sharing = createScenario((log) => log)
+    expectFailure(sharing, /cannot be replayed: .*share no memory/, {
+      corpus: join(root, 'corpus'),
+    })
   })
 
   it('if a handler threw in it', async () => {

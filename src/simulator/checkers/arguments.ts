@@ -38,6 +38,9 @@ export function validateProperty(
   }
 }
 
+/** Comparing a large shared constant in every run would be slow. */
+const comparedRunsMax = 8
+
 /**
  * Wraps a property's `memory`, so that it refuses a primitive that one of `observers` assigns to.
  * The assignment would change only the parameter, and the property would remember nothing. It also
@@ -53,6 +56,7 @@ export function guardMemory<Memory>(
       String(observer),
     ),
   )
+  let runCount = 0
   let firstContents: Map<unknown, unknown> | undefined
   return () => {
     const value = memory()
@@ -60,7 +64,9 @@ export function guardMemory<Memory>(
       throw invalid(
         `Expected the memory of '${getProperty().name}' to be an object, since assigning to a parameter is forgotten; use a field, as in () => ({ count: 0 }).`,
       )
-    const objects = [value, ...Object.values(Object(value))].filter(isObject)
+    if (++runCount > comparedRunsMax) return value
+    const fields = Object(value).constructor === Object ? Object.values(Object(value)) : []
+    const objects = [value, ...fields].filter(isObject)
     firstContents ??= new Map(objects.map((object) => [object, clone(object)]))
     if (objects.some((object) => !equal(object, firstContents!.get(object) ?? object)))
       warnOfAssumption(

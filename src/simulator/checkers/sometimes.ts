@@ -50,19 +50,30 @@ export function sometimes<State>(
         }
       // `goal.answer(node)` evaluates the predicate after that node has changed.
       let goal = prepareEvaluation(kind, predicate, nodes)
+      // The nodes whose step has reached the goal. It counts once their write is durable.
+      const pending = new Set<NodeView | null>()
       const changed = (node: NodeView | null) => {
-        if (reachedCount === 0 && isReached(goal.answer(node))) reachedCount = 1
+        if (
+          (pending.delete(node) && node!.up) ||
+          (reachedCount === 0 && isReached(goal.answer(node)))
+        )
+          reachedCount = 1
         return null
       }
       return {
         changed,
-        missed: (node, now) => (now === undefined ? goal.missed?.(node) : changed(node)),
+        missed(node, now) {
+          pending.delete(node)
+          if (now === undefined || reachedCount > 0) goal.missed?.(node)
+          else if (isReached(goal.answer(node))) pending.add(node)
+        },
         /**
          * On a membership change; `isThere` is true for a joining node and false for one that left.
          */
-        regrouped({ isThere }) {
+        regrouped(node) {
+          pending.delete(node)
           goal = prepareEvaluation(kind, predicate, nodes)
-          return isThere ? null : changed(null)
+          return node.isThere ? null : changed(null)
         },
         // `changed` calls are needed only until the goal is reached.
         isAttentive: () => reachedCount === 0,

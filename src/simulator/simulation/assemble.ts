@@ -41,7 +41,7 @@ import { Connections } from './transport/connections.ts'
 import { Departures } from './transport/departures.ts'
 import { InFlight } from './transport/in-flight.ts'
 import { MessageSender } from './transport/message-sender.ts'
-import { LinkAwareDeliveries, PinnedDeliveries } from './transport/pinned-network.ts'
+import { createPinnedDeliveries, LinkAwareDeliveries } from './transport/pinned-network.ts'
 import { Traffic } from './transport/traffic.ts'
 import { Transmission } from './transport/transmission.ts'
 
@@ -273,16 +273,4 @@ function createInstance(
   if (scenario.storage.persist > 0) instance.trackDurability()
   instance.ctx.operations = plan.operations[id] ?? []
   return instance
-}
-
-/**
- * Returns the message deliveries that the plan fixes ("pins") in place of random ones; `null` if it
- * has none.
- */
-function createPinnedDeliveries(
-  { network, pins }: Plan,
-  nodes: readonly NodeId[],
-): PinnedDeliveries | null {
-  if (!network && !pins) return null
-  return new PinnedDeliveries(network?.latency ?? null, network?.pins ?? pins ?? [], nodes)
 }

@@ -99,7 +99,7 @@ function createTreeTransaction(tree: Tree, zxid: Zxid, session: SessionId) {
     }
     return {
       outcome: { value: request.type === 'multi' ? values : values[0] },
-      changes: changes,
+      changes,
     }
   }
 

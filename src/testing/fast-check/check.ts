@@ -30,6 +30,7 @@ import {
   findUnexpectedViolation,
   printPropertyWarnings,
   resolveProperty,
+  scriptRunsMax,
   warnOfFailedScript,
   warnOfSkippedDistributions,
   withOnlyProperty,
@@ -149,7 +150,7 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
     warnOfFailedScript(
       scenario,
       property,
-      Array.from({ length: runs }, (_, index) => ({ seed: index + 1 })),
+      Array.from({ length: Math.min(runs, scriptRunsMax) }, (_, index) => ({ seed: index + 1 })),
     )
     // Only a function lets such a run pass.
     const { failures, undecided } = context.campaign.batch

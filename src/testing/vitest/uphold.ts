@@ -24,6 +24,7 @@ import {
   findUnexpectedViolation,
   printPropertyWarnings,
   resolveProperty,
+  scriptRunsMax,
   warnOfFailedScript,
   warnOfSkippedDistributions,
   warnOfVacuousRun,
@@ -226,7 +227,7 @@ function checkScenario(
     warnOfFailedScript(
       scenario,
       property,
-      Array.from(listSeeds(first, last), (seed) => ({ seed })),
+      Array.from(listSeeds(first, Math.min(last, first + scriptRunsMax - 1)), (seed) => ({ seed })),
     )
   return {
     isMet: state.isNot

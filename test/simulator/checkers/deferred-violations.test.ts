@@ -14,6 +14,7 @@ import {
   simulate,
   sometimes,
   summed,
+  upgrade,
 } from 'lightcone'
 import { expect, it } from 'vitest'
 
@@ -96,9 +97,11 @@ it('eventuallyAlways finds a short overlap after its deadline only', () => {
 
 it('sometimes reaches a state that is shorter than a write', () => {
   const reaches = [sometimes('two holders', holder, (all) => !hasOneHolder(all))]
-  const countReached = (secondAt) => runLease([], [], secondAt, { reaches }).properties[0].exercised
+  const countReached = (secondAt, faults = []) =>
+    runLease([], faults, secondAt, { reaches }).properties[0].exercised
   expect(countReached(ms(49))).toBe(1)
   expect(countReached(ms(51))).toBe(0)
+  expect(countReached(ms(49), [at(ms(52), crash('n2'))])).toBe(0)
 })
 
 it.for([
@@ -112,4 +115,32 @@ it.for([
   expect(run(ms(49)).violations).toMatchObject([{ at: ms(54) }])
   expect(run(ms(51)).violations).toEqual([])
   expect(run(ms(49), [at(ms(52), crash('n2', { lasts: ms(50) }))]).violations).toEqual([])
+})
+
+it('an upgrade is not a step: properties first see the state after its boot', () => {
+  const persistent = ['format']
+  const v1 = defineNode('store', { initial: () => ({ format: 1 }), persistent })
+  const v2 = defineNode('store', {
+    initial: () => ({ format: 2, isNew: true }),
+    persistent,
+    boot(state) {
+      state.format = 2
+    },
+  })
+  const isMigrated = ([{ isNew, format }]) => !isNew || format === 2
+  const subject = scenario({
+    title: 'Migration',
+    nodes: { a: v1() },
+    versions: { v2: v2() },
+    faults: [at(ms(10), upgrade('a', 'v2', { lasts: ms(5) }))],
+    until: ms(100),
+    holds: [
+      always('now', v1, isMigrated),
+      eventuallyAlways('later', v1, isMigrated, { within: 1 }),
+    ],
+    reaches: [sometimes('unmigrated', v1, (all) => !isMigrated(all))],
+  })
+  const { violations, properties } = simulate(subject, { seed: 1 })
+  expect(violations).toEqual([])
+  expect(properties.at(-1).exercised).toBe(0)
 })

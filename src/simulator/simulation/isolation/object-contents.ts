@@ -94,7 +94,7 @@ export function findPath(roots: object, object: object): string | null {
 
 export function createSharingError(finding: string, mutated?: object): UsageError {
   if (mutated !== undefined) corrupted.add(mutated)
-  return new UsageError(
+  return new SharingError(
     `Expected nodes to share no memory, but ${finding}. Real nodes would not see each other's changes. Send or store a copy, such as [...list] or structuredClone(value).`,
   )
 }
@@ -121,3 +121,6 @@ export function estimateCost(graph: ReadonlyMap<object, Contents>): number {
   })
   return cost
 }
+
+/** A mistake of the code, whichever plan has led to it. */
+export class SharingError extends UsageError {}

@@ -473,7 +473,7 @@ export class NodeEvents {
     if (outcome === 'failed') this.crash(instance, false)
     else if (outcome === 'pending') {
       this.scheduleWakeUp(instance)
-      this.observer.onUncheckedChange(instance)
+      this.observer.onUncheckedChange(instance, this.eventList.now)
     }
     return outcome === 'durable'
   }

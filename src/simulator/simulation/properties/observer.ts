@@ -1,6 +1,7 @@
 import type { History } from '../../checkers/history.ts'
 import type { ConditionalFault, States } from '../../faults/fault.ts'
 import { UsageError } from '../../kernel/errors.ts'
+import type { Micros } from '../../kernel/time.ts'
 import { dropWarmUp } from '../../metrics/series.ts'
 import type { Output, Send } from '../../node/effects.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
@@ -101,10 +102,9 @@ export class Observer implements EffectReader {
 
   /**
    * Reports a change for which properties are not evaluated now, such as one that is not yet
-   * durable.
+   * durable. `now` is given for a step, as opposed to an upgrade.
    */
-  onUncheckedChange(instance: NodeInstance): void {
-    const { now } = this.eventList
+  onUncheckedChange(instance: NodeInstance, now?: Micros): void {
     if (this.recorder.sharingDetector === null) this.checker.onUncheckedChange(instance, now)
     else this.pendingGuard.run([instance], () => this.checker.onUncheckedChange(instance, now))
     this.feed?.holdUntilDurable(instance)

@@ -203,7 +203,7 @@ export class PropertyChecker {
    * Tells monitors, through `missed`, of a change that is not checked now, such as one that is not
    * yet durable.
    */
-  onUncheckedChange(instance: NodeInstance, now: Micros): void {
+  onUncheckedChange(instance: NodeInstance, now?: Micros): void {
     const view = this.views[instance.index]
     // A copy of a run checks no properties, and has no views.
     if (view === undefined) return

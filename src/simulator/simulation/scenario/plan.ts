@@ -13,7 +13,11 @@ import type { Location } from '../../network/topology.ts'
 import { resolveLocations } from '../../node/machine.ts'
 import * as is from '../../options/checks.ts'
 import { invalid } from '../../options/messages.ts'
-import type { Pin, PinnedNetwork } from '../transport/pinned-network.ts'
+import {
+  createPinnedDeliveries,
+  type Pin,
+  type PinnedNetwork,
+} from '../transport/pinned-network.ts'
 import type { FaultSource, Parameters, Scenario } from './scenario.ts'
 import { drawParameters, selectVariant } from './swarm.ts'
 import { PinnedTimers, type TimerPin } from './timer-pins.ts'
@@ -214,6 +218,7 @@ export function validatePlan(declared: Scenario, plan: Plan): void {
   const limits = plan.interactive ? { ...scenario, healAt: null } : scenario
   for (const [index, { at, fault }] of plan.faults.entries())
     validateTimedFault(limits, nodes, at, fault, `plan.faults[${index}]`)
+  createPinnedDeliveries(plan, nodes)
   if (plan.timers !== undefined) new PinnedTimers(plan.timers, nodes)
   for (const reseed of plan.chances ?? []) {
     toSeedLabel(reseed?.seed)

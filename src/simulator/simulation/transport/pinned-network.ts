@@ -204,3 +204,15 @@ export class LinkMessageCounter {
     return ++this.counts[from * this.nodeCount + to]!
   }
 }
+
+/**
+ * Returns the message deliveries that the plan fixes ("pins") in place of random ones; `null` if it
+ * has none.
+ */
+export function createPinnedDeliveries(
+  { network, pins }: { readonly network?: PinnedNetwork; readonly pins?: readonly Pin[] },
+  nodes: readonly NodeId[],
+): PinnedDeliveries | null {
+  if (!network && !pins) return null
+  return new PinnedDeliveries(network?.latency ?? null, network?.pins ?? pins ?? [], nodes)
+}
