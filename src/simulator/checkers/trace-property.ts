@@ -206,7 +206,8 @@ export function messageLimit<Message extends AnyMessage = AnyRecord>(
   return traceProperty(name, {
     memory: () => ({ count: 0, bytes: 0 }),
     onSend(total, send) {
-      if (where && !where(send)) return null
+      // A limit of 0 holds only if no message is selected.
+      if (where && !where(send)) return (count ?? bytes) === 0 || null
       total.count++
       if (count !== undefined && total.count > count)
         return `more than ${count} messages; the last: ${describeSend(send)}`

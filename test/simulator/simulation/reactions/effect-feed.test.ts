@@ -105,6 +105,12 @@ test('a message limit is exact in count and in bytes', () => {
   )
 })
 
+test('a message that is not selected exercises only a limit of 0', () => {
+  const holds = [0, 1].map((count) => messageLimit(`${count}`, { count, where: () => false }))
+  const { properties } = simulate(scenario({ ...base, holds }), { seed: 1 })
+  expect(properties.map(({ exercised }) => exercised)).toEqual([6, 0])
+})
+
 test('the final check of a liveness property is skipped in a run that was cut short', () => {
   const never = traceProperty('never', { memory: () => 0, atEnd: () => false, liveness: true })
   const world = scenario({ ...base, holds: [never] })
