@@ -12,6 +12,7 @@ import type { LinkOptions } from '../simulator/network/link-behaviour.ts'
 import type { FaultCoveragePoint } from '../simulator/simulation/faults/fault-coverage.ts'
 import { identifyFailure } from '../simulator/simulation/properties/failure-identity.ts'
 import type { IgnoredMessages } from '../simulator/simulation/recording/statistics.ts'
+import { listProperties } from '../simulator/simulation/scenario/parameters.ts'
 import { getFaultContext, type Plan } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { checkScenarioCopy } from '../simulator/simulation/scenario/validate-scenario.ts'
@@ -108,7 +109,7 @@ const counters = [
 export function emptyBatch(scenario: Scenario): Batch {
   const faults = fromKeys(allowedFaults(scenario), () => 0)
   // Properties that must hold in every run, must fail in some run, and must be true in some run.
-  const declaredProperties = [...scenario.holds, ...scenario.violates, ...scenario.reaches]
+  const declaredProperties = listProperties(scenario)
   const properties = Object.fromEntries(
     declaredProperties.map(({ name, type }): [string, PropertyTally] => [
       name,

@@ -6,9 +6,9 @@
 import { listDatabases } from '../explore/guided/allowed-faults.ts'
 import type { Property } from '../simulator/checkers/property.ts'
 import { equal } from '../simulator/data/equal.ts'
+import { measureJson } from '../simulator/data/serialize.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { formatTime, type Micros } from '../simulator/kernel/time.ts'
-import { sizeInJson } from '../simulator/network/link.ts'
 import type { AnyMessage } from '../simulator/node/context.ts'
 import { defineNode } from '../simulator/node/define-node.ts'
 import type { NodeDefinition, NodeSpec } from '../simulator/node/definition.ts'
@@ -296,7 +296,7 @@ export class InlineScenario {
 /** A socket's packet has the size of its bytes. A user's message may have the same type. */
 function getDataSize(message: AnyMessage): number {
   const { type, bytes } = Object(getContents(message))
-  return type === 'DATA' && typeof bytes === 'string' ? bytes.length : sizeInJson(message)
+  return type === 'DATA' && typeof bytes === 'string' ? bytes.length : measureJson(message)
 }
 
 /** Refuses a run whose nodes differ from those that the scenario was built from. */

@@ -6,7 +6,7 @@ import { simulate } from '../simulator/simulation/simulate.ts'
 import { Simulation } from '../simulator/simulation/simulation.ts'
 import type { Fingerprint } from './order/fingerprints.ts'
 import { type Path, reconstructPath } from './path.ts'
-import { createPlanForPath, createReplay } from './path-plan.ts'
+import { createPlanForPath, createReplay, type PathSetup } from './path-plan.ts'
 import { type CheckedModel, deadlock } from './states/checked-model.ts'
 import type { StepViolation } from './states/nodes/local-state.ts'
 import type { Step } from './step.ts'
@@ -46,12 +46,10 @@ export interface Counterexample {
 
 /** Builds a counterexample from the fingerprints of the states that lead to a violation. */
 export function createCounterexample(
-  scenario: Scenario,
+  setup: PathSetup,
   model: CheckedModel,
   found: StepViolation,
   states: readonly Fingerprint[],
-  seed: string,
-  operations: Plan['operations'],
 ): Counterexample {
   const { property } = found
   const path = reconstructPath(model, states, property)
@@ -60,8 +58,8 @@ export function createCounterexample(
   const { message, stack } =
     model.symmetry === null ? found : (findViolationAtEnd(path, model, property) ?? found)
   const depth = states.length - 1
-  const isViolated = (plan: Plan) => planViolates(scenario, plan, property)
-  const replay = createReplay(scenario, seed, operations, steps, isViolated)
+  const isViolated = (plan: Plan) => planViolates(setup.scenario, plan, property)
+  const replay = createReplay(setup, steps, isViolated)
   return { property, message, depth, steps, ...replay, ...(stack !== undefined && { stack }) }
 }
 
@@ -96,7 +94,7 @@ export function isConfirmed(
   if (replays || scenario.verify?.clock !== undefined) return true
   if (property !== deadlock && cycle === undefined) return false
   const simulation = new Simulation(expectAllViolations(scenario), {
-    plan: createPlanForPath(scenario, plan.seed, plan.operations, steps),
+    plan: createPlanForPath({ ...plan, scenario }, steps),
   })
   simulation.run()
   return simulation.hosts.every(({ id, state }) =>
@@ -131,18 +129,16 @@ export interface Witness {
  * emits a `ctx.note` with that label.
  */
 export function createWitness(
-  scenario: Scenario,
+  setup: PathSetup,
   model: CheckedModel,
   situation: string,
   states: readonly Fingerprint[],
-  seed: string,
-  operations: Plan['operations'],
 ): Witness {
   const { steps } = reconstructPath(model, states, situation)
   // For a `sometimes` property, `exercised` counts how often it was true.
   const isReached = (plan: Plan) =>
-    simulate(scenario, { plan }).properties.some(
+    simulate(setup.scenario, { plan }).properties.some(
       ({ name, exercised }) => name === situation && exercised > 0,
     )
-  return { situation, steps, ...createReplay(scenario, seed, operations, steps, isReached) }
+  return { situation, steps, ...createReplay(setup, steps, isReached) }
 }

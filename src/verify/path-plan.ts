@@ -11,22 +11,25 @@ import type { Pin } from '../simulator/simulation/transport/pinned-network.ts'
 import { describeLayout } from './audit/layouts.ts'
 import type { Step } from './step.ts'
 
+/** What a plan needs besides the steps of a path. */
+export interface PathSetup extends Pick<Plan, 'seed' | 'operations'> {
+  readonly scenario: Scenario
+}
+
 /**
  * Builds a plan (the inputs of a simulator run) that reproduces a model checker's steps, and tests
  * whether its run has the same outcome. With a clock, ticks come out a few microseconds too long;
  * if that changes the outcome, slightly short ticks are tried.
  */
 export function createReplay(
-  scenario: Scenario,
-  seed: string,
-  operations: Plan['operations'],
+  setup: PathSetup,
   steps: readonly Step[],
   isReproduced: (plan: Plan) => boolean,
 ): { readonly plan: Plan; readonly replays: boolean } {
-  const plan = createPlanForPath(scenario, seed, operations, steps)
+  const plan = createPlanForPath(setup, steps)
   if (isReproduced(plan)) return { plan, replays: true }
   if (!steps.some(({ type }) => type === 'tick')) return { plan, replays: false }
-  const shorter = createPlanForPath(scenario, seed, operations, steps, { hasShortTicks: true })
+  const shorter = createPlanForPath(setup, steps, { hasShortTicks: true })
   return isReproduced(shorter) ? { plan: shorter, replays: true } : { plan, replays: false }
 }
 
@@ -37,9 +40,7 @@ export function createReplay(
  * idles from its last step to the end of the scenario.
  */
 export function createPlanForPath(
-  scenario: Scenario,
-  seed: string,
-  operations: Plan['operations'],
+  { scenario, seed, operations }: PathSetup,
   steps: readonly Step[],
   { isEndless = false, hasShortTicks = false } = {},
 ): Plan {

@@ -9,6 +9,7 @@ import { didYouMean } from '../simulator/kernel/nearest.ts'
 import { formatTime } from '../simulator/kernel/time.ts'
 import { wakeUpTimer } from '../simulator/node/generator/generator-run.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
+import { listProperties } from '../simulator/simulation/scenario/parameters.ts'
 import { planOf, type Seed } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../simulator/simulation/scenario/swarm.ts'
@@ -65,8 +66,7 @@ function requireSearchable(scenario: Scenario, bounds: VerifyBounds): void {
       throw new UsageError(
         `Expected the scenario '${title}' not to use ${name} when it is verified, because the model checker assumes instant handlers and exact clocks; leave ${name} out.`,
       )
-  for (const property of [...scenario.holds, ...scenario.violates, ...scenario.reaches])
-    requireRule(property, title)
+  for (const property of listProperties(scenario)) requireRule(property, title)
 }
 
 /**

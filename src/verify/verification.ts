@@ -3,6 +3,7 @@ import { lintPredicate } from '../simulator/checkers/predicate-lint.ts'
 import { faultLabel } from '../simulator/faults/label.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
+import { listProperties } from '../simulator/simulation/scenario/parameters.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import type { Gap } from './audit/calls.ts'
 import type { Counterexample, Witness } from './counterexample.ts'
@@ -123,7 +124,7 @@ export function createVerification(
   const hasUnexpected = hasUnexpectedViolation(scenario, violations)
   // After an unexpected violation, no second search closes the gaps of the audit.
   const isComplete = outcome.isComplete && searchBound === null && !(hasUnexpected && gaps.size > 0)
-  const properties = [...scenario.holds, ...scenario.violates, ...scenario.reaches]
+  const properties = listProperties(scenario)
     .map(({ name }) => name)
     .concat(scenario.verify?.mayEnd === undefined ? [] : deadlock)
   const decide = (name: string): Verification['verdict'] => {

@@ -118,11 +118,8 @@ export function createShardedSearch(original: Scenario, options: SearchOptions):
     throw new UsageError(
       `Expected a single-threaded search, because '${original.title}' has a liveness property; use one worker.`,
     )
-  const { scenario, bounds, seed, operations } = prepareSearch(
-    original,
-    options.seed ?? 1,
-    options.bounds,
-  )
+  const setup = prepareSearch(original, options.seed ?? 1, options.bounds)
+  const { scenario, bounds, seed, operations } = setup
   const shard = new Shard(scenario, bounds, operations, options.reductions)
   const levels = new LevelCoordinator(scenario, bounds, shard)
   shard.visit = attachObservers(shard.system, options)
@@ -131,12 +128,10 @@ export function createShardedSearch(original: Scenario, options: SearchOptions):
     if (levels.unsound !== null) return repeatWithout(levels.unsound, scenario, options)
     const violations = levels
       .listViolations()
-      .map((finding) =>
-        createCounterexample(scenario, shard.model, finding, finding.states, seed, operations),
-      )
+      .map((finding) => createCounterexample(setup, shard.model, finding, finding.states))
     // A witness is a trace to a state that the scenario is meant to reach.
     const witnesses = levels.reached.map(({ property, states }) =>
-      createWitness(scenario, shard.model, property, states, seed, operations),
+      createWitness(setup, shard.model, property, states),
     )
     const verification = createVerification(
       scenario,
@@ -185,11 +180,8 @@ function searchExactly(
 
 function verifyInOrder(order: OrderName, original: Scenario, options: SearchOptions): Verification {
   const { walks = defaultWalks, reductions = {} } = options
-  const { scenario, bounds, seed, operations } = prepareSearch(
-    original,
-    options.seed ?? 1,
-    options.bounds,
-  )
+  const setup = prepareSearch(original, options.seed ?? 1, options.bounds)
+  const { scenario, bounds, seed, operations } = setup
   const search = new Search(scenario, bounds, operations, reductions, (self) =>
     createOrder(order, self, bounds.depth, { seed, count: walks }),
   )
@@ -204,31 +196,15 @@ function verifyInOrder(order: OrderName, original: Scenario, options: SearchOpti
   const unsound = audit.run()
   if (unsound !== null) return repeatWithout(unsound, scenario, options)
   const violations = search.violations.map((finding) =>
-    createCounterexample(
-      scenario,
-      search.model,
-      finding,
-      search.traceToFinding(finding),
-      seed,
-      operations,
-    ),
+    createCounterexample(setup, search.model, finding, search.traceToFinding(finding)),
   )
   const { counterexamples: livenessViolations, unsettled } = findLivenessViolations(
-    scenario,
+    setup,
     search,
-    seed,
-    operations,
     () => signalProgress(options),
   )
   const witnesses = search.reached.map((finding) =>
-    createWitness(
-      scenario,
-      search.model,
-      finding.property,
-      search.traceToFinding(finding),
-      seed,
-      operations,
-    ),
+    createWitness(setup, search.model, finding.property, search.traceToFinding(finding)),
   )
   const gaps = new Set(audit.gaps)
   const verification = createVerification(

@@ -2,7 +2,8 @@ import { defaultLogPath, readCampaignLog } from '../../runner/campaign-log/log-f
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { formatLogSummary, summarizeLog } from '../output/campaign-log-summary.ts'
 import { console, writeJsonLine } from '../output/console.ts'
-import { validateReportPath, writeLogReport } from '../pages/campaign-log-page.ts'
+import { writeLogReport } from '../pages/campaign-log-page.ts'
+import { requireWritableReport } from '../pages/html-report.ts'
 import { parseDurationMs } from './run/run-options.ts'
 
 interface LedgerCommandOptions {
@@ -21,7 +22,7 @@ export async function ledgerCommand(
   options: LedgerCommandOptions,
 ): Promise<ExitCode> {
   const since = Date.now() - parseDurationMs(options.since, '--since')
-  if (options.report !== undefined) validateReportPath(options.report)
+  requireWritableReport(options.report)
   const entries = await readCampaignLog(path ?? defaultLogPath(), console.error)
   const summaries = summarizeLog(entries, since)
   const text = formatLogSummary(summaries, since)

@@ -1,6 +1,4 @@
-import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { requireWritable } from '../../corpus/atomic-write.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import type { Server } from '../../protocols/raft/state.ts'
@@ -23,7 +21,7 @@ import { colorize } from '../output/colors.ts'
 import { console } from '../output/console.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 import { openInBrowser } from '../pages/browser.ts'
-import { requireReportName, writeReport } from '../pages/html-report.ts'
+import { requireWritableReport, writeReport } from '../pages/html-report.ts'
 
 interface DemoCommandOptions {
   readonly report: string
@@ -37,8 +35,7 @@ const DEMO_SEEDS = { first: 1, last: 100 }
 
 /** `lightcone demo`: finds, shrinks and explains a planted Raft bug, step by step. */
 export async function demoCommand({ report, open }: DemoCommandOptions): Promise<ExitCode> {
-  requireReportName(report)
-  requireWritable(report, '--report')
+  requireWritableReport(report)
   const progressLine = new ProgressLine()
   const signal = createInterruptSignal()
   // The demo has no state to save, so exit immediately.
@@ -99,7 +96,7 @@ export async function demoCommand({ report, open }: DemoCommandOptions): Promise
       stall: STALL_TIMEOUT_MS,
     }),
   )
-  if (open && (await openInBrowser(pathToFileURL(resolve(report)).href)))
+  if (open && (await openInBrowser(pathToFileURL(report).href)))
     printIndented('It opens in your browser.')
 
   console.log(

@@ -1,18 +1,13 @@
 import { writeFileSync } from 'node:fs'
-import { resolve } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { evaluateBatch } from '../../explore/batch-verdict.ts'
-import type { MetricOverview } from '../../explore/metric-summary.ts'
 import { LocalWorkers } from '../../runner/campaign/local-workers.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/parallel-campaign.ts'
 import { runScenarios } from '../../runner/campaign/scenario-runner.ts'
 import { type LoadedScenario, loadSingleScenario } from '../../runner/loader/scenario-loader.ts'
-import { formatEstimate } from '../../simulator/checkers/distribution.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { parseName } from '../../simulator/kernel/nearest.ts'
 import { parseTime } from '../../simulator/kernel/time.ts'
 import { renderChartsSvg } from '../../simulator/metrics/chart.ts'
-import { formatQuantity } from '../../simulator/metrics/format-quantity.ts'
 import { withParameters } from '../../simulator/simulation/scenario/parameters.ts'
 import type { Parameters } from '../../simulator/simulation/scenario/scenario.ts'
 import { formatMessageSuffix } from '../../simulator/trace/violation-text.ts'
@@ -27,9 +22,9 @@ import {
 } from '../options/sweep-parameters.ts'
 import { formatColumns } from '../output/columns.ts'
 import { console, writeJsonLine } from '../output/console.ts'
-import { summarizeMetrics } from '../output/metrics-report.ts'
+import { formatAverages, summarizeMetrics } from '../output/metrics-report.ts'
 import { ProgressLine } from '../output/progress-line.ts'
-import { requireReportName } from '../pages/html-report.ts'
+import { formatReportLink, requireReportName } from '../pages/html-report.ts'
 import { createSweepCharts, STATISTICS, type SweepPoint } from '../pages/sweep-charts.ts'
 import { renderSweepHtml } from '../pages/sweep-page.ts'
 
@@ -124,7 +119,7 @@ export async function sweepCommand(name: string, options: SweepCommandOptions): 
       options.report,
       renderSweepHtml(loaded.scenario.title, charts, tables.join('\n')),
     )
-    console.error(`HTML report: ${pathToFileURL(resolve(options.report))}`)
+    console.error(formatReportLink(options.report))
   }
   if (interrupted.aborted) return exitCodes.interrupted
   return failures.length > 0 ? exitCodes.violated : exitCodes.ok
@@ -212,20 +207,10 @@ function formatTables(
       [...names, 'mean', 'median', '90 %', '99 %'],
       ...points.map(({ parameters, measures }) => [
         ...names.map((name) => String(parameters[name])),
-        ...formatCells(measures[metricName]),
+        ...(measures[metricName] ? formatAverages(measures[metricName]) : ['nothing', '', '', '']),
       ]),
     ]),
   ])
-}
-
-function formatCells(overview: MetricOverview | undefined): string[] {
-  if (overview === undefined) return ['nothing', '', '', '']
-  const { unit, mean, median, p90, p99 } = overview
-  return [
-    formatEstimate(mean, unit),
-    // Each percentile is computed per seed, and then averaged over the seeds.
-    ...[median, p90, p99].map((statistic) => formatQuantity(statistic.mean, unit)),
-  ]
 }
 
 /** @throws UsageError when the file can't be written. */

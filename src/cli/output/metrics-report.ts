@@ -17,9 +17,12 @@ export function formatMetricsReport(outcomes: readonly ScenarioOutcome[]): strin
   return outcomes.flatMap(({ scenario, batch, file, complete }) => {
     // Statistical properties cannot be decided if the run was interrupted.
     const judgements = complete ? evaluateBatch(scenario, batch).judgements : {}
-    const rows = Object.entries(summarizeMetrics(batch)).map(([name, overview]) =>
-      formatRow(name, overview),
-    )
+    const rows = Object.entries(summarizeMetrics(batch)).map(([name, overview]) => [
+      `  ${name}`,
+      ...formatAverages(overview),
+      formatQuantity(overview.max, overview.unit),
+      formatCount(overview.count),
+    ])
     if (rows.length + Object.keys(judgements).length === 0) return []
     return [
       '',
@@ -53,17 +56,11 @@ export function summarizeMetrics({ measures }: Batch): Record<string, MetricOver
   return mapValues(measures, aggregateMetric)
 }
 
-function formatRow(
-  name: string,
-  { unit, count, mean, median, p90, p99, max }: MetricOverview,
-): string[] {
+/** The mean and percentiles. Each is computed per seed, and then averaged over the seeds. */
+export function formatAverages({ unit, mean, median, p90, p99 }: MetricOverview): string[] {
   return [
-    `  ${name}`,
     formatEstimate(mean, unit),
-    // Each percentile is computed per seed, and then averaged over the seeds.
     ...[median, p90, p99].map((statistic) => formatQuantity(statistic.mean, unit)),
-    formatQuantity(max, unit),
-    formatCount(count),
   ]
 }
 

@@ -1,15 +1,13 @@
 // Charts the campaign log, in which `run --for` records its results. In an entry, `run` is the
 // start time of that command, and `at` the time at which the entry was written.
 
-import { resolve } from 'node:path'
-import { pathToFileURL } from 'node:url'
-import { requireWritable, writeFileAtomically } from '../../corpus/atomic-write.ts'
+import { writeFileAtomically } from '../../corpus/atomic-write.ts'
 import { CoverageSketch } from '../../runner/campaign-log/coverage-sketch.ts'
 import type { LogEntry } from '../../runner/campaign-log/log-file.ts'
 import { getOrCreate, groupBy, sumBy } from '../../simulator/data/collections.ts'
 import type { Chart, Point } from '../../simulator/metrics/chart.ts'
 import { countDistinctSeeds, formatTimestamp } from '../output/campaign-log-summary.ts'
-import { requireReportName } from './html-report.ts'
+import { formatReportLink } from './html-report.ts'
 import { renderSweepHtml } from './sweep-page.ts'
 
 const MAX_TIME_BUCKETS = 200
@@ -20,15 +18,6 @@ const units = [
   ['minutes', 60_000],
   ['seconds', 1_000],
 ] as const
-
-/**
- * Checks the report's path, so that a bad one is found before a long run rather than after it.
- * @throws UsageError if `target` is not a writable HTML file.
- */
-export function validateReportPath(target: string): void {
-  requireReportName(target)
-  requireWritable(target, '--report')
-}
 
 /** Writes the campaign log's charts and summary as an HTML report. Returns the message to print. */
 export function writeLogReport(
@@ -41,7 +30,7 @@ export function writeLogReport(
     renderSweepHtml('What has been tried', createLogCharts(entries), summary),
     'the report',
   )
-  return `HTML report: ${pathToFileURL(resolve(target))}`
+  return formatReportLink(target)
 }
 
 /** Charts failures, coverage and speed over time, across all scenarios. */

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { requireWritable } from '../../corpus/atomic-write.ts'
 import { runInWorker } from '../../runner/threads/thread-task.ts'
 import type { ReportResult, ReportTask } from '../../runner/workers/report-worker.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -23,7 +24,7 @@ export async function writeReport(
     { ...task, target: resolve(target) },
     { stall, nodes: Object.keys(scenario.nodes) },
   )
-  const written = `HTML report: ${pathToFileURL(resolve(target))}`
+  const written = formatReportLink(target)
   return problem === null ? written : `${written}\n${problem} It shows the recording only.`
 }
 
@@ -33,4 +34,17 @@ export function requireReportName(target: string | undefined): void {
     throw new UsageError(
       `Expected --report to name an HTML file, such as run.html, got '${target}'.`,
     )
+}
+
+/**
+ * Checks the report's path, so that a bad one is found before a long run rather than after it.
+ * @throws UsageError if `target` is not a writable HTML file.
+ */
+export function requireWritableReport(target: string | undefined): void {
+  requireReportName(target)
+  if (target !== undefined) requireWritable(target, '--report')
+}
+
+export function formatReportLink(target: string): string {
+  return `HTML report: ${pathToFileURL(target)}`
 }

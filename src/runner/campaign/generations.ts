@@ -15,10 +15,12 @@ export function* splitIntoGenerations(
   all: SeedRange,
   length = SEEDS_PER_GENERATION,
 ): Generator<Generation> {
-  for (const seeds of splitRange(all, length))
-    yield seeds.first > all.first
+  for (let first = all.first; first <= all.last; first += length) {
+    const seeds = { first, last: Math.min(all.last, first + length - 1) }
+    yield first > all.first
       ? createLaterGeneration(seeds)
       : { seeds, firstGuidedRun: all.first < all.last ? all.first : null }
+  }
 }
 
 /**
@@ -37,12 +39,6 @@ export interface SeedRange {
 
 export function countSeeds({ first, last }: SeedRange): number {
   return last - first + 1
-}
-
-/** Splits a range into subranges of at most `length` seeds. */
-function* splitRange({ first, last }: SeedRange, length: number): Generator<SeedRange> {
-  for (let begin = first; begin <= last; begin += length)
-    yield { first: begin, last: Math.min(last, begin + length - 1) }
 }
 
 /** Sorts ranges and merges those that overlap or are adjacent. */

@@ -1,10 +1,8 @@
 import { nextTick } from '../loop/jobs.ts'
 import { toLatin1 } from '../sockets/packets.ts'
-import { Socket } from '../sockets/socket.ts'
+import { type Done, Socket } from '../sockets/socket.ts'
 import { createCodedError, createInvalidArgTypeError } from '../system-error.ts'
 import { formatHeaderLines, type HeaderValue, OutgoingHeaders } from './outgoing-headers.ts'
-
-type Done = (error?: Error | null) => void
 
 const highWaterMark = 16_384
 

@@ -1,12 +1,10 @@
 import { isIP } from 'node:net'
 import { promisify as nodePromisify } from 'node:util'
 import { mapValues } from '../../simulator/data/collections.ts'
-import { promisify } from '../builtins/callbacks.ts'
+import { type Callback, promisify } from '../builtins/callbacks.ts'
 import { currentProcess, unsupported } from '../emulated-process.ts'
 import { createSocketError } from '../system-error.ts'
 import { findNodeByAddress, resolveHostname } from './addresses.ts'
-
-type Callback = (error: Error | null, ...results: unknown[]) => void
 
 /** Virtual time per query, in µs. */
 const QUERY_LATENCY = 100

@@ -19,7 +19,7 @@ import type { SocketAddress } from './ports.ts'
 import { getPorts } from './process-ports.ts'
 import { parseSocketArgs, readIntoBuffer, type SocketOptions } from './socket-options.ts'
 
-type Done = (error?: Error | null) => void
+export type Done = (error?: Error | null) => void
 
 type WritableState = Readonly<Record<'length' | 'corked' | 'highWaterMark', number>>
 

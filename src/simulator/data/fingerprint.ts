@@ -1,4 +1,5 @@
 import { assert } from '../kernel/errors.ts'
+import { getOrCreate } from './collections.ts'
 import { className, isObject, readOpaqueContents } from './kind.ts'
 import { type TextStyle, TextWriter } from './text-writer.ts'
 import {
@@ -81,8 +82,7 @@ let idCount = 0
 
 function getIdentityId(part: object | symbol): number {
   const ids = (typeof part === 'symbol' ? symbolIds : objectIds) as Map<object | symbol, number>
-  if (!ids.has(part)) ids.set(part, ++idCount)
-  return ids.get(part)!
+  return getOrCreate(ids, part, () => ++idCount)
 }
 
 const stateStyle: TextStyle = {

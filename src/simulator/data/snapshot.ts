@@ -2,7 +2,7 @@ import { produce } from 'immer'
 import { cloneGraph } from './clone.ts'
 import { identical } from './equal.ts'
 import { deepFreeze } from './freeze.ts'
-import { classify, type Fields, isObject } from './kind.ts'
+import { classify, type Fields, isInheritedName, isObject } from './kind.ts'
 
 /**
  * Returns a frozen copy of a value, unaffected by later changes. It shares every unchanged part
@@ -52,9 +52,8 @@ function canPatch(before: object, after: object): boolean {
   const names = Object.keys(after)
   const remaining = Object.keys(before).filter((name) => Object.hasOwn(after, name))
   // Fields named like those of Object.prototype confuse immer.
-  const isReserved = (name: string) => name in Object.prototype
   return (
     remaining.every((name, index) => name === names[index]) &&
-    ![...names, ...Object.keys(before)].some(isReserved)
+    ![...names, ...Object.keys(before)].some(isInheritedName)
   )
 }

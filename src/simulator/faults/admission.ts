@@ -1,3 +1,4 @@
+import { groupBy } from '../data/collections.ts'
 import type { TimedFault } from './fault.ts'
 import {
   type FaultGenerator,
@@ -17,16 +18,12 @@ export function filterByGeneratorBudgets(
   schedule: readonly TimedFault[],
   context: GeneratorContext,
 ): TimedFault[] {
-  const faultsByGenerator = new Map<FaultGenerator, TimedFault[]>(
-    generators.map((generator) => [generator, []]),
+  const faultsByGenerator = groupBy(sortByTime(schedule), ({ fault }) =>
+    generators.find(({ kinds }) => kinds.includes(faultLabel(fault))),
   )
-  for (const timed of sortByTime(schedule)) {
-    const generator = generators.find(({ kinds }) => kinds.includes(faultLabel(timed.fault)))
-    if (generator) faultsByGenerator.get(generator)!.push(timed)
-  }
   return sortByTime(
     generators.flatMap((generator) => {
-      const faults = faultsByGenerator.get(generator)!
+      const faults = faultsByGenerator.get(generator) ?? []
       return generator.within ? generator.within(faults, context) : faults
     }),
   )

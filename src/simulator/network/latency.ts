@@ -133,12 +133,8 @@ export function getTypicalLatency(latency: Latency): Micros {
 /** Turns 32 random bits into a latency in µs. */
 export type LatencySampler = (bits: number) => Micros
 
-/** Creates a sampler, which is a pure function of its random bits. */
-export function createLatencySampler(latency: Latency): LatencySampler {
-  return createNestedSampler(latency, 0)
-}
-
-function createNestedSampler(latency: Latency, depth: number): LatencySampler {
+/** Creates a sampler, a pure function of its random bits. `depth` counts the enclosing mixtures. */
+export function createLatencySampler(latency: Latency, depth = 0): LatencySampler {
   switch (latency.type) {
     case 'constant':
       return () => latency.latency
@@ -158,8 +154,8 @@ function createNestedSampler(latency: Latency, depth: number): LatencySampler {
         Math.round(median * exp(sigma * normalQuantile((bits + 0.5) / 4_294_967_296)))
     }
     case 'bimodal': {
-      const usual = createNestedSampler(latency.usual, depth + 1)
-      const tail = createNestedSampler(latency.tail, depth + 1)
+      const usual = createLatencySampler(latency.usual, depth + 1)
+      const tail = createLatencySampler(latency.tail, depth + 1)
       // Scales parts per million to the range of a 32-bit draw: 2³² / 10⁶.
       const threshold = latency.rarely * 4294.967296
       // Use different derived draws at each depth, because a nested mixture may receive the same

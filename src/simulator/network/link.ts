@@ -1,4 +1,3 @@
-import { measureJson } from '../data/serialize.ts'
 import type { Bytes } from '../kernel/bytes.ts'
 import type { Micros } from '../kernel/time.ts'
 import * as is from '../options/checks.ts'
@@ -55,11 +54,6 @@ export class Link {
   ): Micros {
     return this.computeArrival(behaviour, now, deriveDuplicateDraw(draw), size)
   }
-}
-
-/** The default wire size of a message: the length of its JSON in UTF-16 code units. */
-export function sizeInJson(message: unknown): Bytes {
-  return measureJson(message)
 }
 
 export const linkShape: is.Shape<LinkOptions> = {

@@ -1,6 +1,6 @@
+import { measureJson } from '../data/serialize.ts'
 import type { Bytes } from '../kernel/bytes.ts'
 import { UsageError } from '../kernel/errors.ts'
-import { sizeInJson } from '../network/link.ts'
 import type { AnyMessage } from './context.ts'
 import type { NodeSpec } from './definition.ts'
 
@@ -14,7 +14,7 @@ export type Sizes<Message extends AnyMessage> = {
 /** Returns a message's declared wire size, or else the length of its JSON. */
 export function getMessageSize({ kind, definition }: NodeSpec, message: AnyMessage): Bytes {
   const declared = definition.sizes.get(message.type)
-  if (declared === undefined) return sizeInJson(message)
+  if (declared === undefined) return measureJson(message)
   const size = typeof declared === 'function' ? declared(message) : declared
   if (!(size >= 0 && size < Infinity))
     throw new UsageError(

@@ -1,10 +1,8 @@
 import { warnOfAssumption } from '../../simulator/checkers/assumption-warnings.ts'
 import { listOriginals } from '../../simulator/checkers/parts/part-properties.ts'
-import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type Counterexample, planViolates } from '../counterexample.ts'
 import { type LassoPath, reconstructLasso } from '../path.ts'
-import { createPlanForPath } from '../path-plan.ts'
+import { createPlanForPath, type PathSetup } from '../path-plan.ts'
 import type { Search } from '../search.ts'
 import type { ExhaustedBound } from '../termination.ts'
 import type { BlockingBound } from './fair-components.ts'
@@ -15,15 +13,14 @@ import { checkLiveness } from './liveness.ts'
  * (`unsettled`), each with the limit that caused that. `heartbeat` is called periodically.
  */
 export function findLivenessViolations(
-  scenario: Scenario,
+  setup: PathSetup,
   search: Search,
-  seed: string,
-  operations: Plan['operations'],
   heartbeat: () => void,
 ): {
   counterexamples: Counterexample[]
   unsettled: Record<string, ExhaustedBound | BlockingBound>
 } {
+  const { scenario } = setup
   const { graph, exhausted, isComplete, model } = search
   const counterexamples: Counterexample[] = []
   const unsettled: Record<string, ExhaustedBound | BlockingBound> = {}
@@ -64,16 +61,7 @@ export function findLivenessViolations(
         : hasHeld || type === 'progress'
           ? 'never true again'
           : 'never true'
-    counterexamples.push(
-      createLassoCounterexample(
-        scenario,
-        property.name,
-        { summary, reason },
-        path,
-        seed,
-        operations,
-      ),
-    )
+    counterexamples.push(createLassoCounterexample(setup, property.name, { summary, reason }, path))
   }
   const violated = new Set(counterexamples.map(({ property }) => property))
   if (exhausted !== null)
@@ -83,25 +71,17 @@ export function findLivenessViolations(
 }
 
 function createLassoCounterexample(
-  scenario: Scenario,
+  setup: PathSetup,
   property: string,
   { summary, reason }: { readonly summary: string; readonly reason: string },
   { steps, cycle }: LassoPath,
-  seed: string,
-  operations: Plan['operations'],
 ): Counterexample {
   const cycleSteps = cycle === null ? [] : steps.slice(cycle)
   // The inputs of a simulator run that follows the path, and goes round the cycle three times.
-  const plan = createPlanForPath(
-    scenario,
-    seed,
-    operations,
-    [...steps, ...cycleSteps, ...cycleSteps],
-    {
-      isEndless: true,
-    },
-  )
-  const replays = planViolates(scenario, plan, property)
+  const plan = createPlanForPath(setup, [...steps, ...cycleSteps, ...cycleSteps], {
+    isEndless: true,
+  })
+  const replays = planViolates(setup.scenario, plan, property)
   const depth = steps.filter(({ type }) => type !== 'begin').length
   const repetition =
     cycleSteps.length === 1

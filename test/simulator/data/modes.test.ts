@@ -8,8 +8,7 @@ import { computeTrail } from '../../../src/explore/replay/prefix-hashes.ts'
 import { encodeToken, parseToken } from '../../../src/explore/replay/token.ts'
 import * as lightcone from '../../../src/index.ts'
 import { identical } from '../../../src/simulator/data/equal.ts'
-import { deserialize, serialize } from '../../../src/simulator/data/serialize.ts'
-import { sizeInJson } from '../../../src/simulator/network/link.ts'
+import { deserialize, measureJson, serialize } from '../../../src/simulator/data/serialize.ts'
 import { createCorruptedCopy } from '../../../src/simulator/simulation/faults/corruption.ts'
 import { chromeTrace } from '../../../src/simulator/trace/exporters/chrome.ts'
 import { traceJsonLines } from '../../../src/simulator/trace/exporters/json-lines.ts'
@@ -329,9 +328,9 @@ describe('the deep hash', () => {
 
 it('the size of a message includes the contents of maps and sets', () => {
   const members = ['a', { b: {} }]
-  expect(sizeInJson({ members: new Set(members) })).toBe(JSON.stringify({ members }).length)
-  expect(sizeInJson([new Map([['k', 12n]])])).toBe('[[["k","12"]]]'.length)
-  expect(sizeInJson({ empty: {}, text: '{}' })).toBe('{"empty":{},"text":"{}"}'.length)
+  expect(measureJson({ members: new Set(members) })).toBe(JSON.stringify({ members }).length)
+  expect(measureJson([new Map([['k', 12n]])])).toBe('[[["k","12"]]]'.length)
+  expect(measureJson({ empty: {}, text: '{}' })).toBe('{"empty":{},"text":"{}"}'.length)
 })
 
 it.each([

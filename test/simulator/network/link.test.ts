@@ -1,10 +1,11 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { measureJson } from '../../../src/simulator/data/serialize.ts'
 import { UsageError } from '../../../src/simulator/kernel/errors.ts'
 import { percent } from '../../../src/simulator/kernel/probability.ts'
 import { ms } from '../../../src/simulator/kernel/time.ts'
 import { constant, uniform } from '../../../src/simulator/network/latency.ts'
-import { checkLink, defaultLink, Link, sizeInJson } from '../../../src/simulator/network/link.ts'
+import { checkLink, defaultLink, Link } from '../../../src/simulator/network/link.ts'
 import { LinkBehaviour, type LinkOptions } from '../../../src/simulator/network/link-behaviour.ts'
 import { LinkDraws } from '../../../src/simulator/network/link-draws.ts'
 
@@ -34,7 +35,7 @@ function sampleDeliveries(
   const draws = new LinkDraws(['a', 'b'], label)
   const link = new Link()
   const behaviour = behaviourOf(options)
-  const size = sizeInJson({ type: 'ping' })
+  const size = measureJson({ type: 'ping' })
   return Array.from({ length: count }, (_, i) => {
     const draw = draws.draw(0, 1)
     const duplicated = behaviour.duplicates(draw)

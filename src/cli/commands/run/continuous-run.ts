@@ -27,7 +27,8 @@ import { computeCodeVersion } from '../../../runner/distributed/code-version.ts'
 import { formatFailureLine } from '../../../runner/distributed/queue-workers.ts'
 import { groupBy, sortBy } from '../../../simulator/data/collections.ts'
 import { formatLogSummary, summarizeLog } from '../../output/campaign-log-summary.ts'
-import { validateReportPath, writeLogReport } from '../../pages/campaign-log-page.ts'
+import { writeLogReport } from '../../pages/campaign-log-page.ts'
+import { requireWritableReport } from '../../pages/html-report.ts'
 import { parseDurationMs, type RunMode } from './run-options.ts'
 
 /** Coverage is recorded for one seed in this many, because it slows a run down. */
@@ -47,7 +48,7 @@ export const runContinuously: RunMode = async (
   workers,
 ) => {
   const durationMs = parseDurationMs(options.for!, '--for')
-  if (options.report !== undefined) validateReportPath(options.report)
+  requireWritableReport(options.report)
   const path = options.ledger ?? defaultLogPath()
   const entries = existsSync(path) ? await readCampaignLog(path, (text) => session.warn(text)) : []
   // Fails now, rather than after the first generation, if the log cannot be written.

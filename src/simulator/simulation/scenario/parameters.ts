@@ -61,7 +61,7 @@ export function copyOverrides(scenario: Scenario, variant: Scenario): Scenario {
   }
 }
 
-function listProperties({ holds, violates, reaches }: Scenario): Property[] {
+export function listProperties({ holds, violates, reaches }: Scenario): Property[] {
   return [...holds, ...violates, ...reaches]
 }
 
