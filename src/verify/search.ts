@@ -9,7 +9,7 @@ import { CheckedModel, deadlock } from './states/checked-model.ts'
 import type { NextState, SuccessorVisitor } from './states/next-state.ts'
 import type { StepViolation } from './states/nodes/local-state.ts'
 import type { StateProperty } from './states/properties/state-properties.ts'
-import type { SearchReductions, TransitionSystem } from './states/transition-system.ts'
+import type { SearchReductions, SearchSetup, TransitionSystem } from './states/transition-system.ts'
 import { type ExhaustedBound, isOutOfMemory, isVerdictCertain } from './termination.ts'
 import { listVacuityWarnings } from './warnings.ts'
 
@@ -73,14 +73,13 @@ export class Search implements SuccessorVisitor {
   private recordingGraph: StepGraph | null = null
 
   constructor(
-    scenario: Scenario,
-    bounds: VerifyBounds,
-    operations: Readonly<Record<string, readonly unknown[]>>,
+    setup: SearchSetup,
     reductions: SearchReductions,
     createOrder: (search: Search) => Order,
   ) {
+    const { scenario, bounds } = setup
     this.bounds = bounds
-    this.model = new CheckedModel(scenario, bounds, operations, reductions)
+    this.model = new CheckedModel(setup, reductions)
     this.system = this.model.system
     // The liveness properties.
     const { goals } = this.model

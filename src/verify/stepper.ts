@@ -37,11 +37,11 @@ export class Stepper implements SuccessorVisitor {
   /** @throws UsageError if the scenario cannot be model-checked. */
   constructor(original: Scenario, seed: Seed = 1) {
     // The checked variant is the scenario rebuilt with its `verify.parameters`, if any.
-    const { scenario, bounds, operations } = prepareSearch(original, seed)
+    const setup = prepareSearch(original, seed)
     // The properties that must hold, and those expected to fail.
-    const properties = [...scenario.holds, ...scenario.violates]
+    const properties = [...setup.scenario.holds, ...setup.scenario.violates]
     // `layout: false` keeps states apart that differ only in key order or aliasing.
-    this.system = new TransitionSystem(scenario, bounds, operations, properties, { layout: false })
+    this.system = new TransitionSystem(setup, properties, { layout: false })
     this.invariants = compileStateProperties(properties, this.system.configurations)
     this.system.visitInitial(this)
     this.enter(this.successors[0]!.snapshot)

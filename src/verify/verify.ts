@@ -119,9 +119,9 @@ export function createShardedSearch(original: Scenario, options: SearchOptions):
       `Expected a single-threaded search, because '${original.title}' has a liveness property; use one worker.`,
     )
   const setup = prepareSearch(original, options.seed ?? 1, options.bounds)
-  const { scenario, bounds, seed, operations } = setup
-  const shard = new Shard(scenario, bounds, operations, options.reductions)
-  const levels = new LevelCoordinator(scenario, bounds, shard)
+  const { scenario, seed } = setup
+  const shard = new Shard(setup, options.reductions)
+  const levels = new LevelCoordinator(setup, shard)
   shard.visit = attachObservers(shard.system, options)
   shard.audit.searchExactly = (runs) => searchExactly(scenario, options, levels, shard, runs)
   const conclude = () => {
@@ -181,8 +181,8 @@ function searchExactly(
 function verifyInOrder(order: OrderName, original: Scenario, options: SearchOptions): Verification {
   const { walks = defaultWalks, reductions = {} } = options
   const setup = prepareSearch(original, options.seed ?? 1, options.bounds)
-  const { scenario, bounds, seed, operations } = setup
-  const search = new Search(scenario, bounds, operations, reductions, (self) =>
+  const { scenario, bounds, seed } = setup
+  const search = new Search(setup, reductions, (self) =>
     createOrder(order, self, bounds.depth, { seed, count: walks }),
   )
   search.visit = attachObservers(search.system, options)

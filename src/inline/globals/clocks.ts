@@ -4,6 +4,7 @@
 
 import os from 'node:os'
 import { performance as realPerformance } from 'node:perf_hooks'
+import { epoch } from '../../runtime/epoch.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { type Micros, seconds } from '../../simulator/kernel/time.ts'
 import {
@@ -12,9 +13,6 @@ import {
 } from '../../simulator/simulation/determinism-guard.ts'
 import { findCurrentNode, type Incarnation } from '../incarnation.ts'
 import { type VirtualFunction, wrap, wrapFunctions, wrapGetter } from './wrappers.ts'
-
-/** The Unix time at which every run starts, in ms. Programs (`lightcone/host`) see the same. */
-const startUnixMs = Date.UTC(2025, 0, 1)
 
 /** A node's uptime when it starts. It is above 0, which libraries take to mean "no timestamp". */
 const initialUptime = seconds(1)
@@ -33,7 +31,7 @@ function countRead(node: Incarnation): void {
 /** Reads the node's wall clock, in Unix ms. */
 function readWallClock(node: Incarnation): number {
   countRead(node)
-  return node.run.frozenTime ?? startUnixMs + Math.floor(node.instance.localNow / 1_000)
+  return node.run.frozenTime ?? epoch + Math.floor(node.instance.localNow / 1_000)
 }
 
 function readUptime(node: Incarnation): Micros {
@@ -74,7 +72,7 @@ function wrapPerformance(): void {
   wrapGetter(
     Object.getPrototypeOf(realPerformance),
     'timeOrigin',
-    (node) => startUnixMs + (node.instance.localNow - readUptime(node)) / 1_000,
+    (node) => epoch + (node.instance.localNow - readUptime(node)) / 1_000,
   )
   // As in programs, an event has the time at which it is first read.
   wrapGetter(Event.prototype, 'timeStamp', (node, _, event: Event) =>

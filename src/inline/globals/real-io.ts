@@ -9,9 +9,10 @@ import dns from 'node:dns'
 import fs from 'node:fs'
 import net from 'node:net'
 import zlib from 'node:zlib'
+import { captureFrames } from '../../runtime/describe/call-sites.ts'
 import { realWorldAdvice } from '../incarnation.ts'
 import { ignoreLeaks } from '../ownership.ts'
-import { captureStack } from '../stack-frames.ts'
+import { deepStackLimit } from '../stack-frames.ts'
 import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
 
 /** Lists the names of a module's functions, without its classes. Reads no lazy getters. */
@@ -33,15 +34,10 @@ function refuseCalls(owner: object, prefix: string, names = listFunctions(owner)
 
 /** Whether `require` is loading a module, or the test runner is formatting a stack trace. */
 function isCalledByTooling(): boolean {
-  const { prepareStackTrace } = Error
-  // The test runner's formatter may itself read files.
-  Error.prepareStackTrace = (_, sites) => sites.map((site) => site.getFileName()).join('\n')
-  try {
-    const files = captureStack().stack ?? ''
-    return /^node:internal\/modules\/|[\\/]vite[\\/].*module-runner/m.test(files)
-  } finally {
-    Error.prepareStackTrace = prepareStackTrace
-  }
+  // Raw frames, because the test runner's formatter may itself read files.
+  return captureFrames(deepStackLimit, isCalledByTooling).some((frame) =>
+    /^node:internal\/modules\/|[\\/]vite[\\/].*module-runner/.test(frame.getFileName() ?? ''),
+  )
 }
 
 /** These functions create a native async resource, but finish before they return. */

@@ -9,6 +9,7 @@ import {
 import { defaultKeepAlive, type Endpoint } from '../../runtime/sockets/endpoint.ts'
 import { fromLatin1, toLatin1 } from '../../runtime/sockets/packets.ts'
 import type { SocketAddress } from '../../runtime/sockets/ports.ts'
+import type { Done } from '../../runtime/sockets/socket.ts'
 import { createSocketError } from '../../runtime/system-error.ts'
 import { seconds } from '../../simulator/kernel/time.ts'
 import type { Incarnation } from '../incarnation.ts'
@@ -19,7 +20,6 @@ import { captureStack, findUserFrame, formatFrame } from '../stack-frames.ts'
 import { FrameUnmasker, findPayload } from './frame-unmasker.ts'
 import { readPrivateField } from './node-network.ts'
 
-type Done = (error?: Error | null) => void
 type Chunk = { readonly chunk: string | Buffer; readonly encoding: BufferEncoding }
 
 const upgradeHeader = /\r\nupgrade: *websocket/i

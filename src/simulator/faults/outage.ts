@@ -15,11 +15,6 @@ export function getKindAndName(place: Place): readonly [kind: LocationKind, name
   return Object.entries(place)[0] as [LocationKind, string]
 }
 
-function listNodesAt(place: Place, nodes: readonly string[], locate: Locate): string[] {
-  const [kind, name] = getKindAndName(place)
-  return nodes.filter((node) => locate(node)[kind] === name)
-}
-
 /**
  * Expands an outage (a fault of a whole machine, rack or site) into node-level faults, each of
  * which `lasts` as many µs as the outage; empty if the location has no nodes.
@@ -29,7 +24,8 @@ export function expandOutage(
   nodes: readonly string[],
   locate: Locate,
 ): Fault[] {
-  const affected = listNodesAt(place, nodes, locate)
+  const [kind, name] = getKindAndName(place)
+  const affected = nodes.filter((node) => locate(node)[kind] === name)
   const options = lasts === undefined ? {} : { lasts }
   if (fault !== 'isolate')
     return affected.map((node) => ({ crash, wipe, pause })[fault](node, options))

@@ -67,11 +67,6 @@ export class EventQueue {
   private readonly overflowTimes: Micros[] = []
   private readonly overflowEntries: number[] = []
 
-  /** How many entries are pending; for inspection, not for the hot path. */
-  get size(): number {
-    return this.listPending().length
-  }
-
   /** Allocates an entry, which can then be filled and pushed. */
   allocate(): number {
     const entry = this.freeList

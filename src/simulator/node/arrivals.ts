@@ -81,7 +81,7 @@ export function bursts(options: {
 export function daily(rates: readonly number[], day: Micros): Arrivals {
   is.list(is.number({ min: 0 }))(rates, 'rates of daily(rates, day)')
   for (const rate of rates) checkRate(rate, 'rates of daily(rates, day)', 0)
-  if (!isPositiveTime(day) || day < rates.length || !rates.some((rate) => rate > 0))
+  if (!Number.isSafeInteger(day) || day < rates.length || !rates.some((rate) => rate > 0))
     throw invalid(
       `Expected daily(rates, day) with rates of which one is above 0, and a day in whole µs (write minutes(1)), got ${JSON.stringify(rates)} and ${day}.`,
     )
@@ -184,8 +184,4 @@ function checkRate(rate: number, where: string, min: 0 | 1): number {
       `Expected ${where} to be a number of arrivals a second, ${min > 0 ? 'above 0' : '0 or more'} and at most a million, got ${String(rate)}.`,
     )
   return rate
-}
-
-function isPositiveTime(time: Micros): boolean {
-  return Number.isSafeInteger(time) && time > 0
 }

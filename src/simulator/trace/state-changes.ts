@@ -103,10 +103,9 @@ function describeSetChanges(
 
 function describeArrayChanges(before: unknown[], after: unknown[], field: Field): string[] {
   const { path, depth, style } = field
-  const isSame = (a: unknown, b: unknown) => a === b || equal(a, b)
   const shorter = Math.min(before.length, after.length)
   let prefix = 0
-  while (prefix < shorter && isSame(before[prefix], after[prefix])) prefix++
+  while (prefix < shorter && equal(before[prefix], after[prefix])) prefix++
   const describeItems = (sign: string, items: unknown[]) =>
     items.map((item) => `${path} ${sign} ${style.format(item, 60)}`)
   if (prefix === before.length) return describeItems('+', after.slice(prefix))
@@ -122,8 +121,7 @@ function describeArrayChanges(before: unknown[], after: unknown[], field: Field)
   if (Math.max(before.length, after.length) <= itemsListedMax && !before.some(isObject))
     return [describeReplacement(before, after, field)]
   let suffix = 0
-  while (prefix + suffix < shorter && isSame(before.at(-1 - suffix), after.at(-1 - suffix)))
-    suffix++
+  while (prefix + suffix < shorter && equal(before.at(-1 - suffix), after.at(-1 - suffix))) suffix++
   const removed = before.slice(prefix, before.length - suffix)
   const added = after.slice(prefix, after.length - suffix)
   if (added.length === 0) return describeItems('-', removed)

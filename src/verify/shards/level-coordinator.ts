@@ -6,6 +6,7 @@ import type { Gap } from '../audit/calls.ts'
 import type { Fingerprint } from '../order/fingerprints.ts'
 import type { VerifyProgress } from '../progress.ts'
 import type { StepViolation } from '../states/nodes/local-state.ts'
+import type { SearchSetup } from '../states/transition-system.ts'
 import { type ExhaustedBound, isOutOfMemory, isVerdictCertain } from '../termination.ts'
 import { keepBest } from './findings.ts'
 import type {
@@ -120,7 +121,7 @@ export class LevelCoordinator {
   private candidates: Pick<ShardReply, 'violations' | 'reached'> = { violations: [], reached: [] }
 
   /** @param firstShard the shard on this thread */
-  constructor(scenario: Scenario, bounds: VerifyBounds, firstShard: Shard) {
+  constructor({ scenario, bounds }: SearchSetup, firstShard: Shard) {
     this.firstShard = firstShard
     this.scheduler = new RoundScheduler(firstShard.visited)
     this.bounds = bounds

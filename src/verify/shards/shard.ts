@@ -1,6 +1,5 @@
 import { sumBy } from '../../simulator/data/collections.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import type { VerifyBounds } from '../../simulator/simulation/scenario/verify-bounds.ts'
 import { Audit, type LayoutBatch } from '../audit/audit.ts'
 import type { Fingerprint } from '../order/fingerprints.ts'
 import { Frontier, type FrontierReader } from '../order/frontier.ts'
@@ -13,7 +12,12 @@ import {
   successorStride,
   successorVectorOffset,
 } from '../states/successor-batch.ts'
-import type { Reductions, SearchReductions, TransitionSystem } from '../states/transition-system.ts'
+import type {
+  Reductions,
+  SearchReductions,
+  SearchSetup,
+  TransitionSystem,
+} from '../states/transition-system.ts'
 import { listVacuityWarnings } from '../warnings.ts'
 import { SearchPosition } from './findings.ts'
 import { type WorkBatch, WorkSharing } from './portable-states.ts'
@@ -78,14 +82,10 @@ export class Shard implements SuccessorVisitor {
   private successorCount = 0
   private isTableFull = false
 
-  constructor(
-    scenario: Scenario,
-    bounds: VerifyBounds,
-    operations: Readonly<Record<string, readonly unknown[]>>,
-    reductions: SearchReductions = {},
-  ) {
+  constructor(setup: SearchSetup, reductions: SearchReductions = {}) {
+    const { scenario, bounds } = setup
     this.scenario = scenario
-    this.model = new CheckedModel(scenario, bounds, operations, reductions)
+    this.model = new CheckedModel(setup, reductions)
     this.system = this.model.system
     this.audit = new Audit(this.model)
     this.unreachedLabels = this.model.labels

@@ -1,6 +1,5 @@
 import { type Property, requireAnswer } from '../../simulator/checkers/property.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { VerifyBounds } from '../../simulator/simulation/scenario/verify-bounds.ts'
 import type { CallLog } from '../audit/calls.ts'
 import { sumBytes } from '../order/growing-ints.ts'
@@ -12,7 +11,12 @@ import {
   type Goal,
   StateProperty,
 } from './properties/state-properties.ts'
-import { type Reductions, type SearchReductions, TransitionSystem } from './transition-system.ts'
+import {
+  type Reductions,
+  type SearchReductions,
+  type SearchSetup,
+  TransitionSystem,
+} from './transition-system.ts'
 
 /** The name of the property that an execution violates if it can end without `mayEnd`. */
 export const deadlock = 'deadlock'
@@ -38,15 +42,11 @@ export class CheckedModel {
   /** The reductions in use. */
   readonly reductions: readonly (keyof Reductions)[]
 
-  constructor(
-    scenario: Scenario,
-    bounds: VerifyBounds,
-    operations: Readonly<Record<string, readonly unknown[]>>,
-    reductions: SearchReductions,
-  ) {
+  constructor(setup: SearchSetup, reductions: SearchReductions) {
+    const { scenario, bounds } = setup
     // The properties that must hold, and those expected to fail.
     const checked: readonly Property[] = [...scenario.holds, ...scenario.violates]
-    this.system = new TransitionSystem(scenario, bounds, operations, checked, reductions)
+    this.system = new TransitionSystem(setup, checked, reductions)
     const { symmetry } = bounds
     // Renaming nodes changes the order of keys, so symmetry needs the `layout` reduction, which
     // merges states that differ only in key order.

@@ -1,5 +1,6 @@
 import type { Property } from '../../simulator/checkers/property.ts'
 import { resolveLocations } from '../../simulator/node/machine.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { VerifyBounds } from '../../simulator/simulation/scenario/verify-bounds.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
@@ -28,6 +29,12 @@ import { observesBacklogs } from './nodes/model-connections.ts'
 import { Histories } from './properties/histories.ts'
 import { PropertyMemory } from './properties/memories.ts'
 import { computeIncrementDelta, deriveLowHalf, hashCounter } from './state-hash.ts'
+
+/** What to search. */
+export interface SearchSetup extends Pick<Plan, 'operations'> {
+  readonly scenario: Scenario
+  readonly bounds: VerifyBounds
+}
 
 /**
  * State-space reductions, which save states or steps without changing the verdict. All are on by
@@ -124,9 +131,7 @@ export class TransitionSystem {
   private dueDuration = Infinity
 
   constructor(
-    scenario: Scenario,
-    bounds: VerifyBounds,
-    operations: Readonly<Record<string, readonly unknown[]>>,
+    { scenario, bounds, operations }: SearchSetup,
     properties: readonly Property[],
     reductions: SearchReductions = {},
   ) {

@@ -17,7 +17,7 @@ class SortedArray {
 type Operation =
   | { readonly push: number }
   | { readonly popWithin: number }
-  | { readonly look: 'pop' | 'next time' | 'pending' | 'size' }
+  | { readonly look: 'pop' | 'next time' | 'pending' }
 
 const wait = fc.oneof(
   { weight: 4, arbitrary: fc.integer({ min: 0, max: 3 }) },
@@ -32,11 +32,7 @@ const operation: fc.Arbitrary<Operation> = fc.oneof(
   { weight: 1, arbitrary: wait.map((popWithin) => ({ popWithin })) },
   {
     weight: 2,
-    arbitrary: fc.constantFrom(
-      { look: 'next time' } as const,
-      { look: 'pending' },
-      { look: 'size' },
-    ),
+    arbitrary: fc.constantFrom({ look: 'next time' } as const, { look: 'pending' }),
   },
 )
 
@@ -70,7 +66,6 @@ function compare(queue: NumberedEntries, operations: readonly Operation[]): void
     } else if (span !== undefined) popWithin(span)
     else if (look === 'pop') pop()
     else if (look === 'next time') expect(queue.nextTime()).toBe(model.entries[0]?.time ?? Infinity)
-    else if (look === 'size') expect(queue.size).toBe(model.entries.length)
     else expect(queue.pending()).toEqual(model.entries)
   }
   expect(queue.size).toBe(model.entries.length)

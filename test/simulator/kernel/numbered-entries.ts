@@ -8,7 +8,7 @@ export class NumberedEntries {
   private readonly queue = new EventQueue()
 
   get size(): number {
-    return this.queue.size
+    return this.queue.listPending().length
   }
 
   get time(): number {

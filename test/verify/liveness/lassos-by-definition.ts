@@ -83,7 +83,10 @@ class StateGraph implements SuccessorVisitor {
 
   constructor(scenario: Scenario, areCrashesPermanent: boolean) {
     this.areCrashesPermanent = areCrashesPermanent
-    this.system = new TransitionSystem(scenario, requireBounds(scenario), {}, scenario.holds)
+    this.system = new TransitionSystem(
+      { scenario, bounds: requireBounds(scenario), operations: {} },
+      scenario.holds,
+    )
     this.system.visitInitial(this)
     this.first = this.choices[0]!.state
   }

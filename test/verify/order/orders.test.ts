@@ -136,8 +136,10 @@ describe('the search orders', () => {
   }, () => {
     const model = paxosRegister()
     const bytes = (order: OrderName) => {
-      const search = new Search(model, model.verify!, {}, {}, (self) =>
-        createOrder(order, self, undefined, { seed: '1', count: 1 }),
+      const search = new Search(
+        { scenario: model, bounds: model.verify!, operations: {} },
+        {},
+        (self) => createOrder(order, self, undefined, { seed: '1', count: 1 }),
       )
       search.begin()
       let most = 0

@@ -50,7 +50,11 @@ it('queued states have the same meaning in a search with different ids', () => {
     fc.property(randomProtocol, (protocol) => {
       const model = createScenario(protocol)
       const [system, other] = [1, 2].map(
-        () => new TransitionSystem(model, model.verify!, {}, model.holds),
+        () =>
+          new TransitionSystem(
+            { scenario: model, bounds: model.verify!, operations: {} },
+            model.holds,
+          ),
       )
       const current = new FrontierFiller(0)
       system!.visitInitial(current)

@@ -25,7 +25,7 @@ it('checking states in a batch gives the same findings as checking them one by o
   fc.assert(
     fc.property(randomProtocol, (protocol) => {
       const scenario = createScenario(protocol, { holds: [modes], reaches: [kept] })
-      const model = new CheckedModel(scenario, scenario.verify!, {}, {})
+      const model = new CheckedModel({ scenario, bounds: scenario.verify!, operations: {} }, {})
       const { system } = model
       const level = new Frontier()
       const visited = new VisitedSet()

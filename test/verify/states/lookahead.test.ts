@@ -52,7 +52,10 @@ it('predicts the successors and fingerprints of a batch, and the successor count
   fc.assert(
     fc.property(randomProtocol, fc.boolean(), (protocol, isCached) => {
       const model = createScenario(protocol)
-      const system = new TransitionSystem(model, model.verify!, {}, model.holds)
+      const system = new TransitionSystem(
+        { scenario: model, bounds: model.verify!, operations: {} },
+        model.holds,
+      )
       const { length } = system
       const lookahead = new Lookahead(system)
       const { batch, successorCounts, unpredicted } = lookahead
@@ -133,7 +136,7 @@ it('predicts the canonical fingerprint that symmetry computes from the whole suc
     fc.property(symmetricProtocol, (protocol) => {
       const model = createScenario(protocol, { holds: [lastMode] })
       const bounds = { ...model.verify, symmetry: [Object.keys(model.nodes)] }
-      const { system, symmetry } = new CheckedModel(model, bounds, {}, {})
+      const { system, symmetry } = new CheckedModel({ scenario: model, bounds, operations: {} }, {})
       const lookahead = new Lookahead(system, symmetry)
       const { length } = system
       let frontier = new Frontier()

@@ -125,7 +125,10 @@ describe('the steps from a state', () => {
     fc.assert(
       fc.property(randomProtocol, fc.infiniteStream(fc.nat()), (protocol, choices) => {
         const model = createScenario(protocol)
-        const system = new TransitionSystem(model, model.verify!, {}, model.holds)
+        const system = new TransitionSystem(
+          { scenario: model, bounds: model.verify!, operations: {} },
+          model.holds,
+        )
         const noting = new SuccessorRecorder(system)
         system.visitInitial(noting)
         let [state] = noting.take().nexts

@@ -1,11 +1,12 @@
 import { cloneGraph } from '../../data/clone.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { type Binding, withProxies } from '../../storage/tracking/tracked-collection.ts'
-import type { AnyMessage, Caller, Connection, NodeId, Suspension } from '../context.ts'
+import type { AnyMessage, Connection, NodeId, Suspension } from '../context.ts'
 import type { NodeDefinition } from '../definition.ts'
 import type { RunningNode } from '../node-environment.ts'
 import { GeneratorTape } from './generator-tape.ts'
 import { UnstartedWaits } from './unstarted-waits.ts'
+import type { Received, Replies } from './waits.ts'
 
 /**
  * The one timer of a generator node (a node written as a generator function), for sleeps and for
@@ -40,8 +41,8 @@ export class GeneratorRun {
   private waitingFor: Suspension | null = null
   /** The collections of the state that the generator sees through proxies; `null` if none. */
   private logs: readonly Binding[] | null = null
-  private replies: { from: NodeId; message: AnyMessage }[] = []
-  private readonly mailbox: { from: NodeId; caller: Caller; message: AnyMessage }[] = []
+  private replies: Replies = []
+  private readonly mailbox: Received[] = []
 
   constructor(instance: GeneratorNode) {
     this.instance = instance

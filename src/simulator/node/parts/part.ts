@@ -113,13 +113,14 @@ export function part<
   parts: PartParts<State, Ctx, PartState, PartOptions, Answer, About, Options, undefined> = {},
 ): Part<PartState> {
   is.options(handlerShape)(parts, `the part '${name}'`)
-  const kind = createPartKind('part', name, node, [''], { ...parts })
+  const kind = createPartKind('part', name, node, [''], parts)
+  const { ask, pass } = createSenders(kind)
   return {
     [partKindKey]: kind,
     // `kind.of` returns the instances by id; a single one has the id `''`.
     at: (state) => kind.of(state)['']!.state as PartState,
-    ask: (state, ctx, message, about) => sendRequest(kind, state, ctx, '', message, about),
-    pass: (state, ctx, message) => forwardMessage(kind, state, ctx, '', message),
+    ask: (state, ctx, message, about) => ask(state, ctx, '', message, about),
+    pass: (state, ctx, message) => pass(state, ctx, '', message),
   }
 }
 
@@ -178,8 +179,7 @@ export function parts<
       kind.silence(toContext(ctx), id, instances[id])
       delete instances[id]
     },
-    ask: (state, ctx, id, message, about) => sendRequest(kind, state, ctx, id, message, about),
-    pass: (state, ctx, id, message) => forwardMessage(kind, state, ctx, id, message),
+    ...createSenders(kind),
   }
 }
 
@@ -219,31 +219,24 @@ function createPartKind(
   return new PartKind(name, definition, createSpec, initial, { options: () => ({}), ...handlers })
 }
 
-function sendRequest(
-  kind: PartKind,
-  state: object,
-  ctx: AnyContext,
-  id: string,
-  message: AnyMessage,
-  about: unknown,
-): void {
-  const parentCtx = toContext(ctx)
-  // `asker: 'holder'` marks the parent node as the requester, which routes the reply to its
-  // `answered` callback.
-  const caller = { node: parentCtx.self, call: 0, asker: 'holder', about } as const
-  getTaskQueue(parentCtx, kind.name).push(() => kind.handle(state, parentCtx, id, message, caller))
-}
-
-function forwardMessage(
-  kind: PartKind,
-  state: object,
-  ctx: AnyContext,
-  id: string,
-  message: AnyMessage,
-): void {
-  const parentCtx = toContext(ctx)
-  const caller = withAsker(parentCtx.caller, 'other')
-  getTaskQueue(parentCtx, kind.name).push(() => kind.handle(state, parentCtx, id, message, caller))
+/** Creates the methods that queue a message for an instance of a part. */
+function createSenders(kind: PartKind): Pick<Parts<unknown, unknown>, 'ask' | 'pass'> {
+  const enqueue: PartKind['handle'] = (state, ctx, id, message, caller) => {
+    getTaskQueue(ctx, kind.name).push(() => kind.handle(state, ctx, id, message, caller))
+  }
+  return {
+    // `asker: 'holder'` marks the parent node as the requester, which routes the reply to its
+    // `answered` callback.
+    ask: (state, ctx, id, message, about) =>
+      enqueue(state, toContext(ctx), id, message, {
+        node: ctx.self,
+        call: 0,
+        asker: 'holder',
+        about,
+      }),
+    pass: (state, ctx, id, message) =>
+      enqueue(state, toContext(ctx), id, message, withAsker(ctx.caller, 'other')),
+  }
 }
 
 function toContext(ctx: AnyContext): Context {
