@@ -10,6 +10,7 @@ import { CheckedRuns } from '../../explore/checked-runs.ts'
 import { NoveltyEstimator } from '../../explore/coverage/novelty-estimator.ts'
 import { countAffordableGuidedRuns } from '../../explore/guided/guided-run-budget.ts'
 import type { StrategyName } from '../../explore/guided/strategy-names.ts'
+import { mergeWarnings } from '../../simulator/checkers/assumption-warnings.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
@@ -101,7 +102,7 @@ export function createParallelCampaign(
   /** The hang or nondeterminism that ended the campaign, if any. */
   let runError: RunError | null = null
   let slowProperty: string | null = null
-  let warnings: readonly string[] | undefined
+  let warnings: readonly string[] = []
   /** Whether new coverage has become unlikely enough to stop (see `untilQuiet`). */
   let isSaturated = false
 
@@ -195,7 +196,7 @@ export function createParallelCampaign(
     const { batch } = findings
     runError = findings.runError
     slowProperty ??= findings.slowProperty ?? null
-    warnings ??= findings.warnings
+    warnings = mergeWarnings([...warnings, ...findings.warnings!])
     seedCount += batch.seeds
     partialSums.push(batch)
     while (partialSums.length > 1 && 2 * partialSums.at(-1)!.seeds >= partialSums.at(-2)!.seeds)
@@ -214,7 +215,7 @@ export function createParallelCampaign(
       ...loaded,
       batch: mergeBatches(emptyBatch(loaded.scenario), ...partialSums),
       slowProperty,
-      warnings: warnings ?? [],
+      warnings,
       runError: runError === null ? null : await describeRunError(runError, loaded, options),
       complete: isSaturated || seedCount >= requestedSeeds,
       novelty,

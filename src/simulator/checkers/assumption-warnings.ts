@@ -1,6 +1,6 @@
 // Apart from the checkers that warn, so that a campaign does not have to load them.
 
-import { getOrCreate } from '../data/collections.ts'
+import { getOrCreate, groupBy } from '../data/collections.ts'
 import { equal } from '../data/equal.ts'
 import { formatValue } from '../data/format.ts'
 import type { History } from './history.ts'
@@ -27,13 +27,34 @@ type Assumption =
  */
 const assumptionWarnings = new WeakMap<object, Partial<Record<Assumption, string[]>>>()
 
+/** Maps the `monitor` of a variant's property to that of the scenario with default parameters. */
+const defaultMonitors = new WeakMap<object, object>()
+
+const getKey = (monitor: object) => defaultMonitors.get(monitor) ?? monitor
+
+/** Makes a property of a scenario's variant warn through the one that reports list. */
+export function shareAssumptions(variant: Property, listed: Property): void {
+  const targets = listOriginals(listed)
+  for (const [index, { monitor }] of listOriginals(variant).entries())
+    defaultMonitors.set(monitor, getKey((targets[index] ?? targets[0]!).monitor))
+}
+
+/** Joins the warnings of several threads, and keeps one of each property and kind. */
+export function mergeWarnings(warnings: readonly string[]): string[] {
+  // The first three words after the name identify the kind; an example may follow.
+  const byKind = groupBy(warnings, (warning) => /^.*?' (\S+ ){0,3}/s.exec(warning)?.[0])
+  return [...byKind.values()].map(([first]) => first!)
+}
+
 /** Records the first warning of each kind. `predicate` continues a sentence after the name. */
 export function warnOfAssumption(
   { name, monitor }: Property,
   kind: Assumption,
   predicate: string,
 ): void {
-  getOrCreate(assumptionWarnings, monitor, () => ({}))[kind] ??= [`Warning: '${name}' ${predicate}`]
+  getOrCreate(assumptionWarnings, getKey(monitor), () => ({}))[kind] ??= [
+    `Warning: '${name}' ${predicate}`,
+  ]
 }
 
 /**
@@ -68,7 +89,7 @@ export function takeAssumptionWarnings(properties: readonly Property[]): string[
   return properties
     .flatMap(listOriginals)
     .flatMap(({ name, monitor, predicates = [] }) => {
-      const warnings = getOrCreate(assumptionWarnings, monitor, () => ({}))
+      const warnings = getOrCreate(assumptionWarnings, getKey(monitor), () => ({}))
       warnings.predicate ??= predicates
         .flatMap((predicate) => lintPredicate(predicate) ?? [])
         .map((mistake) => `Warning: '${name}' ${mistake}`)
@@ -79,5 +100,6 @@ export function takeAssumptionWarnings(properties: readonly Property[]): string[
 
 /** Forgets the assumptions of these properties, so that they warn again. */
 export function resetAssumptions(properties: readonly Property[]): void {
-  for (const { monitor } of properties.flatMap(listOriginals)) assumptionWarnings.delete(monitor)
+  for (const { monitor } of properties.flatMap(listOriginals))
+    assumptionWarnings.delete(getKey(monitor))
 }

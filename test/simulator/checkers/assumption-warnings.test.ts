@@ -6,10 +6,14 @@ import {
   orderedSequential,
   scenario,
   serializable,
+  simulate,
   traceProperty,
 } from 'lightcone'
 import { describe, expect, test } from 'vitest'
-import { takeAssumptionWarnings } from '../../../src/simulator/checkers/assumption-warnings.ts'
+import {
+  takeAssumptionWarnings,
+  warnOfAssumption,
+} from '../../../src/simulator/checkers/assumption-warnings.ts'
 
 function listWarnings(property, f, value, output, outcome = 'ok') {
   const history = [{ process: 'c1', input: { f, value }, output, outcome, invoked: 0, returned: 1 }]
@@ -172,4 +176,17 @@ describe.for([
     }
     expect(takeAssumptionWarnings([property])).toHaveLength(count)
   })
+})
+
+test('a property warns although only other parameters than the defaults ran', () => {
+  const subject = scenario({ size: 1 }, () => {
+    const property = traceProperty('p', {
+      memory: () => ({}),
+      atEnd: () => warnOfAssumption(property, 'writes', 'may miss a write.') ?? true,
+    })
+    const nodes = { a: defineNode('idle', { initial: () => ({}) })() }
+    return { title: 'Swarm', nodes, until: 1, swarm: { size: [2, 3] }, holds: [property] }
+  })
+  for (const seed of [1, 2, 3, 4]) simulate(subject, { seed })
+  expect(takeAssumptionWarnings(subject.holds)).toEqual(["Warning: 'p' may miss a write."])
 })

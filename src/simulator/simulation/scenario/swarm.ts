@@ -6,6 +6,7 @@
  * scenario that a plan runs in.
  */
 
+import { shareAssumptions } from '../../checkers/assumption-warnings.ts'
 import { bindAddedProperties } from '../../checkers/parts/part-properties.ts'
 import { fromKeys, getOrCreate } from '../../data/collections.ts'
 import { Random } from '../../kernel/random.ts'
@@ -93,7 +94,14 @@ function buildVariant(
   const key = JSON.stringify(parameters)
   const cache = getOrCreate(caches, build, () => new Map())
   if (cache.size >= cacheSize) cache.clear()
-  const variant = getOrCreate(cache, key, () => build(parameters))
+  const variant = getOrCreate(cache, key, () => {
+    const built = build(parameters)
+    for (const property of built.holds) {
+      const listed = original.holds.find(({ name }) => name === property.name)
+      if (listed) shareAssumptions(property, listed)
+    }
+    return built
+  })
 
   // Reports list the properties of the default variant, so any other would go unchecked. The lists
   // are those that must hold, are expected to fail, and must be reached.
