@@ -23,8 +23,8 @@ export const isSimulated: boolean = false
 export const invoke: (input: unknown) => Invocation = () => ({ complete: noop, fail: noop })
 
 /**
- * Publishes state fields to properties, copied as JSON. If `fields` is a function, it is called
- * after each event.
+ * Publishes a copy of state fields to properties. To follow later changes, pass a function: it is
+ * called after each event, and when the process ends.
  */
 export const expose: (fields: object | (() => object)) => void = noop
 

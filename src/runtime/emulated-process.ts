@@ -111,6 +111,8 @@ export class EmulatedProcess implements JobOwner {
   global: object | null = null
   exitReason: ExitReason | null = null
   hasExited = false
+  /** Called once as the process ends, while its code can still run. */
+  onEnd: (() => void) | null = null
   /** Number of timers, sockets and requests that keep the process alive. */
   refCount = 0
   /** Virtual time spent in synchronous calls during this turn, in µs. */
@@ -323,6 +325,9 @@ export class EmulatedProcess implements JobOwner {
   }
 
   private end(exitReason: ExitReason): void {
+    const { onEnd } = this
+    this.onEnd = null
+    if (exitReason.by !== 'refusal') onEnd?.()
     if ('error' in exitReason && exitReason.error instanceof Error && !this.hasExited) {
       const asyncFrames = this.describer?.notes.calls?.getAsyncFrames(exitReason.error)
       restoreRealPaths(this.launch.image, exitReason.error, asyncFrames)

@@ -20,13 +20,34 @@ function createProbeReports(owner: EmulatedProcess) {
   /** The last exposed value of each field, serialized. */
   const lastExposed = new Map<string, string>()
   let state: Record<string, unknown> = {}
+  /** Whether `state` has changed in this turn, since properties last saw it. */
+  let isUnchecked = false
+
+  owner.onEnd = () => {
+    for (const provider of stateProviders)
+      try {
+        expose(provider())
+      } catch (error) {
+        // A provider may read what the program has not initialized yet, or has already closed.
+        if (error instanceof UsageError) owner.uncaught(error)
+      }
+  }
 
   /** Starts a turn (one event of the process's node) and applies the deferred reports. */
   function beginTurn(nodeState: Record<string, unknown>): void {
     state = nodeState
+    isUnchecked = false
     if (deferred.length === 0) return
     owner.describer?.notes.addCause({ text: 'returns from its synchronous calls' })
     for (const report of deferred.splice(0)) report()
+    checkState()
+  }
+
+  /** Shows properties the state before it is overwritten. Returns false if that stops the run. */
+  function checkState(): boolean {
+    if (!isUnchecked) return true
+    isUnchecked = false
+    return owner.host.environment.observer!.checkWithinEvent(owner.host)
   }
 
   function refreshExposedState(): void {
@@ -57,6 +78,7 @@ function createProbeReports(owner: EmulatedProcess) {
       lastExposed.set(name, text)
       submit(() => {
         state[name] = deserialize(text)
+        isUnchecked = true
       })
     }
   }
@@ -64,6 +86,8 @@ function createProbeReports(owner: EmulatedProcess) {
   /** Restores the initial state after the process has exited. */
   function resetState(): void {
     submit(() => {
+      // The report of a violation shows the state that caused it.
+      if (!checkState()) return
       for (const name of lastExposed.keys()) delete state[name]
       Object.assign(state, toPlainData(owner.launch.state))
     })

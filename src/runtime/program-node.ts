@@ -85,7 +85,11 @@ export function createProgramNode<State>(
     timeout.set(name, (state, { instance }) => {
       runEventLoopTurn(state, instance, runDueTasks)
     })
-  timeout.set('restart', start)
+  timeout.set('restart', (state, ctx) => {
+    // The restart may be due before the timer that applies the old process's deferred reports.
+    getProbeReports(processes.get(ctx.instance)).beginTurn(state as Record<string, unknown>)
+    start(state, ctx)
+  })
   timeout.set('signal', (state, ctx, index) => handleSignal(state, signals[Number(index)]!, ctx))
 
   const on = new Map<string, Handler<[never, SimulatedContext]>>(
@@ -178,6 +182,7 @@ function exitIfIdle(proc: EmulatedProcess): void {
   // Node.js exits with code 13 if a top-level await never settles.
   if (proc.refCount === 0)
     jobs.run(() => proc.exit(emitter?.exitCode ?? (getModules().hasUnsettledAwait ? 13 : 0)))
+  else getProbeReports(proc).refreshExposedState()
 }
 
 /**

@@ -13,6 +13,7 @@ import {
   explain,
   ms,
   type NodeSpec,
+  noCrash,
   pause,
   rewind,
   type ScenarioParts,
@@ -149,6 +150,77 @@ describe('the end of a process', () => {
       ),
     ).toEqual(['SIGTERM', 'alive'])
     expect(getOutput(code, { signals: [{ at: 1, signal: 'SIGINT' }] })).toEqual([])
+  })
+})
+
+describe('the last reports of a process', () => {
+  const supervised = { restartAfter: ms(300) }
+  const slowDisk = { storage: { fsync: ms(1) } }
+  const provide = 'let n = 0; probe.expose(() => ({ n, now: Date.now() }));'
+  const block = `fs.writeFileSync('a', '', { flush: true });`
+
+  function run(code: string, options: ProgramOptions = {}, more = {}, isAllowed = (n) => n !== 1) {
+    const node = inlineProgram(code, { ...options, state: { n: 0 } })
+    const holds = [always('allowed', node, ([state]) => isAllowed(state!.n))]
+    const world = singleNodeScenario(node, { until: ms(100), holds, ...more })
+    const simulation = new Simulation(world, { seed: 1 })
+    const result = simulation.run()
+    const violated = result.violations.map(({ property }) => property)
+    return { violated, state: simulation.states.n1, result }
+  }
+
+  it.each([
+    [`${provide} n = 1; process.exit(0)`, {}],
+    [`${provide} process.on('exit', () => n++)`, {}],
+    [`${provide} process.once('beforeExit', () => setTimeout(() => n++, ++n))`, {}],
+    [`${provide} n = 1; process.kill(process.pid, 'SIGKILL')`, {}],
+    [`${provide} n = 1; throw 1`, supervised],
+    [`${provide} n = 1`, supervised],
+    [`probe.expose({ n: 1 }); process.exit(1)`, supervised],
+    [`${block} probe.expose({ n: 1 })`, supervised],
+  ])('reach the properties: %s %j', (code, options) => {
+    expect(run(code, options, slowDisk)).toMatchObject({ violated: ['allowed'], state: { n: 1 } })
+  })
+
+  it('reach the properties if its crash is expected', () => {
+    const { violated } = run(`${provide} n = 1; throw 1`, {}, { violates: [noCrash] })
+    expect(violated).toEqual(['no-crash', 'allowed'])
+  })
+
+  it('reach the properties before an event that waited for a blocking call', () => {
+    const code = `setInterval(log, 1000); process.on('SIGHUP', () => probe.expose({ n: 2 }))
+      ${block} probe.expose({ n: 1 })`
+    const signals = [{ at: 0, signal: 'SIGHUP' }]
+    expect(run(code, { signals }, slowDisk).violated).toEqual(['allowed'])
+  })
+
+  it('reach the history if a jump of the clock puts its restart first', () => {
+    const code = `if (!fs.existsSync('a')) { const write = probe.invoke('write'); ${block} write.complete(7) }
+      else setInterval(log, 1000)`
+    const faults = [at(500, clockJump('n1', seconds(1)))]
+    const { history } = run(code, { restartAfter: 100 }, { ...slowDisk, faults }).result
+    expect(history).toMatchObject([{ output: 7 }])
+  })
+
+  it('give way to the initial state under a supervisor', () => {
+    const { violated, state } = run(`${provide} n = 2; process.exit(0)`, supervised)
+    expect([violated, state]).toEqual([[], { n: 0 }])
+  })
+
+  it('are undone by a crash during a blocking call', () => {
+    const faults = [at(500, crash('n1'))]
+    const code = `${provide} ${block} n = 1; process.exit(0)`
+    expect(run(code, supervised, { ...slowDisk, faults }).violated).toEqual([])
+  })
+
+  it('omit code that runs after the exit, and a function that throws', () => {
+    expect(run(`${provide} try { process.exit(0) } finally { n = 1 }`).violated).toEqual([])
+    expect(run('probe.expose(() => ({ n })); process.exit(0); let n').violated).toEqual([])
+  })
+
+  it('do not turn the error of a property into a crash', () => {
+    const isAllowed = (n) => n === 0 || n.a.b
+    expect(() => run(`${provide} n = 1`, supervised, {}, isAllowed)).toThrow(/property 'allowed'/)
   })
 })
 

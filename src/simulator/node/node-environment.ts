@@ -115,6 +115,8 @@ export interface NodeEnvironment extends DiskEnvironment {
    * hash or the statistics.
    */
   print?(instance: RunningNode, line: string): void
+  /** Shows properties a state that the current event will overwrite. */
+  readonly observer?: { checkWithinEvent(instance: RunningNode): boolean }
   measure(instance: RunningNode, name: string, value: number, unit: string): void
   /** `invoke`, `complete` and `fail` record client operations in the history. */
   invoke(instance: RunningNode, input: unknown): number

@@ -168,6 +168,7 @@ export function assembleRun(
     indexes,
     options.watch,
   )
+  environment.observer = observer
   // A driver node runs the body of an inline test, and may control the whole run.
   if (instances.some(({ spec }) => spec.definition.isDriver))
     environment.control = new DriverControl(instances, eventList, observer, checker, delays)

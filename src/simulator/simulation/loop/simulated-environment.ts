@@ -71,6 +71,7 @@ export class SimulatedEnvironment implements NodeEnvironment {
   private membership!: Membership
   /** Set only if the run has a driver node, which runs the body of an inline test. */
   control: DriverControl | null = null
+  observer!: NonNullable<NodeEnvironment['observer']>
   /** By node index, the monotonic clock's reading at time 0; computed on first use. */
   private readonly monotonicOrigins: Micros[] = []
 

@@ -36,6 +36,7 @@ export class Observer implements EffectReader {
   /** For steps whose write is pending. It has its own budget, so as not to use up that of `guard`. */
   private readonly pendingGuard = new PredicateGuard()
   private listener: ReturnType<NodeWatcher> | null
+  private isCheckingWithinEvent = false
 
   constructor(
     eventList: EventList,
@@ -89,6 +90,16 @@ export class Observer implements EffectReader {
     else this.guard.run([instance], () => this.checkProperties(instance, dirtyMask))
   }
 
+  /** Checks properties while a handler runs. Returns false if the run has stopped. */
+  checkWithinEvent(instance: NodeInstance): boolean {
+    const { checker } = this
+    this.isCheckingWithinEvent = true
+    if (instance.dirtyTracker !== null && !checker.stopped)
+      this.checkProperties(instance, checker.getDirtyMask(instance, instance.dirtyTracker))
+    this.isCheckingWithinEvent = false
+    return !checker.stopped
+  }
+
   /** Notifies tools and conditional faults of a node's change. */
   notifyWatchers(instance: NodeInstance): void {
     this.listener?.(this.checker.views[instance.index]!, this.eventList.now)
@@ -126,8 +137,12 @@ export class Observer implements EffectReader {
   }
 
   onHandlerError(instance: NodeInstance, error: unknown): void {
+    // The error is that of a property, not of the node.
+    if (this.isCheckingWithinEvent) throw error
     this.checker.onHandlerError(instance, error, this.eventList.now, this.recorder.events)
     this.recordViolations()
+    // A program's event is not atomic, so its state counts even if the event ends in a crash.
+    if (instance.spec.definition.isReal) this.checkWithinEvent(instance)
   }
 
   /** Disables all remaining conditional faults. */
