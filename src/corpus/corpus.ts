@@ -84,9 +84,7 @@ export function locateFailure(folder: string, failure: FailureRecord): string {
   const alternative = path.replace(/\.json$/, `-${(hashText(message) >>> 0).toString(16)}.json`)
   if (isFile(alternative)) return alternative
   try {
-    return !isFile(path) || parseFailure(readTextFile(path), path).message === message
-      ? path
-      : alternative
+    return !isFile(path) || readFailure(path).message === message ? path : alternative
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
     return alternative

@@ -1,6 +1,12 @@
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import { fitsScenario, replayWithOriginal } from '../explore/replay/original-plan.ts'
-import { type Replay, type ReplayOutcome, replay } from '../explore/replay/replay.ts'
+import {
+  extendFailure,
+  isUnshrunkGuided,
+  type Replay,
+  type ReplayOutcome,
+  replay,
+} from '../explore/replay/replay.ts'
 import { equal } from '../simulator/data/equal.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import type { Violation } from '../simulator/simulation/properties/violation.ts'
@@ -50,8 +56,16 @@ export function replayWithAllProperties(
     const result = replay(scenario, record, { ...options, messages: 'checked' })
     const { plan } = record
     if (result.outcome !== 'passes' || holds.length === 0) return result
-    if (plan !== failure.original && !equal(plan, planOf(scenario, plan.seed))) return result
-    const run = simulate(scenario, { ...options, plan })
+    const drawn = planOf(scenario, plan.seed)
+    // A guided run chooses its own faults, but not its operations.
+    const isUnshrunk = isUnshrunkGuided(record)
+      ? equal(plan.operations, drawn.operations)
+      : equal(plan, drawn)
+    if (plan !== failure.original && !isUnshrunk) return result
+    const run = simulate(scenario, {
+      ...options,
+      plan: extendFailure(scenario, record, options, scenario).plan,
+    })
     const violations = run.violations.filter(({ property }) =>
       holds.some(({ name }) => name === property),
     )
@@ -83,8 +97,14 @@ export function replaySaved(
     const message =
       run.violations.map((violation) => describeViolation(violation, property))[0] ?? null
     const origin = run.violations.find((violation) => violation.property === property)?.origin
-    const details = { ...(origin !== undefined && { origin }), ...(note !== null && { note }) }
-    return { ...common, outcome, message, ...details, declared }
+    return {
+      ...common,
+      outcome,
+      message,
+      ...(origin !== undefined && { origin }),
+      ...(note !== null && { note }),
+      declared,
+    }
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
     const outcome = fitsScenario(scenario, failure) ? 'undecided' : 'unfit'

@@ -107,6 +107,18 @@ export function listSkippedDistributions({ holds }: Scenario): string[] {
     )
 }
 
+/**
+ * Only a warning, because guided faults come faster than those of seeds: a correct system may need
+ * more events or a longer check than its limits allow. Undecided seeds have been reported already.
+ */
+export function listGuidedWarnings({ undecidedGuided, games, failed, undecided }: Batch): string[] {
+  return undecidedGuided && failed + undecided === 0
+    ? [
+        `Warning: ${undecidedGuided} of ${games} guided runs reached the limit on events or a checker's budget, and were not fully checked. Raise the limit; if that does not help, a fault may cause a livelock.`,
+      ]
+    : []
+}
+
 export function hasInjectedFault({ faults }: Batch): boolean {
   return Object.values(faults).some((count) => count > 0)
 }

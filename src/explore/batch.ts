@@ -74,6 +74,8 @@ export interface Batch {
   readonly games: number
   /** Total events of the guided runs. */
   readonly eventsOfGames: number
+  /** Guided runs that ended early or exhausted a checker's budget. Absent in older shards. */
+  readonly undecidedGuided?: number
   /** Order-independent digest of all trace hashes. */
   readonly hash: string
   /** Injection count by fault kind; 0 for a kind that was allowed but never injected. */
@@ -103,6 +105,7 @@ const counters = [
   'events',
   'games',
   'eventsOfGames',
+  'undecidedGuided',
 ] as const
 
 /** Creates a batch with a zero count for every allowed fault kind and every property. */
@@ -190,7 +193,7 @@ export function batchFromRun(scenario: Scenario, { plan, ...run }: Run, isGuided
 export function batchFromGuidedRun(
   scenario: Scenario,
   empty: Batch,
-  { events, faultCoverage, failingRun }: GuidedRunResult,
+  { events, faultCoverage, failingRun, isUndecided }: GuidedRunResult,
 ): Batch {
   const batch = failingRun === null ? empty : batchFromRun(scenario, failingRun, true)
   // Guided runs are biased, so they must not contribute to metrics.
@@ -200,6 +203,7 @@ export function batchFromGuidedRun(
     events: 0,
     games: 1,
     eventsOfGames: events,
+    undecidedGuided: Number(isUndecided),
     perils: faultCoverage,
   }
 }
@@ -214,11 +218,11 @@ export function mergeBatches(...batches: readonly Batch[]): Batch {
   const hash = new DigestSum()
   for (const batch of batches) hash.merge(batch.hash)
   const sum = (a: number, b: number) => a + b
-  const totals = fromKeys(counters, (counter) => sumBy(batches, (batch) => batch[counter]))
-  const failures = batches.flatMap((batch) => batch.failures)
-  const shown = batches.flatMap((batch) => batch.shown)
   return {
-    ...(totals as Record<(typeof counters)[number], number>),
+    ...(fromKeys(counters, (counter) => sumBy(batches, (batch) => batch[counter] ?? 0)) as Pick<
+      Batch,
+      (typeof counters)[number]
+    >),
     hash: hash.digest(),
     faults: mergeRecords(
       batches.map(({ faults }) => faults),
@@ -241,8 +245,8 @@ export function mergeBatches(...batches: readonly Batch[]): Batch {
       batches.map(({ measures }) => measures),
       mergeMeasurements,
     ),
-    failures: trimFailures(sortBySeed(failures)),
-    shown: firstPerIdentity(sortBySeed(shown)),
+    failures: trimFailures(sortBySeed(batches.flatMap((batch) => batch.failures))),
+    shown: firstPerIdentity(sortBySeed(batches.flatMap((batch) => batch.shown))),
   }
 }
 
@@ -307,15 +311,15 @@ function mergeRecords<Value>(
 }
 
 function sortBySeed<Run extends { readonly seed: string }>(runs: readonly Run[]): Run[] {
-  return [...runs].sort((a, b) => compareSeeds(a.seed, b.seed))
+  return runs.toSorted((a, b) => compareSeeds(a.seed, b.seed))
 }
 
 /** Orders numeric seeds first, by value, then other seeds lexicographically. */
 function compareSeeds(a: string, b: string): number {
   const x = Number(a)
   const y = Number(b)
-  if (!Number.isNaN(x) && !Number.isNaN(y)) return x - y
   if (Number.isNaN(x) !== Number.isNaN(y)) return Number.isNaN(x) ? 1 : -1
+  if (!Number.isNaN(x)) return x - y
   return a < b ? -1 : a > b ? 1 : 0
 }
 

@@ -12,6 +12,7 @@ import { findGuidedFailure } from '../explore/guided/guided-search.ts'
 import { formatRunName } from '../explore/guided/run-name.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import { replayWithOriginal } from '../explore/replay/original-plan.ts'
+import { extendFailure } from '../explore/replay/replay.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import { type Plan, planOf, validatePlan } from '../simulator/simulation/scenario/plan.ts'
@@ -115,8 +116,8 @@ export class InlineCampaign {
     }
     printOutput(output)
     if (isSingleRun) warnOfSkippedDistributions(scenario)
-    printPropertyWarnings(scenario)
     const { batch } = campaign
+    printPropertyWarnings(scenario, batch)
     const { fails } = this.options
     const { notExercised } = evaluateBatch(scenario, batch)
     if (batch.failed === 0) {
@@ -210,20 +211,21 @@ export class InlineCampaign {
   }
 
   private replaySavedFailures(saved: readonly SavedFailure[]): void {
+    const { scenario } = this.inline
     for (const { path, failure } of saved) {
-      const replay = ({ plan }: FailureRecord) => {
+      const replay = (record: FailureRecord) => {
         try {
-          validatePlan(this.inline.scenario, plan)
+          validatePlan(scenario, record.plan)
         } catch (error) {
           if (!(error instanceof UsageError)) throw error
           throw new UsageError(
             `The saved failure ${path} no longer fits this test; delete it. ${error.message}`,
           )
         }
-        return this.execute({ plan })
+        return this.execute({ plan: extendFailure(scenario, record, {}, scenario).plan })
       }
       const { result, note } = replayWithOriginal(
-        this.inline.scenario,
+        scenario,
         failure,
         replay,
         (run) => run.verdict === 'violated',

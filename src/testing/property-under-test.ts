@@ -1,7 +1,8 @@
 // Selects the one property that a test checks. A scenario lists its properties under `holds` (must
 // hold), `violates` (expected to fail) and `reaches` (must occur in some run).
 
-import { listSkippedDistributions } from '../explore/batch-verdict.ts'
+import type { Batch } from '../explore/batch.ts'
+import { listGuidedWarnings, listSkippedDistributions } from '../explore/batch-verdict.ts'
 import {
   takeAssumptionWarnings,
   warnOfAssumption,
@@ -129,8 +130,9 @@ export function warnOfFailedScript(
   }
 }
 
-export function printPropertyWarnings({ holds }: Scenario): void {
-  for (const warning of takeAssumptionWarnings(holds)) console.warn(warning)
+export function printPropertyWarnings({ holds }: Scenario, batch?: Batch): void {
+  const guided = batch ? listGuidedWarnings(batch) : []
+  for (const warning of [...takeAssumptionWarnings(holds), ...guided]) console.warn(warning)
 }
 
 export function warnOfSkippedDistributions(scenario: Scenario): void {

@@ -22,7 +22,6 @@ import type { ScenarioLocation } from './scenario-file.ts'
 
 /** The result of replaying a saved failure. */
 export interface ReplayedPlan {
-  readonly failure: FailureRecord
   readonly run: Run
   /** Whether the property held in the replay. */
   readonly finding: PropertyOutcome
@@ -35,8 +34,8 @@ export interface ReplayedPlan {
  * @throws UsageError if its plan no longer fits the scenario.
  */
 export function replaySavedFailure(scenario: Scenario, saved: FailureRecord): ReplayedPlan {
-  const { failure, result, note } = replayWithAllProperties(scenario, saved)
-  return { failure, run: result.run, finding: getPropertyOutcome(result.run), note }
+  const { result, note } = replayWithAllProperties(scenario, saved)
+  return { run: result.run, finding: getPropertyOutcome(result.run), note }
 }
 
 /**
@@ -91,8 +90,9 @@ export function findFailingSavedFailure(
   }
   const [broken] = unreadable
   if (broken === undefined) return null
-  const advice = 'Restore it from version control, or delete it.'
-  return { message: `The saved failure ${broken.path} cannot be read: ${broken.reason}\n${advice}` }
+  return {
+    message: `The saved failure ${broken.path} cannot be read: ${broken.reason}\nRestore it from version control, or delete it.`,
+  }
 }
 
 /**

@@ -63,7 +63,7 @@ export function testScenario(test: ScenarioTest, policy: TestPolicy): TestOutcom
       ...reportFailures(test, result, policy),
       violated: result.failures.map(({ violation }) => violation.property),
     }
-  printPropertyWarnings(scenario)
+  printPropertyWarnings(scenario, result.batch)
   // A test of one property tolerates the errors that the scenario expects, but does not need them.
   const expectations = policy.isOfOneProperty ? { ...scenario, violates: [] } : scenario
   const unmet = listUnmetExpectations(expectations, result.batch, 'some')
@@ -100,9 +100,9 @@ export function testSavedFailures(
   const failing = findFailingSavedFailure(scenario, location, options.corpus, failsTest)
   if (failing === null) return null
   if ('message' in failing) return { verdict: 'undecided', text: () => failing.message }
-  const { failure, run, found, saved } = failing
+  const { run, found, saved } = failing
   const { property } = run.violations[0]!
-  const plan = { scenario, plan: failure.plan, property, found, isDeclared, file: location.name }
+  const plan = { scenario, plan: run.plan, property, found, isDeclared, file: location.name }
   return {
     verdict: 'violated',
     violated: run.violations.map((violation) => violation.property),

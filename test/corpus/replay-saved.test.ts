@@ -1,6 +1,17 @@
-import { always, cluster, defineNode, scenario, traceProperty } from 'lightcone'
+import {
+  always,
+  cluster,
+  crashes,
+  defineNode,
+  each,
+  eventually,
+  ms,
+  scenario,
+  traceProperty,
+} from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { hasExpectedOutcome, replaySaved } from '../../src/corpus/replay-saved.ts'
+import { GuidedSearch } from '../../src/explore/guided/guided-search.ts'
 import { createFailureRecord } from '../../src/explore/replay/create-failure-record.ts'
 import { shrink } from '../../src/explore/shrink/shrink.ts'
 import { planOf } from '../../src/simulator/simulation/scenario/plan.ts'
@@ -101,6 +112,102 @@ describe('a saved failure', () => {
       message: expect.stringContaining("got 'x1'"),
     })
     expect(hasExpectedOutcome(without)).toBe(false)
+  })
+})
+
+describe('a saved failure of a guided run', () => {
+  /** `recover` runs when a node restarts between its write and its flush. */
+  function createScenario(recover) {
+    const node = defineNode('node', {
+      initial: () => ({ isFresh: false, isLost: false, isDoubled: false }),
+      persistent: ['isFresh'],
+      boot: (state, ctx) => (state.isFresh ? recover(state, ctx) : ctx.after(ms(20), 'write')),
+      timeout: {
+        write(state, ctx) {
+          state.isFresh = true
+          ctx.after(10, 'flush')
+        },
+        flush: (state) => Object.assign(state, { isFresh: false }),
+        lose: (state) => Object.assign(state, { isLost: true }),
+        double: (state) => Object.assign(state, { isDoubled: true }),
+      },
+    })
+    return scenario({
+      title: 'Writes',
+      nodes: cluster(3, node()),
+      faults: [crashes({ every: ms(40), downFor: [ms(1), ms(5)] })],
+      healAt: ms(60),
+      until: ms(100),
+      holds: [
+        always(
+          'kept',
+          node,
+          each(({ isLost }) => !isLost),
+        ),
+        always(
+          'single',
+          node,
+          each(({ isDoubled }) => !isDoubled),
+        ),
+        eventually(
+          'flushed',
+          node,
+          each(({ isFresh }) => !isFresh),
+          { within: ms(30) },
+        ),
+      ],
+    })
+  }
+  const recoverBy = (timer) => createScenario((_, ctx) => ctx.after(ms(1), timer))
+  function findFailure(subject) {
+    const search = new GuidedSearch(subject)
+    for (let number = 1; number < 200; number++) {
+      const run = search.run(number).failingRun
+      if (run) return createFailureRecord(subject, run.plan, run.violations[0]!.property, names)
+    }
+    throw new Error('Expected a guided run to fail, got none.')
+  }
+  const losing = createScenario((state) => Object.assign(state, { isLost: true }))
+  const record = findFailure(losing)
+  const replayOn = (subject, failure = record) => replaySaved(subject, { ...saved, failure })
+
+  it('is reproduced, and passes once the bug is fixed', () => {
+    expect(record.plan.until).toBeLessThan(losing.until - ms(1))
+    expect(replayOn(losing).outcome).toBe('reproduced')
+    expect(replayOn(recoverBy('flush')).outcome).toBe('passes')
+  })
+
+  it('still fails if the violation comes later, also as the original of a shrunk plan', () => {
+    expect(replayOn(recoverBy('lose')).outcome).toBe('drifted')
+    const shrunk = { ...record, plan: { ...record.plan, faults: [] }, original: record.plan }
+    expect(replayOn(recoverBy('lose'), shrunk).outcome).toBe('drifted')
+  })
+
+  it('does not pass if it violates another invariant, at the same time or later', () => {
+    const doubling = createScenario((state) => Object.assign(state, { isDoubled: true }))
+    for (const subject of [doubling, recoverBy('double')])
+      expect(replayOn(subject)).toMatchObject({
+        outcome: 'undecided',
+        message: expect.stringContaining('another violation, single'),
+      })
+  })
+
+  it('is not checked for liveness, which its faults may prevent', () => {
+    expect(replayOn(createScenario(() => {})).outcome).toBe('passes')
+  })
+
+  it('is not extended once it is shrunk', () => {
+    const shrunk = { ...record, plan: { ...record.plan, nodes: ['n1', 'n2', 'n3'] } }
+    for (const timer of ['lose', 'double'])
+      expect(replayOn(recoverBy(timer), shrunk).outcome).toBe('passes')
+  })
+
+  it('of liveness runs to the end, and so can pass', () => {
+    const slow = createScenario((_, ctx) => ctx.after(ms(72), 'flush'))
+    const missed = findFailure(slow)
+    expect(missed).toMatchObject({ property: 'flushed', plan: { until: expect.any(Number) } })
+    expect(replayOn(slow, missed).outcome).toBe('reproduced')
+    expect(replayOn(recoverBy('flush'), missed).outcome).toBe('passes')
   })
 })
 

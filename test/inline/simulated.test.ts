@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -74,9 +74,12 @@ describe('a failure', () => {
 
   it('that no seed shows is found by the guided search', { tags: 'slow' }, async () => {
     // The server is inconsistent for only 20 µs, which a crash at a random time rarely hits.
-    const body = async (sim: Sim) => {
+    const createBody = (recovery: 'now' | 'later' | 'sound') => async (sim: Sim) => {
       const server = sim.node('server', (node) => {
-        const state = { isWriting: false, isTorn: node.load('isWriting') === true }
+        const wasWriting = node.load('isWriting') === true
+        const state = { isWriting: false, isTorn: wasWriting && recovery === 'now' }
+        if (wasWriting && recovery === 'later')
+          setTimeout(() => Object.assign(state, { isTorn: true }), 1)
         const setWriting = (isWriting: boolean) => {
           state.isWriting = isWriting
           node.save('isWriting', isWriting)
@@ -91,9 +94,19 @@ describe('a failure', () => {
       await sim.sleep(ms(900))
     }
     const rare = [crashes({ every: ms(400), downFor: [ms(1), ms(5)] })]
-    const options = { faults: rare, until: seconds(1), corpus: false, budget: 0 } as const
-    const { message } = await catchFailure(simulated(options, body))
+    const corpus = mkdtempSync(join(tmpdir(), 'lightcone-inline-'))
+    onTestFinished(() => rmSync(corpus, { recursive: true }))
+    const options = { faults: rare, until: seconds(1), corpus, title: 'torn', budget: 0 }
+    const { message } = await catchFailure(simulated(options, createBody('now')))
     expect(message).toMatch(/returned false\s+None of 100 seeds fails/)
+
+    // The guided run's own plan ends at the violation, and must find a later one too.
+    const path = join(corpus, `${readdirSync(corpus, { recursive: true }).at(-1)}`)
+    const { original, ...saved } = JSON.parse(readFileSync(path, 'utf8'))
+    writeFileSync(path, JSON.stringify({ ...saved, plan: original ?? saved.plan }))
+    const replayed = await catchFailure(simulated({ ...options, seeds: 2 }, createBody('later')))
+    expect(replayed.message).toContain('still fails')
+    await simulated({ ...options, seeds: 5 }, createBody('sound'))
   })
 
   it('has the async callers in its stack trace, and no frames of lightcone', {

@@ -259,6 +259,20 @@ it('a distribution in check', () => check({ ...passes, nodes: { ...passes.nodes,
 it('a distribution in one inline run', () => simulated({ seed: 1, holds: slow.holds }, (sim) => void sim.node('a', measuring.a)))
 it('an undecided run', () => expect(simulate({ ...passes, events: 1 }, { seed: 1 })).toBeLinearizable(registerModel()))
 it('a named property of one run', () => expect(simulate(slow, { seed: 1 })).toUphold('no-crash'))
+const spinning = defineNode('spinning', {
+  initial: () => ({ isFresh: false }),
+  persistent: ['isFresh'],
+  boot: (state, ctx) => state.isFresh ? ctx.after(1, 'spin') : ctx.after(ms(20), 'write'),
+  timeout: { write(state, ctx) { state.isFresh = true; ctx.after(10, 'flush') }, flush(state) { state.isFresh = false }, spin: (_, ctx) => ctx.after(1, 'spin') },
+})
+const limited = { events: 500, until: ms(100), faults: [crashes({ every: ms(40), downFor: [ms(1), ms(5)] })] }
+const livelock = scenario({ title: 'Livelock', nodes: { a: spinning(), b: spinning(), c: spinning() }, holds: [noCrash], ...limited })
+it('a guided livelock', () => expect(livelock).toUphold({ seeds: 30 }))
+it('a guided livelock in check', () => check(livelock, { runs: 30, seed: 1 }))
+it('a guided livelock inline', () => simulated({ seeds: 30, ...limited }, async (sim) => {
+  for (const name of ['a', 'b', 'c']) sim.node(name, spinning())
+  await sim.sleep(ms(90))
+}))
 it('full', () => expect(second).toUphold({ seeds: 1, full: true }))
 it('inline (a+b)', () =>
   simulated({ seeds: 5, faults: [crashes({ every: ms(50), downFor: [ms(5), ms(10)] })] }, async (sim) => {
@@ -411,6 +425,9 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['a distribution in check', "'fast' is not checked"],
     ['a distribution in one inline run', "'fast' is not checked"],
     ['an undecided run', 'is undecided, which may have cut'],
+    ['a guided livelock', 'guided runs reached the limit'],
+    ['a guided livelock in check', 'guided runs reached the limit'],
+    ['a guided livelock inline', 'guided runs reached the limit'],
   ])('warn of %s', ([test, text]) => {
     expect(failures[0]).toMatch(new RegExp(`> ${test}\\n(Warning.*\\n)*.*${text}`))
     expect(findPrinted(test)).toBeUndefined()

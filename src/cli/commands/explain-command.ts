@@ -8,6 +8,7 @@ import {
   createFailureRecord,
   createRecordFromExplanation,
 } from '../../explore/replay/create-failure-record.ts'
+import { replay } from '../../explore/replay/replay.ts'
 import { encodeToken } from '../../explore/replay/token.ts'
 import { formatExplanationHints } from '../../runner/reports/budgeted-explanation.ts'
 import { runInWorker } from '../../runner/threads/thread-task.ts'
@@ -124,7 +125,7 @@ export async function explainCommand(
     // After a change to the code, a saved plan may throw another error than the one it recorded.
     const isSameError = () =>
       property !== noCrash.name ||
-      createFailureRecord(scenario, original.plan, property, origin).message === original.message
+      replay(scenario, original).run.violations[0]?.message === original.message
     if (originalPath !== path && !usedOtherSeed && existsSync(originalPath) && isSameError()) {
       removeFailure(originalPath)
       console.log(`Removed ${originalPath}, which it replaces.`)

@@ -99,8 +99,10 @@ async function replay(
     console.log(`\nTo explain it:\n  ${formatCommand('explain', ...explainArgs)}`)
   }
   if (exportTo !== null) console.log(`\n${formatExportMessage('the run', run.lines, exportTo)}`)
+  // A guided failure may have run past the end of its plan.
+  const hasOtherEnd = until !== null || run.endedAt > (failure?.plan.until ?? Infinity)
   if (report !== undefined)
-    await writeReplayReport(target, name, until === null ? {} : { until: run.endedAt }, report)
+    await writeReplayReport(target, name, hasOtherEnd ? { until: run.endedAt } : {}, report)
   if (failure && until === null && run.hash !== failure.hash) {
     console.log(
       `\nThis is not the run that was saved (hash ${failure.hash}, by lightcone ${failure.engine}): the code of ${file.name}, or of lightcone, has changed since.`,

@@ -17,6 +17,8 @@ import { profileSeed, profileTraffic } from './strategy/traffic-profile.ts'
 /** The outcome of a guided run. */
 export interface GuidedRunResult {
   readonly events: number
+  /** Whether it reached the limit on events, or a checker ran out of budget. */
+  readonly isUndecided: boolean
   readonly paths: readonly string[]
   /** Fault coverage, if requested. */
   readonly faultCoverage: readonly FaultCoveragePoint[]
@@ -69,6 +71,7 @@ export class GuidedSearch {
     const run = guided.execute()
     const result = {
       events: run.events,
+      isUndecided: run.verdict === 'undecided',
       paths: listPaths(run),
       faultCoverage: run.perils ?? [],
       failingRun: null,

@@ -7,17 +7,9 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { FailureRecord } from './failure-record.ts'
 import { restrictToFailure } from './replay.ts'
 
-/** The replay that counts for a saved failure. */
-export interface CheckedReplay<Result> {
-  /** The saved failure, or its original if only that still fails. */
-  readonly failure: FailureRecord
-  readonly result: Result
-  /** Says that only one of the two plans fails; otherwise `null`. */
-  readonly note: string | null
-}
-
 /**
- * Replays a saved failure and its original. It still fails if either does.
+ * Replays a saved failure and its original, and returns the result that counts: it still fails if
+ * either does. `note` says that only one of the two plans fails, and is otherwise `null`.
  * @param replay Runs a record's plan. An original that no longer fits the scenario is ignored.
  * @param fails Whether a result shows the failure.
  * @param originalFails The same for the original, which may have to meet more.
@@ -28,16 +20,15 @@ export function replayWithOriginal<Result>(
   replay: (record: FailureRecord) => Result,
   fails: (result: Result) => boolean,
   originalFails = fails,
-): CheckedReplay<Result> {
-  const shrunk = { failure, result: replay(failure), note: null }
+) {
+  const shrunk = { result: replay(failure), note: null }
   const { original: plan, trail: _, ...rest } = failure
   if (plan === undefined) return shrunk
-  const original = { ...rest, plan, hash: '' }
   try {
-    const result = replay(original)
+    const result = replay({ ...rest, plan, hash: '' })
     if (originalFails(result) === fails(shrunk.result)) return shrunk
     return originalFails(result)
-      ? { failure: original, result, note: onlyOriginalFails }
+      ? { result, note: onlyOriginalFails }
       : { ...shrunk, note: onlyShrunkFails }
   } catch (error) {
     if (!(error instanceof UsageError)) throw error

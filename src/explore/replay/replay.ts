@@ -5,6 +5,7 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run, SimulationOptions } from '../../simulator/simulation/simulation.ts'
+import { parseGuidedRunNumber } from '../guided/run-name.ts'
 import { restrictToProperty } from '../shrink/trial-runner.ts'
 import { type Drift, findDrift } from './drift.ts'
 import type { FailureRecord } from './failure-record.ts'
@@ -40,8 +41,45 @@ export function replay(
   failure: FailureRecord,
   options: SimulationOptions = {},
 ): Replay {
+  failure = extendFailure(scenario, failure, options)
   const run = simulate(restrictToFailure(scenario, failure), { ...options, plan: failure.plan })
   return classifyReplay(failure, run, options.until !== undefined)
+}
+
+/** Tokens and older records have no `original`, but shrinking pins the network or selects nodes. */
+export function isUnshrunkGuided({ plan, original }: FailureRecord): boolean {
+  return parseGuidedRunNumber(plan.seed) !== null && !(original ?? plan.network ?? plan.nodes)
+}
+
+/**
+ * The plan of a guided failure ends at its violation, but changed code may fail later. If the plan
+ * passes, this moves its end to the next violation of safety. A shrunk plan is left alone: after
+ * its end, it may lack faults and operations that the property presupposes.
+ * @param checked The scenario with the properties to check; by default, only the failure's.
+ */
+export function extendFailure(
+  scenario: Scenario,
+  failure: FailureRecord,
+  { vitals }: Pick<SimulationOptions, 'vitals'> = {},
+  checked = restrictToProperty(scenario, failure.property),
+): FailureRecord {
+  const { plan, property } = failure
+  if (plan.until === undefined || !isUnshrunkGuided(failure)) return failure
+  const endAt = (until: number) => ({ ...failure, plan: { ...plan, until } })
+  const variant = selectVariant(checked, plan)
+  const holds = variant.holds.filter(({ type }) => type !== 'eventually')
+  // The guided run counted a violation of liveness, so its faults allow a check to the end.
+  if (variant.holds.some((it) => it.name === property && !holds.includes(it)))
+    return endAt(variant.until)
+  // A run that stops just short of the end skips the final checks that assume progress.
+  for (const until of [plan.until, variant.until - 1]) {
+    const run = simulate(
+      { ...variant, holds },
+      { plan: endAt(until).plan, ...(vitals && { vitals }) },
+    )
+    if (run.violations.length > 0) return endAt(Math.max(plan.until, run.endedAt))
+  }
+  return failure
 }
 
 /** Compares a replay with its saved failure. No drift is reported for a truncated run. */

@@ -108,6 +108,10 @@ export function findUserFile(name: string): string | undefined {
   return findScriptFile(getSearchPaths(name))
 }
 
+export function hasScenarioFile(name: string): boolean {
+  return findScriptFile([...getSearchPaths(name), resolve(builtInFolder, name)]) !== undefined
+}
+
 /** `lock.ts` and `scenarios/lock.ts` are both `lock` in printed commands and saved failures. */
 export function describeAmbiguousName(name: string): string | null {
   const used = findUserFile(name)

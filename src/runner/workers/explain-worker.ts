@@ -38,14 +38,15 @@ export interface ShrinkProgress {
  */
 export default defineScenarioWorker<ExplainTask, Explanation | null>((scenario, task) => {
   const { file, seed, also, alone, budget, vitals, port } = task
-  const failure =
-    task.failure &&
-    replayWithOriginal(
+  const failure = task.failure && {
+    ...task.failure,
+    plan: replayWithOriginal(
       scenario,
       task.failure,
       (record) => replay(scenario, record, { vitals }),
       isStillFailing,
-    ).failure
+    ).result.run.plan,
+  }
   const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
   const plan = failure?.plan ?? planOf(scenario, seed!)
   // The `vitals` option receives the watchdog's progress counters.

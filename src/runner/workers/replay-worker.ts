@@ -2,7 +2,7 @@ import { formatScript } from '../../explore/explain/script.ts'
 import { describeCause } from '../../explore/explain/states-read.ts'
 import { type Breakpoint, runTo } from '../../explore/replay/breakpoint.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
-import { classifyReplay, restrictToFailure } from '../../explore/replay/replay.ts'
+import { classifyReplay, extendFailure, restrictToFailure } from '../../explore/replay/replay.ts'
 import { deserialize, serialize } from '../../simulator/data/serialize.ts'
 import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -59,7 +59,8 @@ export async function replayRun(
   scenario: Scenario,
   task: ReplayTask & ThreadTask,
 ): Promise<ReplayResult> {
-  const { seed, failure, until = null, exportTo = null, vitals, port } = task
+  const { seed, until = null, exportTo = null, vitals, port } = task
+  const failure = task.failure && extendFailure(scenario, task.failure, task)
   const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
   const plan = failure?.plan ?? task.explicitPlan ?? planOf(scenario, seed!)
   // The `vitals` option receives the watchdog's progress counters.

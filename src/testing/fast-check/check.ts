@@ -146,7 +146,7 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
     if (typeof assert !== 'function' && !results.interrupted) concludePassing(context, results)
     const mistake = typeof assert === 'function' && lintPredicate(assert)
     if (mistake) console.warn(`Warning: assert ${mistake}`)
-    printPropertyWarnings(checked)
+    printPropertyWarnings(checked, context.campaign.batch)
     warnOfFailedScript(
       scenario,
       property,
@@ -223,8 +223,8 @@ function toPredicate(assert: (run: Run) => unknown): (run: Run) => boolean {
 /** @throws Error if a saved failure still fails, or cannot be replayed. */
 function replayCorpus(context: CheckContext): void {
   // The user's own assertion decides whether a violation fails this test.
-  const failsTest = ({ failure }: ReplayedPlan) =>
-    typeof context.options.assert !== 'function' || fails(context, failure.plan)
+  const failsTest = ({ run }: ReplayedPlan) =>
+    typeof context.options.assert !== 'function' || fails(context, run.plan)
   const outcome = testSavedFailures(context, failsTest)
   if (outcome !== null) throw new Error(outcome.text(plainPalette))
 }

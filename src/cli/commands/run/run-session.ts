@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { writeFileAtomically } from '../../../corpus/atomic-write.ts'
 import { readCorpus, type SavedFailure, type UnreadableFile } from '../../../corpus/corpus.ts'
+import { formatVitestCommand } from '../../../corpus/inline-failure.ts'
 import {
   hasExpectedOutcome,
   isInconclusive,
@@ -8,7 +9,7 @@ import {
 } from '../../../corpus/replay-saved.ts'
 import { formatCommand } from '../../../corpus/shell-command.ts'
 import type { Batch, Failure } from '../../../explore/batch.ts'
-import { evaluateBatch } from '../../../explore/batch-verdict.ts'
+import { evaluateBatch, listGuidedWarnings } from '../../../explore/batch-verdict.ts'
 import { describeCause } from '../../../explore/explain/states-read.ts'
 import { describeFaultRate } from '../../../explore/guided/fault-rate.ts'
 import { checkReproducible } from '../../../runner/campaign/failure-recheck.ts'
@@ -16,10 +17,10 @@ import { countSeeds, type SeedRange } from '../../../runner/campaign/generations
 import type { ScenarioOutcome } from '../../../runner/campaign/parallel-campaign.ts'
 import { replaySavedFailures, saveFailures } from '../../../runner/campaign/saved-failures.ts'
 import { describeSlowProperty } from '../../../runner/campaign/slow-property.ts'
-import type { ScenarioFile } from '../../../runner/loader/scenario-files.ts'
+import { hasScenarioFile, type ScenarioFile } from '../../../runner/loader/scenario-files.ts'
 import { type LoadedScenario, loadScenario } from '../../../runner/loader/scenario-loader.ts'
 import { exportRun } from '../../../runner/reports/run-export.ts'
-import { sum, sumBy } from '../../../simulator/data/collections.ts'
+import { groupBy, sum, sumBy } from '../../../simulator/data/collections.ts'
 import { pluralize } from '../../../simulator/kernel/number-format.ts'
 import { formatTime, type Micros, parseTime } from '../../../simulator/kernel/time.ts'
 import { planOf } from '../../../simulator/simulation/scenario/plan.ts'
@@ -91,6 +92,12 @@ export function createRunSession(options: ReportingOptions) {
       options.corpus === false ? { saved: [], unreadable: [] } : readCorpus(options.corpus)
     scenarios = selected
     unreadable = corpus.unreadable
+    // Inline tests have no scenario file.
+    for (const [name, [first]] of groupBy(corpus.saved, ({ failure }) => failure.scenario))
+      if (!hasScenarioFile(name) && !formatVitestCommand(first!.failure, ''))
+        warn(
+          `Warning: the saved failures of '${name}' are not replayed, because no such scenario exists. If it was renamed, change "scenario" in their files; otherwise delete them.`,
+        )
     createInterruptSignal(controller)
     for (const loaded of scenarios) {
       if (signal.aborted) break
@@ -179,7 +186,8 @@ export function createRunSession(options: ReportingOptions) {
       const outcome = signal.aborted ? { ...receivedOutcome, complete: false } : receivedOutcome
       outcomes.push(outcome)
       if (outcome.slowProperty) warn(describeSlowProperty(outcome.file.name, outcome.slowProperty))
-      for (const warning of outcome.warnings) warn(`${outcome.file.name}: ${warning}`)
+      for (const warning of [...outcome.warnings, ...listGuidedWarnings(outcome.batch)])
+        warn(`${outcome.file.name}: ${warning}`)
       if (options.json) printJson(outcome, replayed)
     }
     progressLine.clear()
@@ -329,9 +337,7 @@ async function checkFailuresReproduce(
   for (const outcome of outcomes) {
     // Nondeterminism or a hang has already been reported for this scenario.
     const [first] = outcome.runError === null ? outcome.batch.failures : []
-    replayWarnings.push(
-      first === undefined ? null : await checkReproducible(outcome, first, options),
-    )
+    replayWarnings.push(first ? await checkReproducible(outcome, first, options) : null)
   }
   return replayWarnings
 }
@@ -363,21 +369,24 @@ function computeExitCode(
     ...outcome,
     ...evaluateBatch(outcome.scenario, outcome.batch),
   }))
-  const hasRunError = outcomes.some(({ runError }) => runError !== null)
   const hasFailure = verdicts.some(
-    ({ violated, notShown, notReached, complete }) =>
-      violated.length > 0 || (complete && notShown.length + notReached.length > 0),
+    ({ runError, violated, notShown, notReached, complete }) =>
+      runError !== null ||
+      violated.length > 0 ||
+      (complete && notShown.length + notReached.length > 0),
   )
   const hasFailingSavedRun = saved.some(
     (entry) => !isInconclusive(entry) && !hasExpectedOutcome(entry),
   )
-  if (hasRunError || hasFailure || hasFailingSavedRun) return exitCodes.violated
-  if (saved.some(isInconclusive) || unreadable.length > 0) return exitCodes.undecided
-  if (verdicts.some(({ batch, open }) => batch.undecided + open.length > 0))
-    return exitCodes.undecided
-  if (strict && verdicts.some(({ notExercised }) => notExercised.length > 0))
-    return exitCodes.undecided
-  return exitCodes.ok
+  if (hasFailure || hasFailingSavedRun) return exitCodes.violated
+  const isUndecided =
+    saved.some(isInconclusive) ||
+    unreadable.length > 0 ||
+    verdicts.some(
+      ({ batch, open, notExercised }) =>
+        batch.undecided + open.length > 0 || (strict && notExercised.length > 0),
+    )
+  return isUndecided ? exitCodes.undecided : exitCodes.ok
 }
 
 /**

@@ -26,6 +26,65 @@ beforeAll(() => {
 
 afterAll(() => command.remove())
 
+describe('saved failures whose scenario does not exist', () => {
+  it('get one warning, unless they belong to an inline test', async () => {
+    const { out } = await run('wrong.ts --corpus renamed')
+    const failure = JSON.parse(`${command.read(/Saved as (\S+),/.exec(out)![1]!)}`)
+    const names = ['old', 'old', 'raft/leader-crashes', 'a.test.ts/title-0123ab']
+    for (const [index, scenario] of names.entries())
+      command.write(`renamed/${index}.json`, JSON.stringify({ ...failure, scenario }))
+    const { code, err } = await run('good --corpus renamed')
+    expect(code).toBe(0)
+    expect(err.trim().split('\n')).toEqual([expect.stringContaining("failures of 'old' are not")])
+  })
+})
+
+describe('a guided run', () => {
+  /** `recover` is what a node does after a crash within 10 µs of its write, which no seed hits. */
+  const write = (recover: string) =>
+    command.write(
+      'guided.ts',
+      `
+import { always, crashes, defineNode, ms, scenario } from 'lightcone'
+const node = defineNode('node', {
+  initial: () => ({ isFresh: false, isLost: false }),
+  persistent: ['isFresh'],
+  boot(state, ctx) { if (state.isFresh) { ${recover} } else ctx.after(ms(20), 'write') },
+  timeout: {
+    write(state, ctx) { state.isFresh = true; ctx.after(10, 'flush') },
+    flush(state) { state.isFresh = false },
+    lose(state) { state.isLost = true },
+    spin(_, ctx) { ctx.after(1, 'spin') },
+  },
+})
+export default scenario({
+  title: 'Writes', nodes: { a: node(), b: node(), c: node() }, until: ms(100), events: 500,
+  faults: [crashes({ every: ms(40), downFor: [ms(1), ms(5)] })],
+  holds: [always('kept', node, (nodes) => nodes.every(({ isLost }) => !isLost))],
+})`,
+    )
+
+  it('that reaches the limit on events gets a warning', async () => {
+    write("ctx.after(1, 'spin')")
+    const { code, err } = await run('guided.ts --seeds 30 --no-corpus')
+    expect(code).toBe(0)
+    expect(err).toMatch(/guided: Warning: \d+ of \d+ guided runs reached the limit/)
+    write('')
+    expect((await run('guided.ts --seeds 30 --no-corpus')).err).toBe('')
+  })
+
+  it('that was saved still fails if its violation comes later', async () => {
+    write('state.isLost = true')
+    const path = /Saved as (\S+),/.exec((await run('guided.ts --seeds 30')).out)![1]!
+    write('')
+    expect((await command.run(['replay', path, '--expect-pass'])).code).toBe(0)
+    write("ctx.after(ms(1), 'lose')")
+    expect((await command.run(['replay', path, '--expect-pass'])).code).toBe(1)
+    expect((await run('guided.ts --strategy random')).code).toBe(1)
+    expect((await command.run(['explain', path, '--no-corpus'])).out).toContain('kept is violated')
+  })
+})
+
 describe('the report', () => {
   it('has failures first, one line per passing folder, and a summary last', async () => {
     const { code, out } = await run('good wrong.ts --no-corpus')
