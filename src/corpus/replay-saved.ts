@@ -11,7 +11,8 @@ import { equal } from '../simulator/data/equal.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import type { Violation } from '../simulator/simulation/properties/violation.ts'
 import { planOf } from '../simulator/simulation/scenario/plan.ts'
-import { expectsViolation, type Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { isExpectedIn } from '../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../simulator/simulation/simulate.ts'
 import type { SimulationOptions } from '../simulator/simulation/simulation.ts'
 import type { SavedFailure } from './corpus.ts'
@@ -90,7 +91,8 @@ export function replaySaved(
 ): SavedOutcome {
   const { property, scenario: name } = failure
   const common = { path, scenario: name, property }
-  const declared = expectsViolation(scenario, property)
+  const fits = fitsScenario(scenario, failure)
+  const declared = fits && isExpectedIn(scenario, failure.plan, property)
   try {
     const { result, note } = replayWithAllProperties(scenario, failure, options)
     const { outcome, run } = result
@@ -107,7 +109,7 @@ export function replaySaved(
     }
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
-    const outcome = fitsScenario(scenario, failure) ? 'undecided' : 'unfit'
+    const outcome = fits ? 'undecided' : 'unfit'
     return { ...common, outcome, message: error.message, declared }
   }
 }

@@ -15,6 +15,7 @@ import type { IgnoredMessages } from '../simulator/simulation/recording/statisti
 import { listProperties } from '../simulator/simulation/scenario/parameters.ts'
 import { getFaultContext, type Plan } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { isExpectedIn } from '../simulator/simulation/scenario/swarm.ts'
 import { checkScenarioCopy } from '../simulator/simulation/scenario/validate-scenario.ts'
 import type { Run } from '../simulator/simulation/simulation.ts'
 import { mergeFaultCoverage } from './coverage-gaps.ts'
@@ -129,7 +130,6 @@ export function emptyBatch(scenario: Scenario): Batch {
  */
 export function batchFromRun(scenario: Scenario, { plan, ...run }: Run, isGuided = false): Batch {
   const { seed } = plan
-  const expected = new Set(scenario.violates.map(({ name }) => name))
   // Outside the closure, which would otherwise keep the whole run alive.
   const traceHash = run.hash
   const violations = run.violations.map(
@@ -147,7 +147,7 @@ export function batchFromRun(scenario: Scenario, { plan, ...run }: Run, isGuided
       ...(isGuided && { plan }),
     }),
   )
-  const failures = violations.filter(({ property }) => !expected.has(property))
+  const failures = violations.filter(({ property }) => !isExpectedIn(scenario, plan, property))
   const failed = failures.length > 0
   const undecided = !failed && (run.verdict === 'undecided' || run.isUndecided)
   const hash = new DigestSum()
@@ -181,7 +181,7 @@ export function batchFromRun(scenario: Scenario, { plan, ...run }: Run, isGuided
     perils: run.perils ?? [],
     measures: summarizeMetrics(seed, dropWarmUp(run.measures, scenario.measures.warmUp)),
     failures,
-    shown: violations.filter(({ property }) => expected.has(property)),
+    shown: violations.filter((violation) => !failures.includes(violation)),
   }
 }
 

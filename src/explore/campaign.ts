@@ -5,7 +5,8 @@
 import { identifyFailure } from '../simulator/simulation/properties/failure-identity.ts'
 import type { Violation } from '../simulator/simulation/properties/violation.ts'
 import { type Plan, planOf, type Seed } from '../simulator/simulation/scenario/plan.ts'
-import { expectsViolation, type Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { isExpectedIn } from '../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../simulator/simulation/simulate.ts'
 import type { Run, SimulationOptions } from '../simulator/simulation/simulation.ts'
 import { type Batch, batchFromGuidedRun, batchFromRun, emptyBatch, mergeBatches } from './batch.ts'
@@ -121,7 +122,9 @@ export class Campaign implements CampaignResult {
     const isChecked = this.checkedRuns.includesSeed(plan.seed)
     const run = this.execute(isChecked ? { plan, messages: 'checked' } : { plan })
     // Count each expected violation once, because building its message can take longer than the run.
-    const violations = run.violations.filter(({ property }) => !shown.has(property))
+    const violations = run.violations.filter(
+      ({ property }) => !(shown.has(property) && isExpectedIn(scenario, plan, property)),
+    )
     const batch = batchFromRun(scenario, { ...run, violations })
     for (const { property } of batch.shown) shown.add(property)
     if (
@@ -169,7 +172,7 @@ export class Campaign implements CampaignResult {
     if (run === null || batch.failed === 0) return
     this.failedRuns++
     const violation = run.violations.find(
-      ({ property }) => !expectsViolation(this.scenario, property),
+      ({ property }) => !isExpectedIn(this.scenario, run.plan, property),
     )!
     const identity = identifyFailure(violation)
     const known = this.failuresByIdentity.get(identity)

@@ -13,7 +13,7 @@ import { UsageError } from '../simulator/kernel/errors.ts'
 import { SharingError } from '../simulator/simulation/isolation/object-contents.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
-import { contradictsFixedParameters } from '../simulator/simulation/scenario/swarm.ts'
+import { contradictsFixedParameters, isExpectedIn } from '../simulator/simulation/scenario/swarm.ts'
 import type { Run } from '../simulator/simulation/simulation.ts'
 import { type SelectedFailure, selectSavedFailures } from './corpus-selection.ts'
 import type { SavedFile } from './explained-failure.ts'
@@ -104,7 +104,7 @@ function replayOwn(
   scenario: Scenario,
   { failure, exported }: SelectedFailure,
 ): ReplayedPlan | null {
-  if (isUnderTest(scenario, failure.property)) {
+  if (isUnderTest(scenario, failure)) {
     const replayed = replaySavedFailure(scenario, failure)
     return exported !== undefined && lacksAddedNode(scenario, exported, replayed) ? null : replayed
   }
@@ -132,7 +132,7 @@ function lacksAddedNode(scenario: Scenario, exported: Scenario, { run }: Replaye
  * property, and either this scenario allows its faults or the trace hash matches.
  */
 function replayTentatively(scenario: Scenario, failure: FailureRecord): ReplayedPlan | null {
-  if (!isUnderTest(scenario, failure.property)) return null
+  if (!isUnderTest(scenario, failure)) return null
   const allowed = allowedFaults(scenario)
   const isPossible = failure.plan.faults.every(({ fault }) => allowed.includes(faultLabel(fault)))
   const replayed = replaySavedFailure(scenario, failure)
@@ -141,9 +141,11 @@ function replayTentatively(scenario: Scenario, failure: FailureRecord): Replayed
   return failsAgain && (isPossible || hash === failure.hash) ? replayed : null
 }
 
-function isUnderTest({ holds, violates }: Scenario, property: string): boolean {
-  if (violates.some(({ name }) => name === property)) return false
-  return [...holds, noCrash].some(({ name }) => name === property)
+function isUnderTest(scenario: Scenario, { plan, property }: FailureRecord): boolean {
+  return (
+    [...scenario.holds, noCrash].some(({ name }) => name === property) &&
+    !isExpectedIn(scenario, plan, property)
+  )
 }
 
 /** The replay command needs the scenario's file if the saved name does not resolve from here. */

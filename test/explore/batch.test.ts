@@ -8,7 +8,9 @@ import {
   crashes,
   defineNode,
   ms,
+  noCrash,
   oneIn,
+  planOf,
   scenario,
   seconds,
   simulate,
@@ -131,6 +133,24 @@ it('reports crashes as unexercised if all nodes are clients', () => {
     until: seconds(1),
   })
   expect(evaluateBatch(subject, emptyBatch(subject)).notExercised).toEqual(['fault crash'])
+})
+
+it('expects a violation only in the variants that list it', () => {
+  const failing = defineNode('failing', { initial: () => ({}), boot: (state) => state.a.b })
+  const subject = scenario({ isLegacy: true }, ({ isLegacy }) => ({
+    title: 'Legacy',
+    nodes: { a: failing() },
+    swarm: { isLegacy: [true, false] },
+    violates: isLegacy ? [noCrash] : [],
+    until: 1,
+  }))
+  const plans = Array.from({ length: 12 }, (_, seed) => planOf(subject, seed))
+  const campaign = new Campaign(subject)
+  for (const plan of plans) campaign.run(plan)
+  const modern = plans.filter(({ parameters }) => !parameters.isLegacy).length
+  expect(modern).toBeGreaterThan(1)
+  expect(campaign.batch).toMatchObject({ failed: modern, passed: 12 - modern })
+  expect(campaign.failures).toMatchObject([{ count: modern }])
 })
 
 it('reports violated, missing, unreached and unexercised properties', () => {

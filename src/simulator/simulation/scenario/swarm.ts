@@ -12,7 +12,13 @@ import { fromKeys, getOrCreate } from '../../data/collections.ts'
 import { Random } from '../../kernel/random.ts'
 import * as is from '../../options/checks.ts'
 import { checkParameters, copyOverrides } from './parameters.ts'
-import type { Parameters, Scenario, Swarm, Variable } from './scenario.ts'
+import {
+  expectsViolation,
+  type Parameters,
+  type Scenario,
+  type Swarm,
+  type Variable,
+} from './scenario.ts'
 
 /** How many variants of one scenario are cached. */
 const cacheSize = 512
@@ -74,6 +80,15 @@ export function selectVariant(
   // The scenario ends after the plan, so that the run counts as cut short.
   const until = Math.max(variant.until, plan.until + 1)
   return { ...variant, until, events: Infinity }
+}
+
+/** Whether the variant that a plan runs in lists this property under `violates`. */
+export function isExpectedIn(
+  scenario: Scenario,
+  { parameters }: { parameters?: Parameters | undefined },
+  property: string,
+): boolean {
+  return expectsViolation(applyParameters(scenario, parameters), property)
 }
 
 function applyParameters(scenario: Scenario, parameters: Parameters | undefined): Scenario {
