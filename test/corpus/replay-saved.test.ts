@@ -128,6 +128,7 @@ describe('a saved failure of a guided run', () => {
           ctx.after(10, 'flush')
         },
         flush: (state) => Object.assign(state, { isFresh: false }),
+        spin: (_, ctx) => ctx.after(1, 'spin'),
         lose: (state) => Object.assign(state, { isLost: true }),
         double: (state) => Object.assign(state, { isDoubled: true }),
       },
@@ -190,6 +191,10 @@ describe('a saved failure of a guided run', () => {
         outcome: 'undecided',
         message: expect.stringContaining('another violation, single'),
       })
+  })
+
+  it('is undecided if the run ends in a livelock', () => {
+    expect(replayOn({ ...recoverBy('spin'), events: 2000 }).outcome).toBe('undecided')
   })
 
   it('is not checked for liveness, which its faults may prevent', () => {

@@ -78,6 +78,8 @@ export function extendFailure(
       { plan: endAt(until).plan, ...(vitals && { vitals }) },
     )
     if (run.violations.length > 0) return endAt(Math.max(plan.until, run.endedAt))
+    // A livelock leaves the replay undecided.
+    if (run.events >= variant.events) return endAt(until)
   }
   return failure
 }

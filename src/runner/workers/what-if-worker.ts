@@ -2,7 +2,7 @@ import { version } from '../../corpus/version.ts'
 import { differenceOf, type Parting, partingOf } from '../../explore/diff.ts'
 import { formatScript } from '../../explore/explain/script.ts'
 import { createFailureRecord } from '../../explore/replay/create-failure-record.ts'
-import { restrictToFailure } from '../../explore/replay/replay.ts'
+import { extendFailure, restrictToFailure } from '../../explore/replay/replay.ts'
 import { encodeToken } from '../../explore/replay/token.ts'
 import { applyWhatIf, type WhatIf } from '../../explore/replay/what-if.ts'
 import { planOf } from '../../simulator/simulation/scenario/plan.ts'
@@ -40,7 +40,8 @@ interface WhatIfResult {
 
 /** Runs the original and the modified plan, and compares them. */
 export function compareChangedRun(scenario: Scenario, task: WhatIfTask & ThreadTask): WhatIfResult {
-  const { file, seed, failure, change, vitals } = task
+  const { file, seed, change, vitals } = task
+  const failure = task.failure && extendFailure(scenario, task.failure, task)
   const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
   const plan = failure?.plan ?? planOf(scenario, seed!)
   const changed = applyWhatIf(scenario, plan, change)

@@ -41,8 +41,11 @@ export function shareAssumptions(variant: Property, listed: Property): void {
 
 /** Joins the warnings of several threads, and keeps one of each property and kind. */
 export function mergeWarnings(warnings: readonly string[]): string[] {
-  // The first three words after the name identify the kind; an example may follow.
-  const byKind = groupBy(warnings, (warning) => /^.*?' (\S+ ){0,3}/s.exec(warning)?.[0])
+  // What follows these words is an example, which differs between threads.
+  const byKind = groupBy(
+    warnings,
+    (warning) => warning.split(/the output |Otherwise: |update: /)[0],
+  )
   return [...byKind.values()].map(([first]) => first!)
 }
 
