@@ -3,6 +3,8 @@
 // constructed, since nothing reports a caught exception.
 
 import { AssertionError } from 'node:assert'
+import { formatRunName } from '../explore/guided/run-name.ts'
+import type { SimulatedEnvironment } from '../simulator/simulation/loop/simulated-environment.ts'
 import { findCurrentNode } from './incarnation.ts'
 import type { RunState } from './run-state.ts'
 import { findCustomMatcherError, findVitestExports } from './vitest-state.ts'
@@ -31,13 +33,14 @@ export function observeAssertionErrors(): void {
 export const expectsError = (code: unknown): boolean => /\.(toThrow|throws|rejects)/.test(`${code}`)
 
 /** Returns a warning about the first hidden failure of a run that passed. */
-export function describeHiddenFailure(state: RunState, seed: string): string | undefined {
+export function describeHiddenFailure(state: RunState): string | undefined {
+  const { seed } = state.environment as SimulatedEnvironment
   for (const [error, node] of state.failedAssertions)
     if (
       !(error instanceof AssertionError) ||
       error.operator === 'fail' ||
       !state.nodesExpectingErrors.has(node)
     )
-      return `an assertion failed on '${node}' with seed ${seed}, but a catch or a pending finally hid the error: ${error.message}\nIgnore this if the test expects that error or retries the check; expect(…).rejects, toThrow and sim.until do so without a warning.`
+      return `an assertion failed on '${node}' with ${formatRunName(seed)}, but a catch or a pending finally hid the error: ${error.message}\nIgnore this if the test expects that error or retries the check; expect(…).rejects, toThrow and sim.until do so without a warning.`
   return undefined
 }

@@ -34,7 +34,6 @@ import { requireSameRun } from './determinism-check.ts'
 import type { FailureFiles } from './failure-files.ts'
 import { printOutput, reportFailure } from './failure-report.ts'
 import { detectSavedReferences } from './globals/saved-references.ts'
-import { describeHiddenFailure } from './hidden-failures.ts'
 import { type InlineScenario, terminationName } from './inline-scenario.ts'
 import type { OutputLine } from './run-state.ts'
 import type { SimulatedOptions } from './simulated-options.ts'
@@ -74,7 +73,6 @@ export class InlineCampaign {
     let first: Run | undefined
     const warnings = new Set(listCopyWarnings(scenario))
     let output: OutputLine[] | null = null
-    let hiddenFailure: string | undefined
     const readValues = new Set<string>()
     const definedValues = new Set<string>()
     const campaign = new Campaign(scenario, (runOptions) => {
@@ -91,7 +89,6 @@ export class InlineCampaign {
           'work that the test body did not await was dropped before it had finished, with any checks in it. Await it, or run a background loop on a node.',
         )
       if (isFirst) output = state.output
-      if (run.verdict === 'passed') hiddenFailure ??= describeHiddenFailure(state, run.plan.seed)
       // State that an earlier run left in a module can make every later run fail alike.
       if (first !== undefined && run.verdict === 'violated' && !this.isKnownFailure(run))
         requireSameRun(first, this.execute({ plan: first.plan, record: true }))
@@ -137,6 +134,7 @@ export class InlineCampaign {
         )
       for (const warning of coverage.check(!isSingleRun)) warnings.add(warning)
     }
+    const hiddenFailure = inline.findHiddenFailure()
     if (hiddenFailure) warnings.add(hiddenFailure)
     for (const warning of warnings) console.warn(`Warning: ${warning}`)
     if (fails !== undefined && !this.hasFailedAsExpected)

@@ -26,7 +26,7 @@ import { trackAsyncSources } from './async-sources.ts'
 import { shareProgramsBetweenRuns } from './body-programs.ts'
 import { trackContinuations } from './continuations.ts'
 import { refuseSharedQueue, releaseRun } from './dropped-timers.ts'
-import { expectsError } from './hidden-failures.ts'
+import { describeHiddenFailure, expectsError } from './hidden-failures.ts'
 import { IdleFaults } from './idle-faults.ts'
 import { type Incarnation, thenableAdvice, wakeUpTimer } from './incarnation.ts'
 import { getContents } from './messages.ts'
@@ -87,6 +87,7 @@ export class InlineScenario {
   private readonly compilePrograms = shareProgramsBetweenRuns()
   /** Set while `explain` withholds an event, to test whether the failure needs it. */
   private isSuppressed = false
+  private hiddenFailure: string | undefined
 
   /** @throws UsageError if the body's declarations or the scenario's parts are invalid. */
   constructor(test: InlineTest) {
@@ -188,9 +189,17 @@ export class InlineScenario {
     this.finishEvent(run, instance)
   }
 
+  /** Describes the first assertion that failed in a run, without failing it. */
+  findHiddenFailure(): string | undefined {
+    const { state } = this.latestRun
+    if (state.isFinished && !state.failure) this.hiddenFailure ??= describeHiddenFailure(state)
+    return this.hiddenFailure
+  }
+
   private releaseLatestRun(): void {
     if (this.latestRun === undefined) return
     this.idleFaults.addRun(this.latestRun)
+    this.findHiddenFailure()
     releaseRun(this.latestRun)
   }
 

@@ -57,7 +57,7 @@ export class RunState {
   readonly isDiagnostic: boolean
   /** What the nodes have printed; `null` if this run's output is discarded. */
   readonly output: OutputLine[] | null
-  private readonly environment: NodeEnvironment
+  readonly environment: NodeEnvironment
   private readonly byteStreams = new Map<string, Random>()
   private readonly callCounts = new Map<string, number>()
 

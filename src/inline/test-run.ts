@@ -61,7 +61,7 @@ export class TestRun {
     this.control = control
     this.scenario = scenario
     state.isDiscovery = scenario === null
-    control.onStateChange(() => this.evaluateWatchers())
+    control.onStateChange((isWithinEvent) => this.evaluateWatchers(isWithinEvent))
   }
 
   /**
@@ -340,10 +340,11 @@ export class TestRun {
     const origin = this.state.isDiagnostic ? captureStack() : null
     const evaluate = guardCondition(this.state, check, 'sim.always')
     const throwIfViolated = createResultCheck(origin)
-    this.watchers.watch(test, () => {
+    const checkInvariant = () => {
       throwIfViolated(evaluate())
       return false
-    })
+    }
+    this.watchers.watch(test, checkInvariant, undefined, true)
   }
 
   private inject(fault: Fault): Promise<void> {
@@ -373,11 +374,12 @@ export class TestRun {
     return new Promise((resolve) => caller.wake(resolve))
   }
 
-  private evaluateWatchers(): void {
+  private evaluateWatchers(isWithinEvent?: true): void {
     const { state, watchers } = this
     for (const watcher of watchers) {
       if (state.failure !== null || state.refusal !== null) return
-      const { owner, check } = watcher
+      const { owner, check, isInvariant } = watcher
+      if (isWithinEvent && !isInvariant) continue
       if (!owner.isAlive) watchers.delete(watcher)
       else runAsOwner(owner, () => check() && watchers.delete(watcher))
       // Only a handler can fail the run, so give the test an event in which to throw.

@@ -6,12 +6,19 @@ interface Watcher {
   readonly check: () => boolean
   /** Rejects the promise that waits for `check`, if the run ends first. */
   readonly abandon: (() => void) | undefined
+  /** Set for `sim.always`, which also sees a program's state before the runtime resets it. */
+  readonly isInvariant?: boolean | undefined
 }
 
 export class Watchers extends Set<Watcher> {
   /** Evaluates `check` now and after every event, until it returns true. */
-  watch(owner: Incarnation, check: () => boolean, abandon?: () => void): void {
-    if (!check()) this.add({ owner, check, abandon })
+  watch(
+    owner: Incarnation,
+    check: () => boolean,
+    abandon?: () => void,
+    isInvariant?: boolean,
+  ): void {
+    if (!check()) this.add({ owner, check, abandon, isInvariant })
   }
 
   /**

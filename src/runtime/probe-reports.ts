@@ -33,14 +33,17 @@ function createProbeReports(owner: EmulatedProcess) {
       }
   }
 
-  /** Starts a turn (one event of the process's node) and applies the deferred reports. */
-  function beginTurn(nodeState: Record<string, unknown>): void {
-    state = nodeState
+  /**
+   * Starts a turn (one event of the process's node) and applies the deferred reports. Returns false if
+   * they stop the run.
+   */
+  function beginTurn(nodeState: object): boolean {
+    state = nodeState as typeof state
     isUnchecked = false
-    if (deferred.length === 0) return
+    if (deferred.length === 0) return true
     owner.describer?.notes.addCause({ text: 'returns from its synchronous calls' })
     for (const report of deferred.splice(0)) report()
-    checkState()
+    return checkState()
   }
 
   /** Shows properties the state before it is overwritten. Returns false if that stops the run. */
@@ -66,8 +69,18 @@ function createProbeReports(owner: EmulatedProcess) {
   }
 
   function expose(fields: object): void {
-    for (const [name, value] of Object.entries(fields)) {
-      if (isThenable(value) && Object.hasOwn(owner.launch.state ?? {}, name))
+    if (isThenable(fields))
+      throw new UsageError(
+        'Expected expose() to get data, got a promise; its function must be synchronous.',
+      )
+    const declared = Object.keys(owner.launch.state ?? {})
+    // A declared field may be a getter of a class.
+    for (const name of new Set([
+      ...Object.keys(fields),
+      ...declared.filter((it) => it in fields),
+    ])) {
+      const value = Reflect.get(fields, name)
+      if (isThenable(value) && declared.includes(name))
         throw new UsageError(
           `Expected expose() to get data for '${name}', got a promise; await it.`,
         )

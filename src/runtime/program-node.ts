@@ -87,8 +87,7 @@ export function createProgramNode<State>(
     })
   timeout.set('restart', (state, ctx) => {
     // The restart may be due before the timer that applies the old process's deferred reports.
-    getProbeReports(processes.get(ctx.instance)).beginTurn(state as Record<string, unknown>)
-    start(state, ctx)
+    if (getProbeReports(processes.get(ctx.instance)).beginTurn(state as object)) start(state, ctx)
   })
   timeout.set('signal', (state, ctx, index) => handleSignal(state, signals[Number(index)]!, ctx))
 
@@ -152,7 +151,8 @@ function handlePacket(state: unknown, packet: Packet, ctx: SimulatedContext): vo
 }
 
 /**
- * Runs one iteration of a process's event loop. Returns false if the process has already exited.
+ * Runs one iteration of a process's event loop. Returns false if the process has already exited, or
+ * the run has stopped.
  */
 function runEventLoopTurn(
   state: unknown,
@@ -161,8 +161,7 @@ function runEventLoopTurn(
 ): boolean {
   const proc = processes.get(host)!
   const reports = getProbeReports(proc)
-  reports.beginTurn(state as Record<string, unknown>)
-  if (proc.hasExited) return false
+  if (!reports.beginTurn(state as object) || proc.hasExited) return false
   proc.runTurn(() => {
     if (!isSuppressed || body === runDueTasks) body(proc)
     getImmediates(proc).run()

@@ -16,7 +16,7 @@ async function findWarning(body) {
     await sim.sleep(ms(50))
   }
   await runOnce(Object.assign(test, { toString: () => String(body) }))
-  return describeHiddenFailure(state!, '1')
+  return describeHiddenFailure(state!)
 }
 
 expect.extend({

@@ -21,6 +21,7 @@ import { program } from 'lightcone/host'
 import { type Sim, simulated } from 'lightcone/inline'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { type Property, undecided } from '../../src/simulator/checkers/property.ts'
+import { inlineProgram } from '../runtime/inline-programs.ts'
 import { catchFailure, runOnce } from './run-once.ts'
 
 const network = { latency: uniform(ms(1), ms(20)) }
@@ -135,6 +136,20 @@ describe('a failure', () => {
     expect(message).toMatch(/a waits at simulated.test.ts:\d+ since 0 µs\n/)
     expect(message).toMatch(/b waits at simulated.test.ts:\d+ .* from outside this run/)
     expect(message).toMatch(/b is still starting.* then method/)
+  })
+
+  it('is found by sim.always in the last state of a supervised program', async () => {
+    const createBody = (last) => {
+      const code = `let n = 0; probe.expose(() => ({ n })); setTimeout(() => process.exit(0, n = ${last}), 5)`
+      const worker = inlineProgram(code, { state: { n: 0 }, restartAfter: ms(5) })
+      return async (sim) => {
+        const handle = sim.node('worker', worker)
+        sim.always(() => handle.value?.n !== 1 || 'n is 1')
+        await sim.sleep(ms(50))
+      }
+    }
+    expect((await catchFailure(runOnce(createBody(1)))).message).toContain('n is 1')
+    await runOnce(createBody(2))
   })
 
   it('is not reported for an invalid declaration, which is a usage error', async () => {

@@ -176,10 +176,16 @@ describe('the last reports of a process', () => {
     [`${provide} n = 1; process.kill(process.pid, 'SIGKILL')`, {}],
     [`${provide} n = 1; throw 1`, supervised],
     [`${provide} n = 1`, supervised],
+    ['probe.expose(() => new (class { get n() { return 1 } })())', {}],
     [`probe.expose({ n: 1 }); process.exit(1)`, supervised],
     [`${block} probe.expose({ n: 1 })`, supervised],
   ])('reach the properties: %s %j', (code, options) => {
     expect(run(code, options, slowDisk)).toMatchObject({ violated: ['allowed'], state: { n: 1 } })
+  })
+
+  it('are refused if they are a promise', () => {
+    const { violations } = run('probe.expose(async () => ({ n: 1 }))').result
+    expect(violations).toMatchObject([{ message: expect.stringContaining('got a promise') }])
   })
 
   it('reach the properties if its crash is expected', () => {
@@ -191,7 +197,10 @@ describe('the last reports of a process', () => {
     const code = `setInterval(log, 1000); process.on('SIGHUP', () => probe.expose({ n: 2 }))
       ${block} probe.expose({ n: 1 })`
     const signals = [{ at: 0, signal: 'SIGHUP' }]
-    expect(run(code, { signals }, slowDisk).violated).toEqual(['allowed'])
+    expect(run(code, { signals }, slowDisk)).toMatchObject({
+      violated: ['allowed'],
+      state: { n: 1 },
+    })
   })
 
   it('reach the history if a jump of the clock puts its restart first', () => {

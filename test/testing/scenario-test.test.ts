@@ -139,6 +139,16 @@ for (const [title, delay] of [['a last message', 0], ['a delivered message', ms(
     sim.send('a', 1)
     if (delay > 0) await sim.sleep(delay)
   }))
+it('a hidden failure of a guided run', () => simulated({ seeds: 60, healAt: ms(900), faults: [crashes({ every: ms(400), downFor: [ms(1), ms(5)] })] }, async (sim) => {
+  sim.node('a', (node) => {
+    try { expect(node.load('isWriting')).not.toBe(true) } catch {}
+    const state = { isWriting: false }
+    const setWriting = (isWriting) => node.save('isWriting', (state.isWriting = isWriting))
+    setInterval(() => { setWriting(true); setImmediate(() => setWriting(false)) }, 50)
+    return state
+  })
+  await sim.sleep(ms(900))
+}), 60_000)
 it('a generator as a task', () => simulated({ seed: 1 }, (sim) => sim.node('a', () => 0).run(async function* () {})))
 for (const [title, delay] of [['an unanswered send', 0], ['an answered send', ms(500)]])
   it(title, () => simulated({ seed: 1 }, async (sim) => {
@@ -425,6 +435,7 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['a distribution in check', "'fast' is not checked"],
     ['a distribution in one inline run', "'fast' is not checked"],
     ['an undecided run', 'is undecided, which may have cut'],
+    ['a hidden failure of a guided run', 'with guided run'],
     ['a guided livelock', 'guided runs reached the limit'],
     ['a guided livelock in check', 'guided runs reached the limit'],
     ['a guided livelock inline', 'guided runs reached the limit'],

@@ -16,7 +16,6 @@ import { MessageDelays } from './faults/message-delays.ts'
 import { InterceptedEnvironment, InterceptedInstance } from './interceptor.ts'
 import { ClusterEvents, plannedFault } from './loop/cluster-events.ts'
 import { Colocation } from './loop/colocation.ts'
-import { DriverControl } from './loop/driver-control.ts'
 import { Durability } from './loop/durability.ts'
 import { EventList, entryKinds } from './loop/event-list.ts'
 import type { LoopComponents } from './loop/event-loop.ts'
@@ -171,7 +170,15 @@ export function assembleRun(
   environment.observer = observer
   // A driver node runs the body of an inline test, and may control the whole run.
   if (instances.some(({ spec }) => spec.definition.isDriver))
-    environment.control = new DriverControl(instances, eventList, observer, checker, delays)
+    environment.control = {
+      instances,
+      delays,
+      inject: (fault) => eventList.schedule(eventList.now, entryKinds.fault, -1, fault),
+      onStateChange(listener) {
+        observer.driverListener = listener
+      },
+      complete: () => checker.complete(),
+    }
   const durability = new Durability(eventList, departures)
   const nodeEvents = new NodeEvents({
     scenario,

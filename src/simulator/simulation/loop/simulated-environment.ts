@@ -57,7 +57,7 @@ export class SimulatedEnvironment implements NodeEnvironment {
   private readonly indexes: ReadonlyMap<NodeId, number>
   private readonly topology: Topology | null
   private locations: readonly Location[] | null
-  private readonly seed: string
+  readonly seed: string
   private readonly eventList: EventList
   private readonly recorder: RunRecorder
   private messageSender: Pick<MessageSender, 'send'>

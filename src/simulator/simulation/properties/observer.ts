@@ -7,6 +7,7 @@ import type { Output, Send } from '../../node/effects.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { evaluateFilter } from '../filter.ts'
 import { PredicateGuard } from '../isolation/predicate-guard.ts'
+import type { StateListener } from '../loop/driver-control.ts'
 import { type EventList, entryKinds } from '../loop/event-list.ts'
 import type { EffectFeed, EffectReader } from '../reactions/effect-feed.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
@@ -21,6 +22,7 @@ import type { PropertyChecker } from './property-checker.ts'
 export class Observer implements EffectReader {
   /** The nodes' outputs and sent messages; `null` unless they are read or recorded. */
   feed: EffectFeed | null = null
+  driverListener: StateListener | null = null
   private readonly eventList: EventList
   private readonly recorder: RunRecorder
   private readonly checker: PropertyChecker
@@ -35,7 +37,7 @@ export class Observer implements EffectReader {
   private readonly guard = new PredicateGuard()
   /** For steps whose write is pending. It has its own budget, so as not to use up that of `guard`. */
   private readonly pendingGuard = new PredicateGuard()
-  private listener: ReturnType<NodeWatcher> | null
+  private readonly listener: ReturnType<NodeWatcher> | null
   private isCheckingWithinEvent = false
 
   constructor(
@@ -60,16 +62,11 @@ export class Observer implements EffectReader {
 
   /** Whether a conditional fault or a tool needs to see changes that no property reads. */
   get seesEveryChange(): boolean {
-    return this.conditions.length > 0 || this.listener !== null || this.feed !== null
-  }
-
-  /** Calls `listener` after each state change, following any earlier listener. */
-  addListener(listener: () => void): void {
-    const earlier = this.listener
-    this.listener = (node, now) => {
-      earlier?.(node, now)
-      listener()
-    }
+    return (
+      this.conditions.length > 0 ||
+      (this.listener ?? this.driverListener) !== null ||
+      this.feed !== null
+    )
   }
 
   onStateChange(instance: NodeInstance): void {
@@ -96,6 +93,7 @@ export class Observer implements EffectReader {
     this.isCheckingWithinEvent = true
     if (instance.dirtyTracker !== null && !checker.stopped)
       this.checkProperties(instance, checker.getDirtyMask(instance, instance.dirtyTracker))
+    this.driverListener?.(true)
     this.isCheckingWithinEvent = false
     return !checker.stopped
   }
@@ -103,6 +101,7 @@ export class Observer implements EffectReader {
   /** Notifies tools and conditional faults of a node's change. */
   notifyWatchers(instance: NodeInstance): void {
     this.listener?.(this.checker.views[instance.index]!, this.eventList.now)
+    this.driverListener?.()
     if (this.conditions.length > 0) this.readStates(() => this.checkConditions(), this.guard)
   }
 
