@@ -46,111 +46,101 @@ export interface SimulatedResult extends ReadonlyArray<Run> {
   readonly failed: number
 }
 
-export class InlineCampaign {
-  private readonly inline: InlineScenario
-  private readonly files: FailureFiles
-  private readonly options: SimulatedOptions
-  private hasFailedAsExpected = false
+/** @throws the error of the first unexpected failure, or a UsageError. */
+export function runInlineCampaign(
+  inline: InlineScenario,
+  files: FailureFiles,
+  options: SimulatedOptions,
+  coverage: AssertionCoverage,
+): SimulatedResult {
+  const { scenario } = inline
+  let hasFailedAsExpected = false
+  const { seed, seeds = 100, fails } = options
+  const [firstSeed, lastSeed] = typeof seeds === 'number' ? [1, seeds] : seeds
+  const selected = files.readSelected(options.replay)
+  const plan = selected?.failure.plan ?? options.plan ?? findGuidedPlan()
+  const isSingleRun = seed !== undefined || plan !== undefined
+  replaySavedFailures(selected ? [selected] : isSingleRun ? [] : files.readSaved())
 
-  constructor(inline: InlineScenario, files: FailureFiles, options: SimulatedOptions) {
-    this.inline = inline
-    this.files = files
-    this.options = options
-  }
-
-  /** @throws the error of the first unexpected failure, or a UsageError. */
-  run(coverage: AssertionCoverage): SimulatedResult {
-    const { inline } = this
-    const { scenario } = inline
-    const { seed, seeds = 100 } = this.options
-    const [firstSeed, lastSeed] = typeof seeds === 'number' ? [1, seeds] : seeds
-    const selected = this.files.readSelected(this.options.replay)
-    const plan = selected?.failure.plan ?? this.options.plan ?? this.findGuidedPlan()
-    const isSingleRun = seed !== undefined || plan !== undefined
-    this.replaySavedFailures(selected ? [selected] : isSingleRun ? [] : this.files.readSaved())
-
-    const runs: Run[] = []
-    let first: Run | undefined
-    const warnings = new Set(listCopyWarnings(scenario))
-    let output: OutputLine[] | null = null
-    const readValues = new Set<string>()
-    const definedValues = new Set<string>()
-    const campaign = new Campaign(scenario, (runOptions) => {
-      const isFirst = first === undefined
-      inline.keepsOutput = isFirst
-      const run = this.execute({ ...runOptions, record: isFirst })
-      inline.keepsOutput = false
-      const { state } = inline.latestRun
-      for (const warning of state.warnings) warnings.add(warning)
-      for (const name of state.readValues) readValues.add(name)
-      for (const name of state.definedValues) definedValues.add(name)
-      if (state.hasDroppedWork)
-        warnings.add(
-          'work that the test body did not await was dropped before it had finished, with any checks in it. Await it, or run a background loop on a node.',
-        )
-      if (isFirst) output = state.output
-      // State that an earlier run left in a module can make every later run fail alike.
-      if (first !== undefined && run.verdict === 'violated' && !this.isKnownFailure(run))
-        requireSameRun(first, this.execute({ plan: first.plan, record: true }))
-      this.requirePass(
-        run,
-        plan === undefined || seed !== undefined ? describeSeed(run) : 'The given plan fails.',
+  const runs: Run[] = []
+  let first: Run | undefined
+  const warnings = new Set(listCopyWarnings(scenario))
+  let output: OutputLine[] | null = null
+  const readValues = new Set<string>()
+  const definedValues = new Set<string>()
+  const campaign = new Campaign(scenario, (runOptions) => {
+    const isFirst = first === undefined
+    inline.keepsOutput = isFirst
+    const run = execute({ ...runOptions, record: isFirst })
+    inline.keepsOutput = false
+    const { state } = inline.latestRun
+    for (const warning of state.warnings) warnings.add(warning)
+    for (const name of state.readValues) readValues.add(name)
+    for (const name of state.definedValues) definedValues.add(name)
+    if (state.hasDroppedWork)
+      warnings.add(
+        'work that the test body did not await was dropped before it had finished, with any checks in it. Await it, or run a background loop on a node.',
       )
-      if (isFirst) this.requireRepeatable(run)
-      first ??= run
-      const { trace: _, ...withoutTrace } = run
-      runs.push(isFirst ? rememberScenario(withoutTrace, findScenario(run)!) : run)
-      return run
-    })
-    if (isSingleRun) campaign.run(plan ?? planOf(scenario, seed!))
-    else {
-      campaign.runSeeds(listSeeds(firstSeed, lastSeed))
-      if (runs.length > 1) {
-        requireSameRun(first!, this.execute({ plan: first!.plan, record: true }))
-        this.runGuided(campaign, firstSeed, runs)
-      }
-      if (campaign.batch.failed === 0) this.requireMeaningfulPass(campaign.batch, runs)
+    if (isFirst) output = state.output
+    // State that an earlier run left in a module can make every later run fail alike.
+    if (first !== undefined && run.verdict === 'violated' && !isKnownFailure(run))
+      requireSameRun(first, execute({ plan: first.plan, record: true }))
+    requirePass(
+      run,
+      plan === undefined || seed !== undefined ? describeSeed(run) : 'The given plan fails.',
+    )
+    if (isFirst) requireRepeatable(run)
+    first ??= run
+    const { trace: _, ...withoutTrace } = run
+    runs.push(isFirst ? rememberScenario(withoutTrace, findScenario(run)!) : run)
+    return run
+  })
+  if (isSingleRun) campaign.run(plan ?? planOf(scenario, seed!))
+  else {
+    campaign.runSeeds(listSeeds(firstSeed, lastSeed))
+    if (runs.length > 1) {
+      requireSameRun(first!, execute({ plan: first!.plan, record: true }))
+      runGuided()
     }
-    printOutput(output)
-    if (isSingleRun) warnOfSkippedDistributions(scenario)
-    const { batch } = campaign
-    printPropertyWarnings(scenario, batch)
-    const { fails } = this.options
-    const { notExercised } = evaluateBatch(scenario, batch)
-    if (batch.failed === 0) {
-      for (const { name } of scenario.holds)
-        if (notExercised.includes(name)) warnings.add(`not exercised: '${name}'`)
-      if (runs.length > 1)
-        for (const name of listIdleCallbacks(batch)) warnings.add(`not exercised: ${name}`)
-      for (const name of readValues)
-        if (!definedValues.has(name))
-          warnings.add(
-            `the value of '${name}' is read, but always undefined. Its function must return one, and not await endless work.`,
-          )
-      if (coverage.mistake) warnings.add(`the test body ${coverage.mistake}`)
-      if (runs.length > 1 && coverage.escapingResult)
-        warnings.add(
-          `the outer variable '${coverage.escapingResult}' keeps the value of one run only. Check it inside the test body.`,
-        )
-      for (const warning of coverage.check(!isSingleRun)) warnings.add(warning)
-    }
-    const hiddenFailure = inline.findHiddenFailure()
-    if (hiddenFailure) warnings.add(hiddenFailure)
-    for (const warning of warnings) console.warn(`Warning: ${warning}`)
-    if (fails !== undefined && !this.hasFailedAsExpected)
-      throw new Error(
-        `Expected a run to fail with ${fails}, but ${formatSeedCount(batch.seeds)} and ${batch.games} guided runs passed. If the bug is fixed, remove the option fails.`,
-      )
-    // Not enumerable, so that the result still equals a plain array.
-    return Object.defineProperties(runs as unknown as SimulatedResult, {
-      seeds: { value: batch.seeds },
-      guidedRuns: { value: batch.games },
-      failed: { value: batch.failed },
-    })
+    if (campaign.batch.failed === 0) requireMeaningfulPass(campaign.batch)
   }
+  printOutput(output)
+  if (isSingleRun) warnOfSkippedDistributions(scenario)
+  const { batch } = campaign
+  printPropertyWarnings(scenario, batch)
+  const { notExercised } = evaluateBatch(scenario, batch)
+  if (batch.failed === 0) {
+    for (const { name } of scenario.holds)
+      if (notExercised.includes(name)) warnings.add(`not exercised: '${name}'`)
+    if (runs.length > 1)
+      for (const name of listIdleCallbacks(batch)) warnings.add(`not exercised: ${name}`)
+    for (const name of readValues)
+      if (!definedValues.has(name))
+        warnings.add(
+          `the value of '${name}' is read, but always undefined. Its function must return one, and not await endless work.`,
+        )
+    if (coverage.mistake) warnings.add(`the test body ${coverage.mistake}`)
+    if (runs.length > 1 && coverage.escapingResult)
+      warnings.add(
+        `the outer variable '${coverage.escapingResult}' keeps the value of one run only. Check it inside the test body.`,
+      )
+    for (const warning of coverage.check(!isSingleRun)) warnings.add(warning)
+  }
+  const hiddenFailure = inline.findHiddenFailure()
+  if (hiddenFailure) warnings.add(hiddenFailure)
+  for (const warning of warnings) console.warn(`Warning: ${warning}`)
+  if (fails !== undefined && !hasFailedAsExpected)
+    throw new Error(
+      `Expected a run to fail with ${fails}, but ${formatSeedCount(batch.seeds)} and ${batch.games} guided runs passed. If the bug is fixed, remove the option fails.`,
+    )
+  // Not enumerable, so that the result still equals a plain array.
+  return Object.defineProperties(runs as unknown as SimulatedResult, {
+    seeds: { value: batch.seeds },
+    guidedRuns: { value: batch.games },
+    failed: { value: batch.failed },
+  })
 
-  private isExpected({ violations }: Run): boolean {
-    const { fails } = this.options
+  function isExpected({ violations }: Run): boolean {
     return (
       fails !== undefined &&
       violations.every(
@@ -163,15 +153,14 @@ export class InlineCampaign {
   }
 
   /** Only the first expected failure is checked for determinism. */
-  private isKnownFailure(run: Run): boolean {
-    return this.hasFailedAsExpected && this.isExpected(run)
+  function isKnownFailure(run: Run): boolean {
+    return hasFailedAsExpected && isExpected(run)
   }
 
   /** @throws UsageError if a node misused the API or reached the real world. */
-  private execute(runOptions: SimulationOptions): Run {
-    const { inline, options } = this
+  function execute(runOptions: SimulationOptions): Run {
     const deepHash = options.deepHash === false ? false : 'exact'
-    const run = new Simulation(inline.scenario, { ...runOptions, deepHash }).run()
+    const run = new Simulation(scenario, { ...runOptions, deepHash }).run()
     // `refusal` is a usage error, such as real I/O; `failure` is an error that the test threw.
     const { refusal, failure } = inline.latestRun.state
     if (refusal !== null) throw refusal
@@ -180,36 +169,34 @@ export class InlineCampaign {
     return run
   }
 
-  private requireRepeatable(run: Run): void {
+  function requireRepeatable(run: Run): void {
     requireSameRun(
       run,
-      detectSavedReferences(() => this.execute({ plan: run.plan, record: true })),
+      detectSavedReferences(() => execute({ plan: run.plan, record: true })),
     )
   }
 
   /** @param origin A sentence that says which run this is, for the report. */
-  private requirePass(run: Run, origin: string, isSaved = false): void {
-    const { options } = this
+  function requirePass(run: Run, origin: string, isSaved = false): void {
     // A shrunk plan may end at the time of its failure, which leaves liveness unchecked.
-    const { until } = selectVariant(this.inline.scenario, run.plan)
+    const { until } = selectVariant(scenario, run.plan)
     const endsEarly = run.endedAt === run.plan.until && run.plan.until < until
     if (run.verdict === 'passed' || (run.verdict === 'undecided' && endsEarly)) return
     if (run.verdict === 'undecided')
       throw new Error(
         `The run of ${formatRunName(run.plan.seed)} could not be decided: it reached the limit on events, or a checker ran out of budget or time.`,
       )
-    if (this.isKnownFailure(run)) return
-    this.requireRepeatable(run)
-    if (this.isExpected(run)) {
-      this.hasFailedAsExpected = true
+    if (isKnownFailure(run)) return
+    requireRepeatable(run)
+    if (isExpected(run)) {
+      hasFailedAsExpected = true
       return
     }
     const shouldSave = options.save !== false && !isSaved
-    throw reportFailure(this.inline, this.files, { run, origin, shouldSave, options })
+    throw reportFailure(inline, files, { run, origin, shouldSave, options })
   }
 
-  private replaySavedFailures(saved: readonly SavedFailure[]): void {
-    const { scenario } = this.inline
+  function replaySavedFailures(saved: readonly SavedFailure[]): void {
     for (const { path, failure } of saved) {
       const replay = (record: FailureRecord) => {
         try {
@@ -220,7 +207,7 @@ export class InlineCampaign {
             `The saved failure ${path} no longer fits this test; delete it. ${error.message}`,
           )
         }
-        return this.execute({ plan: extendFailure(scenario, record, {}, scenario).plan })
+        return execute({ plan: extendFailure(scenario, record, {}, scenario).plan })
       }
       const { result, note } = replayWithOriginal(
         scenario,
@@ -229,42 +216,39 @@ export class InlineCampaign {
         (run) => run.verdict === 'violated',
       )
       const origin = `The saved failure ${path} still fails.${note === null ? '' : ` ${note}`}`
-      this.requirePass(result, origin, true)
+      requirePass(result, origin, true)
     }
   }
 
   /** The `seed` of an error is the label of a guided run, if that found it. */
-  private findGuidedPlan(): Plan | undefined {
-    const { inline, options } = this
+  function findGuidedPlan(): Plan | undefined {
     inline.exposesValues = true
-    const failing = findGuidedFailure(inline.scenario, options.seed ?? '')
+    const failing = findGuidedFailure(scenario, options.seed ?? '')
     inline.exposesValues = false
     return failing?.plan
   }
 
-  private runGuided(campaign: Campaign, firstNumber: number, runs: readonly Run[]): void {
-    const { inline } = this
+  function runGuided(): void {
     // The faults that guided runs add for real programs do not affect async nodes.
-    const variants = runs.map(({ plan }) => selectVariant(inline.scenario, plan))
+    const variants = runs.map(({ plan }) => selectVariant(scenario, plan))
     if (campaign.batch.failed > 0 || !variants.some(hasAimableFaults)) return
     inline.exposesValues = true
-    campaign.runGuided(firstNumber)
+    campaign.runGuided(firstSeed)
     inline.exposesValues = false
     const failing = campaign.failures[0]?.runs[0]
     if (failing === undefined) return
     const origin = `None of ${campaign.batch.seeds} seeds fails, but ${formatRunName(failing.plan.seed)} does.`
-    const repeated = this.execute({ plan: failing.plan })
+    const repeated = execute({ plan: failing.plan })
     // The summaries of values enter a deep hash only, so compare the outcomes alone.
     requireSameRun({ ...failing, hash: repeated.hash }, repeated)
-    this.requirePass(repeated, origin)
+    requirePass(repeated, origin)
   }
 
   /** Fails a test whose properties are unmet across all seeds, or whose runs checked nothing. */
-  private requireMeaningfulPass(batch: Batch, runs: readonly Run[]): void {
-    const { scenario } = this.inline
+  function requireMeaningfulPass(batch: Batch): void {
     const holds = scenario.holds.filter(({ name }) => name !== terminationName)
     const problems = listUnmetExpectations({ ...scenario, holds }, batch, 'some')
-    problems.push(...this.inline.idleFaults.describe(runs.length))
+    problems.push(...inline.idleFaults.describe(runs.length))
     const hasTimedFaults = runs.some(({ plan }) =>
       selectVariant(scenario, plan).faults.some((source) => 'at' in source || 'generate' in source),
     )
@@ -274,7 +258,7 @@ export class InlineCampaign {
         `The test finished before its first fault in all ${formatSeedCount(runs.length)}. Make faults more frequent, set healAt near the test's duration, or make the test longer.`,
       )
     const hasOperations = ({ plan }: Run) => Object.values(plan.operations).flat().length > 0
-    if (this.options.operations !== undefined && runs.length > 1 && !runs.some(hasOperations))
+    if (options.operations !== undefined && runs.length > 1 && !runs.some(hasOperations))
       problems.push(
         `The option operations returned an empty list in all ${formatSeedCount(runs.length)}.`,
       )

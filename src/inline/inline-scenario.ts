@@ -27,7 +27,7 @@ import { shareProgramsBetweenRuns } from './body-programs.ts'
 import { trackContinuations } from './continuations.ts'
 import { refuseSharedQueue, releaseRun } from './dropped-timers.ts'
 import { describeHiddenFailure, expectsError } from './hidden-failures.ts'
-import { IdleFaults } from './idle-faults.ts'
+import { createIdleFaults } from './idle-faults.ts'
 import { type Incarnation, thenableAdvice, wakeUpTimer } from './incarnation.ts'
 import { getContents } from './messages.ts'
 import { checkMicrotaskDrain } from './microtasks.ts'
@@ -81,7 +81,7 @@ export class InlineScenario {
   /** While a hang is shrunk, only a run in which these awaits are pending counts as one. */
   requiredAwaits: readonly string[] = []
   /** Covers all runs before the latest. */
-  readonly idleFaults = new IdleFaults()
+  readonly idleFaults = createIdleFaults()
   private readonly test: InlineTest
   private readonly runs = new WeakMap<object, TestRun>()
   private readonly compilePrograms = shareProgramsBetweenRuns()

@@ -11,7 +11,7 @@ import { FailureFiles } from './failure-files.ts'
 import { installGlobals } from './globals/install.ts'
 import { keepWrappers } from './globals/wrappers.ts'
 import { findCurrentNode } from './incarnation.ts'
-import { InlineCampaign, type SimulatedResult } from './inline-campaign.ts'
+import { runInlineCampaign, type SimulatedResult } from './inline-campaign.ts'
 import { type InlineParts, InlineScenario } from './inline-scenario.ts'
 import { checkMicrotaskDrain } from './microtasks.ts'
 import { trackOwners } from './ownership.ts'
@@ -88,7 +88,7 @@ export function simulateVariants(
     // The body of a conformance suite is not the user's.
     const coverage = new AssertionCoverage(vary ? () => {} : body, Boolean(options.holds?.length))
     const inline = new InlineScenario({ ...options, body, getParts })
-    return new InlineCampaign(inline, files, options).run(coverage)
+    return runInlineCampaign(inline, files, options, coverage)
   }
   // Microtasks cannot be drained from within one, so start a new macrotask.
   return new Promise((resolve, reject) => {

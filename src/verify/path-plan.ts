@@ -48,7 +48,7 @@ export function createPlanForPath(
   const stepCount = steps.filter(({ type }) => type !== 'begin').length
   const timePerStep = (scenario.healAt ?? scenario.until) / (stepCount + 2)
   const stepInterval = clock === null ? Math.max(1, Math.min(ms(1), Math.floor(timePerStep))) : 1
-  const script = new PinScript()
+  const script = createPinScript()
   let now = 0
   for (const step of steps) {
     if (step.type === 'tick') now += clock!.tick - (hasShortTicks ? stepCount : 0)
@@ -99,46 +99,46 @@ interface TimerSetting {
 }
 
 /** Matches each step to the message or timer that it refers to, and collects the pins. */
-class PinScript {
-  readonly faults: TimedFault[] = []
-  readonly messages: SentMessage[] = []
-  readonly connections = new ConnectionPins(this.faults)
-  private readonly timerSettings: TimerSetting[] = []
-  private readonly occurrenceCounts = new Map<string, number>()
+function createPinScript() {
+  const faults: TimedFault[] = []
+  const messages: SentMessage[] = []
+  const connections = createConnectionPins(faults)
+  const timerSettings: TimerSetting[] = []
+  const occurrenceCounts = new Map<string, number>()
 
-  add(step: Step, now: Micros): void {
+  function add(step: Step, now: Micros): void {
     const { type, node } = step
-    if (step.over !== undefined) this.connections.add(step, now)
-    else if (type === 'crash') this.faults.push({ at: now, fault: crash(node) })
-    else if (type === 'restart') this.faults.push({ at: now, fault: restart(node) })
-    else if (type === 'writeBack') this.faults.push({ at: now, fault: writeBack(node, step.file!) })
+    if (step.over !== undefined) connections.add(step, now)
+    else if (type === 'crash') faults.push({ at: now, fault: crash(node) })
+    else if (type === 'restart') faults.push({ at: now, fault: restart(node) })
+    else if (type === 'writeBack') faults.push({ at: now, fault: writeBack(node, step.file!) })
     else if (type === 'timeout') {
-      const setting = this.timerSettings.findLast(
+      const setting = timerSettings.findLast(
         (candidate) => candidate.node === node && candidate.label === step.timer,
       )
       if (setting) setting.firesAt = now
     } else if (type === 'synced') {
       // Setting a timer again replaces it, but the fsyncs of a file queue up and complete in order.
       const label = `${fsyncTimer}\n${step.file}`
-      const setting = this.timerSettings.find(
+      const setting = timerSettings.find(
         (candidate) =>
           candidate.node === node && candidate.label === label && candidate.firesAt === null,
       )
       if (setting) setting.firesAt = now
     } else if (type !== 'begin') {
-      const sent = this.findSentMessage(step)
+      const sent = findSentMessage(step)
       if (sent && type !== 'drop') sent.pin.arrivals.push(now - sent.at)
       // If the network redelivers messages, `findSentMessage` can still match a consumed one.
       if (sent && type !== 'duplicate') sent.isConsumed = true
     }
     for (const { to, message, call, over } of step.sent) {
       if (over !== undefined) {
-        this.connections.send(node, to, over, now)
+        connections.send(node, to, over, now)
         continue
       }
-      const nth = increment(this.occurrenceCounts, `${node}>${to}`)
+      const nth = increment(occurrenceCounts, `${node}>${to}`)
       const messageKey = toMessageKey(node, to, message, call)
-      this.messages.push({
+      messages.push({
         messageKey,
         at: now,
         pin: { from: node, to, nth, arrivals: [] },
@@ -146,27 +146,29 @@ class PinScript {
       })
     }
     for (const label of step.settings) {
-      const nth = increment(this.occurrenceCounts, `${node}\n${label}`)
-      this.timerSettings.push({ node, label, nth, at: now, firesAt: null })
+      const nth = increment(occurrenceCounts, `${node}\n${label}`)
+      timerSettings.push({ node, label, nth, at: now, firesAt: null })
     }
   }
 
   /** Returns a pin for each time a timer was set. Those that never fire are due at `end`. */
-  listTimerPins(end: Micros): TimerPin[] {
-    return this.timerSettings.map(({ node, label, nth, at, firesAt }) => {
+  function listTimerPins(end: Micros): TimerPin[] {
+    return timerSettings.map(({ node, label, nth, at, firesAt }) => {
       const [timer, key] = label.split('\n') as [string, string?]
       return { node, timer, ...(key !== undefined && { key }), nth, after: (firesAt ?? end) - at }
     })
   }
 
   /** Finds the sent message for a step: preferably an undelivered copy, or else any copy. */
-  private findSentMessage({ from, node, message, call }: Step): SentMessage | undefined {
+  function findSentMessage({ from, node, message, call }: Step): SentMessage | undefined {
     const messageKey = toMessageKey(from!, node, message, call)
     return (
-      this.messages.find((sent) => !sent.isConsumed && sent.messageKey === messageKey) ??
-      this.messages.find((sent) => sent.messageKey === messageKey)
+      messages.find((sent) => !sent.isConsumed && sent.messageKey === messageKey) ??
+      messages.find((sent) => sent.messageKey === messageKey)
     )
   }
+
+  return { faults, messages, connections, add, listTimerPins }
 }
 
 function toMessageKey(from: NodeId, to: NodeId, message: unknown, call = 0): string {
@@ -190,54 +192,26 @@ interface Stream {
  * Builds the pins (scripted deliveries and failures) that make a simulation's connections follow a
  * path found by the model checker.
  */
-class ConnectionPins {
-  private readonly streams = new Map<string, Stream>()
-  private readonly faults: TimedFault[]
-
-  constructor(faults: TimedFault[]) {
-    this.faults = faults
-  }
-
-  /**
-   * One pin per segment, and one per stream for its failure. A pin without `arrivals` never takes
-   * effect at the receiver.
-   */
-  get pins(): Pin[] {
-    return [...this.streams.values()].flatMap(
-      ({ openedAt, sendTimes, arrivalTimes, failure, ...endpoints }) => [
-        ...sendTimes.map((at, index) => ({
-          ...endpoints,
-          // The segment's position in the stream, and its delay in µs.
-          nth: index + 1,
-          arrivals: index < arrivalTimes.length ? [arrivalTimes[index]! - at] : [],
-        })),
-        {
-          ...endpoints,
-          nth: 1,
-          fails: failure?.reason ?? 'timed out',
-          arrivals: failure ? [failure.at - openedAt] : [],
-        },
-      ],
-    )
-  }
+function createConnectionPins(faults: TimedFault[]) {
+  const streams = new Map<string, Stream>()
 
   /** Records a segment sent on the connection `over`. */
-  send(from: NodeId, to: NodeId, over: Connection, now: Micros): void {
+  function send(from: NodeId, to: NodeId, over: Connection, now: Micros): void {
     // Both directions are created together.
-    this.getStream(from, over, now)
-    this.getStream(to, over, now).sendTimes.push(now)
+    getStream(from, over, now)
+    getStream(to, over, now).sendTimes.push(now)
   }
 
   /** Records a step at one end of a connection. `isLost` means that the receiver was down. */
-  add({ type, node, over, message, isLost }: Step, now: Micros): void {
+  function add({ type, node, over, message, isLost }: Step, now: Micros): void {
     if (isLost) return
-    const stream = this.getStream(node, over!, now)
+    const stream = getStream(node, over!, now)
     const { sendTimes, arrivalTimes } = stream
     if (type === 'accept' || type === 'deliver') {
       // A message that outlives its sender's end arrived just before, while this node was paused.
-      const { failure } = this.getStream(stream.from, over!, now)
+      const { failure } = getStream(stream.from, over!, now)
       const at = failure ? failure.at - 1 : now
-      if (failure) this.faults.push({ at, fault: pause(node, { lasts: now - at }) })
+      if (failure) faults.push({ at, fault: pause(node, { lasts: now - at }) })
       arrivalTimes.push(at)
       return
     }
@@ -247,9 +221,9 @@ class ConnectionPins {
     else while (arrivalTimes.length < sendTimes.length) arrivalTimes.push(now)
   }
 
-  private getStream(to: NodeId, over: Connection, now: Micros): Stream {
+  function getStream(to: NodeId, over: Connection, now: Micros): Stream {
     const key = `${over} ${to}`
-    return getOrCreate(this.streams, key, () => ({
+    return getOrCreate(streams, key, () => ({
       from: getPeer(over, to),
       to,
       over,
@@ -258,5 +232,32 @@ class ConnectionPins {
       arrivalTimes: [],
       failure: null,
     }))
+  }
+
+  return {
+    /**
+     * One pin per segment, and one per stream for its failure. A pin without `arrivals` never takes
+     * effect at the receiver.
+     */
+    get pins(): Pin[] {
+      return [...streams.values()].flatMap(
+        ({ openedAt, sendTimes, arrivalTimes, failure, ...endpoints }) => [
+          ...sendTimes.map((at, index) => ({
+            ...endpoints,
+            // The segment's position in the stream, and its delay in µs.
+            nth: index + 1,
+            arrivals: index < arrivalTimes.length ? [arrivalTimes[index]! - at] : [],
+          })),
+          {
+            ...endpoints,
+            nth: 1,
+            fails: failure?.reason ?? 'timed out',
+            arrivals: failure ? [failure.at - openedAt] : [],
+          },
+        ],
+      )
+    },
+    send,
+    add,
   }
 }

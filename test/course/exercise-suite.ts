@@ -3,7 +3,7 @@ import { shippedCourse } from '../../src/learn/grading/bundled-course.ts'
 import { readCourse } from '../../src/learn/grading/course-folder.ts'
 import { validateExercise } from '../../src/learn/grading/course-validation.ts'
 import type { ExerciseFolder } from '../../src/learn/grading/exercise-folder.ts'
-import { Grader } from '../../src/learn/grading/grader.ts'
+import { createGrader, type Grader } from '../../src/learn/grading/grader.ts'
 import { createSandboxPool } from '../../src/learn/grading/sandbox-pool.ts'
 
 export const { exercises } = readCourse(shippedCourse)
@@ -12,7 +12,7 @@ export const { exercises } = readCourse(shippedCourse)
 export function useGrader(): Grader {
   const sandboxes = createSandboxPool({ jobs: 1, reuse: true })
   afterAll(() => sandboxes.end())
-  return new Grader(sandboxes)
+  return createGrader(sandboxes)
 }
 
 /** Tests that each exercise grades its correct answers, wrong answers and mutants correctly. */

@@ -4,7 +4,12 @@ import { findCopiedSolutions } from '../../learn/grading/copied-solution.ts'
 import { readCourse, selectExercises } from '../../learn/grading/course-folder.ts'
 import type { ExerciseFolder } from '../../learn/grading/exercise-folder.ts'
 import { type GradedAnswer, listGrades } from '../../learn/grading/gradebook.ts'
-import { type GradeOptions, Grader, type LabParts } from '../../learn/grading/grader.ts'
+import {
+  createGrader,
+  type GradeOptions,
+  type Grader,
+  type LabParts,
+} from '../../learn/grading/grader.ts'
 import { createSandboxPool } from '../../learn/grading/sandbox-pool.ts'
 import { readSubmissions, type Submission } from '../../learn/grading/submissions.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -51,7 +56,7 @@ export async function gradeCommand(
   checkOutputFiles(options, submissions)
 
   const sandboxes = createSandboxPool({ jobs })
-  const grader = new Grader(sandboxes)
+  const grader = createGrader(sandboxes)
   const signal = createInterruptSignal()
   const parts = new Map<ExerciseFolder, LabParts>()
   let graded: GradedAnswer[]

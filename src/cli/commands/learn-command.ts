@@ -10,14 +10,14 @@ import {
 import { writeSite } from '../../learn/grading/course-site.ts'
 import { validateExercise } from '../../learn/grading/course-validation.ts'
 import type { ExerciseFolder } from '../../learn/grading/exercise-folder.ts'
-import { Grader } from '../../learn/grading/grader.ts'
+import { createGrader, type Grader } from '../../learn/grading/grader.ts'
 import { createSandboxPool } from '../../learn/grading/sandbox-pool.ts'
 import {
   findRevealedSolutions,
   removeEarlierSolutions,
   writeStudentCopy,
 } from '../../learn/grading/student-copy.ts'
-import { Workspace } from '../../learn/grading/workspace.ts'
+import { createWorkspace } from '../../learn/grading/workspace.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { parseJobs } from '../options/jobs.ts'
@@ -61,13 +61,13 @@ export async function learnCommand(
     jobs: parseJobs(options.jobs),
     reuse: options.check === true,
   })
-  const grader = new Grader(sandboxes)
+  const grader = createGrader(sandboxes)
   try {
     // Throws if the exercise has no part of that name.
     if (named !== null) await grader.getParts(named, options.part)
     if (options.check)
       return await checkExercises(named === null ? course.exercises : [named], grader, options)
-    const workspace = Workspace.at(options.folder)
+    const workspace = createWorkspace(options.folder)
     const first = named ?? findNextExercise(course, workspace, options.fast)
     if (options.list) {
       console.log(formatContents(course, workspace, first))
@@ -116,7 +116,7 @@ async function exportCourse(
 ): Promise<ExitCode> {
   const exercises = removeEarlierSolutions(selectExercises(course, names))
   const sandboxes = createSandboxPool({ jobs: 1, reuse: true })
-  await writeStudentCopy(course, exercises, folder, new Grader(sandboxes)).finally(() =>
+  await writeStudentCopy(course, exercises, folder, createGrader(sandboxes)).finally(() =>
     sandboxes.end(),
   )
   const warnings = findRevealedSolutions(exercises)

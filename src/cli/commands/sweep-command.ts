@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { evaluateBatch } from '../../explore/batch-verdict.ts'
-import { LocalWorkers } from '../../runner/campaign/local-workers.ts'
+import { createLocalWorkers } from '../../runner/campaign/local-workers.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/parallel-campaign.ts'
 import { runScenarios } from '../../runner/campaign/scenario-runner.ts'
 import { type LoadedScenario, loadSingleScenario } from '../../runner/loader/scenario-loader.ts'
@@ -47,7 +47,7 @@ interface SweepCommandOptions {
 /** `lightcone sweep`: reports a scenario's metrics across a range of parameter values. */
 export async function sweepCommand(name: string, options: SweepCommandOptions): Promise<ExitCode> {
   const seeds = parseSeeds(options.seeds)
-  const workers = new LocalWorkers(parseOptionalJobs(options.jobs), seeds)
+  const workers = createLocalWorkers(parseOptionalJobs(options.jobs), seeds)
 
   const statistic = parseName(
     options.figure,

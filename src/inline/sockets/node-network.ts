@@ -1,5 +1,8 @@
 import { type Action, EventNotes } from '../../runtime/describe/event-notes.ts'
-import { SocketActivity } from '../../runtime/describe/socket-activity.ts'
+import {
+  createSocketActivity,
+  type SocketActivity,
+} from '../../runtime/describe/socket-activity.ts'
 import { type Packet, packetTypes } from '../../runtime/sockets/packets.ts'
 import { Ports } from '../../runtime/sockets/ports.ts'
 import type { SocketHost } from '../../runtime/sockets/socket-host.ts'
@@ -56,7 +59,7 @@ function describeSockets({ name, describer, instance }: Incarnation): SocketActi
     },
     addEffect: ({ text }: Action) => describer!.addEffect(text),
   })
-  return new SocketActivity(notes, instance, findAsyncSource)
+  return createSocketActivity(notes, instance, findAsyncSource)
 }
 
 export function getPorts(node: Incarnation): Ports {

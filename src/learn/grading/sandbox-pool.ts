@@ -1,4 +1,4 @@
-import { GraderError, Sandbox } from './sandbox.ts'
+import { GraderError, type Sandbox, startSandbox } from './sandbox.ts'
 
 export interface PoolOptions {
   /** The most scripts that run at once. */
@@ -28,7 +28,7 @@ export function createSandboxPool({ jobs, reuse = false }: PoolOptions) {
     const stop = () => sandbox?.stop()
     try {
       signal?.throwIfAborted()
-      sandbox = await (idle.pop() ?? Sandbox.start()).catch(throwStartError)
+      sandbox = await (idle.pop() ?? startSandbox()).catch(throwStartError)
       signal?.throwIfAborted()
       signal?.addEventListener('abort', stop)
       return await sandbox.run(script, cpuSecondsMax)
@@ -45,7 +45,7 @@ export function createSandboxPool({ jobs, reuse = false }: PoolOptions) {
   /** Starts a sandbox in advance, so that the engine is loaded before the next script. */
   function prepare(): void {
     if (idle.length > 0) return
-    const starting = Sandbox.start()
+    const starting = startSandbox()
     // A failure to start is reported when the sandbox is used.
     starting.catch(() => {})
     idle.push(starting)

@@ -1,4 +1,4 @@
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -14,59 +14,43 @@ export class GraderError extends UsageError {}
 let sharedBundles: Promise<[program: string, engine: string]> | undefined
 
 /**
- * A process that runs untrusted scripts. It may not access files or spawn children, and the scripts
- * run in a `vm` context with only the JavaScript built-ins and the engine.
+ * Starts a process that runs untrusted scripts, and loads the engine into it. It may not access
+ * files or spawn children, and the scripts run in a `vm` context with only the JavaScript built-ins
+ * and the engine.
  */
-export class Sandbox {
-  private readonly child: ChildProcessWithoutNullStreams
-  private readonly replies: AsyncIterator<string>
+export async function startSandbox() {
+  sharedBundles ??= Promise.all([bundleSandbox(), bundleEngine()])
+  const [program, engine] = await sharedBundles
   /** Why the process was killed; `null` while it may run. */
-  private stopReason: Error | null = null
+  let stopReason: Error | null = null
+  const permission = process.allowedNodeEnvironmentFlags.has('--permission')
+    ? '--permission'
+    : '--experimental-permission'
+  const heapLimit = `--max-old-space-size=${MEMORY_LIMIT_MB}`
+  const flags = [permission, '--allow-worker', heapLimit, '--no-warnings']
+  const child = spawn(process.execPath, [...flags, '--input-type=module', '--eval', program], {
+    env: {},
+    stdio: 'pipe',
+  })
+  child.on('error', ({ message }) => stop(new GraderError(message)))
+  // Ignore EPIPE from a process that has exited.
+  child.stdin.on('error', () => {})
+  let errorOutput = ''
+  child.stderr.on('data', (chunk) => {
+    errorOutput += chunk
+  })
   /** Resolves when the process has ended, to the reason in case nobody stopped it. */
-  private readonly ended: Promise<Error>
-
-  private constructor(program: string) {
-    const permission = process.allowedNodeEnvironmentFlags.has('--permission')
-      ? '--permission'
-      : '--experimental-permission'
-    const heapLimit = `--max-old-space-size=${MEMORY_LIMIT_MB}`
-    const flags = [permission, '--allow-worker', heapLimit, '--no-warnings']
-    this.child = spawn(process.execPath, [...flags, '--input-type=module', '--eval', program], {
-      env: {},
-      stdio: 'pipe',
-    })
-    this.child.on('error', ({ message }) => this.stop(new GraderError(message)))
-    // Ignore EPIPE from a process that has exited.
-    this.child.stdin.on('error', () => {})
-    let errorOutput = ''
-    this.child.stderr.on('data', (chunk) => {
-      errorOutput += chunk
-    })
-    this.ended = once(this.child, 'close').then(
-      ([code, signal]) =>
-        // V8 aborts the process if one allocation is too large.
-        /heap out of memory|JavaScript (?:out of memory|invalid)/.test(errorOutput)
-          ? new Error(outOfMemory)
-          : new GraderError(
-              `The process that grades answers ended unexpectedly (${signal ?? code}). If the machine ran out of memory, use fewer --jobs.\n${errorOutput}`.trim(),
-            ),
-      (error) => error,
-    )
-    this.replies = createInterface({ input: this.child.stdout })[Symbol.asyncIterator]()
-  }
-
-  /** Starts a process and loads the engine into it. */
-  static async start(): Promise<Sandbox> {
-    sharedBundles ??= Promise.all([bundleSandbox(), bundleEngine()])
-    const [program, engine] = await sharedBundles
-    const sandbox = new Sandbox(program)
-    await sandbox.run(engine, Number.MAX_VALUE)
-    return sandbox
-  }
-
-  get isAlive(): boolean {
-    return this.stopReason === null
-  }
+  const ended = once(child, 'close').then(
+    ([code, signal]) =>
+      // V8 aborts the process if one allocation is too large.
+      /heap out of memory|JavaScript (?:out of memory|invalid)/.test(errorOutput)
+        ? new Error(outOfMemory)
+        : new GraderError(
+            `The process that grades answers ended unexpectedly (${signal ?? code}). If the machine ran out of memory, use fewer --jobs.\n${errorOutput}`.trim(),
+          ),
+    (error) => error,
+  )
+  const replies = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
 
   /**
    * Runs a script and returns the string that it evaluates to.
@@ -75,26 +59,37 @@ export class Sandbox {
    * @throws Error if the script throws or exceeds a limit, or the sandbox is stopped, and
    *   GraderError if the process ends for another reason.
    */
-  async run(script: string, cpuSecondsMax: number): Promise<string> {
+  async function run(script: string, cpuSecondsMax: number): Promise<string> {
     const request: SandboxRequest = { script, cpuSecondsMax, megabytesMax: MEMORY_LIMIT_MB }
-    this.child.stdin.write(`${JSON.stringify(request)}\n`)
-    const { done, value: line } = await this.replies.next()
-    if (done) this.stop(await this.ended)
+    child.stdin.write(`${JSON.stringify(request)}\n`)
+    const { done, value: line } = await replies.next()
+    if (done) stop(await ended)
     const { value, error, exceeded }: SandboxReply = done ? {} : JSON.parse(line)
     if (exceeded !== undefined) {
       const outOfTime = `It used more than ${cpuSecondsMax} s of CPU time: is there an infinite loop?`
-      this.stop(new Error(exceeded === 'memory' ? outOfMemory : outOfTime))
+      stop(new Error(exceeded === 'memory' ? outOfMemory : outOfTime))
     }
-    if (this.stopReason !== null) throw this.stopReason
+    if (stopReason !== null) throw stopReason
     if (error !== undefined) throw new Error(error)
     return value!
   }
 
   /** Kills the process. A script that is running fails with `reason`. */
-  stop(reason = new Error('It was stopped.')): void {
-    this.stopReason ??= reason
-    this.child.kill('SIGKILL')
+  function stop(reason = new Error('It was stopped.')): void {
+    stopReason ??= reason
+    child.kill('SIGKILL')
+  }
+
+  await run(engine, Number.MAX_VALUE)
+  return {
+    get isAlive(): boolean {
+      return stopReason === null
+    },
+    run,
+    stop,
   }
 }
+
+export type Sandbox = Awaited<ReturnType<typeof startSandbox>>
 
 const outOfMemory = `It needed more than ${MEMORY_LIMIT_MB} MB of memory: is there an infinite loop?`

@@ -11,46 +11,37 @@ import { type RunTask, runTask, type WorkItem, type WorkResult } from '../worker
 import type { Workers } from './dispatcher.ts'
 import { countSeeds, type SeedRange } from './generations.ts'
 
+export interface LocalWorkers extends Required<Workers> {
+  end(): Promise<void>
+}
+
 /**
  * Runs seeds on the main thread until worker threads would be faster, then on a thread pool. Killed
  * threads are replaced.
+ * @param requestedJobs the value of `--jobs`; if it is above 1, the main thread runs no seeds
+ * @param seeds `null` if not known in advance, in which case the main thread runs none
  */
-export class LocalWorkers implements Workers {
+export function createLocalWorkers(
+  requestedJobs: number | undefined,
+  seeds: SeedRange | null,
+): LocalWorkers {
+  let pool: Promise<Tinypool> | null = null
+  let mainThreadMs = 0
+  let mainThreadEvents = 0
+  const mainThreadFiles = new Set<WorkItem['file']>()
+  let singleWorkers: readonly LocalWorkers[] = []
+  const threads = requestedJobs ?? availableParallelism()
   /** Number of threads. Capped at the number of seeds, because threads are slow to start. */
-  readonly jobs: number
-  /** Short enough for prompt Ctrl-C and progress updates, long enough to amortize messaging. */
-  readonly targetTaskMs = 50
-  /** Blocks of seeds run one at a time. */
-  readonly maxGenerationsAhead = 1
-  private pool: Promise<Tinypool> | null = null
-  private useMainThread: boolean
-  private readonly lastSeed: number
-  private mainThreadMs = 0
-  private mainThreadEvents = 0
-  private readonly mainThreadFiles = new Set<WorkItem['file']>()
-  private singleWorkers: readonly LocalWorkers[] = []
+  const jobs = seeds === null ? threads : Math.min(threads, countSeeds(seeds))
+  let useMainThread = seeds !== null && (requestedJobs === undefined || jobs === 1)
+  const lastSeed = seeds?.last ?? 0
 
-  /**
-   * @param jobs the value of `--jobs`; if it is above 1, the main thread runs no seeds
-   * @param seeds `null` if not known in advance, in which case the main thread runs none
-   */
-  constructor(jobs: number | undefined, seeds: SeedRange | null) {
-    const threads = jobs ?? availableParallelism()
-    this.jobs = seeds === null ? threads : Math.min(threads, countSeeds(seeds))
-    this.useMainThread = seeds !== null && (jobs === undefined || this.jobs === 1)
-    this.lastSeed = seeds?.last ?? 0
-  }
-
-  get isSingleThreaded(): boolean {
-    return this.useMainThread && this.mainThreadFiles.size === 1
-  }
-
-  async run(workItem: WorkItem, signal: AbortSignal): Promise<WorkResult> {
+  async function run(workItem: WorkItem, signal: AbortSignal): Promise<WorkResult> {
     signal.throwIfAborted()
     const { seeds, isGuided, stall, nodes } = workItem
     const watchdog = startWatchdog(stall, nodes, signal)
     try {
-      return await this.dispatch({ ...workItem, vitals: watchdog.vitals }, watchdog.signal)
+      return await dispatch({ ...workItem, vitals: watchdog.vitals }, watchdog.signal)
     } catch (error) {
       if (watchdog.stall === undefined) throw restoreUsageError(error)
     } finally {
@@ -60,7 +51,7 @@ export class LocalWorkers implements Workers {
     const seed = seeds.first + runs - 1
     // The results of earlier seeds were lost with the thread. Rerun them, so that the count does
     // not depend on task boundaries.
-    const earlierResult = await this.run(
+    const earlierResult = await run(
       { ...workItem, seeds: { first: seeds.first, last: seed - 1 } },
       signal,
     )
@@ -70,59 +61,73 @@ export class LocalWorkers implements Workers {
     }
   }
 
-  private async dispatch(task: RunTask, signal: AbortSignal): Promise<WorkResult> {
+  async function dispatch(task: RunTask, signal: AbortSignal): Promise<WorkResult> {
     // The determinism check needs a fresh thread to detect state that is kept outside the nodes.
-    if (this.useMainThread && !task.checkDeterminism) {
+    if (useMainThread && !task.checkDeterminism) {
       // Yield between tasks so that Ctrl-C is handled.
       await setImmediate(undefined, { signal })
-      const result = this.useMainThread ? await this.runOnMainThread(task) : null
+      const result = useMainThread ? await runOnMainThread(task) : null
       if (result !== null) return result
     }
-    this.pool ??= createThreadPool('run-worker', this.jobs)
-    return (await this.pool).run(task, { signal })
+    pool ??= createThreadPool('run-worker', jobs)
+    return (await pool).run(task, { signal })
   }
 
-  splitIntoSingleWorkers(): Workers[] {
-    this.singleWorkers = Array.from({ length: this.jobs }, () => new LocalWorkers(1, null))
-    return [...this.singleWorkers]
+  function splitIntoSingleWorkers(): Workers[] {
+    singleWorkers = Array.from({ length: jobs }, () => createLocalWorkers(1, null))
+    return [...singleWorkers]
   }
 
-  async end(): Promise<void> {
-    const { pool } = this
-    this.pool = null
-    await (await pool)?.destroy()
-    await Promise.all(this.singleWorkers.map((single) => single.end()))
+  async function end(): Promise<void> {
+    const ending = pool
+    pool = null
+    await (await ending)?.destroy()
+    await Promise.all(singleWorkers.map((single) => single.end()))
   }
 
   /** Returns `null` on timeout, in which case a worker thread must redo the whole task. */
-  private async runOnMainThread(task: RunTask): Promise<WorkResult | null> {
+  async function runOnMainThread(task: RunTask): Promise<WorkResult | null> {
     const scenario = await loadScenario(task.file)
-    const run = () => runWithTimeout(() => runTask(scenario, task))
-    const result = this.mainThreadEvents < SHORT_RUN_EVENTS ? withLateOptimization(run) : run()
-    this.mainThreadEvents += result?.batch.events ?? 0
+    const execute = () => runWithTimeout(() => runTask(scenario, task))
+    const result = mainThreadEvents < SHORT_RUN_EVENTS ? withLateOptimization(execute) : execute()
+    mainThreadEvents += result?.batch.events ?? 0
     if (result === null) task.vitals.fill(0)
-    if (result === null || this.recordAndCheckHandoff(task, result)) this.useMainThread = false
+    if (result === null || recordAndCheckHandoff(task, result)) useMainThread = false
     return result
   }
 
   /** Records a task's duration and returns whether to switch to worker threads. */
-  private recordAndCheckHandoff(
+  function recordAndCheckHandoff(
     { file, seeds, isGuided }: RunTask,
     { took: taskMs }: WorkResult,
   ): boolean {
-    this.mainThreadMs += taskMs
-    const scenarioCount = this.mainThreadFiles.add(file).size
+    mainThreadMs += taskMs
+    const scenarioCount = mainThreadFiles.add(file).size
     // Guided runs give no estimate of the remaining work.
-    const remainingMs = isGuided ? 0 : ((this.lastSeed - seeds.last) * taskMs) / countSeeds(seeds)
+    const remainingMs = isGuided ? 0 : ((lastSeed - seeds.last) * taskMs) / countSeeds(seeds)
     // Time spent at a breakpoint says nothing about the work that is left.
     return (
-      this.jobs > 1 &&
+      jobs > 1 &&
       !isDebugging() &&
       shouldUseWorkerThreads({
-        elapsedMs: this.mainThreadMs,
+        elapsedMs: mainThreadMs,
         remainingMs,
         scenarios: scenarioCount,
       })
     )
+  }
+
+  return {
+    jobs,
+    /** Short enough for prompt Ctrl-C and progress updates, long enough to amortize messaging. */
+    targetTaskMs: 50,
+    /** Blocks of seeds run one at a time. */
+    maxGenerationsAhead: 1,
+    get isSingleThreaded(): boolean {
+      return useMainThread && mainThreadFiles.size === 1
+    },
+    run,
+    splitIntoSingleWorkers,
+    end,
   }
 }

@@ -4,7 +4,7 @@ import type { Explanation } from '../../explore/explain/explain.ts'
 import { explanationText } from '../../explore/explain/explanation-text.ts'
 import { createRecordFromExplanation } from '../../explore/replay/create-failure-record.ts'
 import { getErrorMessage } from '../../simulator/kernel/errors.ts'
-import { LocalWorkers } from '../campaign/local-workers.ts'
+import { createLocalWorkers } from '../campaign/local-workers.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { runInWorker } from '../threads/thread-task.ts'
 import type { ExplainTask, ShrinkProgress } from '../workers/explain-worker.ts'
@@ -52,7 +52,7 @@ export function startWorkerSession(
   let verified: Promise<unknown> = Promise.resolve()
   let lastClaimScanAt = -Infinity
   let completedJobs = 0
-  const localWorkers = new LocalWorkers(threads, null)
+  const localWorkers = createLocalWorkers(threads, null)
   setMaxListeners(0, signal)
   work().catch((error: Error) => end(error.message))
 

@@ -2,14 +2,14 @@ import { Session } from 'node:inspector'
 import { SourceMap } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import type { Position } from '../../compiler/source-map.ts'
-import { SourceMapper } from './source-locations.ts'
+import { createLocationFormatter } from './source-locations.ts'
 import { findSourcePosition } from './stack-traces.ts'
 
 /** Finds the source location of a function. V8 exposes it only through the inspector. */
 export function createSourceLocator() {
   const session = new Session()
   const scripts = new Map<string, { url: string; sourceMapURL?: string | undefined }>()
-  const sourceMapper = new SourceMapper()
+  const formatLocation = createLocationFormatter()
 
   session.connect()
   session.on('Debugger.scriptParsed', ({ params }) => {
@@ -43,7 +43,7 @@ export function createSourceLocator() {
           const generated = { line: found.lineNumber + 1, column: found.columnNumber + 1 }
           const { line, column } =
             applyInlineMap(sourceMapURL, generated) ?? findSourcePosition(path, generated)
-          result = sourceMapper.formatLocation(path, line - 1, column - 1)
+          result = formatLocation(path, line - 1, column - 1)
         },
       )
     })

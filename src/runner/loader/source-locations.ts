@@ -6,28 +6,30 @@ import { getOrCreate } from '../../simulator/data/collections.ts'
 import { libraryRoot, resolvePackagePath } from '../package-paths.ts'
 
 /** Formats code positions, applying source maps to lightcone's own modules. */
-export class SourceMapper {
+export function createLocationFormatter() {
   /** Source maps by module path; `null` for a module that has none. */
-  private readonly maps = new Map<string, SourceMap | null>()
+  const maps = new Map<string, SourceMap | null>()
 
   /**
    * Returns a location such as `lock.ts:12`, relative to the working directory. `line` and `column`
    * are zero-based.
    */
-  formatLocation(path: string, line: number, column: number): string {
+  function formatLocation(path: string, line: number, column: number): string {
     if (!path.startsWith(libraryRoot)) return `${formatPath(path)}:${line + 1}`
-    const source = this.loadSourceMap(path)?.findEntry(line, column)
+    const source = loadSourceMap(path)?.findEntry(line, column)
     return source !== undefined && 'originalSource' in source
       ? `lightcone/${formatPath(resolve(dirname(path), source.originalSource), sourceRoot)}:${source.originalLine + 1}`
       : `lightcone/${formatPath(path, libraryRoot)}:${line + 1}`
   }
 
-  private loadSourceMap(path: string): SourceMap | null {
+  function loadSourceMap(path: string): SourceMap | null {
     const file = `${path}.map`
-    return getOrCreate(this.maps, path, () =>
+    return getOrCreate(maps, path, () =>
       existsSync(file) ? new SourceMap(JSON.parse(readFileSync(file, 'utf8'))) : null,
     )
   }
+
+  return formatLocation
 }
 
 /** Returns a line (from 1) of a file, or `null` if there is none. */

@@ -17,7 +17,7 @@ import {
 import { formatCallSite } from './call-sites.ts'
 import { EventNotes, type EventRef, formatAction } from './event-notes.ts'
 import { createFileActivity } from './file-activity.ts'
-import { formatData, SocketActivity } from './socket-activity.ts'
+import { createSocketActivity, formatData } from './socket-activity.ts'
 
 const describers = new WeakMap<object, ProgramDescriber>()
 
@@ -38,7 +38,7 @@ export function createProgramDescriber(instance: NodeInstance) {
   const lastSteps = new WeakMap<AsyncCall, EventRef>()
   /** The events in which something went wrong, such as a broken connection or a lost write. */
   const anomalies: EventRef[] = []
-  const sockets = new SocketActivity(notes, instance)
+  const sockets = createSocketActivity(notes, instance)
 
   /** Starts to track the async calls of a new process. */
   function noteProcessStart(image: ProjectImage): AsyncCalls {

@@ -27,43 +27,37 @@ interface ConnectionState {
   readonly requests: string[]
 }
 
-/** Describes a node's network traffic as requests, responses and broken connections. */
-export class SocketActivity {
-  private readonly notes: EventNotes
-  private readonly connectionStates = new Map<Connection, ConnectionState>()
+/**
+ * Describes a node's network traffic as requests, responses and broken connections.
+ * @param findSource Returns the location of the user's code that is running.
+ */
+export function createSocketActivity(
+  notes: EventNotes,
+  instance: NodeInstance,
+  findSource = () => {
+    const site = notes.captureOrigin()?.site
+    return site === undefined ? '' : formatCallSite(site)
+  },
+) {
+  const connectionStates = new Map<Connection, ConnectionState>()
   /** The code that first wrote to each connection since it last sent data. */
-  private readonly writers = new Map<Connection, Origin | undefined>()
-  private readonly instance: NodeInstance
-  private readonly findSource: () => string
+  const writers = new Map<Connection, Origin | undefined>()
   /** When a packet last arrived from a database. */
-  private lastDatabaseEvent = -1
-
-  /** @param findSource Returns the location of the user's code that is running. */
-  constructor(notes: EventNotes, instance: NodeInstance, findSource?: () => string) {
-    this.notes = notes
-    this.instance = instance
-    this.findSource =
-      findSource ??
-      (() => {
-        const site = notes.captureOrigin()?.site
-        return site === undefined ? '' : formatCallSite(site)
-      })
-  }
+  let lastDatabaseEvent = -1
 
   /** Data is sent at the end of the event, when the code that wrote it is no longer running. */
-  noteWrite(connection: Connection, length: number): void {
-    const writes = this.connectionStates.get(connection)?.log?.writes
-    const at = this.instance.environment.now
-    writes?.push({ end: (writes.at(-1)?.end ?? 0) + length, at, source: this.findSource() })
-    if (!this.writers.has(connection)) this.writers.set(connection, this.notes.captureOrigin())
+  function noteWrite(connection: Connection, length: number): void {
+    const writes = connectionStates.get(connection)?.log?.writes
+    const at = instance.environment.now
+    writes?.push({ end: (writes.at(-1)?.end ?? 0) + length, at, source: findSource() })
+    if (!writers.has(connection)) writers.set(connection, notes.captureOrigin())
   }
 
-  noteSent(packet: Packet, peer: NodeId, connection: Connection): void {
-    const { notes } = this
-    const tracked = this.connectionStates.get(connection)
+  function noteSent(packet: Packet, peer: NodeId, connection: Connection): void {
+    const tracked = connectionStates.get(connection)
     if (packet.type === 'SYN') {
-      const { name } = this.open(connection, `to ${peer}:${packet.port}`, true)
-      this.startLog(connection, peer)
+      const { name } = open(connection, `to ${peer}:${packet.port}`, true)
+      startLog(connection, peer)
       notes.addEffect({ text: `opens ${name}`, origin: notes.captureOrigin() })
     } else if (packet.type === 'UDP') {
       const text = `sends a datagram ${formatData(packet.bytes)} to ${peer}:${packet.port}`
@@ -71,33 +65,32 @@ export class SocketActivity {
     } else if (packet.type === 'DATA') {
       const text = `sends ${peer} ${formatData(packet.bytes, tracked)}`
       // The database's own list of commands shows the rest of an exchange with it.
-      if (tracked?.log === undefined || this.lastDatabaseEvent !== this.instance.environment.now)
-        notes.addEffect({ text, origin: this.writers.get(connection) })
-      this.writers.delete(connection)
+      if (tracked?.log === undefined || lastDatabaseEvent !== instance.environment.now)
+        notes.addEffect({ text, origin: writers.get(connection) })
+      writers.delete(connection)
       if (tracked) tracked.lastSend = notes.current
     }
   }
 
   /** Notes that the program has closed its end. */
-  noteClosed(connection: Connection): void {
-    const tracked = this.connectionStates.get(connection)
-    this.connectionStates.delete(connection)
+  function noteClosed(connection: Connection): void {
+    const tracked = connectionStates.get(connection)
+    connectionStates.delete(connection)
     if (tracked === undefined || isIdleHttp(tracked)) return
-    this.notes.isAnomaly ||= tracked.requests.length > 0
+    notes.isAnomaly ||= tracked.requests.length > 0
     const text = `closes ${tracked.name}${formatUnanswered(tracked)}`
-    this.notes.addEffect({ text, origin: this.notes.captureOrigin() })
+    notes.addEffect({ text, origin: notes.captureOrigin() })
   }
 
-  noteReceived(packet: Packet, peer: NodeId, connection: Connection): void {
-    const { notes } = this
-    const tracked = this.connectionStates.get(connection)
+  function noteReceived(packet: Packet, peer: NodeId, connection: Connection): void {
+    const tracked = connectionStates.get(connection)
     const reads = tracked?.log?.reads
-    const at = this.instance.environment.now
-    if (reads !== undefined) this.lastDatabaseEvent = at
+    const at = instance.environment.now
+    if (reads !== undefined) lastDatabaseEvent = at
     if (packet.type === 'DATA')
       reads?.push({ end: (reads.at(-1)?.end ?? 0) + packet.bytes.length, at })
     if (packet.type === 'SYN') {
-      const { name } = this.open(connection, `from ${peer}`, false)
+      const { name } = open(connection, `from ${peer}`, false)
       notes.addCause({ text: `gets ${name} on port ${packet.port}` }, false)
     } else if (packet.type === 'UDP')
       notes.addCause({ text: `gets a datagram ${formatData(packet.bytes)} from ${peer}` })
@@ -111,7 +104,7 @@ export class SocketActivity {
       tracked.isEstablished = true
       notes.addCause({ text: `has established ${tracked.name}` }, false)
     } else if (packet.type === 'FIN' || packet.type === 'RST' || packet.type === 'disconnected') {
-      this.connectionStates.delete(connection)
+      connectionStates.delete(connection)
       const ending = formatEnding(packet, tracked, peer)
       const text = `loses ${tracked.name}: ${ending}${formatUnanswered(tracked)}`
       // Only endings with an error code, such as `(ECONNRESET)`, end in a parenthesis.
@@ -123,18 +116,18 @@ export class SocketActivity {
   }
 
   /** Notes a read under the fault `rechunked-tcp`, which may differ from what arrived. */
-  noteRechunked(bytes: string): void {
-    this.notes.addCause({ text: `reads ${formatData(bytes)} as one 'data' chunk` })
+  function noteRechunked(bytes: string): void {
+    notes.addCause({ text: `reads ${formatData(bytes)} as one 'data' chunk` })
   }
 
   /** Notes a refused connection, which the program never saw. */
-  noteRefused(connection: Connection): void {
-    this.connectionStates.delete(connection)
+  function noteRefused(connection: Connection): void {
+    connectionStates.delete(connection)
   }
 
   /** Lists the HTTP requests, sent or received, that have no response yet. */
-  listUnanswered(): string[] {
-    return [...this.connectionStates.values()].flatMap(({ requests, name, isOutgoing }) =>
+  function listUnanswered(): string[] {
+    return [...connectionStates.values()].flatMap(({ requests, name, isOutgoing }) =>
       requests.map(
         (request) => `${isOutgoing ? 'the' : 'its own'} response to ${request} on ${name}`,
       ),
@@ -142,13 +135,12 @@ export class SocketActivity {
   }
 
   /** Forgets the connections of a process that has ended. */
-  clear(): void {
-    this.connectionStates.clear()
-    this.writers.clear()
+  function clear(): void {
+    connectionStates.clear()
+    writers.clear()
   }
 
-  private startLog(connection: Connection, peer: NodeId): void {
-    const { instance, connectionStates } = this
+  function startLog(connection: Connection, peer: NodeId): void {
     const { environment, incarnation } = instance
     if (environment.getDeclaration(peer).definition.database === undefined) return
     const isOpen = () => instance.incarnation === incarnation && connectionStates.has(connection)
@@ -157,7 +149,7 @@ export class SocketActivity {
     getConnectionLogs(environment).set(connection, log)
   }
 
-  private open(connection: Connection, direction: string, isOutgoing: boolean): ConnectionState {
+  function open(connection: Connection, direction: string, isOutgoing: boolean): ConnectionState {
     const name = `connection #${/\d+$/.exec(connection)?.[0]} ${direction}`
     const tracked = {
       name,
@@ -166,10 +158,23 @@ export class SocketActivity {
       isHttp: false,
       requests: [],
     }
-    this.connectionStates.set(connection, tracked)
+    connectionStates.set(connection, tracked)
     return tracked
   }
+
+  return {
+    noteWrite,
+    noteSent,
+    noteClosed,
+    noteReceived,
+    noteRechunked,
+    noteRefused,
+    listUnanswered,
+    clear,
+  }
 }
+
+export type SocketActivity = ReturnType<typeof createSocketActivity>
 
 /** The timeline shortens all data but that of the failing step. */
 const dataLengthMax = 2_000

@@ -1,5 +1,5 @@
 import type { FairComponents } from './fair-components.ts'
-import { ShortestFairCycles } from './shortest-fair-cycles.ts'
+import { createFairCycleFinder } from './shortest-fair-cycles.ts'
 import type { StemPaths } from './stem-paths.ts'
 import type { StepGraph } from './step-graph.ts'
 
@@ -15,7 +15,7 @@ export interface Lasso {
 
 /**
  * Finds the shortest fair lasso (stem plus cycle) in the graph, preferring shorter cycles, or
- * returns `null`. If the cycle search runs out of budget (see `ShortestFairCycles`), returns the
+ * returns `null`. If the cycle search runs out of budget (see `createFairCycleFinder`), returns the
  * best so far, whose stem is still a shortest path to its cycle.
  * @param heartbeat called periodically, to tell the watchdog that the search is alive
  */
@@ -28,14 +28,14 @@ export function findShortestLasso(
   const { fair, componentByState } = components
   const entry = stems.states.find((state) => fair.has(componentByState[state]!))
   if (entry === undefined) return null
-  const cycles = new ShortestFairCycles(graph, components, heartbeat)
+  const findCycle = createFairCycleFinder(graph, components, heartbeat)
   let best = entry
-  let cycle = new FairCycleBuilder(graph, components, entry).build()
+  let cycle = buildFairCycle(graph, components, entry)
   for (const state of stems.states) {
     const lengthMax = stems.getDistance(best) + cycle.length - stems.getDistance(state)
     if (lengthMax < 0) break
     if (!fair.has(componentByState[state]!)) continue
-    const shorter = cycles.find(state, Math.min(lengthMax, cycle.length - 1))
+    const shorter = findCycle(state, Math.min(lengthMax, cycle.length - 1))
     if (shorter === null) continue
     best = state
     cycle = shorter
@@ -47,57 +47,45 @@ export function findShortestLasso(
  * Greedily builds a weakly fair cycle through a strongly connected component, starting and ending
  * at the state `entry`. States, steps (edges) and actions (edge labels) are integer ids.
  */
-class FairCycleBuilder {
-  private readonly graph: StepGraph
-  private readonly components: FairComponents
-  private readonly entry: number
-  private readonly cycle: number[] = []
+function buildFairCycle(
+  graph: StepGraph,
+  components: FairComponents,
+  entry: number,
+): readonly number[] {
+  const { targets, actions } = graph
+  const cycle: number[] = []
+  let current = entry
+  // `stems`, the paths that lead to cycles, also defines which actions fairness applies to.
+  const { stems } = components
   /** The fair actions that have been enabled in every state so far and not yet taken. */
-  private readonly starved: Set<number>
-  private current: number
+  const starved = stems.listFairActions(entry)
 
-  constructor(graph: StepGraph, components: FairComponents, entry: number) {
-    this.graph = graph
-    this.components = components
-    this.entry = entry
-    this.current = entry
-    // `stems`, the paths that lead to cycles, also defines which actions fairness applies to.
-    this.starved = components.stems.listFairActions(entry)
+  while (starved.size > 0) {
+    const [action] = starved
+    walkUntil(
+      (step) =>
+        actions.items[step] === action || !stems.listFairActions(targets.items[step]!).has(action!),
+    )
   }
-
-  build(): readonly number[] {
-    const { entry } = this
-    while (this.starved.size > 0) {
-      const [action] = this.starved
-      this.walkUntil((step) => {
-        const { targets, actions } = this.graph
-        return (
-          actions.items[step] === action ||
-          !this.components.stems.listFairActions(targets.items[step]!).has(action!)
-        )
-      })
-    }
-    // Close the cycle.
-    if (this.current !== entry) this.walkUntil((step) => this.graph.targets.items[step] === entry)
-    return this.cycle
-  }
+  // Close the cycle.
+  if (current !== entry) walkUntil((step) => targets.items[step] === entry)
+  return cycle
 
   /** Follows a shortest path within the component that ends with a step matching `isLast`. */
-  private walkUntil(isLast: (step: number) => boolean): void {
-    const { graph, components, entry } = this
+  function walkUntil(isLast: (step: number) => boolean): void {
     const component = components.componentByState[entry]!
     const parents = new Map<number, { readonly state: number; readonly step: number } | null>([
-      [this.current, null],
+      [current, null],
     ])
     for (const state of parents.keys())
       for (let step = graph.getFirstStep(state); step < graph.getStepsEnd(state); step++) {
         if (!components.staysInside(step, component)) continue
-        const target = graph.targets.items[step]!
+        const target = targets.items[step]!
         if (isLast(step)) {
           const path = [step]
           for (let last = parents.get(state); last; last = parents.get(last.state))
             path.push(last.step)
-          for (const pathStep of path.reverse()) this.take(pathStep)
+          for (const pathStep of path.reverse()) take(pathStep)
           return
         }
         if (!parents.has(target)) parents.set(target, { state, step })
@@ -105,12 +93,11 @@ class FairCycleBuilder {
     throw new Error('a strongly connected component has a path between any two of its states')
   }
 
-  private take(step: number): void {
-    const { targets, actions } = this.graph
-    this.cycle.push(step)
-    this.current = targets.items[step]!
-    this.starved.delete(actions.items[step]!)
-    const enabled = this.components.stems.listFairActions(this.current)
-    for (const action of this.starved) if (!enabled.has(action)) this.starved.delete(action)
+  function take(step: number): void {
+    cycle.push(step)
+    current = targets.items[step]!
+    starved.delete(actions.items[step]!)
+    const enabled = stems.listFairActions(current)
+    for (const action of starved) if (!enabled.has(action)) starved.delete(action)
   }
 }

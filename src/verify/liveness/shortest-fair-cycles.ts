@@ -21,29 +21,23 @@ interface SearchNode {
  * reached with a subset. (No efficient algorithm is known in general: Clarke, Grumberg, McMillan &
  * Zhao 1995.)
  */
-export class ShortestFairCycles {
-  private readonly graph: StepGraph
-  private readonly components: FairComponents
-  private readonly heartbeat: () => void
+export function createFairCycleFinder(
+  graph: StepGraph,
+  components: FairComponents,
+  heartbeat: () => void,
+) {
   /** The enabled fair actions of each state, as a bit set. */
-  private readonly enabledByState = new Map<number, bigint>()
-  private edgeVisits = 0
-
-  constructor(graph: StepGraph, components: FairComponents, heartbeat: () => void) {
-    this.graph = graph
-    this.components = components
-    this.heartbeat = heartbeat
-  }
+  const enabledByState = new Map<number, bigint>()
+  let edgeVisits = 0
 
   /**
    * Returns the shortest fair cycle of at most `lengthMax` steps; `null` if there is none or the
    * budget is spent.
    */
-  find(state: number, lengthMax: number): readonly number[] | null {
+  function findCycle(state: number, lengthMax: number): readonly number[] | null {
     if (lengthMax < 0) return null
-    const { graph, components } = this
     const component = components.componentByState[state]!
-    const root: SearchNode = { state, starved: this.getEnabled(state), step: -1, parent: null }
+    const root: SearchNode = { state, starved: getEnabled(state), step: -1, parent: null }
     if (root.starved === 0n) return []
     const seen = new Map<number, bigint[]>()
     let frontier = [root]
@@ -55,12 +49,12 @@ export class ShortestFairCycles {
           step < graph.getStepsEnd(node.state);
           step++
         ) {
-          if (this.edgeVisits >= edgeVisitsMax) return null
-          if ((++this.edgeVisits & 0xffff) === 0) this.heartbeat()
+          if (edgeVisits >= edgeVisitsMax) return null
+          if ((++edgeVisits & 0xffff) === 0) heartbeat()
           if (!components.staysInside(step, component)) continue
           const target = graph.targets.items[step]!
           const taken = 1n << BigInt(graph.actions.items[step]!)
-          const starved = node.starved & this.getEnabled(target) & ~taken
+          const starved = node.starved & getEnabled(target) & ~taken
           const child: SearchNode = { state: target, starved, step, parent: node }
           if (starved === 0n && target === state) return traceSteps(child)
           if (addIfUndominated(seen, child)) next.push(child)
@@ -70,16 +64,17 @@ export class ShortestFairCycles {
     return null
   }
 
-  private getEnabled(state: number): bigint {
-    let enabled = this.enabledByState.get(state)
+  function getEnabled(state: number): bigint {
+    let enabled = enabledByState.get(state)
     if (enabled === undefined) {
       enabled = 0n
-      for (const action of this.components.stems.listFairActions(state))
-        enabled |= 1n << BigInt(action)
-      this.enabledByState.set(state, enabled)
+      for (const action of components.stems.listFairActions(state)) enabled |= 1n << BigInt(action)
+      enabledByState.set(state, enabled)
     }
     return enabled
   }
+
+  return findCycle
 }
 
 /**

@@ -16,7 +16,7 @@ import type {
   KnownFindings,
   ShardReply,
 } from './protocol.ts'
-import { RoundScheduler } from './round-scheduler.ts'
+import { createRoundScheduler, type RoundScheduler } from './round-scheduler.ts'
 import { exportVisited, type SearchSnapshot } from './search-snapshot.ts'
 import type { Shard } from './shard.ts'
 import type { SharedMemory } from './table.ts'
@@ -123,7 +123,7 @@ export class LevelCoordinator {
   /** @param firstShard the shard on this thread */
   constructor({ scenario, bounds }: SearchSetup, firstShard: Shard) {
     this.firstShard = firstShard
-    this.scheduler = new RoundScheduler(firstShard.visited)
+    this.scheduler = createRoundScheduler(firstShard.visited)
     this.bounds = bounds
     this.scenario = scenario
   }

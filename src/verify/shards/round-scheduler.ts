@@ -32,37 +32,31 @@ const idleCommand: ShardCommand = {
 /**
  * Runs the shards (the threads' parts of a search) in rounds. Between rounds it balances their work
  * and grows the shared table.
+ * @param visited the first shard's visited set
  */
-export class RoundScheduler {
-  private readonly visited: VisitedSet
-  private shardCount = 1
+export function createRoundScheduler(visited: VisitedSet) {
+  let shardCount = 1
   /** The shards' latest replies. */
-  private replies: readonly ShardReply[] = []
-
-  /** @param visited the first shard's visited set */
-  constructor(visited: VisitedSet) {
-    this.visited = visited
-  }
+  let replies: readonly ShardReply[] = []
 
   /** Moves the visited states into a shared table for `count` shards. */
-  share(count: number, memory: SharedMemory): VisitedTable {
-    const { visited } = this
-    const table = this.createSharedTable(visited.allocated, memory)
+  function share(count: number, memory: SharedMemory): VisitedTable {
+    const table = createSharedTable(visited.allocated, memory)
     rehashPart(visited.table, table, visited.allocated, 0, 1)
     visited.share(table, memory)
-    this.shardCount = count
+    shardCount = count
     return table
   }
 
   /** Runs one round with a command for each shard. */
-  *broadcast(
+  function* broadcast(
     createCommand: (shard: number) => Partial<ShardCommand>,
   ): Coordination<readonly ShardReply[]> {
-    this.replies = yield Array.from({ length: this.shardCount }, (_, shard) => ({
+    replies = yield Array.from({ length: shardCount }, (_, shard) => ({
       ...idleCommand,
       ...createCommand(shard),
     }))
-    return this.replies
+    return replies
   }
 
   /**
@@ -72,11 +66,11 @@ export class RoundScheduler {
    * @param mayResume The search is unfinished. Its later steps may read the order of keys, so a
    *   checkpoint needs all orders, even if no step has read them so far.
    */
-  *audit(mayResume: boolean): Coordination<ShardAudit> {
+  function* audit(mayResume: boolean): Coordination<ShardAudit> {
     // No layouts of node states (`locals`) or messages (`envelopes`): it only carries the flag.
     const request: LayoutBatch = { locals: [], envelopes: [], needsOrders: mayResume }
     for (let batches: readonly LayoutBatch[] = []; ; ) {
-      const replies = yield* this.broadcast((shard) => ({
+      const replies = yield* broadcast((shard) => ({
         audit: [request, ...batches.filter((_, other) => other !== shard)],
       }))
       const audits = replies.map(({ audit }) => audit!)
@@ -86,7 +80,7 @@ export class RoundScheduler {
         ({ locals, envelopes, memories = [], needsOrders }) =>
           locals.length + envelopes.length + memories.length === 0 && !needsOrders,
       )
-      if (unsound !== null || isSettled || this.shardCount === 1)
+      if (unsound !== null || isSettled || shardCount === 1)
         return {
           unsound,
           gaps: audits.flatMap(({ gaps }) => gaps),
@@ -98,25 +92,27 @@ export class RoundScheduler {
   }
 
   /** Runs a round that ends when any shard has expanded `expand` states or run out of them. */
-  *expand(level: ShardCommand['level'], expand: number): Coordination<readonly ShardReply[]> {
-    const { visited, shardCount } = this
-    if (shardCount === 1) return yield* this.broadcast(() => ({ level, expand }))
-    if (this.replies.some(({ isTableFull }) => isTableFull)) {
-      const rehashInto = this.createSharedTable(getCapacity(visited.table) + 1, visited.memory!)
-      yield* this.broadcast(() => ({ rehashInto }))
+  function* expand(
+    level: ShardCommand['level'],
+    expand: number,
+  ): Coordination<readonly ShardReply[]> {
+    if (shardCount === 1) return yield* broadcast(() => ({ level, expand }))
+    if (replies.some(({ isTableFull }) => isTableFull)) {
+      const rehashInto = createSharedTable(getCapacity(visited.table) + 1, visited.memory!)
+      yield* broadcast(() => ({ rehashInto }))
     }
-    const transfers = this.planTransfers(
+    const transfers = planTransfers(
       level === null ? 'waiting' : 'next',
       Math.min(expand, batchSizeMin),
     )
     const senderReplies =
       transfers.length === 0
         ? []
-        : yield* this.broadcast((shard) => ({ level, give: transfers[shard] ?? null }))
+        : yield* broadcast((shard) => ({ level, give: transfers[shard] ?? null }))
     // The number of state ids that each shard may allocate in this round.
     const allowance = Math.floor((getCapacity(visited.table) - visited.allocated) / shardCount)
     visited.table.signals![roundEndedIndex] = 0
-    return yield* this.broadcast((shard) => {
+    return yield* broadcast((shard) => {
       const take =
         senderReplies[transfers.findIndex((transfer) => transfer?.to === shard)]?.batch ?? null
       return { level: senderReplies.length === 0 ? level : null, take, expand, allowance }
@@ -128,12 +124,12 @@ export class RoundScheduler {
    * emptiest, and so on.
    * @param queueField Selects the queue of the current level (`waiting`) or of the next.
    */
-  private planTransfers(
+  function planTransfers(
     queueField: 'waiting' | 'next',
     sizeMin: number,
   ): readonly ShardCommand['give'][] {
-    const countQueued = (shard: number) => this.replies[shard]?.[queueField] ?? 0
-    const shards = Array.from({ length: this.shardCount }, (_, shard) => shard).sort(
+    const countQueued = (shard: number) => replies[shard]?.[queueField] ?? 0
+    const shards = Array.from({ length: shardCount }, (_, shard) => shard).sort(
       (a, b) => countQueued(a) - countQueued(b),
     )
     const transfers: ShardCommand['give'][] = []
@@ -147,9 +143,13 @@ export class RoundScheduler {
     return transfers
   }
 
-  private createSharedTable(capacity: number, memory: SharedMemory): VisitedTable {
+  function createSharedTable(capacity: number, memory: SharedMemory): VisitedTable {
     const table = createTable(capacity, memory)
-    table.signals![allocatedCountIndex] = this.visited.allocated
+    table.signals![allocatedCountIndex] = visited.allocated
     return table
   }
+
+  return { share, broadcast, audit, expand }
 }
+
+export type RoundScheduler = ReturnType<typeof createRoundScheduler>

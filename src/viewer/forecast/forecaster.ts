@@ -6,7 +6,7 @@ import {
   type FailureSample,
   sampleFailureProbability,
 } from '../model/what-if/failure-probability.ts'
-import { FuturesWorker } from './futures-worker.ts'
+import { createFuturesWorker, type FuturesWorker } from './futures-worker.ts'
 
 /** The estimated failure probability over the course of a run, possibly still incomplete. */
 interface Forecast {
@@ -28,7 +28,7 @@ export class Forecaster {
   async start(run: ShownRun, live: LiveScenario): Promise<void> {
     this.stop()
     const { property } = run.recording.violations[0]!
-    const worker = new FuturesWorker()
+    const worker = createFuturesWorker()
     this.worker = worker
     let forecast: Forecast = { run, samples: [], state: 'running' }
     const update = (next: Partial<Forecast>) => {

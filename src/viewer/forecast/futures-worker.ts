@@ -11,28 +11,22 @@ globalThis.onmessage = ({ data: { plans, property } }) =>
  * run fails when it is continued with other seeds. It loads the page's embedded code from a blob,
  * because a `file:` page can load nothing else.
  */
-export class FuturesWorker {
-  private readonly worker: Worker
-  private readonly url: string
-  private rejectPending = (_: Error): void => {}
-
-  constructor() {
-    const code = document.getElementById('lightcone-live')!.textContent!
-    // A classic script in strict mode: browsers refuse module workers on `file:` pages.
-    this.url = URL.createObjectURL(
-      new Blob(["'use strict';", code, messageHandler], { type: 'text/javascript' }),
-    )
-    this.worker = new Worker(this.url)
-  }
+export function createFuturesWorker() {
+  let rejectPending = (_: Error): void => {}
+  const code = document.getElementById('lightcone-live')!.textContent!
+  // A classic script in strict mode: browsers refuse module workers on `file:` pages.
+  const url = URL.createObjectURL(
+    new Blob(["'use strict';", code, messageHandler], { type: 'text/javascript' }),
+  )
+  const worker = new Worker(url)
 
   /**
    * Returns, for each plan, whether it violates `property`.
    * @throws Error if the worker cannot start or is terminated.
    */
-  checkPlans(plans: readonly Plan[], property: string): Promise<readonly boolean[]> {
-    const { worker } = this
+  function checkPlans(plans: readonly Plan[], property: string): Promise<readonly boolean[]> {
     return new Promise((resolve, reject) => {
-      this.rejectPending = reject
+      rejectPending = reject
       worker.onmessage = ({ data }: MessageEvent<readonly boolean[]>) => resolve(data)
       worker.onerror = ({ message }) =>
         reject(new Error(message || 'This browser does not allow Web Workers on this page.'))
@@ -40,9 +34,13 @@ export class FuturesWorker {
     })
   }
 
-  terminate(): void {
-    this.worker.terminate()
-    URL.revokeObjectURL(this.url)
-    this.rejectPending(new Error('The worker was terminated.'))
+  function terminate(): void {
+    worker.terminate()
+    URL.revokeObjectURL(url)
+    rejectPending(new Error('The worker was terminated.'))
   }
+
+  return { checkPlans, terminate }
 }
+
+export type FuturesWorker = ReturnType<typeof createFuturesWorker>

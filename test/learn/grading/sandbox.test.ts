@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { GraderError, Sandbox } from '../../../src/learn/grading/sandbox.ts'
+import { GraderError, type Sandbox, startSandbox } from '../../../src/learn/grading/sandbox.ts'
 
 async function start(): Promise<Sandbox> {
-  const sandbox = await Sandbox.start()
+  const sandbox = await startSandbox()
   onTestFinished(() => sandbox.stop())
   return sandbox
 }
