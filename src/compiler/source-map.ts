@@ -14,32 +14,25 @@ export function findPosition(text: string, offset: number): Position {
 }
 
 /** Maps positions in compiled code to its source. It is decoded on first use. */
-export class PositionMap {
-  private readonly path: string
-  private readonly mappings: string
-  private decoded: Module.SourceMap | undefined
-
-  constructor(path: string, mappings: string) {
-    this.path = path
-    this.mappings = mappings
-  }
+export function createPositionMap(path: string, mappings: string) {
+  let decoded: Module.SourceMap | undefined
 
   /** Code that has no source, such as a helper of the compiler, maps to the start of the file. */
-  find({ line, column }: Position): Position {
-    this.decoded ??= new Module.SourceMap(this.toJSON())
-    const entry = this.decoded.findEntry(line - 1, column - 1)
+  function find({ line, column }: Position): Position {
+    decoded ??= new Module.SourceMap(createPayload())
+    const entry = decoded.findEntry(line - 1, column - 1)
     if (!('originalLine' in entry)) return { line: 1, column: 1 }
     return { line: entry.originalLine + 1, column: entry.originalColumn + 1 }
   }
 
   /** Returns the inline `sourceMappingURL` comment for debuggers. */
-  toComment(): string {
-    const data = Buffer.from(JSON.stringify(this)).toString('base64')
+  function toComment(): string {
+    const data = Buffer.from(JSON.stringify(createPayload())).toString('base64')
     return `//# sourceMappingURL=data:application/json;base64,${data}`
   }
 
-  toJSON(): Module.SourceMapPayload {
-    const sources = [pathToFileURL(this.path).href]
+  function createPayload(): Module.SourceMapPayload {
+    const sources = [pathToFileURL(path).href]
     return {
       version: 3,
       file: '',
@@ -47,7 +40,11 @@ export class PositionMap {
       sources,
       sourcesContent: [],
       names: [],
-      mappings: this.mappings,
+      mappings,
     }
   }
+
+  return { find, toComment }
 }
+
+export type PositionMap = ReturnType<typeof createPositionMap>

@@ -11,48 +11,42 @@ import { countAssertions } from './vitest-state.ts'
 /** The global through which the debugger's expressions reach this module. */
 const bridgeName = '__lightconeReached'
 
-export class AssertionCoverage {
-  private readonly unreached = new Map<string, AssertionSite & { remove(): void }>()
-  private readonly assertionCount = countAssertions()
-  private hasOtherChecks: boolean
+/** Follows the assertions of `body` until the tracking of owners ends. */
+export function createAssertionCoverage(body: object, hasProperties: boolean) {
+  const unreached = new Map<string, AssertionSite & { remove(): void }>()
+  const assertionCount = countAssertions()
+  let hasOtherChecks = hasProperties || /\.(always|until)\(/.test(`${body}`)
   /** Describes an assertion that is reached, but cannot fail. */
-  readonly mistake: string | undefined
+  const mistake = lintPredicate(body, checkMistakes)
   /** An outer variable that a body without assertions assigns, presumably for a later one. */
-  readonly escapingResult: string | undefined
-
-  /** Follows the assertions of `body` until the tracking of owners ends. */
-  constructor(body: object, hasProperties: boolean) {
-    this.hasOtherChecks = hasProperties || /\.(always|until)\(/.test(`${body}`)
-    this.mistake = lintPredicate(body, checkMistakes)
-    this.escapingResult = findEscapingResult(body)
-    const markReached = (reachedKey: string) => {
-      this.hasOtherChecks = true
-      // A function with a breakpoint is slow, so stop following the optional ones too.
-      for (const [key, { kind, remove }] of this.unreached)
-        if ((key === reachedKey || kind === 'optional') && this.unreached.delete(key)) remove()
-    }
-    Reflect.set(globalThis, bridgeName, markReached)
-    cleanups.push(() => {
-      for (const { remove } of this.unreached.values()) remove()
-      Reflect.deleteProperty(globalThis, bridgeName)
-    })
-    for (const site of listAssertionSites(body)) {
-      const { location } = site
-      const key = `${location.lineNumber}:${location.columnNumber}`
-      const parameters = { location, condition: `${bridgeName}('${key}')` }
-      // Several closures may have one source.
-      if (!this.unreached.has(key) && !(this.hasOtherChecks && site.kind === 'optional'))
-        this.unreached.set(key, { ...site, remove: setBreakpoint('setBreakpoint', parameters) })
-    }
+  const escapingResult = findEscapingResult(body)
+  const markReached = (reachedKey: string) => {
+    hasOtherChecks = true
+    // A function with a breakpoint is slow, so stop following the optional ones too.
+    for (const [key, { kind, remove }] of unreached)
+      if ((key === reachedKey || kind === 'optional') && unreached.delete(key)) remove()
+  }
+  Reflect.set(globalThis, bridgeName, markReached)
+  cleanups.push(() => {
+    for (const { remove } of unreached.values()) remove()
+    Reflect.deleteProperty(globalThis, bridgeName)
+  })
+  for (const site of listAssertionSites(body)) {
+    const { location } = site
+    const key = `${location.lineNumber}:${location.columnNumber}`
+    const parameters = { location, condition: `${bridgeName}('${key}')` }
+    // Several closures may have one source.
+    if (!unreached.has(key) && !(hasOtherChecks && site.kind === 'optional'))
+      unreached.set(key, { ...site, remove: setBreakpoint('setBreakpoint', parameters) })
   }
 
   /**
    * Returns a warning for each unreached assertion.
    * @param mayFail Whether to throw for one that makes the pass meaningless.
    */
-  check(mayFail: boolean): string[] {
-    const hasChecked = this.hasOtherChecks || countAssertions() > this.assertionCount
-    return [...this.unreached.values()].flatMap(({ kind, text }) => {
+  function check(mayFail: boolean): string[] {
+    const hasChecked = hasOtherChecks || countAssertions() > assertionCount
+    return [...unreached.values()].flatMap(({ kind, text }) => {
       const problem = `no run reached the check \`${text.trim()}\``
       if (mayFail && (kind === 'in an async forEach' || (kind === 'required' && !hasChecked)))
         throw new Error(
@@ -61,7 +55,11 @@ export class AssertionCoverage {
       return kind === 'optional' && hasChecked ? [] : [problem]
     })
   }
+
+  return { mistake, escapingResult, check }
 }
+
+export type AssertionCoverage = ReturnType<typeof createAssertionCoverage>
 
 function findEscapingResult(body: object): string | undefined {
   const code = `${body}`.replace(commentOrLiteral, '')

@@ -18,38 +18,33 @@ import { digest } from '../testing/viewer-link.ts'
 
 const slugLengthMax = 60
 
-export class FailureFiles {
-  /** The test's name in saved failures: its file and a slug of its title. */
-  readonly name: string
+/**
+ * @param corpusOption The user's `corpus` option.
+ * @param testName The name by which vitest selects the test.
+ */
+export function createFailureFiles(
+  testFile: string,
+  title: string,
+  corpusOption: string | false | undefined,
+  testName?: string,
+) {
+  const slug = title
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, '-')
+    .slice(0, slugLengthMax)
+  /**
+   * The test's name in saved failures: its file and a slug of its title. The digest separates
+   * titles that have the same slug.
+   */
+  const name = `${basename(testFile)}/${`${slug}-${digest(title)}`.replace(/^-|(?<=-)-/g, '')}`
+  const defaultCorpus = formatPath(join(dirname(testFile), '__failures__'))
   /** The folder of saved failures; `null` if failures are neither replayed nor saved. */
-  private readonly corpus: string | null
-  readonly testFile: string
-  /** The name by which vitest selects the test. */
-  private readonly testName: string | undefined
-
-  /** @param corpus The user's `corpus` option. */
-  constructor(
-    testFile: string,
-    title: string,
-    corpus: string | false | undefined,
-    testName?: string,
-  ) {
-    this.testName = testName
-    const slug = title
-      .toLowerCase()
-      .replace(/[^a-z0-9]+/g, '-')
-      .slice(0, slugLengthMax)
-    // The digest separates titles that have the same slug.
-    this.name = `${basename(testFile)}/${`${slug}-${digest(title)}`.replace(/^-|(?<=-)-/g, '')}`
-    this.testFile = testFile
-    const defaultCorpus = formatPath(join(dirname(testFile), '__failures__'))
-    this.corpus = corpus === false ? null : (corpus ?? defaultCorpus)
-  }
+  const corpus = corpusOption === false ? null : (corpusOption ?? defaultCorpus)
 
   /** @throws UsageError if a file in the test's folder is not a saved failure. */
-  readSaved(): readonly SavedFailure[] {
-    if (this.corpus === null) return []
-    const { saved, unreadable } = readCorpus(corpusSubfolder(this.corpus, this.name))
+  function readSaved(): readonly SavedFailure[] {
+    if (corpus === null) return []
+    const { saved, unreadable } = readCorpus(corpusSubfolder(corpus, name))
     const [broken] = unreadable
     if (broken === undefined) return saved
     throw new UsageError(
@@ -58,16 +53,20 @@ export class FailureFiles {
   }
 
   /** Returns the one failure that the `replay` option or the environment selects, if any. */
-  readSelected(replay: string | undefined): SavedFailure | null {
+  function readSelected(replay: string | undefined): SavedFailure | null {
     const path = replay ?? process.env[replayVariable]
     if (!path) return null
     const failure = readFailure(path)
-    return replay !== undefined || failure.scenario === this.name ? { path, failure } : null
+    return replay !== undefined || failure.scenario === name ? { path, failure } : null
   }
 
   /** Returns the saved failure; `null` if there is no corpus. */
-  save(record: FailureRecord): SavedFailure | null {
-    const failure = { ...record, ...(this.testName !== undefined && { test: this.testName }) }
-    return this.corpus === null ? null : { path: saveFailure(this.corpus, failure).path, failure }
+  function save(record: FailureRecord): SavedFailure | null {
+    const failure = { ...record, ...(testName !== undefined && { test: testName }) }
+    return corpus === null ? null : { path: saveFailure(corpus, failure).path, failure }
   }
+
+  return { name, testFile, readSaved, readSelected, save }
 }
+
+export type FailureFiles = ReturnType<typeof createFailureFiles>

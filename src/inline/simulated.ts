@@ -6,8 +6,8 @@ import * as is from '../simulator/options/checks.ts'
 import { refuseExtraArgument } from '../simulator/options/extra-arguments.ts'
 import type { Parameters } from '../simulator/simulation/scenario/scenario.ts'
 import { findCallerFile } from '../testing/caller-file.ts'
-import { AssertionCoverage } from './assertion-coverage.ts'
-import { FailureFiles } from './failure-files.ts'
+import { createAssertionCoverage } from './assertion-coverage.ts'
+import { createFailureFiles } from './failure-files.ts'
 import { installGlobals } from './globals/install.ts'
 import { keepWrappers } from './globals/wrappers.ts'
 import { findCurrentNode } from './incarnation.ts'
@@ -76,7 +76,7 @@ export function simulateVariants(
     "simulated() cannot tell which test called it, and so cannot save failures. Add the option title: '…'.",
   )
   const title = knownTitle ?? 'An inline test'
-  const files = new FailureFiles(file ?? 'test', title, canSave ? corpus : false, call?.name)
+  const files = createFailureFiles(file ?? 'test', title, canSave ? corpus : false, call?.name)
   const runAllSeeds = () => {
     const getParts = (parameters: Parameters) => ({
       ...parts,
@@ -86,7 +86,7 @@ export function simulateVariants(
       ...vary?.(parameters),
     })
     // The body of a conformance suite is not the user's.
-    const coverage = new AssertionCoverage(vary ? () => {} : body, Boolean(options.holds?.length))
+    const coverage = createAssertionCoverage(vary ? () => {} : body, Boolean(options.holds?.length))
     const inline = new InlineScenario({ ...options, body, getParts })
     return runInlineCampaign(inline, files, options, coverage)
   }

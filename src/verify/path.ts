@@ -4,10 +4,10 @@
 import type { Fingerprint } from './order/fingerprints.ts'
 import { type Action, isMessageStep, isTimerStep } from './states/action.ts'
 import type { CheckedModel } from './states/checked-model.ts'
-import type { NextState, SuccessorVisitor } from './states/next-state.ts'
+import type { SuccessorVisitor } from './states/next-state.ts'
 import { bootInput, type StepViolation } from './states/nodes/local-state.ts'
 import { isFailure } from './states/nodes/model-connections.ts'
-import type { InitialOverrides, TransitionSystem } from './states/transition-system.ts'
+import type { InitialOverrides } from './states/transition-system.ts'
 import { decodeAction, type Happening, type Step } from './step.ts'
 
 /** A trace from the initial state to a finding. */
@@ -26,9 +26,7 @@ export function reconstructPath(
   states: readonly Fingerprint[],
   property: string,
 ): Path {
-  const finder = new PathFinder(model)
-  finder.follow(states, property)
-  return finder
+  return followStates(model, states, property)
 }
 
 /** An infinite run: its steps, the index at which its cycle starts, and the state at that point. */
@@ -48,18 +46,12 @@ export function reconstructLasso(
   stem: readonly Action[],
   cycle: readonly Action[],
 ): LassoPath {
-  const finder = new PathFinder(model)
-  finder.follow(states, null)
-  for (const action of stem) finder.perform(action)
-  const { vector } = finder
-  const repeatsFrom = finder.steps.length
-  for (const action of cycle) finder.perform(action)
-  return {
-    steps: finder.steps,
-    cycle: cycle.length > 0 ? repeatsFrom : null,
-    vector,
-    vectors: finder.vectors,
-  }
+  const { steps, vectors, perform } = followStates(model, states, null)
+  for (const action of stem) perform(action)
+  const vector = vectors.at(-1)!
+  const repeatsFrom = steps.length
+  for (const action of cycle) perform(action)
+  return { steps, cycle: cycle.length > 0 ? repeatsFrom : null, vector, vectors }
 }
 
 interface ChosenStep {
@@ -82,105 +74,95 @@ const noEffects = { sent: [], settings: [] }
 /**
  * Replays a path step by step. `system.local` holds the interned per-node states and transitions.
  */
-class PathFinder implements SuccessorVisitor {
-  private readonly model: CheckedModel
-  private readonly system: TransitionSystem
-  readonly steps: Step[] = []
-  readonly vectors: Int32Array[] = []
-  vector: Int32Array = new Int32Array(0)
-  violations: readonly StepViolation[] = []
-  /** The halves of the current state's 64-bit hash. */
-  private high = 0
-  private low = 0
-  /** The state that the next step must reach, and what it must violate or note, if anything. */
-  private target: Fingerprint = { high: 0, low: 0 }
-  private property: string | null = null
-  /** The action that the next step must perform; `null` to match by `target` instead. */
-  private action: Action | null = null
-  /**
-   * The best matching step so far. Ties are broken by content, because ids depend on search
-   * history.
-   */
-  private chosen: ChosenStep | null = null
-
-  constructor(model: CheckedModel) {
-    this.model = model
-    this.system = model.system
+function followStates(
+  model: CheckedModel,
+  states: readonly Fingerprint[],
+  property: string | null,
+) {
+  const { system } = model
+  const { local, configurations } = system
+  const steps: Step[] = []
+  const vectors: Int32Array[] = []
+  let current = choose(
+    (visitor) => system.visitInitial(visitor),
+    () => isAt(states[0]!),
+  )!
+  addBootSteps(current.overrides)
+  vectors.push(current.vector)
+  for (const [index, state] of states.entries()) {
+    if (index === 0) continue
+    // Several steps may lead to the last state, and perhaps only one violates the property.
+    const isLast = index === states.length - 1
+    if (!isLast || !move(() => isAt(state) && showsProperty())) move(() => isAt(state))
   }
 
-  follow(states: readonly Fingerprint[], property: string | null): void {
-    this.target = states[0]!
-    this.system.visitInitial(this)
-    this.addBootSteps(this.chosen!.overrides)
-    this.takeChosen()
-    for (const [index, state] of states.entries()) {
-      if (index === 0) continue
-      // Several steps may lead to the last state, and perhaps only one violates the property.
-      const isLast = index === states.length - 1
-      if (!isLast || !this.move(state, property)) this.move(state, null)
-    }
+  /** Whether the successor being visited is this state. */
+  function isAt({ high, low }: Fingerprint): boolean {
+    return model.high === high && model.low === low
   }
 
-  private addBootSteps(overrides: InitialOverrides): void {
-    const { local } = this.system
+  /** Whether the step being visited violates or notes the property, if there is one. */
+  function showsProperty(): boolean {
+    return (
+      property === null ||
+      system.violations.some((violation) => violation.property === property) ||
+      local.transitionEffects[system.transition]?.notes.includes(property) === true
+    )
+  }
+
+  function addBootSteps(overrides: InitialOverrides): void {
     for (const [node, id] of local.ids.entries()) {
       const initial = overrides[id]
       const initialState = local.getInitialState(node, initial)
       const event = { type: 'begin', node: id, ...(initial && { initial }) } as const
-      this.addStep(event, initialState, local.transition(initialState, bootInput))
+      addStep(event, initialState, local.transition(initialState, bootInput))
     }
   }
 
-  perform(action: Action): void {
-    this.action = action
-    this.move(this.target, null)
-  }
-
-  private move(target: Fingerprint, property: string | null): boolean {
-    this.target = target
-    this.property = property
-    const { vector, high, low } = this
-    this.system.expand(vector, 0, high, low, this)
-    return this.takeChosen()
-  }
-
-  /** Ignores self-loops: a shortest path has none. */
-  stayed(): void {}
-
-  /** Receives a successor of the current state, and chooses it if it is the best match so far. */
-  found(next: NextState): void {
-    const { model, target, property, system, chosen, action: wanted } = this
-    model.fingerprint(next)
-    if (wanted !== null) {
+  function perform(wanted: Action): void {
+    move(() => {
       const { type, node, detail } = system.action
-      if (type !== wanted.type || node !== wanted.node || detail !== wanted.detail) return
-    } else if (model.high !== target.high || model.low !== target.low) return
-    const { action, transition, overrides } = system
-    if (
-      property !== null &&
-      system.violations.every((violation) => violation.property !== property) &&
-      !system.local.transitionEffects[transition]?.notes.includes(property)
-    )
-      return
-    const sortKey = this.createSortKey(action)
-    if (chosen !== null && chosen.sortKey <= sortKey) return
-    const { high, low } = next
-    const vector = next.vector.slice()
-    const violations = [...system.violations]
-    this.chosen = {
-      sortKey,
-      violations,
-      action: { ...action },
-      transition,
-      overrides,
-      vector,
-      high,
-      low,
-    }
+      return type === wanted.type && node === wanted.node && detail === wanted.detail
+    })
   }
 
-  private createSortKey({ type, node, detail }: Action): string {
-    const { local } = this.system
+  /**
+   * Returns the best matching step. Ties are broken by content, because ids depend on search
+   * history.
+   */
+  function choose(
+    visit: (visitor: SuccessorVisitor) => void,
+    isMatch: () => boolean,
+  ): ChosenStep | null {
+    let chosen: ChosenStep | null = null
+    visit({
+      // Ignores self-loops: a shortest path has none.
+      stayed() {},
+      found(next) {
+        model.fingerprint(next)
+        if (!isMatch()) return
+        const { action, transition, overrides } = system
+        const sortKey = createSortKey(action)
+        if (chosen !== null && chosen.sortKey <= sortKey) return
+        const { high, low } = next
+        const vector = next.vector.slice()
+        const violations = [...system.violations]
+        chosen = {
+          sortKey,
+          violations,
+          action: { ...action },
+          transition,
+          overrides,
+          vector,
+          high,
+          low,
+        }
+      },
+    })
+    return chosen
+  }
+
+  function createSortKey({ type, node, detail }: Action): string {
     const text = isMessageStep(type)
       ? local.envelopes.toText(local.envelopes.values[detail]!)
       : isTimerStep(type)
@@ -189,25 +171,20 @@ class PathFinder implements SuccessorVisitor {
     return `${type} ${String(node).padStart(4)} ${text}`
   }
 
-  /** Takes the chosen step. Returns false if there is none. */
-  private takeChosen(): boolean {
-    const { chosen } = this
-    this.chosen = null
+  /** Takes the best matching step. Returns false if there is none. */
+  function move(isMatch: () => boolean): boolean {
+    const { vector, high, low } = current
+    const chosen = choose((visitor) => system.expand(vector, 0, high, low, visitor), isMatch)
     if (chosen === null) return false
-    const { action, transition, vector, high, low } = chosen
-    const { local, configurations } = this.system
+    const { action, transition } = chosen
     if (action.node >= 0) {
       // A node's vector entry is a configuration id: its local state plus the messages in flight to
       // it.
-      const before = configurations.getLocal(this.vector[action.node]!)
-      this.addStep(decodeAction(local, action), before, transition)
-    } else if (this.vector.length > 0)
-      this.steps.push({ ...decodeAction(local, action), before: null, after: null, ...noEffects })
-    this.vector = vector
-    this.vectors.push(vector)
-    this.violations = chosen.violations
-    this.high = high
-    this.low = low
+      const before = configurations.getLocal(vector[action.node]!)
+      addStep(decodeAction(local, action), before, transition)
+    } else steps.push({ ...decodeAction(local, action), before: null, after: null, ...noEffects })
+    current = chosen
+    vectors.push(chosen.vector)
     return true
   }
 
@@ -215,14 +192,13 @@ class PathFinder implements SuccessorVisitor {
    * `before` is the id of the node's state. A message's `over` is its connection, and `call` its
    * request id.
    */
-  private addStep(event: Happening, before: number, transition: number): void {
-    const { local } = this.system
+  function addStep(event: Happening, before: number, transition: number): void {
     const after = transition < 0 ? before : local.transitions.next(transition)
     const { sent, settings } = transition < 0 ? noEffects : local.transitionEffects[transition]!
     // `local.locals` is the table of interned node states; `toView` looks one up by id, as `{ up,
     // state }`.
     const isArrival = event.type === 'deliver' || event.type === 'accept'
-    this.steps.push({
+    steps.push({
       ...event,
       ...(isArrival && !local.locals.toView(before).up && { isLost: true as const }),
       before: local.locals.toView(before).state,
@@ -239,4 +215,6 @@ class PathFinder implements SuccessorVisitor {
       settings,
     })
   }
+
+  return { steps, vectors, vector: current.vector, violations: current.violations, perform }
 }

@@ -2,7 +2,7 @@ import assert, { strictEqual } from 'node:assert'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Sim, simulated } from 'lightcone/inline'
 import { describe, expect, it } from 'vitest'
-import { AssertionCoverage } from '../../src/inline/assertion-coverage.ts'
+import { createAssertionCoverage } from '../../src/inline/assertion-coverage.ts'
 import { trackOwners } from '../../src/inline/ownership.ts'
 
 type Body = (sim: Sim) => unknown
@@ -12,7 +12,7 @@ const runTwice = (body: Body) => simulated({ seeds: 2, corpus: false }, body)
 /** Calls a synchronous body, and returns what would be reported. */
 const report = (body: (value: number) => unknown) =>
   trackOwners(() => {
-    const coverage = new AssertionCoverage(body, false)
+    const coverage = createAssertionCoverage(body, false)
     body(0)
     return coverage.check(true)
   })
@@ -193,7 +193,7 @@ describe('a check that no run reaches', () => {
 })
 
 it('finds an outer variable that only a later assertion can check', () => {
-  const find = (body) => trackOwners(() => new AssertionCoverage(body, false).escapingResult)
+  const find = (body) => trackOwners(() => createAssertionCoverage(body, false).escapingResult)
   let total = 0
   let hasRun = false
   const escapes = async (sim) => {

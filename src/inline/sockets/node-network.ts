@@ -4,7 +4,7 @@ import {
   type SocketActivity,
 } from '../../runtime/describe/socket-activity.ts'
 import { type Packet, packetTypes } from '../../runtime/sockets/packets.ts'
-import { Ports } from '../../runtime/sockets/ports.ts'
+import { createPorts, type Ports } from '../../runtime/sockets/ports.ts'
 import type { SocketHost } from '../../runtime/sockets/socket-host.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
@@ -26,7 +26,7 @@ class NodeNetwork implements SocketHost {
   readonly pendingFlushes = {
     push: (buffer: { flush(): void }) => process.nextTick(() => buffer.flush()),
   }
-  readonly ports = new Ports(this)
+  readonly ports = createPorts(this)
   readonly hasExited = false
   refCount = 0
   private readonly node: Incarnation

@@ -4,7 +4,7 @@ import type { Plugin } from 'rolldown'
 import { compileCached } from '../../compiler/compile.ts'
 import { isTypeScript } from '../../compiler/files.ts'
 import { type Aliases, resolveInProject } from '../../compiler/resolve.ts'
-import { type Position, PositionMap } from '../../compiler/source-map.ts'
+import { createPositionMap, type Position } from '../../compiler/source-map.ts'
 import { libraryRoot } from '../package-paths.ts'
 
 /**
@@ -31,7 +31,7 @@ export function createCompilerPlugin(): Plugin {
 /** Maps a position that the bundler reports, which is in compiled code, to the source. */
 export function findBundledSource(path: string, position: Position): Position {
   if (!isCompiled(path)) return position
-  return new PositionMap(
+  return createPositionMap(
     path,
     compileCached(path, 'bundle', readFileSync(path, 'utf8')).mappings,
   ).find(position)

@@ -12,7 +12,7 @@ import { type CompiledFile, CompileError, compileCached } from '../../compiler/c
 import { isInstalled, isTypeScript, libraryRequire } from '../../compiler/files.ts'
 import { createNamespace, type Exports, wrapCommonJs } from '../../compiler/namespace.ts'
 import { type ImportKind, resolveInProject, resolveModule } from '../../compiler/resolve.ts'
-import { findPosition, PositionMap } from '../../compiler/source-map.ts'
+import { createPositionMap, findPosition } from '../../compiler/source-map.ts'
 import { getField } from '../../simulator/data/kind.ts'
 import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import { importLightcone, preloadEntryPoints } from './library-imports.ts'
@@ -232,7 +232,7 @@ function createFunction(
   parameters: readonly string[],
 ): (...values: unknown[]) => () => unknown {
   const { code, mappings, hasTopLevelAwait } = compiled
-  const map = new PositionMap(filename, mappings)
+  const map = createPositionMap(filename, mappings)
   registerSourceMap(filename, map)
   const keyword = `${hasTopLevelAwait ? 'async ' : ''}function${isGenerator(compiled) ? '*' : ''}`
   try {

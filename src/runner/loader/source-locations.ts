@@ -16,17 +16,14 @@ export function createLocationFormatter() {
    */
   function formatLocation(path: string, line: number, column: number): string {
     if (!path.startsWith(libraryRoot)) return `${formatPath(path)}:${line + 1}`
-    const source = loadSourceMap(path)?.findEntry(line, column)
+    const file = `${path}.map`
+    const map = getOrCreate(maps, path, () =>
+      existsSync(file) ? new SourceMap(JSON.parse(readFileSync(file, 'utf8'))) : null,
+    )
+    const source = map?.findEntry(line, column)
     return source !== undefined && 'originalSource' in source
       ? `lightcone/${formatPath(resolve(dirname(path), source.originalSource), sourceRoot)}:${source.originalLine + 1}`
       : `lightcone/${formatPath(path, libraryRoot)}:${line + 1}`
-  }
-
-  function loadSourceMap(path: string): SourceMap | null {
-    const file = `${path}.map`
-    return getOrCreate(maps, path, () =>
-      existsSync(file) ? new SourceMap(JSON.parse(readFileSync(file, 'utf8'))) : null,
-    )
   }
 
   return formatLocation

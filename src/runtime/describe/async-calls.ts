@@ -6,7 +6,7 @@ import { increment, sortBy } from '../../simulator/data/collections.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
 import type { ProjectImage } from '../loader/project-image.ts'
 import type { Coroutine } from '../loop/coroutines.ts'
-import { type AsyncTracker, jobs } from '../loop/jobs.ts'
+import { jobs } from '../loop/jobs.ts'
 import { type CallSite, captureCallSites, formatCallSite, readCodeAt } from './call-sites.ts'
 
 /** One call of an async function. */
@@ -34,62 +34,62 @@ export interface Origin extends CallContext {
   readonly packageSite: CallSite | undefined
 }
 
-/** The async calls of one process. */
-export class AsyncCalls implements AsyncTracker {
+/**
+ * The async calls of one process.
+ * @param getNow returns the current time and a reference to the current event
+ */
+export function createAsyncCalls(
+  image: ProjectImage,
+  getNow: () => { readonly since: Micros; readonly event: object },
+) {
+  /** The key of the current call in the async context. */
+  const contextKey = {}
   /** The unfinished calls of the user's functions that have awaited. */
-  private readonly unfinished = new Set<AsyncCall>()
-  private readonly countByName = new Map<string, number>()
+  const unfinished = new Set<AsyncCall>()
+  const countByName = new Map<string, number>()
   /** The `await`s at which each error was rethrown, as stack frames. */
-  private readonly asyncFrames = new WeakMap<object, string>()
-  private readonly image: ProjectImage
-  private readonly getNow: () => { readonly since: Micros; readonly event: object }
+  const asyncFrames = new WeakMap<object, string>()
 
-  /** @param getNow returns the current time and a reference to the current event */
-  constructor(image: ProjectImage, getNow: AsyncCalls['getNow']) {
-    this.image = image
-    this.getNow = getNow
-  }
-
-  track(coroutine: Coroutine, name: string): Coroutine {
-    const caller = this.callContext?.call
+  function track(coroutine: Coroutine, name: string): Coroutine {
+    const caller = getCallContext()?.call
     const call: AsyncCall = { name, caller, waiting: null, number: 0, isConcurrent: false }
     const resume = (method: 'next' | 'throw') => (input: unknown) => {
-      const outer = this.callContext
+      const outer = getCallContext()
       let isSuspended = false
-      if (method === 'throw') this.addAsyncFrame(input, call)
-      this.callContext = { call, site: undefined }
+      if (method === 'throw') addAsyncFrame(input, call)
+      setCallContext({ call, site: undefined })
       try {
         const step = coroutine[method](input)
         isSuspended = !step.done
         return step
       } finally {
-        if (!isSuspended) this.unfinished.delete(call)
-        this.callContext = outer
+        if (!isSuspended) unfinished.delete(call)
+        setCallContext(outer)
       }
     }
     return { next: resume('next'), throw: resume('throw') } as Coroutine
   }
 
-  noteAwait(): void {
-    const call = this.callContext?.call
-    const [site] = captureCallSites(this.image)
+  function noteAwait(): void {
+    const call = getCallContext()?.call
+    const [site] = captureCallSites(image)
     if (call === undefined || site === undefined) return
     if (call.waiting === null) {
-      call.number = increment(this.countByName, call.name)
-      for (const other of this.unfinished)
+      call.number = increment(countByName, call.name)
+      for (const other of unfinished)
         if (other.name === call.name) other.isConcurrent = call.isConcurrent = true
-      this.unfinished.add(call)
+      unfinished.add(call)
     }
-    call.waiting = { site, ...this.getNow() }
+    call.waiting = { site, ...getNow() }
   }
 
   /** Returns the origin of the running code. The callbacks that it schedules inherit it. */
-  captureOrigin(): Origin {
-    const sites = captureCallSites(this.image)
-    const call = this.callContext?.call
+  function captureOrigin(): Origin {
+    const sites = captureCallSites(image)
+    const call = getCallContext()?.call
     const site =
-      sites.find(({ isOwn }) => isOwn) ?? this.callContext?.site ?? findOwnCall(call)?.waiting?.site
-    this.callContext = { call, site }
+      sites.find(({ isOwn }) => isOwn) ?? getCallContext()?.site ?? findOwnCall(call)?.waiting?.site
+    setCallContext({ call, site })
     // The first package frames are often wrappers, such as graceful-fs.
     const packageSites = sites[0]?.isOwn ? [] : sites.filter(({ isOwn }) => !isOwn)
     const packageSite = packageSites.find(({ source }) => !source.path.includes('graceful-fs'))
@@ -97,8 +97,8 @@ export class AsyncCalls implements AsyncTracker {
   }
 
   /** Lists the `await`s in the user's code that have not resumed, the longest waiting first. */
-  listPendingAwaits(): string[] {
-    return this.listWaiting().map((call) => {
+  function listPendingAwaits(): string[] {
+    return listWaiting().map((call) => {
       const { site, since } = call.waiting!
       const where = [formatCallSite(site), formatCall(call)].filter(Boolean).join(' in ')
       return `\`${readCodeAt(site)}\` at ${where}, since ${formatTime(since)}`
@@ -109,36 +109,40 @@ export class AsyncCalls implements AsyncTracker {
    * Returns the event in which the oldest pending `await` began, if it has lasted for a tenth of
    * the run. A younger one more likely belongs to a loop that polls or retries.
    */
-  findStuckAwait(): object | undefined {
-    const waiting = this.listWaiting()[0]?.waiting
-    return waiting && waiting.since <= 0.9 * this.getNow().since ? waiting.event : undefined
+  function findStuckAwait(): object | undefined {
+    const waiting = listWaiting()[0]?.waiting
+    return waiting && waiting.since <= 0.9 * getNow().since ? waiting.event : undefined
   }
 
   /** Returns the stack frames of the `await`s through which an error has passed. */
-  getAsyncFrames(error: object): string {
-    return this.asyncFrames.get(error) ?? ''
+  function getAsyncFrames(error: object): string {
+    return asyncFrames.get(error) ?? ''
   }
 
-  private listWaiting(): AsyncCall[] {
-    return sortBy(this.unfinished, ({ waiting }) => waiting!.since)
+  function listWaiting(): AsyncCall[] {
+    return sortBy(unfinished, ({ waiting }) => waiting!.since)
   }
 
-  private addAsyncFrame(error: unknown, { name, waiting }: AsyncCall): void {
+  function addAsyncFrame(error: unknown, { name, waiting }: AsyncCall): void {
     if (!(error instanceof Error) || waiting === null) return
     const { source, line, column } = waiting.site
     const location = `${source.path}:${line}:${column}`
     const frame = `\n    at async ${name ? `${name} (${location})` : location}`
-    this.asyncFrames.set(error, this.getAsyncFrames(error) + frame)
+    asyncFrames.set(error, getAsyncFrames(error) + frame)
   }
 
-  private get callContext(): CallContext | undefined {
-    return jobs.context?.get(this) as CallContext | undefined
+  function getCallContext(): CallContext | undefined {
+    return jobs.context?.get(contextKey) as CallContext | undefined
   }
 
-  private set callContext(callContext: CallContext | undefined) {
-    jobs.context = new Map(jobs.context).set(this, callContext)
+  function setCallContext(callContext: CallContext | undefined): void {
+    jobs.context = new Map(jobs.context).set(contextKey, callContext)
   }
+
+  return { track, noteAwait, captureOrigin, listPendingAwaits, findStuckAwait, getAsyncFrames }
 }
+
+export type AsyncCalls = ReturnType<typeof createAsyncCalls>
 
 /** Formats an origin: `lock.js:7 in worker#2, via proper-lockfile/lockfile.js:29`. */
 export function formatOrigin(origin: Origin): string {

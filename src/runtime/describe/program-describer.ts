@@ -9,7 +9,8 @@ import type { ProjectImage } from '../loader/project-image.ts'
 import type { Packet } from '../sockets/packets.ts'
 import {
   type AsyncCall,
-  AsyncCalls,
+  type AsyncCalls,
+  createAsyncCalls,
   findOwnCall,
   nameConcurrentCall,
   type Origin,
@@ -43,7 +44,7 @@ export function createProgramDescriber(instance: NodeInstance) {
   /** Starts to track the async calls of a new process. */
   function noteProcessStart(image: ProjectImage): AsyncCalls {
     forgetProcess()
-    notes.calls = new AsyncCalls(image, () => ({
+    notes.calls = createAsyncCalls(image, () => ({
       since: instance.environment.now,
       event: notes.current,
     }))

@@ -18,7 +18,7 @@ import {
   isTypeScript,
   libraryRequire,
 } from '../../compiler/files.ts'
-import { findPosition, type Position, PositionMap } from '../../compiler/source-map.ts'
+import { createPositionMap, findPosition, type Position } from '../../compiler/source-map.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
@@ -80,7 +80,7 @@ export function compileScript(path: string, text: string): Compiled {
 function link(path: string, translated: Translated, inputs: InputHashes): Compiled {
   // `mappings` is the compiler's source map, and `shifts` records how lowering moved the code.
   const { mappings, shifts, isModule, code } = translated
-  const map = mappings === undefined ? null : new PositionMap(path, mappings)
+  const map = mappings === undefined ? null : createPositionMap(path, mappings)
   const findSource = (position: Position) => {
     const unshifted = undoShift(shifts, position)
     return map?.find(unshifted) ?? unshifted
@@ -148,7 +148,7 @@ function translate(path: string, inputs: InputTracker, forceModule: boolean): Tr
       ...lower(compiled.code, program, { isStrict: compiled.isModule, tracksShifts: true, isOwn }),
     }
   const generated = findPosition(compiled.code, error.labels.at(-1)?.start ?? 0)
-  const { line, column } = new PositionMap(path, compiled.mappings).find(generated)
+  const { line, column } = createPositionMap(path, compiled.mappings).find(generated)
   throw new CompileError(error.message, path, line, column)
 }
 

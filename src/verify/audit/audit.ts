@@ -23,7 +23,7 @@ import type { Envelope, LocalState } from '../states/nodes/local-state.ts'
 import type { LocalStates } from '../states/nodes/local-states.ts'
 import type { Gap } from './calls.ts'
 import { checkIdentity } from './identity.ts'
-import { type ExactSearch, LayoutAudit } from './layout-audit.ts'
+import { createLayoutAudit, type ExactSearch, type LayoutAudit } from './layout-audit.ts'
 import { findInvalidCall, isSameOutcome } from './repetition.ts'
 
 /** A reduction that was not valid for a scenario. */
@@ -81,7 +81,7 @@ export class Audit {
   constructor(model: CheckedModel) {
     this.model = model
     this.local = model.system.local
-    this.layoutAudit = new LayoutAudit(model)
+    this.layoutAudit = createLayoutAudit(model)
   }
 
   /**
@@ -89,9 +89,10 @@ export class Audit {
    * @throws UsageError if a handler is not a function of its arguments.
    */
   run(): UnsoundReduction | null {
+    const { local } = this
     // This search merges no layouts, and the search before it already sampled the handlers.
-    if (this.local.rules.keepsLayouts) return null
-    const { runner } = this.local
+    if (local.rules.keepsLayouts) return null
+    const { runner } = local
     if (runner.sharing.hasHiddenParts)
       return {
         reduction: 'layout',
@@ -101,8 +102,8 @@ export class Audit {
     // The audit's handler executions must not count towards the search's.
     const { runs } = runner
     const unsound = withDeterminismGuard(() => {
-      const hasNewTransitions = this.sampledCount < this.local.transitions.size
-      this.sampledCount = this.local.transitions.size
+      const hasNewTransitions = this.sampledCount < local.transitions.size
+      this.sampledCount = local.transitions.size
       if (hasNewTransitions) this.sampleHandlers()
       const found = this.checkLayouts()
       if (found !== null) return found
@@ -176,7 +177,7 @@ export class Audit {
       const handler = `${kind} ${stimulus.type === 'deliver' ? stimulus.envelope.message.type : input}`
       const count = increment(counts, handler) - 1
       if (count % sampleInterval !== 0) continue
-      if (isSameOutcome(this.local, transition, local.runner.run(before, stimulus))) continue
+      if (isSameOutcome(local, transition, local.runner.run(before, stimulus))) continue
       throw new UsageError(
         `Expected the handlers of '${kind}' to depend only on their state, message and options when they are verified, but ${local.ids[before.node]} did something else the second time on ${local.describeInput(input)}; does a handler write to a module variable or to ctx.options? Keep that in the state.`,
       )

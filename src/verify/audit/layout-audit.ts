@@ -11,7 +11,6 @@
 import { equal } from '../../simulator/data/equal.ts'
 import type { CheckedModel } from '../states/checked-model.ts'
 import type { LocalState } from '../states/nodes/local-state.ts'
-import type { LocalStates } from '../states/nodes/local-states.ts'
 import type { Stimulus } from '../states/nodes/stimulus.ts'
 import { type Call, identityRenaming } from './calls.ts'
 import { hasKeyOrder, OrderProbe } from './order-probe.ts'
@@ -31,69 +30,60 @@ const combinationsMax = 256
  */
 type Coverage = [states: number, stimuli: number][]
 
-export class LayoutAudit {
+export function createLayoutAudit(model: CheckedModel) {
   /** Whether transitions are taken from all layouts, or from one of each shape. */
-  variants: 'layouts' | 'shapes' = 'shapes'
+  let variants: 'layouts' | 'shapes' = 'shapes'
   /**
    * The variant pairs whose outcomes were compared with the search's, and those run under the
    * `OrderProbe`.
    */
-  private compared: Coverage = []
-  private readonly probed: Coverage = []
-  hasSkippedCombinations = false
+  let compared: Coverage = []
+  const probed: Coverage = []
+  let hasSkippedCombinations = false
   /** Whether a search without merging has confirmed the verdict. */
-  isConfirmed = false
-  private readonly model: CheckedModel
-  private readonly local: LocalStates
-
-  constructor(model: CheckedModel) {
-    this.model = model
-    this.local = model.system.local
-  }
+  let isConfirmed = false
+  const { local } = model.system
 
   /** Names the first handler, property or condition that depends on a layout. */
-  findDependentCode(searchExactly: ExactSearch): string | null {
+  function findDependentCode(searchExactly: ExactSearch): string | null {
     return (
-      this.checkHandlers(searchExactly) ??
-      this.findLayoutDependentProperty() ??
-      this.findLayoutDependentArgument()
+      checkHandlers(searchExactly) ?? findLayoutDependentProperty() ?? findLayoutDependentArgument()
     )
   }
 
-  enableAllKeyOrders(): void {
-    if (this.variants === 'shapes') this.compared = []
-    this.variants = 'layouts'
+  function enableAllKeyOrders(): void {
+    if (variants === 'shapes') compared = []
+    variants = 'layouts'
   }
 
   /** Returns a handler that depends on a layout, by the cheapest method that is sufficient. */
-  private checkHandlers(searchExactly: ExactSearch): string | null {
+  function checkHandlers(searchExactly: ExactSearch): string | null {
     // Probing first saves comparing the shapes, if all orders have to be compared anyway.
-    if (this.variants === 'shapes' && this.mayReadOrder(false)) this.enableAllKeyOrders()
-    if (this.confirmExactly(searchExactly)) return null
-    const subject = this.findLayoutDependentHandler()
-    if (subject !== null || this.variants === 'layouts' || !this.mayReadOrder(true)) return subject
-    this.enableAllKeyOrders()
-    return this.findLayoutDependentHandler()
+    if (variants === 'shapes' && mayReadOrder(false)) enableAllKeyOrders()
+    if (confirmExactly(searchExactly)) return null
+    const subject = findLayoutDependentHandler()
+    if (subject !== null || variants === 'layouts' || !mayReadOrder(true)) return subject
+    enableAllKeyOrders()
+    return findLayoutDependentHandler()
   }
 
-  private confirmExactly(searchExactly: ExactSearch): boolean {
-    if (this.isConfirmed || searchExactly === null) return this.isConfirmed
+  function confirmExactly(searchExactly: ExactSearch): boolean {
+    if (isConfirmed || searchExactly === null) return isConfirmed
     // A lower bound, since the comparisons find more layouts.
     let runs = 0
-    for (let transition = 0; transition < this.local.transitions.size; transition++)
-      runs += this.listStates(transition).length * this.countMessages(transition) - 1
-    this.isConfirmed = searchExactly(runs)
-    return this.isConfirmed
+    for (let transition = 0; transition < local.transitions.size; transition++)
+      runs += listStates(transition).length * countMessages(transition) - 1
+    isConfirmed = searchExactly(runs)
+    return isConfirmed
   }
 
   /** The first handler whose result depends on a layout. */
-  private findLayoutDependentHandler(): string | null {
-    const { local } = this
+  function findLayoutDependentHandler(): string | null {
     const countLayouts = () => local.locals.layouts.all.length + local.envelopes.layouts.all.length
     for (let known = -1; known < countLayouts(); ) {
       known = countLayouts()
       for (let transition = 0; transition < local.transitions.size; transition++) {
-        if (this.agreesOnLayouts(transition)) continue
+        if (agreesOnLayouts(transition)) continue
         const { node } = local.locals.values[local.sources.items[transition]!]!
         return `what ${local.ids[node]} does on ${local.describeInput(local.inputs.items[transition]!)}`
       }
@@ -101,41 +91,36 @@ export class LayoutAudit {
     return null
   }
 
-  private agreesOnLayouts(transition: number): boolean {
+  function agreesOnLayouts(transition: number): boolean {
     // The search itself ran the first pair, and most transitions have no other.
-    if (this.listStates(transition).length === 1 && this.countMessages(transition) === 1)
-      return true
-    this.compared[transition] ??= [1, 1]
-    return this.checkPairs(transition, this.compared, (state, stimulus) =>
-      passes(() => isSameOutcome(this.local, transition, this.local.runner.run(state, stimulus))),
+    if (listStates(transition).length === 1 && countMessages(transition) === 1) return true
+    compared[transition] ??= [1, 1]
+    return checkPairs(transition, compared, (state, stimulus) =>
+      passes(() => isSameOutcome(local, transition, local.runner.run(state, stimulus))),
     )
   }
 
   /** Returns the variants of a transition's source state. */
-  private listStates(transition: number): readonly LocalState[] {
-    const { layouts } = this.local.locals
-    const source = this.local.sources.items[transition]!
-    return this.variants === 'shapes' ? layouts.getShapes(source) : layouts.get(source)
+  function listStates(transition: number): readonly LocalState[] {
+    const { layouts } = local.locals
+    const source = local.sources.items[transition]!
+    return variants === 'shapes' ? layouts.getShapes(source) : layouts.get(source)
   }
 
   /** Counts the variants of a transition's message; 1 for any other input. */
-  private countMessages(transition: number): number {
-    return (
-      this.local.listMessageVariants(this.local.inputs.items[transition]!, this.variants)?.length ??
-      1
-    )
+  function countMessages(transition: number): number {
+    return local.listMessageVariants(local.inputs.items[transition]!, variants)?.length ?? 1
   }
 
   /**
    * Checks the not yet covered pairs of a state variant and an input (stimulus) for a transition.
    */
-  private checkPairs(
+  function checkPairs(
     transition: number,
     coverage: Coverage,
     check: (state: LocalState, stimulus: Stimulus) => boolean,
   ): boolean {
-    const { local, variants } = this
-    const states = this.listStates(transition)
+    const states = listStates(transition)
     const stimuli = local.listInputVariants(local.inputs.items[transition]!, variants)
     const [rowsCovered, columnsCovered] = coverage[transition] ?? [0, 0]
     // A check may add to `states`.
@@ -151,33 +136,31 @@ export class LayoutAudit {
    * Whether key order may matter. False if no value was seen in two key orders, or if no code
    * enumerates keys.
    */
-  private mayReadOrder(includesProperties: boolean): boolean {
-    const { locals, envelopes } = this.local
+  function mayReadOrder(includesProperties: boolean): boolean {
+    const { locals, envelopes } = local
     if (!locals.layouts.hasSeveralOrders() && !envelopes.layouts.hasSeveralOrders()) return false
     // The probe does not instrument the messages passed to a `receives` guard.
-    if (this.local.rules.receives !== undefined) return true
+    if (local.rules.receives !== undefined) return true
     try {
-      return (
-        this.doHandlersEnumerateKeys() || (includesProperties && this.doPropertiesEnumerateKeys())
-      )
+      return doHandlersEnumerateKeys() || (includesProperties && doPropertiesEnumerateKeys())
     } catch {
       // The proxy may have caused the error. If not, trying every key order raises it again.
       return true
     }
   }
 
-  private doHandlersEnumerateKeys(): boolean {
-    const { transitions, runner } = this.local
+  function doHandlersEnumerateKeys(): boolean {
+    const { transitions, runner } = local
     const probe = new OrderProbe()
     const ignoresOrder = (state: LocalState, stimulus: Stimulus) =>
       runner.runInstrumented(state, stimulus, (value) => probe.watch(value)) && !probe.hasFired
     for (let transition = 0; transition < transitions.size; transition++)
-      if (!this.checkPairs(transition, this.probed, ignoresOrder)) return true
+      if (!checkPairs(transition, probed, ignoresOrder)) return true
     return false
   }
 
-  private doPropertiesEnumerateKeys(): boolean {
-    const { locals } = this.local
+  function doPropertiesEnumerateKeys(): boolean {
+    const { locals } = local
     const probe = new OrderProbe()
     const isOrdered = locals.values.map((_, id) =>
       locals.layouts.getShapes(id).some(({ state }) => hasKeyOrder(state)),
@@ -194,24 +177,24 @@ export class LayoutAudit {
         for (const states of combine(call.locals.map(watch))) call.repeat(states, identityRenaming)
       return !probe.hasFired
     }
-    return findInvalidCall(this.model, ignoresOrder) !== null
+    return findInvalidCall(model, ignoresOrder) !== null
   }
 
   /** The first property or condition whose result depends on a layout. */
-  private findLayoutDependentProperty(): string | null {
-    const { locals } = this.local
+  function findLayoutDependentProperty(): string | null {
+    const { locals } = local
     const varies = locals.values.map((_, id) => locals.layouts.getStructures(id).length > 1)
     if (!varies.includes(true)) return null
     const hasShapes = (id: number) => locals.layouts.getShapes(id).length > 1
-    return findInvalidCall(this.model, (call) => {
+    return findInvalidCall(model, (call) => {
       if (!call.locals.some((id) => varies[id])) return true
       const layouts = call.locals.map((id) => locals.layouts.getStructures(id))
       // Orders that no code reads need not be combined.
       if (
         hasTooManyCombinations(layouts) &&
-        (this.variants === 'layouts' || call.locals.some(hasShapes))
+        (variants === 'layouts' || call.locals.some(hasShapes))
       )
-        this.hasSkippedCombinations = true
+        hasSkippedCombinations = true
       const [first, ...others] = combine(layouts)
       const expected = call.repeat(first!, identityRenaming)
       return others.every((states) => equal(call.repeat(states, identityRenaming), expected))
@@ -222,12 +205,28 @@ export class LayoutAudit {
    * Returns the first property that depends on the layout of its history variable (its memory), or
    * the first `receives` guard that depends on a message's layout.
    */
-  private findLayoutDependentArgument(): string | null {
-    const logs = [...this.model.system.memories, this.local.guards]
+  function findLayoutDependentArgument(): string | null {
+    const logs = [...model.system.memories, local.guards]
     const found = logs.find((log) => !passes(() => log.agreesOnLayouts()))
     return found === undefined ? null : `'${found.name}'`
   }
+
+  return {
+    get variants() {
+      return variants
+    },
+    get hasSkippedCombinations() {
+      return hasSkippedCombinations
+    },
+    get isConfirmed() {
+      return isConfirmed
+    },
+    findDependentCode,
+    enableAllKeyOrders,
+  }
 }
+
+export type LayoutAudit = ReturnType<typeof createLayoutAudit>
 
 function hasTooManyCombinations(lists: readonly (readonly unknown[])[]): boolean {
   return lists.reduce((count, { length }) => count * length, 1) > combinationsMax
