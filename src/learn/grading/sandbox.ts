@@ -82,6 +82,7 @@ export async function startSandbox() {
 
   await run(engine, Number.MAX_VALUE)
   return {
+    child,
     get isAlive(): boolean {
       return stopReason === null
     },

@@ -20,7 +20,7 @@ describe('a sandbox', { tags: 'slow' }, () => {
   it('does not blame the script if the system ends its process', async () => {
     const sandbox = await start()
     const running = sandbox.run('for (;;) {}', 60)
-    Reflect.get(sandbox, 'child').kill('SIGKILL')
+    sandbox.child.kill('SIGKILL')
     await expect(running).rejects.toBeInstanceOf(GraderError)
   })
 })
