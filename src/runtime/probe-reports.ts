@@ -3,6 +3,7 @@
 // `null` in an ordinary run.
 
 import type * as Probe from '../entries/probe.ts'
+import { fromKeys } from '../simulator/data/collections.ts'
 import { deserialize, serialize } from '../simulator/data/serialize.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { isThenable } from '../simulator/node/step.ts'
@@ -73,20 +74,17 @@ function createProbeReports(owner: EmulatedProcess) {
       throw new UsageError(
         'Expected expose() to get data, got a promise; its function must be synchronous.',
       )
-    const declared = Object.keys(owner.launch.state ?? {})
-    // A declared field may be a getter of a class.
-    for (const name of new Set([
-      ...Object.keys(fields),
-      ...declared.filter((it) => it in fields),
-    ])) {
-      const value = Reflect.get(fields, name)
-      if (isThenable(value) && declared.includes(name))
+    const declared: Record<string, unknown> = { ...owner.launch.state }
+    for (const [name, value] of Object.entries(readGetters(fields, declared))) {
+      if (isThenable(value) && name in declared)
         throw new UsageError(
           `Expected expose() to get data for '${name}', got a promise; await it.`,
         )
-      const text = serializeExposed(
-        typeof value === 'function' || typeof value === 'symbol' ? null : (value ?? null),
-      )
+      const isNull =
+        typeof value === 'function' ||
+        typeof value === 'symbol' ||
+        (value ?? declared[name]) === null
+      const text = serializeExposed(isNull ? null : readGetters(value, declared[name]))
       if (lastExposed.get(name) === text) continue
       lastExposed.set(name, text)
       submit(() => {
@@ -110,6 +108,28 @@ function createProbeReports(owner: EmulatedProcess) {
 }
 
 export const getProbeReports = perProcess(createProbeReports)
+
+/** Adds the fields of `declared` that are getters of the value's class, which a copy would lose. */
+function readGetters(value: object, declared: unknown): object {
+  const object = Object(value)
+  const names = Object.keys(Object(declared)).filter(
+    (name) => name in object && !Object.hasOwn(object, name),
+  )
+  return names.length === 0 || object.toJSON
+    ? value
+    : { ...value, ...fromKeys(names, (name) => object[name]) }
+}
+
+/** Makes a function also return, as `undefined`, the fields that it no longer returns. */
+function keepFieldNames(provide: () => object): () => object {
+  const absent: Record<string, undefined> = {}
+  return () => {
+    const fields = provide()
+    const hasLostField = Object.keys(absent).some((name) => !(name in fields))
+    for (const name of Object.keys(fields)) absent[name] = undefined
+    return hasLostField ? { ...absent, ...fields } : fields
+  }
+}
 
 function toPlainData(value: unknown): unknown {
   if (value instanceof Error) return value.message
@@ -138,7 +158,8 @@ export const probe: typeof Probe = {
     return { complete: createFinisher('complete'), fail: createFinisher('fail') }
   },
   expose(fields) {
-    if (typeof fields === 'function') getProbeReports().stateProviders.push(fields as () => object)
+    if (typeof fields === 'function')
+      getProbeReports().stateProviders.push(keepFieldNames(fields as () => object))
     else getProbeReports().expose(fields)
   },
   note(label) {

@@ -183,6 +183,25 @@ describe('the last reports of a process', () => {
     expect(run(code, options, slowDisk)).toMatchObject({ violated: ['allowed'], state: { n: 1 } })
   })
 
+  it.for([
+    ['const all = { a: 1 }; probe.expose(() => all); setTimeout(() => delete all.a)', 0, undefined],
+    ['const all = { a: 1 }; probe.expose(() => all); setTimeout(() => delete all.a)', null, null],
+    ['probe.expose({ a: 1 }); probe.expose(() => ({ b: 1 })); setTimeout(log)', 0, 1],
+    ['probe.expose({ a: undefined })', 0, undefined],
+    ['probe.expose({ a: undefined })', null, null],
+    ['probe.expose({ a: null })', 0, null],
+    [
+      'probe.expose({ a: new (class { b = 1; get c() { return 2 } })() })',
+      { c: 0 },
+      { b: 1, c: 2 },
+    ],
+  ])('have the current value: %s from %j', ([code, initial, expected]) => {
+    const node = inlineProgram(code, { state: { a: initial } })
+    const simulation = new Simulation(singleNodeScenario(node, { until: ms(100) }), { seed: 1 })
+    simulation.run()
+    expect(simulation.states.n1.a).toEqual(expected)
+  })
+
   it('are refused if they are a promise', () => {
     const { violations } = run('probe.expose(async () => ({ n: 1 }))').result
     expect(violations).toMatchObject([{ message: expect.stringContaining('got a promise') }])
