@@ -2,7 +2,6 @@
 
 import type { Command } from 'commander'
 import { defaultCorpusFolder } from '../../corpus/project.ts'
-import { mapValues } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { collectValues, PARAM_OPTION, STALL_OPTION } from './shared-options.ts'
 
@@ -136,8 +135,11 @@ const flagsByGroup: Readonly<Record<string, readonly Flag[]>> = {
 const getName = (usage: string) => usage.split(' ')[0]!
 
 /** Space-separated flags by heading. */
-export const runFlagGroups = mapValues(flagsByGroup, (flags) =>
-  flags.map(([usage]) => getName(usage)).join(' '),
+export const runFlagGroups = Object.fromEntries(
+  Object.entries(flagsByGroup).map(([heading, flags]) => [
+    heading,
+    flags.map(([usage]) => getName(usage)).join(' '),
+  ]),
 )
 
 export function addRunFlags(command: Command): Command {
