@@ -3,6 +3,7 @@
 // never from a clock, so a campaign gives the same results on any machine.
 
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { drawParameters, selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import type { Batch } from '../batch.ts'
 import { hasAimableFaults, listPrograms, supportsGuidedSearch } from './allowed-faults.ts'
 
@@ -36,17 +37,26 @@ export type SearchEffort = 'full' | 'light'
 
 /** Returns the size of the next batch of guided runs; 0 once the budget is spent. */
 export function countAffordableGuidedRuns(
-  scenario: Scenario,
+  declared: Scenario,
   { seeds, events, games, eventsOfGames }: Tally,
   effort: SearchEffort = 'full',
 ): number {
-  if (seeds === 0 || !supportsGuidedSearch(scenario)) return 0
+  const scenario = findVariantWithFaults(declared)
+  if (seeds === 0 || declared.violates.length > 0 || !supportsGuidedSearch(scenario)) return 0
   const allowance = effort === 'full' ? computeAllowance(scenario, seeds) : 0
   const budget = allowance + budgetFraction * (events + seedOverhead * seeds)
   const eventsPerRun = games === 0 ? events / seeds : eventsOfGames / games
   const affordable = Math.floor(budget / (guidedRunOverhead + guidedEventCost * eventsPerRun))
   const batchSize = Math.min(batchSizeMax, Math.max(batchSizeMin, Math.floor(games / 4)))
   return Math.max(0, Math.min(batchSize, affordable - games))
+}
+
+/** The default parameters of a swarm may have no faults, so this also tries the first guided runs'. */
+function findVariantWithFaults(scenario: Scenario): Scenario {
+  let variant = scenario
+  for (let number = 1; number <= batchSizeMin && !hasAimableFaults(variant); number++)
+    variant = selectVariant(scenario, { parameters: drawParameters(scenario, `game ${number}`) })
+  return hasAimableFaults(variant) ? variant : scenario
 }
 
 /**

@@ -1,4 +1,4 @@
-import { at, ms, pause, type Scenario } from 'lightcone'
+import { at, ms, pause, type Scenario, scenario } from 'lightcone'
 import { expect, it } from 'vitest'
 import {
   countAffordableGuidedRuns,
@@ -31,4 +31,18 @@ it('makes no runs without fault generators, or if a violation is expected', () =
   const scenario = plainRaft()
   expect(countRuns(plainRaft(undefined, [at(ms(300), pause('n1'))]), 100)).toBe(0)
   expect(countRuns({ ...scenario, violates: scenario.holds.slice(0, 1) }, 100)).toBe(0)
+})
+
+it('makes as many runs for a swarm whose default parameters have no faults', () => {
+  const { nodes, faults, until } = plainRaft()
+  const createSwarm = (values) =>
+    scenario({ isFaulty: false }, ({ isFaulty }) => ({
+      title: 'Swarm',
+      nodes,
+      until,
+      faults: isFaulty ? faults : [],
+      swarm: { isFaulty: values },
+    }))
+  expect(countRuns(createSwarm([false, true]), 100)).toBe(countRuns(plainRaft(), 100))
+  expect(countRuns(createSwarm([false]), 100)).toBe(0)
 })
