@@ -141,7 +141,7 @@ function toPlainData(value: unknown): unknown {
  * it.
  */
 function serializeExposed(value: unknown): string {
-  return serialize(value, { prefersToJson: true })
+  return serialize(value, { prefersToJson: true, keepsErrorText: true })
 }
 
 /** The implementation of `lightcone/probe` inside the simulator. */

@@ -190,6 +190,7 @@ describe('the last reports of a process', () => {
     ['probe.expose({ a: undefined })', 0, undefined],
     ['probe.expose({ a: undefined })', null, null],
     ['probe.expose({ a: null })', 0, null],
+    ['probe.expose({ a: [new TypeError(1)] })', [], [{ name: 'TypeError', message: '1' }]],
     [
       'probe.expose({ a: new (class { b = 1; get c() { return 2 } })() })',
       { c: 0 },

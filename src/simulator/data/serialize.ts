@@ -33,12 +33,18 @@ const typedArrays = {
   BigUint64Array,
 }
 
+interface SerializeOptions {
+  /** Write dates and `Buffer`s by their `toJSON` too, instead of tagging them. */
+  readonly prefersToJson?: boolean
+  /** Write an error's name and message, which are not enumerable. */
+  readonly keepsErrorText?: boolean
+}
+
 /**
  * JSON text from which {@link deserialize} makes an `equal` value, with its keys in order.
- * @param prefersToJson Write dates and `Buffer`s by their `toJSON` too, instead of tagging them.
  */
-export function serialize(value: unknown, { prefersToJson = false } = {}): string {
-  return JSON.stringify(encode(value, [], prefersToJson))
+export function serialize(value: unknown, options: SerializeOptions = {}): string {
+  return JSON.stringify(encode(value, [], options))
 }
 
 /** @throws SyntaxError if the text is not JSON, or has a malformed tagged record. */
@@ -49,7 +55,7 @@ export function deserialize(text: string): unknown {
 
 /** The JSON value that {@link serialize} writes, for callers that lay out the text themselves. */
 export function toJsonValue(value: unknown): unknown {
-  return encode(value, [], false)
+  return encode(value, [], {})
 }
 
 /** The inverse of {@link toJsonValue}. It reuses, and changes, the objects that it is given. */
@@ -103,7 +109,7 @@ function createTagged(tag: string, value?: unknown): Fields {
   return { [tagKey]: tag, value }
 }
 
-function encode(value: unknown, ancestors: object[], prefersToJson: boolean): unknown {
+function encode(value: unknown, ancestors: object[], options: SerializeOptions): unknown {
   if (typeof value === 'number')
     return Number.isFinite(value) ? value : createTagged('number', `${value}`)
   if (typeof value === 'bigint') return createTagged('bigint', `${value}`)
@@ -113,12 +119,19 @@ function encode(value: unknown, ancestors: object[], prefersToJson: boolean): un
   if (level >= 0) return createTagged('cycle', ancestors.length - level)
   const kind = classify(value)
   const { toJSON } = value as { readonly toJSON?: unknown }
-  if (typeof toJSON === 'function' && (prefersToJson || (kind !== 'binary' && kind !== 'date'))) {
+  if (
+    typeof toJSON === 'function' &&
+    (options.prefersToJson || (kind !== 'binary' && kind !== 'date'))
+  ) {
     const replacement: unknown = toJSON.call(value)
-    if (replacement !== value) return encode(replacement, ancestors, prefersToJson)
+    if (replacement !== value) return encode(replacement, ancestors, options)
   }
   ancestors.push(value)
-  const json = encodeContents(value, (part) => encode(part, ancestors, prefersToJson))
+  const contents =
+    options.keepsErrorText && value instanceof Error
+      ? { ...value, name: value.name, message: value.message }
+      : value
+  const json = encodeContents(contents, (part) => encode(part, ancestors, options))
   ancestors.pop()
   return json
 }
