@@ -114,7 +114,7 @@ export function listSkippedDistributions({ holds }: Scenario): string[] {
 export function listGuidedWarnings({ undecidedGuided, games, failed, undecided }: Batch): string[] {
   return undecidedGuided && failed + undecided === 0
     ? [
-        `Warning: ${undecidedGuided} of ${games} guided runs reached the limit on events, a checker's budget or until before a liveness deadline, and were not fully checked. Raise that limit; if that does not help, a fault may cause a livelock.`,
+        `Warning: ${undecidedGuided} of ${games} guided runs reached the limit on events or a checker's budget, or ended before a liveness deadline, and were not fully checked. Raise events, the budget or until; if that does not help, a fault may cause a livelock.`,
       ]
     : []
 }

@@ -20,6 +20,8 @@ function createProbeReports(owner: EmulatedProcess) {
   const deferred: (() => void)[] = []
   /** The last exposed value of each field, serialized. */
   const lastExposed = new Map<string, string>()
+  /** The function that exposed each field last. A field that it no longer returns is cleared. */
+  const sources = new Map<string, object | undefined>()
   let state: Record<string, unknown> = {}
   /** Whether `state` has changed in this turn, since properties last saw it. */
   let isUnchecked = false
@@ -27,7 +29,7 @@ function createProbeReports(owner: EmulatedProcess) {
   owner.onEnd = () => {
     for (const provider of stateProviders)
       try {
-        expose(provider())
+        expose(provider(), provider)
       } catch (error) {
         // A provider may read what the program has not initialized yet, or has already closed.
         if (error instanceof UsageError) owner.uncaught(error)
@@ -55,7 +57,7 @@ function createProbeReports(owner: EmulatedProcess) {
   }
 
   function refreshExposedState(): void {
-    for (const provider of stateProviders) owner.jobs.run(() => expose(provider()))
+    for (const provider of stateProviders) owner.jobs.run(() => expose(provider(), provider))
   }
 
   function endTurn(): void {
@@ -69,13 +71,17 @@ function createProbeReports(owner: EmulatedProcess) {
     else report()
   }
 
-  function expose(fields: object): void {
+  function expose(fields: object, provider?: object): void {
     if (isThenable(fields))
       throw new UsageError(
         'Expected expose() to get data, got a promise; its function must be synchronous.',
       )
     const declared: Record<string, unknown> = { ...owner.launch.state }
+    for (const [name, source] of sources)
+      if (provider && source === provider && !(name in Object(fields)))
+        expose({ [name]: undefined })
     for (const [name, value] of Object.entries(readGetters(fields, declared))) {
+      sources.set(name, provider)
       if (isThenable(value) && name in declared)
         throw new UsageError(
           `Expected expose() to get data for '${name}', got a promise; await it.`,
@@ -113,22 +119,11 @@ export const getProbeReports = perProcess(createProbeReports)
 function readGetters(value: object, declared: unknown): object {
   const object = Object(value)
   const names = Object.keys(Object(declared)).filter(
-    (name) => name in object && !Object.hasOwn(object, name),
+    (name) => name in object && !Object.keys(object).includes(name),
   )
   return names.length === 0 || object.toJSON
     ? value
     : { ...value, ...fromKeys(names, (name) => object[name]) }
-}
-
-/** Makes a function also return, as `undefined`, the fields that it no longer returns. */
-function keepFieldNames(provide: () => object): () => object {
-  const absent: Record<string, undefined> = {}
-  return () => {
-    const fields = provide()
-    const hasLostField = Object.keys(absent).some((name) => !(name in fields))
-    for (const name of Object.keys(fields)) absent[name] = undefined
-    return hasLostField ? { ...absent, ...fields } : fields
-  }
 }
 
 function toPlainData(value: unknown): unknown {
@@ -158,8 +153,7 @@ export const probe: typeof Probe = {
     return { complete: createFinisher('complete'), fail: createFinisher('fail') }
   },
   expose(fields) {
-    if (typeof fields === 'function')
-      getProbeReports().stateProviders.push(keepFieldNames(fields as () => object))
+    if (typeof fields === 'function') getProbeReports().stateProviders.push(fields as () => object)
     else getProbeReports().expose(fields)
   },
   note(label) {

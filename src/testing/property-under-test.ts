@@ -14,6 +14,7 @@ import { parseName } from '../simulator/kernel/nearest.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import { scriptPropertyName } from '../simulator/simulation/reactions/script.ts'
 import { hasProperties, type Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { selectVariant } from '../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../simulator/simulation/simulate.ts'
 import type { Run, SimulationOptions } from '../simulator/simulation/simulation.ts'
 
@@ -80,11 +81,12 @@ export function withOnlyProperty(scenario: Scenario, property: Property | null):
 
 /** Returns the name of the first violated property that the scenario does not expect to fail. */
 export function findUnexpectedViolation(
-  { holds, violates }: Scenario,
-  { violations }: Run,
+  scenario: Scenario,
+  { violations, plan }: Run,
 ): string | undefined {
   // A copy of a scenario may list a property under both.
   return violations.find(({ property }) => {
+    const { holds, violates } = selectVariant(scenario, plan)
     const isViolated = ({ name }: Property) => name === property
     return holds.some(isViolated) || !violates.some(isViolated)
   })?.property

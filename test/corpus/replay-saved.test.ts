@@ -6,6 +6,7 @@ import {
   each,
   eventually,
   ms,
+  pause,
   scenario,
   traceProperty,
 } from 'lightcone'
@@ -14,6 +15,7 @@ import { hasExpectedOutcome, replaySaved } from '../../src/corpus/replay-saved.t
 import { GuidedSearch } from '../../src/explore/guided/guided-search.ts'
 import { createFailureRecord } from '../../src/explore/replay/create-failure-record.ts'
 import { shrink } from '../../src/explore/shrink/shrink.ts'
+import { compareChangedRun } from '../../src/runner/workers/what-if-worker.ts'
 import { planOf } from '../../src/simulator/simulation/scenario/plan.ts'
 import { forgetfulVoters, oneLeaderATerm } from '../explore/shrink/forgetful-voters.ts'
 
@@ -191,6 +193,16 @@ describe('a saved failure of a guided run', () => {
         outcome: 'undecided',
         message: expect.stringContaining('another violation, single'),
       })
+  })
+
+  it('still fails if an injected fault only postpones the violation', () => {
+    const subject = recoverBy('lose')
+    const failure = findFailure(subject)
+    const at = failure.plan.until - 100
+    const inject = ['n1', 'n2', 'n3'].map((node) => ({ at, fault: pause(node, { lasts: ms(2) }) }))
+    const task = { file: { name: 'writes' }, failure, change: { without: [], inject } }
+    const { violations } = compareChangedRun(subject, task).run
+    expect(violations.map(({ at }) => at > failure.plan.until)).toEqual([true])
   })
 
   it('is undecided if the run ends in a livelock', () => {

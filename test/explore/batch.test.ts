@@ -27,6 +27,7 @@ import {
 import { evaluateBatch } from '../../src/explore/batch-verdict.ts'
 import { Campaign } from '../../src/explore/campaign.ts'
 import { GuidedSearch } from '../../src/explore/guided/guided-search.ts'
+import { findUnexpectedViolation } from '../../src/testing/property-under-test.ts'
 
 const dice = defineNode<{ eyes: number }, { type: 'roll' }, Record<never, never>, 'roll'>('dice', {
   initial: () => ({ eyes: 1 }),
@@ -151,6 +152,8 @@ it('expects a violation only in the variants that list it', () => {
   expect(modern).toBeGreaterThan(1)
   expect(campaign.batch).toMatchObject({ failed: modern, passed: 12 - modern })
   expect(campaign.failures).toMatchObject([{ count: modern }])
+  const runs = plans.map((plan) => campaign.run(plan))
+  expect(runs.filter((run) => findUnexpectedViolation(subject, run))).toHaveLength(modern)
 })
 
 it('reports violated, missing, unreached and unexercised properties', () => {

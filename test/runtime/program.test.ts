@@ -190,6 +190,26 @@ describe('the last reports of a process', () => {
     ['probe.expose({ a: undefined })', 0, undefined],
     ['probe.expose({ a: undefined })', null, null],
     ['probe.expose({ a: null })', 0, null],
+    [
+      'probe.expose({ a: new Error(1) })',
+      { name: '', message: '' },
+      { name: 'Error', message: '1' },
+    ],
+    [
+      'let b = 1; probe.expose(() => b && { a: 1 }); setTimeout(() => b--); setTimeout(probe.expose, 5, { a: 2 })',
+      0,
+      2,
+    ],
+    [
+      'let b = 1; probe.expose(() => b || { a: 2 }); probe.expose(() => b && { a: 1 }); setTimeout(() => b--)',
+      0,
+      2,
+    ],
+    [
+      'const b = new (class { c = 1; get a() { return this.c ?? 2 } })(); probe.expose(() => b); setTimeout(() => delete b.c)',
+      0,
+      2,
+    ],
     ['probe.expose({ a: [new TypeError(1)] })', [], [{ name: 'TypeError', message: '1' }]],
     [
       'probe.expose({ a: new (class { b = 1; get c() { return 2 } })() })',

@@ -5,7 +5,8 @@ import { countAffordableGuidedRuns } from '../../explore/guided/guided-run-budge
 import { GuidedSearch } from '../../explore/guided/guided-search.ts'
 import { getErrorMessage } from '../../simulator/kernel/errors.ts'
 import { planOf } from '../../simulator/simulation/scenario/plan.ts'
-import { expectsViolation, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { isExpectedIn } from '../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import type { SeedRange } from '../campaign/generations.ts'
@@ -187,7 +188,7 @@ interface TrialOutcome {
 
 function summarizeRun(scenario: Scenario, run: Run): TrialOutcome {
   const { events, hash, verdict, violations, properties } = run
-  const unexpected = violations.find(({ property }) => !expectsViolation(scenario, property))
+  const unexpected = violations.find(({ property }) => !isExpectedIn(scenario, run.plan, property))
   const reason =
     unexpected?.property ?? (verdict === 'undecided' ? 'it is not decided within its limits' : null)
   const reached = properties.filter(({ type, exercised }) => type === 'sometimes' && exercised > 0)

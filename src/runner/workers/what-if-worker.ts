@@ -44,11 +44,15 @@ export function compareChangedRun(scenario: Scenario, task: WhatIfTask & ThreadT
   const failure = task.failure && extendFailure(scenario, task.failure, task)
   const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
   const plan = failure?.plan ?? planOf(scenario, seed!)
-  const changed = applyWhatIf(scenario, plan, change)
+  const edited = applyWhatIf(scenario, plan, change)
+  // The change may only postpone the violation.
+  const changedFailure = failure && extendFailure(scenario, { ...failure, plan: edited }, task)
+  const changed = changedFailure?.plan ?? edited
+  const changedScenario = changedFailure ? restrictToFailure(scenario, changedFailure) : scenario
   // The `vitals` option receives the watchdog's progress counters.
   const settings = { record: true, vitals }
   const originalRun = simulate(checkedScenario, { ...settings, plan })
-  const modifiedRun = simulate(checkedScenario, { ...settings, plan: changed })
+  const modifiedRun = simulate(changedScenario, { ...settings, plan: changed })
   const difference = differenceOf(originalRun.trace!, modifiedRun.trace!, [
     'in the old run',
     'in the new',

@@ -44,7 +44,8 @@ export function mergeWarnings(warnings: readonly string[]): string[] {
   // What follows these words is an example, which differs between threads.
   const byKind = groupBy(
     warnings,
-    (warning) => warning.split(/the output |Otherwise: |update: /)[0],
+    (warning) =>
+      warning.split(/because the output |\. Otherwise: |a lost update: |no transaction wrote/)[0],
   )
   return [...byKind.values()].map(([first]) => first!)
 }
