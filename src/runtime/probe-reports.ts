@@ -18,6 +18,7 @@ function createProbeReports(owner: EmulatedProcess) {
   /** The functions passed to `expose`, which are called after each event. */
   const stateProviders: (() => object)[] = []
   const deferred: (() => void)[] = []
+  const deferredReturns: (() => void)[] = []
   /** The last exposed value of each field, serialized. */
   const lastExposed = new Map<string, string>()
   /** The function that exposed each field last. A field that it no longer returns is cleared. */
@@ -71,6 +72,36 @@ function createProbeReports(owner: EmulatedProcess) {
     else report()
   }
 
+  /** Submits the return of an operation, which `submitInvocation` may bring forward. */
+  function submitReturn(record: () => void): void {
+    let isRecorded = false
+    const recordOnce = () => {
+      if (!isRecorded) record()
+      isRecorded = true
+    }
+    if (owner.blockedTime > 0) deferredReturns.push(recordOnce)
+    submit(recordOnce)
+  }
+
+  /**
+   * An invocation must follow the deferred returns, or the operations would seem concurrent. It must
+   * also precede its own messages, so it cannot wait for the next turn. After a crash it still
+   * counts, since its writes may have survived.
+   * @param record Idempotent.
+   */
+  function submitInvocation(record: () => void): void {
+    if (deferred.length === 0) {
+      record()
+      return
+    }
+    const returns = deferredReturns.splice(0)
+    deferred.push(record)
+    owner.host.environment.runWhenFree!(owner.host, (isSameIncarnation) => {
+      if (isSameIncarnation) for (const recordReturn of returns) recordReturn()
+      record()
+    })
+  }
+
   function expose(fields: object, provider?: object): void {
     if (isThenable(fields))
       throw new UsageError(
@@ -110,7 +141,17 @@ function createProbeReports(owner: EmulatedProcess) {
     })
   }
 
-  return { stateProviders, beginTurn, refreshExposedState, endTurn, submit, expose, resetState }
+  return {
+    stateProviders,
+    beginTurn,
+    refreshExposedState,
+    endTurn,
+    submit,
+    submitReturn,
+    submitInvocation,
+    expose,
+    resetState,
+  }
 }
 
 export const getProbeReports = perProcess(createProbeReports)
@@ -145,10 +186,13 @@ export const probe: typeof Probe = {
   invoke(input) {
     currentProcess().describer?.noteProbeCall()
     const { ctx } = currentProcess().host
-    const operation = ctx.invoke(toPlainData(input))
+    const data = toPlainData(input)
+    let operation: number | undefined
+    const begin = () => (operation ??= ctx.invoke(data))
+    getProbeReports().submitInvocation(begin)
     const createFinisher = (method: 'complete' | 'fail') => (value: unknown) => {
       const copy = toPlainData(value)
-      getProbeReports().submit(() => ctx[method](operation, copy))
+      getProbeReports().submitReturn(() => ctx[method](begin(), copy))
     }
     return { complete: createFinisher('complete'), fail: createFinisher('fail') }
   },

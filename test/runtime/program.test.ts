@@ -251,6 +251,33 @@ describe('the last reports of a process', () => {
     expect(history).toMatchObject([{ output: 7 }])
   })
 
+  describe('of consecutive operations after a blocking call', () => {
+    const code = `for (const name of 'abc') { const op = probe.invoke(name); ${block} op.complete() }`
+    const getHistory = (faults = []) => run(code, {}, { ...slowDisk, faults }).result.history
+
+    it('keep their order and their times', () => {
+      expect(getHistory()).toMatchObject(
+        [0, 1, 2].map((index) => ({
+          process: 'n1',
+          invoked: 2 * index,
+          returned: 2 * index + 1,
+          invokedAt: ms(index),
+          returnedAt: ms(index + 1),
+        })),
+      )
+    })
+
+    it('do not wait for a pause, as messages do not', () => {
+      const history = getHistory([at(500, pause('n1', { lasts: ms(50) }))])
+      expect(history.map(({ invokedAt }) => invokedAt)).toEqual([0, ms(1), ms(2)])
+    })
+
+    it('are indeterminate from a crash on', () => {
+      const outcomes = getHistory([at(1500, crash('n1'))]).map(({ outcome }) => outcome)
+      expect(outcomes).toEqual(['ok', 'indeterminate', 'indeterminate'])
+    })
+  })
+
   it('give way to the initial state under a supervisor', () => {
     const { violated, state } = run(`${provide} n = 2; process.exit(0)`, supervised)
     expect([violated, state]).toEqual([[], { n: 0 }])

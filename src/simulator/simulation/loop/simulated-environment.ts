@@ -307,6 +307,11 @@ export class SimulatedEnvironment implements NodeEnvironment {
   }
 
   /** Records the invocation of a client operation, and returns its index in the history. */
+  runWhenFree({ busyUntil, index, incarnation }: NodeInstance, callback: unknown): void {
+    const cause = this.recorder.currentEntry
+    this.eventList.schedule(busyUntil, entryKinds.depart, index, callback, incarnation, cause)
+  }
+
   invoke(instance: NodeInstance, input: unknown): number {
     return this.recorder.invoke(instance, input)
   }

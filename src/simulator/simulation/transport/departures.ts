@@ -56,7 +56,10 @@ export class Departures {
     for (const departure of this.outbox.splice(0)) this.discard(from, departure)
   }
 
-  /** Transmits a delayed message, or drops it if the sender has crashed meanwhile. */
+  /**
+   * Transmits a delayed message, or drops it if the sender has crashed meanwhile. The payload may
+   * instead be a callback of `runWhenFree`.
+   */
   completeDeparture(
     from: NodeInstance,
     payload: unknown,
@@ -65,7 +68,8 @@ export class Departures {
   ): void {
     const departure = payload as Departure
     this.recorder.currentEntry = cause
-    if (!isSameIncarnation) this.discard(from, departure)
+    if (typeof payload === 'function') payload(isSameIncarnation)
+    else if (!isSameIncarnation) this.discard(from, departure)
     else
       this.transmission.transmit(
         from.index,
@@ -83,7 +87,8 @@ export class Departures {
     for (const entry of eventList.listLive())
       if (eventList.getKind(entry) === entryKinds.depart)
         types.push((eventList.getPayload(entry) as Departure).type)
-    return types
+    // A callback has no type.
+    return types.filter(Boolean)
   }
 
   private depart(from: NodeInstance, departure: Departure): void {
