@@ -19,6 +19,7 @@ function createProbeReports(owner: EmulatedProcess) {
   const stateProviders: (() => object)[] = []
   const deferred: (() => void)[] = []
   const deferredReturns: (() => void)[] = []
+  const deferredInvocations: (() => void)[] = []
   /** The last exposed value of each field, serialized. */
   const lastExposed = new Map<string, string>()
   /** The function that exposed each field last. A field that it no longer returns is cleared. */
@@ -44,10 +45,17 @@ function createProbeReports(owner: EmulatedProcess) {
   function beginTurn(nodeState: object): boolean {
     state = nodeState as typeof state
     isUnchecked = false
-    if (deferred.length === 0) return true
-    owner.describer?.notes.addCause({ text: 'returns from its synchronous calls' })
-    for (const report of deferred.splice(0)) report()
+    if (deferred.length > 0) {
+      owner.describer?.notes.addCause({ text: 'returns from its synchronous calls' })
+      for (const report of deferred.splice(0)) report()
+      deferredReturns.length = 0
+    }
+    recordInvocations()
     return checkState()
+  }
+
+  function recordInvocations(): void {
+    while (deferredInvocations.length > 0) deferredInvocations.shift()!()
   }
 
   /** Shows properties the state before it is overwritten. Returns false if that stops the run. */
@@ -90,12 +98,14 @@ function createProbeReports(owner: EmulatedProcess) {
    * @param record Idempotent.
    */
   function submitInvocation(record: () => void): void {
-    if (deferred.length === 0) {
+    if (owner.blockedTime === 0) {
       record()
       return
     }
     const returns = deferredReturns.splice(0)
-    deferred.push(record)
+    // By itself, an invocation needs no further turn.
+    if (deferred.length > 0) deferred.push(record)
+    deferredInvocations.push(record)
     owner.host.environment.runWhenFree!(owner.host, (isSameIncarnation) => {
       if (isSameIncarnation) for (const recordReturn of returns) recordReturn()
       record()
@@ -143,6 +153,7 @@ function createProbeReports(owner: EmulatedProcess) {
 
   return {
     stateProviders,
+    recordInvocations,
     beginTurn,
     refreshExposedState,
     endTurn,
@@ -160,7 +171,7 @@ export const getProbeReports = perProcess(createProbeReports)
 function readGetters(value: object, declared: unknown): object {
   const object = Object(value)
   const names = Object.keys(Object(declared)).filter(
-    (name) => name in object && !Object.keys(object).includes(name),
+    (name) => name in object && !Object.prototype.propertyIsEnumerable.call(object, name),
   )
   return names.length === 0 || object.toJSON
     ? value

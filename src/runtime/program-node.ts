@@ -74,6 +74,9 @@ export function createProgramNode<State>(
 
   function boot(state: unknown, ctx: SimulatedContext): void {
     const { disk, environment } = ctx.instance
+    const crashed = processes.get(ctx.instance)
+    // The new process may read what those operations have written.
+    if (crashed) getProbeReports(crashed).recordInvocations()
     disk.mounted ??= createVolume(ctx.instance, launch)
     for (const [index, { at }] of signals.entries())
       if (at >= environment.now) ctx.after(at - environment.now, 'signal', `${index}`)

@@ -272,6 +272,19 @@ describe('the last reports of a process', () => {
       expect(history.map(({ invokedAt }) => invokedAt)).toEqual([0, ms(1), ms(2)])
     })
 
+    it('precede those of the next process', () => {
+      const restarting = `if (Date.now() % 1000 > 0) probe.invoke('next'); else { ${code} }`
+      const faults = [at(500, crash('n1', { lasts: ms(1) }))]
+      const { history } = run(restarting, {}, { ...slowDisk, faults }).result
+      expect(history.map(({ input }) => input)).toEqual(['a', 'b', 'c', 'next'])
+    })
+
+    it('start after the call even if nothing else is deferred, without an event', () => {
+      const { history, hash } = run(`${block} probe.invoke('a')`, {}, slowDisk).result
+      expect(history).toMatchObject([{ invokedAt: ms(1) }])
+      expect(hash).toBe(run(block, {}, slowDisk).result.hash)
+    })
+
     it('are indeterminate from a crash on', () => {
       const outcomes = getHistory([at(1500, crash('n1'))]).map(({ outcome }) => outcome)
       expect(outcomes).toEqual(['ok', 'indeterminate', 'indeterminate'])

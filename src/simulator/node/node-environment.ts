@@ -115,9 +115,9 @@ export interface NodeEnvironment extends DiskEnvironment {
    * hash or the statistics.
    */
   print?(instance: RunningNode, line: string): void
-  /** Shows properties a state that the current event will overwrite. */
   /** Calls back, without an event, when a message that the busy node sends now would leave it. */
   runWhenFree?(instance: RunningNode, callback: (isSameIncarnation: boolean) => void): void
+  /** Shows properties a state that the current event will overwrite. */
   readonly observer?: { checkWithinEvent(instance: RunningNode): boolean }
   measure(instance: RunningNode, name: string, value: number, unit: string): void
   /** `invoke`, `complete` and `fail` record client operations in the history. */

@@ -257,11 +257,11 @@ export function findRetries(steps: readonly Step[], reads: PropertyReads): Step[
 function listOperationSteps(steps: readonly Step[]): Map<number, Step[]> {
   const found = new Map<number, Step[]>()
   let invocations = 0
-  for (const step of steps)
-    for (const { kind, detail } of step.children) {
-      if (kind === 'invoke') appendTo(found, invocations++, step)
-      if (kind === 'return') appendTo(found, (detail as { operation: number }).operation, step)
-    }
+  const entries = steps.flatMap((step) => step.children.map((child) => ({ ...child, step })))
+  for (const { kind, detail, step } of sortBy(entries, ({ index }) => index)) {
+    if (kind === 'invoke') appendTo(found, invocations++, step)
+    if (kind === 'return') appendTo(found, (detail as { operation: number }).operation, step)
+  }
   return found
 }
 

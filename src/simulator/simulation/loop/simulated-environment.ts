@@ -306,12 +306,12 @@ export class SimulatedEnvironment implements NodeEnvironment {
     this.recorder.measure(instance.index, name, value, unit)
   }
 
-  /** Records the invocation of a client operation, and returns its index in the history. */
   runWhenFree({ busyUntil, index, incarnation }: NodeInstance, callback: unknown): void {
     const cause = this.recorder.currentEntry
     this.eventList.schedule(busyUntil, entryKinds.depart, index, callback, incarnation, cause)
   }
 
+  /** Records the invocation of a client operation, and returns its index in the history. */
   invoke(instance: NodeInstance, input: unknown): number {
     return this.recorder.invoke(instance, input)
   }
