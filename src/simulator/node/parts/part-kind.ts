@@ -4,7 +4,7 @@ import { UsageError } from '../../kernel/errors.ts'
 import type { AnyMessage, Context, Synced } from '../context.ts'
 import type { NodeDefinition, NodeSpec, PartDescriptor, PartInstance } from '../definition.ts'
 import { getPersistentState, listModifiedPersistentFields } from '../persistent-state.ts'
-import { type NodeInput, step } from '../step.ts'
+import { checkResult, type NodeInput, step } from '../step.ts'
 import {
   decodeTimerKey,
   PartContext,
@@ -137,7 +137,7 @@ export class PartKind implements PartDescriptor, PartOwner {
     }
     // A disconnect notice must not create an instance.
     if (message.type === 'disconnected') return
-    this.handlers.missing?.(parentState, id, ctx)
+    this.checkCallback(parentState, this.handlers.missing?.(parentState, id, ctx))
     // No instance is listening, so close the connection.
     if (ctx.connection !== '' && this.of(parentState)[id] === undefined) ctx.close(ctx.connection)
     // Queued, so that a newly created instance boots first.
@@ -196,7 +196,9 @@ export class PartKind implements PartDescriptor, PartOwner {
   ): void {
     const { answered } = this.handlers
     if (answered !== undefined)
-      getTaskQueue(ctx, this.name).push(() => answered(parentState, reply, ctx, correlation, id))
+      getTaskQueue(ctx, this.name).push(() =>
+        this.checkCallback(parentState, answered(parentState, reply, ctx, correlation, id)),
+      )
   }
 
   /** Cancels the timers of an instance that is being removed. */
@@ -230,7 +232,12 @@ export class PartKind implements PartDescriptor, PartOwner {
     step(this.definition, instance.state, input, partCtx)
     setRunningPart(null)
     const { changed } = this.handlers
-    changed?.(parentState, instance.state, ctx, id)
+    this.checkCallback(parentState, changed?.(parentState, instance.state, ctx, id))
+  }
+
+  /** A callback is a handler of the parent, and its result is ignored too. */
+  private checkCallback(parentState: unknown, result: unknown): void {
+    if (result !== undefined) checkResult(this.definition, parentState as object, result)
   }
 
   resolveOptions(id: string, given: unknown, options: unknown): unknown {

@@ -1,9 +1,8 @@
 import { UsageError } from '../../kernel/errors.ts'
 import type { Context } from '../context.ts'
-import { isThenable } from '../step.ts'
 
 /** Deferred tasks of the event that a node is handling. */
-type TaskQueue = (() => unknown)[]
+type TaskQueue = (() => void)[]
 
 /** A running handler. Handlers are synchronous, so those of nested protocols form a stack. */
 interface Frame {
@@ -25,12 +24,8 @@ export function runWithTaskQueue(ctx: Context, handler: () => unknown): unknown 
   const outer = innermost
   innermost = { ctx, queue, outer, part: null }
   try {
-    let returned = handler()
-    for (const task of queue) {
-      // Return a callback's promise, so that the caller's check rejects async callbacks too.
-      const result = task()
-      if (isThenable(result)) returned = result
-    }
+    const returned = handler()
+    for (const task of queue) task()
     return returned
   } finally {
     innermost = outer
