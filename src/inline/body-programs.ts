@@ -9,10 +9,11 @@ import type { RunState } from './run-state.ts'
 /**
  * Lets a test body call `program()`, which reads files and returns a new definition. The nth call
  * of each run gets the result of the first run's nth call, if their arguments are equal.
+ * @param getParameters Those of the current run, which a function among the arguments may read.
  * @returns a function that compiles the programs. Loading the compiler queues real callbacks, so it
  *   must be called between runs.
  */
-export function shareProgramsBetweenRuns(): () => void {
+export function shareProgramsBetweenRuns(getParameters: () => object): () => void {
   const specs = new Map<string, NodeSpec>()
   const callCounts = new WeakMap<RunState, number>()
   const compilations: (() => void)[] = []
@@ -22,7 +23,9 @@ export function shareProgramsBetweenRuns(): () => void {
     const index = callCounts.get(run) ?? 0
     callCounts.set(run, index + 1)
     const key = JSON.stringify([index, args], (_, value) =>
-      typeof value === 'function' || typeof value === 'bigint' ? String(value) : value,
+      typeof value === 'function' || typeof value === 'bigint'
+        ? [String(value), getParameters()]
+        : value,
     )
     return getOrCreate(specs, key, () =>
       runOutsideNodes(() => create((compile) => compilations.push(compile))),

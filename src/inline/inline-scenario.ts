@@ -84,7 +84,8 @@ export class InlineScenario {
   readonly idleFaults = createIdleFaults()
   private readonly test: InlineTest
   private readonly runs = new WeakMap<object, TestRun>()
-  private readonly compilePrograms = shareProgramsBetweenRuns()
+  private readonly compilePrograms = shareProgramsBetweenRuns(() => this.latestParameters)
+  private latestParameters: Parameters = {}
   /** Set while `explain` withholds an event, to test whether the failure needs it. */
   private isSuppressed = false
   private hiddenFailure: string | undefined
@@ -221,6 +222,7 @@ export class InlineScenario {
     )
     this.runs.set(environment, run)
     this.latestRun = run
+    this.latestParameters = parameters
     if (getDescriber(instance) !== undefined && listDatabases(this.scenario).length > 0)
       state.cleanups.push(trackAsyncSources())
     if (expectsError(body)) state.nodesExpectingErrors.add(testNodeName)

@@ -21,7 +21,7 @@ import { program } from 'lightcone/host'
 import { type Sim, simulated } from 'lightcone/inline'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { type Property, undecided } from '../../src/simulator/checkers/property.ts'
-import { inlineProgram } from '../runtime/inline-programs.ts'
+import { inlineProgram, writeTempFile } from '../runtime/inline-programs.ts'
 import { catchFailure, runOnce } from './run-once.ts'
 
 const network = { latency: uniform(ms(1), ms(20)) }
@@ -150,6 +150,19 @@ describe('a failure', () => {
     }
     expect((await catchFailure(runOnce(createBody(1)))).message).toContain('n is 1')
     await runOnce(createBody(2))
+  })
+
+  it('is not caused by the options of a program in another variant', async () => {
+    const file = writeTempFile("require('lightcone/probe').expose({ mode: process.env.MODE })")
+    const modes = new Set()
+    await simulated({ seeds: 8, corpus: false, swarm: { mode: ['a', 'b'] } }, async (sim) => {
+      const { mode } = sim.parameters
+      const handle = sim.node('api', program(file, { env: () => ({ MODE: mode }) }))
+      await sim.sleep(ms(1))
+      expect(handle.value.mode).toBe(mode)
+      modes.add(mode)
+    })
+    expect(modes.size).toBe(2)
   })
 
   it('is not reported for an invalid declaration, which is a usage error', async () => {
