@@ -8,7 +8,7 @@ it('the event queue holds more than two million entries, some of them far in the
   const timeOf = (number: number) =>
     (Math.imul(number, 0x9e3779b1) >>> 8) * (number % 1_000 === 0 ? 1_000 : 1)
   for (let number = 0; number < count; number++) queue.push(timeOf(number), number)
-  expect(queue.listPending().length).toBe(count)
+  expect(queue.size).toBe(count)
   let disorder = 0
   let last = queue.pop()
   for (let popped = 1; popped < count; popped++) {
