@@ -396,3 +396,23 @@ describe('a run with an injected fault', () => {
     expect(() => expect(passing).toUphold(neverRestarts)).toThrow('manually injected faults')
   })
 })
+
+it.for([5, 10])(
+  'checks a run of a swarm against the property of its variant (%d)',
+  (defaultCap) => {
+    const node = defineNode('node', { initial: () => ({ count: 9 }) })
+    const createLimit = (cap) => always('cap', node, ([{ count }]) => count <= cap)
+    const subject = scenario({ cap: defaultCap }, ({ cap }) => ({
+      title: 'Caps',
+      swarm: { cap: [5, 10] },
+      nodes: { a: node() },
+      until: 1,
+      holds: [createLimit(cap)],
+    }))
+    const runs = [1, 2, 3, 4, 5, 6].map((seed) => simulate(subject, { seed }))
+    const findRun = (cap) => runs.find(({ plan }) => plan.parameters.cap === cap)
+    expect(findRun(5)).not.toUphold(subject.holds[0])
+    expect(findRun(10)).toUphold(subject.holds[0])
+    expect(findRun(10)).not.toUphold(createLimit(5))
+  },
+)

@@ -8,6 +8,7 @@
 
 import { shareAssumptions } from '../../checkers/assumption-warnings.ts'
 import { bindAddedProperties } from '../../checkers/parts/part-properties.ts'
+import type { Property } from '../../checkers/property.ts'
 import { fromKeys, getOrCreate } from '../../data/collections.ts'
 import { Random } from '../../kernel/random.ts'
 import * as is from '../../options/checks.ts'
@@ -24,6 +25,7 @@ import {
 const cacheSize = 512
 /** The seed labels of guided runs. */
 const guidedSeed = /^game \d+$/
+const counterpartsByProperty = new WeakMap<Property, WeakSet<Property>>()
 const caches = new WeakMap<Variable['build'], Map<string, Scenario>>()
 
 /** @throws UsageError unless it lists valid values for parameters that the scenario declares. */
@@ -109,22 +111,27 @@ function buildVariant(
   const key = JSON.stringify(parameters)
   const cache = getOrCreate(caches, build, () => new Map())
   if (cache.size >= cacheSize) cache.clear()
-  const variant = getOrCreate(cache, key, () => {
-    const built = build(parameters)
-    for (const property of built.holds) {
-      const listed = original.holds.find(({ name }) => name === property.name)
-      if (listed) shareAssumptions(property, listed)
-    }
-    return built
-  })
+  const variant = getOrCreate(cache, key, () => build(parameters))
 
   // Reports list the properties of the default variant, so any other would go unchecked. The lists
   // are those that must hold, are expected to fail, and must be reached.
   for (const list of ['holds', 'violates', 'reaches'] as const)
-    for (const { name } of variant[list])
+    for (const property of variant[list]) {
+      const { name } = property
+      const listed = original[list].find((other) => other.name === name)!
       is.ensure(
-        original[list].some((property) => property.name === name),
+        listed !== undefined,
         `The scenario '${original.title}' has the property '${name}' in ${list} with the parameters ${key}, but not with its defaults. Choose defaults that have every property.`,
       )
+      const counterparts = getOrCreate(counterpartsByProperty, listed, () => new WeakSet())
+      if (!counterparts.has(property)) shareAssumptions(property, listed)
+      counterparts.add(property)
+    }
   return variant
+}
+
+/** Returns a variant's counterpart of a property that was built for the default parameters. */
+export function findCounterpart({ holds, violates }: Scenario, property: Property): Property {
+  const counterparts = counterpartsByProperty.get(property)
+  return [...holds, ...violates].find((other) => counterparts?.has(other)) ?? property
 }
