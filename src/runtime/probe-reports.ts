@@ -113,9 +113,9 @@ function createProbeReports(owner: EmulatedProcess) {
   }
 
   function expose(fields: object, provider?: object): void {
-    if (isThenable(fields))
+    if (isThenable(fields) || fields instanceof Map || fields instanceof Set)
       throw new UsageError(
-        'Expected expose() to get data, got a promise; its function must be synchronous.',
+        'Expected expose() to get a record, got a promise, Map or Set; use a synchronous function such as () => ({ items }).',
       )
     const declared: Record<string, unknown> = { ...owner.launch.state }
     for (const [name, source] of sources)

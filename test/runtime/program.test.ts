@@ -223,8 +223,8 @@ describe('the last reports of a process', () => {
     expect(simulation.states.n1.a).toEqual(expected)
   })
 
-  it('are refused if they are a promise', () => {
-    const { violations } = run('probe.expose(async () => ({ n: 1 }))').result
+  it.for(['async () => ({ n: 1 })', "() => new Map([['n', 1]])"])('are refused: %s', (fields) => {
+    const { violations } = run(`probe.expose(${fields})`).result
     expect(violations).toMatchObject([{ message: expect.stringContaining('got a promise') }])
   })
 
