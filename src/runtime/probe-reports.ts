@@ -76,8 +76,13 @@ function createProbeReports(owner: EmulatedProcess) {
 
   function submit(report: () => void): void {
     if (!owner.hasExited) owner.describer?.noteProbeCall()
-    if (owner.blockedTime > 0) deferred.push(report)
-    else report()
+    if (owner.blockedTime === 0) {
+      report()
+      return
+    }
+    // The first report must follow the invocations that precede it.
+    if (deferred.length === 0) for (const record of deferredInvocations) deferred.push(record)
+    deferred.push(report)
   }
 
   /** Submits the return of an operation, which `submitInvocation` may bring forward. */

@@ -15,6 +15,7 @@ import {
   type NodeSpec,
   noCrash,
   pause,
+  resume,
   rewind,
   type ScenarioParts,
   Simulation,
@@ -283,6 +284,13 @@ describe('the last reports of a process', () => {
       const { history, hash } = run(`${block} probe.invoke('a')`, {}, slowDisk).result
       expect(history).toMatchObject([{ invokedAt: ms(1) }])
       expect(hash).toBe(run(block, {}, slowDisk).result.hash)
+    })
+
+    it('keep their order if the node resumes just as the call returns', () => {
+      const overlapping = `${block} probe.invoke('a'); probe.invoke('b').complete()`
+      const faults = [at(500, pause('n1')), at(ms(1), resume('n1'))]
+      const { history } = run(overlapping, {}, { ...slowDisk, faults }).result
+      expect(history.map(({ input }) => input)).toEqual(['a', 'b'])
     })
 
     it('are indeterminate from a crash on', () => {

@@ -137,7 +137,7 @@ export class PartKind implements PartDescriptor, PartOwner {
     }
     // A disconnect notice must not create an instance.
     if (message.type === 'disconnected') return
-    this.checkCallback(parentState, this.handlers.missing?.(parentState, id, ctx))
+    this.checkCallback(parentState, ctx, this.handlers.missing?.(parentState, id, ctx))
     // No instance is listening, so close the connection.
     if (ctx.connection !== '' && this.of(parentState)[id] === undefined) ctx.close(ctx.connection)
     // Queued, so that a newly created instance boots first.
@@ -197,7 +197,7 @@ export class PartKind implements PartDescriptor, PartOwner {
     const { answered } = this.handlers
     if (answered !== undefined)
       getTaskQueue(ctx, this.name).push(() =>
-        this.checkCallback(parentState, answered(parentState, reply, ctx, correlation, id)),
+        this.checkCallback(parentState, ctx, answered(parentState, reply, ctx, correlation, id)),
       )
   }
 
@@ -232,12 +232,13 @@ export class PartKind implements PartDescriptor, PartOwner {
     step(this.definition, instance.state, input, partCtx)
     setRunningPart(null)
     const { changed } = this.handlers
-    this.checkCallback(parentState, changed?.(parentState, instance.state, ctx, id))
+    this.checkCallback(parentState, ctx, changed?.(parentState, instance.state, ctx, id))
   }
 
   /** A callback is a handler of the parent, and its result is ignored too. */
-  private checkCallback(parentState: unknown, result: unknown): void {
-    if (result !== undefined) checkResult(this.definition, parentState as object, result)
+  private checkCallback(parentState: unknown, { self }: Context, result: unknown): void {
+    if (result !== undefined)
+      checkResult({ ...this.definition, kind: self }, parentState as object, result)
   }
 
   resolveOptions(id: string, given: unknown, options: unknown): unknown {

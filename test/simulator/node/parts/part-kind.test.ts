@@ -23,6 +23,8 @@ it.for(['answered', 'changed'])('the callback %s may return only what a handler 
     [function* () {}, 'returned a generator'],
     [async () => {}, 'returned a promise'],
   ])
-    expect(listViolations({ [name]: callback })).toEqual([expect.stringContaining(text)])
+    expect(listViolations({ [name]: callback })).toEqual([
+      expect.stringMatching(`node 'n1' .*${text}`),
+    ])
   expect(listViolations({ [name]: (state) => Object.assign(state, { holds: true }) })).toEqual([])
 })
