@@ -118,15 +118,17 @@ function createProbeReports(owner: EmulatedProcess) {
   }
 
   function expose(fields: object, provider?: object): void {
-    if (isThenable(fields) || fields instanceof Map || fields instanceof Set)
-      throw new UsageError(
-        'Expected expose() to get a record, got a promise, Map or Set; use a synchronous function such as () => ({ items }).',
-      )
     const declared: Record<string, unknown> = { ...owner.launch.state }
+    const entries = Object.entries(readGetters(fields, declared))
+    const hidesItems = entries.length === 0 && (fields instanceof Map || fields instanceof Set)
+    if (isThenable(fields) || Array.isArray(fields) || hidesItems)
+      throw new UsageError(
+        'Expected expose() to get a record, got a promise or a collection; use a synchronous function such as () => ({ items }).',
+      )
     for (const [name, source] of sources)
       if (provider && source === provider && !(name in Object(fields)))
         expose({ [name]: undefined })
-    for (const [name, value] of Object.entries(readGetters(fields, declared))) {
+    for (const [name, value] of entries) {
       sources.set(name, provider)
       if (isThenable(value) && name in declared)
         throw new UsageError(

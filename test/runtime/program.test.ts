@@ -191,6 +191,7 @@ describe('the last reports of a process', () => {
     ['probe.expose({ a: undefined })', 0, undefined],
     ['probe.expose({ a: undefined })', null, null],
     ['probe.expose({ a: null })', 0, null],
+    ['probe.expose(new (class extends Map { a = 1 })())', 0, 1],
     [
       'probe.expose({ a: new Error(1) })',
       { name: '', message: '' },
@@ -224,10 +225,13 @@ describe('the last reports of a process', () => {
     expect(simulation.states.n1.a).toEqual(expected)
   })
 
-  it.for(['async () => ({ n: 1 })', "() => new Map([['n', 1]])"])('are refused: %s', (fields) => {
-    const { violations } = run(`probe.expose(${fields})`).result
-    expect(violations).toMatchObject([{ message: expect.stringContaining('got a promise') }])
-  })
+  it.for(['async () => ({ n: 1 })', "() => new Map([['n', 1]])", '() => [1]'])(
+    'are refused: %s',
+    (fields) => {
+      const { violations } = run(`probe.expose(${fields})`).result
+      expect(violations).toMatchObject([{ message: expect.stringContaining('to get a record') }])
+    },
+  )
 
   it('reach the properties if its crash is expected', () => {
     const { violated } = run(`${provide} n = 1; throw 1`, {}, { violates: [noCrash] })

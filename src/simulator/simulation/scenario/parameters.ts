@@ -5,29 +5,26 @@
 import type { Property } from '../../checkers/property.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { parseName } from '../../kernel/nearest.ts'
-import type { Parameters, Scenario, Variable } from './scenario.ts'
+import type { Parameters, Scenario, Swarm, Variable } from './scenario.ts'
 
 /**
  * Rebuilds the scenario with some parameters fixed to other values. They are removed from `swarm`,
- * the candidate values from which each seed draws its parameters, and from `verify.parameters`. The
- * overrides of a copy, such as `{ ...base, holds: [one] }`, are kept.
+ * the candidate values from which each seed draws its parameters. The overrides of a copy, such as
+ * `{ ...base, holds: [one] }`, are kept.
  * @throws UsageError for an unknown parameter, or a value whose type differs from its default's.
  */
 export function withParameters(scenario: Scenario, values: Parameters): Scenario {
   checkParameters(scenario, values)
   const { parameters, build } = scenario.variable!
   const built = copyOverrides(scenario, build({ ...parameters, ...values }))
-  const omitFixed = <Value>(byName: Readonly<Record<string, Value>>) =>
-    Object.fromEntries(Object.entries(byName).filter(([name]) => !Object.hasOwn(values, name)))
-  const { swarm, guidedSwarm, verify } = built
-  const checked = verify?.parameters ?? {}
-  const isOverridden = Object.keys(values).some((name) => Object.hasOwn(checked, name))
-  if (!swarm && !guidedSwarm && !isOverridden) return built
+  const omitFixed = (swarm: Swarm) =>
+    Object.fromEntries(Object.entries(swarm).filter(([name]) => !Object.hasOwn(values, name)))
+  const { swarm, guidedSwarm } = built
+  if (!swarm && !guidedSwarm) return built
   return {
     ...built,
     ...(swarm && { swarm: omitFixed(swarm) }),
     ...(guidedSwarm && { guidedSwarm: omitFixed(guidedSwarm) }),
-    ...(isOverridden && { verify: { ...verify, parameters: omitFixed(checked) } }),
   }
 }
 

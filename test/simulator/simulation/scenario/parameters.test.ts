@@ -5,7 +5,6 @@ import {
   defineNode,
   type Parameters,
   scenario,
-  verify,
   withParameters,
 } from '../../../../src/index.ts'
 import { pinParameters } from '../../../../src/simulator/simulation/scenario/parameters.ts'
@@ -77,16 +76,4 @@ it('uses the swarm that the fixed values select', () => {
     swarm: { size: isBig ? [4, 5] : [1, 2] },
   }))
   expect(withParameters(subject, { isBig: true }).swarm).toEqual({ size: [4, 5] })
-})
-
-it('takes precedence over the parameters of verify', () => {
-  const subject = scenario({ limit: 9, size: 1 }, ({ limit, size }) => ({
-    title: 'Limits',
-    nodes: cluster(size, node()),
-    until: 1,
-    verify: { parameters: { limit: 4, size: 3 } },
-    holds: [always('few', node, (all) => all.length <= limit)],
-  }))
-  expect(verify(subject).verdict).toBe('verified')
-  expect(verify(withParameters(subject, { limit: 2 })).verdict).toBe('violated')
 })
