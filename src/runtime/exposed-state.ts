@@ -1,0 +1,114 @@
+// Copies what a simulated program passes to `expose` into its node's state, where properties see it.
+
+import { fromKeys } from '../simulator/data/collections.ts'
+import { deserialize, serialize } from '../simulator/data/serialize.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
+import { isThenable } from '../simulator/node/step.ts'
+import type { EmulatedProcess } from './emulated-process.ts'
+
+/** @param submit Applies a change now, or once the process's blocking calls have returned. */
+export function createExposedState(owner: EmulatedProcess, submit: (change: () => void) => void) {
+  /** The functions passed to `expose`, which are called after each event. */
+  const stateProviders: (() => object)[] = []
+  /** The last exposed value of each field, serialized. */
+  const lastExposed = new Map<string, string>()
+  /** The function that exposed each field last. A field that it no longer returns is cleared. */
+  const sources = new Map<string, object | undefined>()
+  let state: Record<string, unknown> = {}
+  /** Whether `state` has changed in this turn, since properties last saw it. */
+  let isUnchecked = false
+
+  owner.onEnd = () => {
+    for (const provider of stateProviders)
+      try {
+        expose(provider(), provider)
+      } catch (error) {
+        // A provider may read what the program has not initialized yet, or has already closed.
+        if (error instanceof UsageError) owner.uncaught(error)
+      }
+  }
+
+  /** Sets the state object of the turn that begins. */
+  function attachState(nodeState: object): void {
+    state = nodeState as typeof state
+    isUnchecked = false
+  }
+
+  /** Shows properties the state before it is overwritten. Returns false if that stops the run. */
+  function checkState(): boolean {
+    if (!isUnchecked) return true
+    isUnchecked = false
+    return owner.host.environment.observer!.checkWithinEvent(owner.host)
+  }
+
+  function refreshExposedState(): void {
+    for (const provider of stateProviders) owner.jobs.run(() => expose(provider(), provider))
+  }
+
+  function expose(fields: object, provider?: object): void {
+    const declared: Record<string, unknown> = { ...owner.launch.state }
+    const entries = Object.entries(readGetters(fields, declared))
+    const hidesItems = entries.length === 0 && (fields instanceof Map || fields instanceof Set)
+    if (isThenable(fields) || Array.isArray(fields) || hidesItems)
+      throw new UsageError(
+        'Expected expose() to get a record, got a promise or a collection; use a synchronous function such as () => ({ items }).',
+      )
+    for (const [name, source] of sources)
+      if (provider && source === provider && !(name in Object(fields)))
+        expose({ [name]: undefined })
+    for (const [name, value] of entries) {
+      sources.set(name, provider)
+      if (isThenable(value) && name in declared)
+        throw new UsageError(
+          `Expected expose() to get data for '${name}', got a promise; await it.`,
+        )
+      const isNull =
+        typeof value === 'function' ||
+        typeof value === 'symbol' ||
+        (value ?? declared[name]) === null
+      const text = serializeExposed(isNull ? null : readGetters(value, declared[name]))
+      if (lastExposed.get(name) === text) continue
+      lastExposed.set(name, text)
+      submit(() => {
+        state[name] = deserialize(text)
+        isUnchecked = true
+      })
+    }
+  }
+
+  /** Restores the initial state after the process has exited. */
+  function resetState(): void {
+    submit(() => {
+      // The report of a violation shows the state that caused it.
+      if (!checkState()) return
+      for (const name of lastExposed.keys()) delete state[name]
+      Object.assign(state, toPlainData(owner.launch.state))
+    })
+  }
+
+  return { stateProviders, attachState, checkState, refreshExposedState, expose, resetState }
+}
+
+/** Adds the fields of `declared` that are getters of the value's class, which a copy would lose. */
+function readGetters(value: object, declared: unknown): object {
+  const object = Object(value)
+  const names = Object.keys(Object(declared)).filter(
+    (name) => name in object && !Object.prototype.propertyIsEnumerable.call(object, name),
+  )
+  return names.length === 0 || object.toJSON
+    ? value
+    : { ...value, ...fromKeys(names, (name) => object[name]) }
+}
+
+export function toPlainData(value: unknown): unknown {
+  if (value instanceof Error) return value.message
+  return typeof value === 'object' ? deserialize(serializeExposed(value)) : value
+}
+
+/**
+ * Properties see plain data only. Values with a `toJSON` method, including dates, are converted by
+ * it.
+ */
+function serializeExposed(value: unknown): string {
+  return serialize(value, { prefersToJson: true, keepsErrorText: true })
+}
