@@ -8,6 +8,7 @@ import { UsageError } from '../simulator/kernel/errors.ts'
 import { didYouMean } from '../simulator/kernel/nearest.ts'
 import { formatTime } from '../simulator/kernel/time.ts'
 import { wakeUpTimer } from '../simulator/node/generator/generator-run.ts'
+import { withoutUndefined } from '../simulator/options/defaults.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import { listProperties } from '../simulator/simulation/scenario/parameters.ts'
 import { planOf, type Seed } from '../simulator/simulation/scenario/plan.ts'
@@ -153,7 +154,7 @@ function requireRule(property: Property, title: string): void {
 /** Resolves the bounds, seed and operations. The returned scenario has the effective bounds. */
 export function prepareSearch(original: Scenario, givenSeed: Seed, overrides?: VerifyBounds) {
   const scenario = selectCheckedVariant(original)
-  const bounds = { ...requireBounds(scenario), ...overrides }
+  const bounds = { ...requireBounds(scenario), ...withoutUndefined(overrides) }
   requireSearchable(scenario, bounds)
   // Draw the clients' operations from the seed. An empty `swarm` keeps the seed from drawing
   // scenario parameters.

@@ -5,27 +5,34 @@
 import type { Property } from '../../checkers/property.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { parseName } from '../../kernel/nearest.ts'
-import type { Parameters, Scenario, Swarm, Variable } from './scenario.ts'
+import type { Parameters, Scenario, Variable } from './scenario.ts'
 
 /**
  * Rebuilds the scenario with some parameters fixed to other values. They are removed from `swarm`,
- * the candidate values from which each seed draws its parameters. The overrides of a copy, such as
- * `{ ...base, holds: [one] }`, are kept.
+ * the candidate values from which each seed draws its parameters, and from `verify.parameters`. The
+ * overrides of a copy, such as `{ ...base, holds: [one] }`, are kept.
  * @throws UsageError for an unknown parameter, or a value whose type differs from its default's.
  */
 export function withParameters(scenario: Scenario, values: Parameters): Scenario {
   checkParameters(scenario, values)
-  const { parameters, build } = scenario.variable!
-  const built = copyOverrides(scenario, build({ ...parameters, ...values }))
-  const omitFixed = (swarm: Swarm) =>
-    Object.fromEntries(Object.entries(swarm).filter(([name]) => !Object.hasOwn(values, name)))
-  const { swarm, guidedSwarm } = built
-  if (!swarm && !guidedSwarm) return built
-  return {
-    ...built,
-    ...(swarm && { swarm: omitFixed(swarm) }),
-    ...(guidedSwarm && { guidedSwarm: omitFixed(guidedSwarm) }),
+  /** Returns the same object if nothing is fixed, so that it does not count as an override. */
+  const omitFixed = <Fields extends object>(fields: Fields, key: keyof Fields): Fields => {
+    const entries = Object.entries(fields?.[key] ?? {})
+    const kept = entries.filter(([name]) => !Object.hasOwn(values, name))
+    return kept.length < entries.length ? { ...fields, [key]: Object.fromEntries(kept) } : fields
   }
+  const fixValues = (built: Scenario) => ({
+    ...omitFixed(omitFixed(built, 'swarm'), 'guidedSwarm'),
+    verify: omitFixed(built.verify!, 'parameters'),
+  })
+  // Every variant of the result has these values fixed too.
+  const build = (parameters: Parameters): Scenario => {
+    const built = scenario.variable!.build(parameters)
+    const variable = { base: built, ...built.variable!, build }
+    variable.original = { ...fixValues(built), variable }
+    return variable.original
+  }
+  return fixValues(copyOverrides(scenario, build({ ...scenario.variable!.parameters, ...values })))
 }
 
 /**

@@ -56,7 +56,8 @@ export function contradictsFixedParameters(
   { swarm, guidedSwarm, variable }: Scenario,
   { parameters = {} }: { parameters?: Parameters },
 ): boolean {
-  return Object.keys({ ...variable?.original.swarm, ...variable?.original.guidedSwarm }).some(
+  const declared = variable?.base ?? variable?.original
+  return Object.keys({ ...declared?.swarm, ...declared?.guidedSwarm }).some(
     (name) =>
       !Object.hasOwn({ ...swarm, ...guidedSwarm }, name) &&
       Object.hasOwn(parameters, name) &&

@@ -5,10 +5,12 @@ import {
   defineNode,
   type Parameters,
   scenario,
+  verify,
   withParameters,
 } from '../../../../src/index.ts'
 import { pinParameters } from '../../../../src/simulator/simulation/scenario/parameters.ts'
 import { listCopyWarnings } from '../../../../src/simulator/simulation/scenario/validate-scenario.ts'
+import { prepareSearch } from '../../../../src/verify/requirements.ts'
 
 const node = defineNode('node', { initial: () => ({}) })
 const varied = scenario({ servers: 3, name: 'n' }, ({ servers }) => ({
@@ -76,4 +78,33 @@ it('uses the swarm that the fixed values select', () => {
     swarm: { size: isBig ? [4, 5] : [1, 2] },
   }))
   expect(withParameters(subject, { isBig: true }).swarm).toEqual({ size: [4, 5] })
+})
+
+const limits = scenario({ limit: 9, size: 1, extra: 0 }, ({ limit, size, extra }) => ({
+  title: 'Limits',
+  nodes: cluster(size, node()),
+  until: 1,
+  swarm: { limit: [8, 9], size: [extra + 1, extra + 2] },
+  verify: { parameters: { limit: 4, size: 3 }, crashes: size + extra },
+  holds: [always('few', node, (all) => all.length <= limit)],
+}))
+
+it('takes precedence over verify.parameters, and keeps the bounds that depend on the others', () => {
+  expect(verify(limits).verdict).toBe('verified')
+  expect(verify(withParameters(limits, { limit: 2 })).verdict).toBe('violated')
+  expect(prepareSearch(withParameters(limits, { limit: 3 }), 1).bounds.crashes).toBe(3)
+  const copy = { ...limits, verify: { parameters: { limit: 4, size: 3 } } }
+  expect(verify(withParameters(copy, { limit: 2 })).verdict).toBe('violated')
+})
+
+it('gives the same scenario whether values are fixed at once or one after the other', () => {
+  const { swarm, verify: bounds } = withParameters(withParameters(limits, { limit: 2 }), {
+    extra: 5,
+  })
+  expect(swarm).toEqual({ size: [6, 7] })
+  expect(bounds).toEqual({ parameters: { size: 3 }, crashes: 6 })
+})
+
+it('keeps a declared bound whose override is undefined', () => {
+  expect(prepareSearch(limits, 1, { crashes: undefined }).bounds.crashes).toBe(3)
 })
