@@ -193,7 +193,9 @@ describe('lightcone run', () => {
     expect(out).toMatch(/odd\/stands-still .*seed 1: .*n1/)
   })
 
-  it('reports a fault that was never injected, and exits with 2 under --strict', async () => {
+  it('reports a fault that was never injected, and exits with 2 under --strict', {
+    tags: 'slow',
+  }, async () => {
     const args = ['run', 'odd/never-strikes.ts', '--seeds', '3']
     const lenient = await command.run(args)
     expect(lenient.code).toBe(0)

@@ -49,7 +49,9 @@ describe('a saved failure', () => {
     expect(hasExpectedOutcome(replaySaved(forgetfulVoters, mended))).toBe(false)
   })
 
-  it('fails while its shrunk or its original plan does, and says if only one of them does', () => {
+  it('fails while its shrunk or its original plan does, and says if only one of them does', {
+    tags: 'slow',
+  }, () => {
     const mended = { ...plan, faults: [] }
     const replayWith = (changes: Partial<typeof failure>) =>
       replaySaved(held, { ...saved, failure: { ...failure, ...changes } })
@@ -67,7 +69,7 @@ describe('a saved failure', () => {
     expect(replayWith({ plan: mended, original: unfit }).outcome).toBe('passes')
   })
 
-  it('does not pass if its original plan violates another property now', () => {
+  it('does not pass if its original plan violates another property now', { tags: 'slow' }, () => {
     const other = traceProperty('other', { memory: () => ({}), onSend: () => false })
     const replayWith = (changes) =>
       replaySaved(

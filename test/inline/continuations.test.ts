@@ -8,7 +8,7 @@ import { runOnce } from './run-once.ts'
 const declareEcho = (sim: Sim) => sim.node('echo', (node) => node.onMessage((value) => value))
 
 describe('work that the body does not await', () => {
-  it('runs to its end', async () => {
+  it('runs to its end', { tags: 'slow' }, async () => {
     const [run] = await runOnce((sim) => [sim.sleep(ms(5)).then(() => delay(5))])
     expect(run!.endedAt).toBe(ms(10))
   })

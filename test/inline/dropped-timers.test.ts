@@ -38,7 +38,7 @@ it("a hang behind a crashed node's immediate is refused", async () => {
   await expect(test).rejects.toThrow(/one queue/)
 })
 
-it('a failure that only follows from an earlier run is refused', async () => {
+it('a failure that only follows from an earlier run is refused', { tags: 'slow' }, async () => {
   let runCount = 0
   const test = simulated({ seeds: 5, corpus: false }, () => expect(++runCount).toBeLessThan(5))
   await expect(test).rejects.toThrow(/Seed 1 gave two different runs/)

@@ -204,7 +204,9 @@ describe('outside async nodes', () => {
   })
 })
 
-it('a spy with the calls of earlier runs is refused, unless it is cleared', async () => {
+it('a spy with the calls of earlier runs is refused, unless it is cleared', {
+  tags: 'slow',
+}, async () => {
   // The part of a spy that vitest's matchers read.
   const calls: unknown[][] = []
   const fields = { _isMockFunction: true, mock: { calls }, getMockName: () => 'spy' }

@@ -48,7 +48,9 @@ it('follows a missing value through tasks and private fields in a long run', {
   expect(message).toMatch(/✗ the assertion at node-describer\.test\.ts:\d+ fails/)
 })
 
-it('shows a lost reply without its envelope, and the timeout of its call', async () => {
+it('shows a lost reply without its envelope, and the timeout of its call', {
+  tags: 'slow',
+}, async () => {
   const message = await explainFailure(
     async (sim) => {
       sim.node('bank', (node) =>

@@ -7,10 +7,11 @@ import { catchFailure, runOnce } from './run-once.ts'
 const unsaved = { corpus: false } as const
 
 describe('operations', () => {
-  it('must not be empty in every run', () =>
+  it('must not be empty in every run', { tags: 'slow' }, () =>
     expect(simulated({ ...unsaved, seeds: 2, operations: () => [] }, () => {})).rejects.toThrow(
       /empty list in all 2 seeds/,
-    ))
+    ),
+  )
 
   it('are shrunk, and named in the timeline', { tags: 'slow' }, async () => {
     const operations = (random) =>

@@ -138,7 +138,9 @@ describe('a failure', () => {
     expect(message).toMatch(/b is still starting.* then method/)
   })
 
-  it('is found by sim.always in the last state of a supervised program', async () => {
+  it('is found by sim.always in the last state of a supervised program', {
+    tags: 'slow',
+  }, async () => {
     const createBody = (last) => {
       const code = `let n = 0; probe.expose(() => ({ n })); setTimeout(() => process.exit(0, n = ${last}), 5)`
       const worker = inlineProgram(code, { state: { n: 0 }, restartAfter: ms(5) })

@@ -260,7 +260,7 @@ describe('a test fails', { tags: 'slow' }, () => {
   })
 })
 
-it('hooks run at the end of each complete run, latest first', async () => {
+it('hooks run at the end of each complete run, latest first', { tags: 'slow' }, async () => {
   const calls: number[] = []
   await runOnce(async () => {
     for (const id of [1, 2])

@@ -129,16 +129,22 @@ describe('an extra argument', () => {
     expect(run(create({ faults: [at(1, restart('n1', 'returns'))] })).verdict).toBe('passed')
   })
 
-  it('may come from a collection, an emitter or a promise in an inline test', () =>
-    simulated(options, async (sim) => {
-      const node = sim.node('a', (self) => self.send('test', 1))
-      new Set([yes]).forEach(sim.always)
-      new Map([[no, yes]]).forEach(sim.always)
-      new Set([heal()]).forEach(sim.inject)
-      new EventEmitter().on('fault', sim.inject).emit('fault', heal(), { type: 'manual', node, no })
-      expect(await new Promise(sim.onMessage)).toBe(1)
-      await Promise.all([yes, yes].map(node.run))
-    }))
+  it(
+    'may come from a collection, an emitter or a promise in an inline test',
+    { tags: 'slow' },
+    () =>
+      simulated(options, async (sim) => {
+        const node = sim.node('a', (self) => self.send('test', 1))
+        new Set([yes]).forEach(sim.always)
+        new Map([[no, yes]]).forEach(sim.always)
+        new Set([heal()]).forEach(sim.inject)
+        new EventEmitter()
+          .on('fault', sim.inject)
+          .emit('fault', heal(), { type: 'manual', node, no })
+        expect(await new Promise(sim.onMessage)).toBe(1)
+        await Promise.all([yes, yes].map(node.run))
+      }),
+  )
 })
 
 describe('an unknown key in a copy of a scenario', () => {

@@ -345,7 +345,7 @@ describe('beyond its assumptions (§7.5: no communication failures)', () => {
  * after 2 s.
  */
 describe('bank transfers', () => {
-  it('give the same hash with plain, immutable and recorded states', () => {
+  it('give the same hash with plain, immutable and recorded states', { tags: 'slow' }, () => {
     for (const seed of [1, 2, 3]) {
       const { hash } = simulate(bankTransfers, { seed, deepHash: true })
       expect(simulate(bankTransfers, { seed, deepHash: true, states: 'immutable' }).hash).toBe(hash)

@@ -32,7 +32,9 @@ itPassesScenarios('chubby', {
   'each-replica-is-cut-off-in-turn': 2,
 })
 
-test('candidates that begin only after a failover have time for all their rounds', () => {
+test('candidates that begin only after a failover have time for all their rounds', {
+  tags: 'slow',
+}, () => {
   const run = simulate(withParameters(swarm, { liveness: true }), { seed: 200_921 })
   expect(run.violations).toEqual([])
 })

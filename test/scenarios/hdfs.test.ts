@@ -12,11 +12,13 @@ itPassesScenarios('hdfs', {
   'swarm-test': 12,
 })
 
-test('a deposed Active that resumes is not asked to commit a block of its successor (seed 5745)', () => {
+test('a deposed Active that resumes is not asked to commit a block of its successor (seed 5745)', {
+  tags: 'slow',
+}, () => {
   expect(simulate(chaotic, { seed: 5_745 }).violations).toEqual([])
 })
 
-test('a pipeline that avoids a decommissioning DataNode has not broken', () => {
+test('a pipeline that avoids a decommissioning DataNode has not broken', { tags: 'slow' }, () => {
   expect(simulate(swarm, { seed: 102_774 }).violations).toEqual([])
 })
 

@@ -68,7 +68,9 @@ test.for([100_132, 102_146])(
   },
 )
 
-test('a client that reconnects to a server before the leader has responded is admitted once', () => {
+test('a client that reconnects to a server before the leader has responded is admitted once', {
+  tags: 'slow',
+}, () => {
   // The seed was found without snapshots.
   const nodes = { ...znodes.nodes, ...cluster(5, zookeeper({ tick: ms(200) })) }
   expect(simulate({ ...znodes, nodes }, { seed: 2_771 }).violations).toEqual([])

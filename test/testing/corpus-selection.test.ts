@@ -80,7 +80,9 @@ describe('a saved failure is replayed', () => {
     expectPass(scenario, { corpus: false })
   })
 
-  it('if it was saved for a re-export that the test does not import', async () => {
+  it('if it was saved for a re-export that the test does not import', {
+    tags: 'slow',
+  }, async () => {
     const root = createProject({
       'src/rare.ts': 'export default RARE',
       'scenarios/alias.ts': "export { default } from '../src/rare.ts'",
@@ -130,7 +132,7 @@ describe('a saved failure is replayed', () => {
     })
   })
 
-  it('if a handler threw in it', async () => {
+  it('if a handler threw in it', { tags: 'slow' }, async () => {
     const root = createProject({ 'rare.ts': "export default createRare('Throws', true)" })
     const scenario = await load(root, 'rare.ts')
     save(root, 'rare', scenario, 'no-crash')
@@ -193,7 +195,9 @@ it('a saved failure of a swarm is replayed only for parameters that can draw it'
   expectPass(withParameters(swarm, { limit: 9 }))
 })
 
-it('a shrunk failure is skipped if other parameters add a node that its plan lacks', async () => {
+it('a shrunk failure is skipped if other parameters add a node that its plan lacks', {
+  tags: 'slow',
+}, async () => {
   const root = createProject({
     'sized.ts': `import { always } from ${JSON.stringify(resolve('src/simulator/checkers/always.ts'))}
       import { cluster, defineNode } from ${JSON.stringify(resolve('src/simulator/node/define-node.ts'))}

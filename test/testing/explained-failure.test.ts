@@ -28,7 +28,7 @@ it('colours highlight headings, times and violations without changing the text',
   expect(stripVTControlCharacters(coloured)).toBe(explainFailure(failing).text())
 })
 
-it('a plan that is too long for a token is identified by its seed', () => {
+it('a plan that is too long for a token is identified by its seed', { tags: 'slow' }, () => {
   const seed = planOf({ ...lock, until: seconds(60) }, 7)
   const long = { ...failing, scenario: { ...lock, until: seconds(60) }, plan: seed, isOfSeed: true }
   const text = explainFailure(long, { budget: 0 }).text()
@@ -36,7 +36,9 @@ it('a plan that is too long for a token is identified by its seed', () => {
   expect(text).toContain("expect(scenario).toUphold('mutual exclusion', { seeds: [7, 7] })")
 })
 
-it('a long script is truncated to fit a screen, and a long trace keeps its last events', () => {
+it('a long script is truncated to fit a screen, and a long trace keeps its last events', {
+  tags: 'slow',
+}, () => {
   const many = Array.from({ length: 50 }, (_, index) =>
     at(ms(80 + index), crash('server', { lasts: 500 })),
   )

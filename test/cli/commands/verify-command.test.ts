@@ -118,7 +118,7 @@ describe('lightcone verify', () => {
     }
   })
 
-  it('prints one JSON object a scenario with --json', async () => {
+  it('prints one JSON object a scenario with --json', { tags: 'slow' }, async () => {
     const { code, out } = await command.run(['verify', '--json', 'odd/broken.ts'])
     expect(code).toBe(1)
     expect(JSON.parse(out)).toMatchObject({

@@ -73,7 +73,9 @@ it('lists its decisions in a plan that gives the same steps, also within a micro
   }
 })
 
-it("keeps to each generator's nodes, durations and budget, and keeps explicit faults", () => {
+it("keeps to each generator's nodes, durations and budget, and keeps explicit faults", {
+  tags: 'slow',
+}, () => {
   const explicit = at(ms(300), pause('n3', { lasts: ms(50) }))
   const generator = crashes({ every: ms(500), downFor: [ms(20), ms(100)], nodes: ['n1', 'n2'] })
   const plans = record([explicit, generator], 20).map(({ plan }) => plan)

@@ -23,7 +23,7 @@ it('searches further guided runs for a plan from a guided run', { tags: 'slow' }
   for (const { seed } of found) expect(seed).toMatch(/^game /)
 })
 
-it('stops when its budget is spent or on request', () => {
+it('stops when its budget is spent or on request', { tags: 'slow' }, () => {
   expect(findOtherFailures(countedBoots, failingAfter(1), fewBoots.name)).toEqual([])
   expect(findOtherFailures(forgetfulVoters, own, property, { stop: () => true })).toEqual([])
 })

@@ -20,13 +20,14 @@ const fetchText = async (url: string) =>
 
 const getText = async (request: http.ClientRequest) => text((await once(request, 'response'))[0])
 
-it("fetch reaches Node's own HTTP server, whose Date header is virtual", () =>
+it("fetch reaches Node's own HTTP server, whose Date header is virtual", { tags: 'slow' }, () =>
   runOnce(async (sim) => {
     declareServer(sim)
     const response = await fetch('http://server/a')
     expect(await response.text()).toBe('/a')
     expect(response.headers.get('date')).toBe('Wed, 01 Jan 2025 00:00:00 GMT')
-  }))
+  }),
+)
 
 describe('HTTP', { tags: 'slow' }, () => {
   it('to an https URL reaches port 443, or else port 80', () =>

@@ -16,14 +16,15 @@ const declareEcho = (sim: Sim) =>
 
 const getErrorCode = async (socket: net.Socket) => (await once(socket, 'error'))[0].code
 
-it('a socket reaches the node of its host name', () =>
+it('a socket reaches the node of its host name', { tags: 'slow' }, () =>
   runOnce(async (sim) => {
     declareEcho(sim)
     const socket = net.connect(7, 'echo').end('é')
     await once(socket, 'connect')
     expect(socket.remoteAddress).toBe((await dns.lookup('echo')).address)
     expect(await text(socket)).toBe('é')
-  }))
+  }),
+)
 
 describe('a socket', { tags: 'slow' }, () => {
   it('delivers all bytes in order despite loss', () =>

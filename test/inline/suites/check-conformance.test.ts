@@ -69,7 +69,7 @@ function createSequencer(bug?: string) {
 
 const asConsensus = (adapter) => ({ ...adapter, read: ({ log }) => log[0] })
 
-it('passes a correct set', async () => {
+it('passes a correct set', { tags: 'slow' }, async () => {
   const { seeds, failed } = await checkConformance('sync', createGossipSet(), {
     ...only('none'),
     seeds: 1,

@@ -46,7 +46,9 @@ it('changes with each file that a scenario or its programs may run', { tags: 'sl
   }
 })
 
-it('is the same in another folder, with other line endings, comments and unused files', async () => {
+it('is the same in another folder, with other line endings, comments and unused files', {
+  tags: 'slow',
+}, async () => {
   const other = {
     ...files,
     'world.ts': `// A comment\n${files['world.ts']}`,

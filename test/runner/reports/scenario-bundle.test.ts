@@ -33,7 +33,9 @@ it.each([
   expect(await getBundleError(code)).toMatch(message)
 })
 
-it("keeps calls to a user's function that has the name of a pure one of the library", async () => {
+it("keeps calls to a user's function that has the name of a pure one of the library", {
+  tags: 'slow',
+}, async () => {
   const { code } = await bundleSource(`
     const registered: string[] = []
     function always(name: string) { registered.push(name) }

@@ -11,6 +11,8 @@ it('the swarm finds the late hello within 1,000 seeds', { tags: 'slow' }, () => 
   expect(simulate(swarm, { seed }).violations).toEqual([])
 })
 
-it("allows for slow anti-entropy (seed 1218) and for losing all of an incarnation's hellos (2830)", () => {
+it("allows for slow anti-entropy (seed 1218) and for losing all of an incarnation's hellos (2830)", {
+  tags: 'slow',
+}, () => {
   for (const seed of [1218, 2830]) expect(simulate(diskIsLost, { seed }).verdict).toBe('passed')
 })

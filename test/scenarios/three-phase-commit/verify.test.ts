@@ -14,7 +14,9 @@ import timeoutsFirst from '../../../scenarios/three-phase-commit/verify/timeouts
 import { cases } from '../../cases.ts'
 
 describe('three-phase commit without a bug', () => {
-  it('T5: splits the decision in 7 steps without failures if timeouts may overtake messages', () => {
+  it('T5: splits the decision in 7 steps without failures if timeouts may overtake messages', {
+    tags: 'slow',
+  }, () => {
     const { verdict, violations } = verify(timeoutsFirst)
     expect(verdict).toBe('shown')
     expect(violations).toMatchObject([{ property: 'AC1 agreement', depth: 7, replays: true }])

@@ -55,7 +55,9 @@ describe('two-phase commit without a bug', () => {
       },
     })
 
-  it('T4: blocks for ever when its coordinator dies, and never does anything unsafe (Bernstein et al. 1987, §7.4)', () => {
+  it('T4: blocks for ever when its coordinator dies, and never does anything unsafe (Bernstein et al. 1987, §7.4)', {
+    tags: 'slow',
+  }, () => {
     const { verdict, violations } = verify(createScenario(1, 0))
     expect(verdict).toBe('violated')
     expect(violations.map(({ property }) => property)).toEqual(['deadlock'])

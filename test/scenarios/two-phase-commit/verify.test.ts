@@ -48,7 +48,7 @@ describe('two-phase commit of two participants', () => {
     expect(runs.filter((run) => run.verdict === 'undecided')).toEqual([])
   })
 
-  it('does not block if that coordinator recovers', () => {
+  it('does not block if that coordinator recovers', { tags: 'slow' }, () => {
     expect(verify(decides, { bounds: { mayCrash: ['coordinator'] } }).verdict).toBe('verified')
   })
 

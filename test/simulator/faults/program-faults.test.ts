@@ -49,7 +49,7 @@ describe('reordered-writes', () => {
     ])
   })
 
-  it('keeps the order within a page, and across an fsync', () => {
+  it('keeps the order within a page, and across an fsync', { tags: 'slow' }, () => {
     expect(listCrashOutcomes(writeTwice(9), read(9), faults)).toEqual(['--', '1-', '12'])
     expect(listCrashOutcomes(writeTwice(4_096, "sync('a')"), read(4_096), faults)).toEqual([
       '1-',

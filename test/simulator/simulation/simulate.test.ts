@@ -53,7 +53,9 @@ it('ordinary messages behave the same on the fast and slow paths', { tags: 'slow
   )
 })
 
-it('a random protocol runs the same from its plan as from the seed that drew the plan, through JSON', () => {
+it('a random protocol runs the same from its plan as from the seed that drew the plan, through JSON', {
+  tags: 'slow',
+}, () => {
   fc.assert(
     fc.property(randomScenarioSpec, seed, (drawn, seed) => {
       const world = buildRandomScenario(drawn)

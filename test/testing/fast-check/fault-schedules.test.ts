@@ -64,7 +64,7 @@ it('only the victims are targeted', () => {
   expect(new Set(targets)).toEqual(new Set(['b']))
 })
 
-it('some schedules are sparse and some are dense', () => {
+it('some schedules are sparse and some are dense', { tags: 'slow' }, () => {
   const lengths = fc
     .sample(faultSchedules(nodes, { until: seconds(4) }), 100)
     .map(({ length }) => length)

@@ -35,7 +35,7 @@ it.for([() => false, (clients) => clients.map(() => null)])(
   },
 )
 
-it('the runs of an inline test match a goal by its name', async () => {
+it('the runs of an inline test match a goal by its name', { tags: 'slow' }, async () => {
   const idle = defineNode('idle', { initial: () => ({}), on: {} })
   const createGoal = () => sometimes('has started', idle, () => true)
   const runs = await simulated({ seeds: 2, corpus: false, reaches: [createGoal()] }, (sim) => {

@@ -61,7 +61,9 @@ it('a run whose clients saw one register is linearizable', () => {
   expect(simulate(createScenario(1), { seed: 1 })).toBeLinearizable(register())
 })
 
-it('a run whose client read what it had overwritten is not, and is explained', async () => {
+it('a run whose client read what it had overwritten is not, and is explained', {
+  tags: 'slow',
+}, async () => {
   const run = simulate(createScenario(10), { seed: 1 })
   expect(run).not.toBeLinearizable(register())
   const text = messageOf(() => expect(run).toBeLinearizable(register(), { budget: seconds(60) }))
@@ -90,7 +92,7 @@ it('a plain history can be checked', () => {
   )
 })
 
-it('a value that is not one history is refused', async () => {
+it('a value that is not one history is refused', { tags: 'slow' }, async () => {
   for (const value of ['read', [history], await simulated({ seed: 1, corpus: false }, () => {})])
     expect(messageOf(() => expect(value).toBeLinearizable(register()))).toMatch(
       /^Expected one run or one history/,

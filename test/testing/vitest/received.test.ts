@@ -14,7 +14,9 @@ const counter = defineNode('counter', {
 const isZero = always('is zero', counter, ([state]) => state.count === 0 || 'it has grown')
 const options = { seeds: 2, corpus: false, holds: [isZero] } as const
 
-it('a matcher that would repeat the run of an inline test says that it cannot', async () => {
+it('a matcher that would repeat the run of an inline test says that it cannot', {
+  tags: 'slow',
+}, async () => {
   for (const run of await simulated(options, (sim) => sim.node('a', counter()))) {
     expect(run).toUphold()
     expect(run).toUphold(isZero)

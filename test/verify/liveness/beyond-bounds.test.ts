@@ -81,7 +81,7 @@ describe('eventuallyAlways in a bounded search', () => {
     expect(verify(createElection({ cancels: true }, { timeouts: 3 })).verdict).toBe('verified')
   })
 
-  it('is verified if further timeouts keep the goal', () => {
+  it('is verified if further timeouts keep the goal', { tags: 'slow' }, () => {
     expect(verifyCounter(({ count }) => count >= 2, { timeouts: 2 }).verdict).toBe('verified')
   })
 
@@ -121,7 +121,7 @@ describe('eventuallyAlways in a bounded search', () => {
     expect(handlerRuns).toBeLessThan(runsMax)
   })
 
-  it('checks no other property beyond the bounds', () => {
+  it('checks no other property beyond the bounds', { tags: 'slow' }, () => {
     const counts = new Set()
     const observer = alwaysWithMemory(
       'low',

@@ -154,7 +154,9 @@ describe('sleep sets', () => {
     expect(verifyWithShards(2, failing).violations).toMatchObject([{ plan, replays: true }])
   })
 
-  it('are disabled under a within constraint, which the other order of steps may leave', () => {
+  it('are disabled under a within constraint, which the other order of steps may leave', {
+    tags: 'slow',
+  }, () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(4), (protocol, sum) => {
         const within = (states: Readonly<Record<string, unknown>>) =>

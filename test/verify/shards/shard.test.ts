@@ -223,7 +223,9 @@ describe('states with maps, sets and bigints', () => {
     })
   }
 
-  it('give the same results with any number of shards, and across checkpoints', () => {
+  it('give the same results with any number of shards, and across checkpoints', {
+    tags: 'slow',
+  }, () => {
     const model = election(Uint8Array.of(1))
     const alone = verify(model, { bounds: {} })
     // Each node has received no vote, one of two, or both in either order.

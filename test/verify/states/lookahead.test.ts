@@ -48,7 +48,9 @@ function toKey(vector: Int32Array, high: number, low: number): Found {
   return { text: `${vector}: ${high} ${low}`, vector: vector.slice(), high, low }
 }
 
-it('predicts the successors and fingerprints of a batch, and the successor count of each state', () => {
+it('predicts the successors and fingerprints of a batch, and the successor count of each state', {
+  tags: 'slow',
+}, () => {
   fc.assert(
     fc.property(randomProtocol, fc.boolean(), (protocol, isCached) => {
       const model = createScenario(protocol)
@@ -124,7 +126,9 @@ it('predicts the successors and fingerprints of a batch, and the successor count
   )
 })
 
-it('predicts the canonical fingerprint that symmetry computes from the whole successor', () => {
+it('predicts the canonical fingerprint that symmetry computes from the whole successor', {
+  tags: 'slow',
+}, () => {
   const lastMode = alwaysWithMemory(
     'last mode',
     tableNode({ rows: [], fuel: 0 }),

@@ -73,7 +73,7 @@ export default scenario({
     expect((await run('guided.ts --seeds 30 --no-corpus')).err).toBe('')
   })
 
-  it('that was saved still fails if its violation comes later', async () => {
+  it('that was saved still fails if its violation comes later', { tags: 'slow' }, async () => {
     write('state.isLost = true')
     const path = /Saved as (\S+),/.exec((await run('guided.ts --seeds 30')).out)![1]!
     write('')
@@ -158,7 +158,7 @@ describe('--reporter', () => {
     expect(report).toContain(message)
   })
 
-  it('an error after the verdict replaces the green report', async () => {
+  it('an error after the verdict replaces the green report', { tags: 'slow' }, async () => {
     command.write(
       'late.ts',
       `import { defineNode, scenario } from 'lightcone'

@@ -113,7 +113,7 @@ it('repeated message losses are collapsed into one line', () => {
 
 type Parcel = { type: 'put'; item: string } | { type: 'take' } | { type: 'stamp'; letters: string }
 
-it('a delivery that removes entries is shown, however many events follow', () => {
+it('a delivery that removes entries is shown, however many events follow', { tags: 'slow' }, () => {
   const keeper = defineNode<{ got: number; items: string[]; stamps: Record<string, true> }, Parcel>(
     'keeper',
     {

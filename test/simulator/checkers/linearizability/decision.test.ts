@@ -90,7 +90,9 @@ describe.each(Object.entries(containers))(
 describe('a model that ignores the order of a Set', () => {
   const model = createCache(containers.Set, Infinity)
 
-  test('a violation after 6¹⁰ orders is decided, and names its assumption', () => {
+  test('a violation after 6¹⁰ orders is decided, and names its assumption', {
+    tags: 'slow',
+  }, () => {
     const rounds = 'abcdefghijklmnopqrstuvwxyzABCD'.match(/.../g)!.map(put)
     const history = createHistory(...rounds, [['has', 'a', false]])
     expect(checkLinearizability(history, model, { budget: 2_000 })).toMatchObject({
@@ -99,7 +101,7 @@ describe('a model that ignores the order of a Set', () => {
     })
   })
 
-  test('stop ends the confirmation of a violation', () => {
+  test('stop ends the confirmation of a violation', { tags: 'slow' }, () => {
     const rounds = 'abcdefghijklmnopqrstuvwxyzABCD'.match(/.../g)!.map(put)
     const history = createHistory(...rounds, [['has', 'a', false]])
     // The first search ends before it polls `stop`.

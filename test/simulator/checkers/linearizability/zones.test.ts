@@ -50,7 +50,9 @@ const histories: fc.Arbitrary<Operation[]> = fc
     }))
   })
 
-test('zones agree with the search when written values are unique (Gibbons & Korach 1997, §4)', () => {
+test('zones agree with the search when written values are unique (Gibbons & Korach 1997, §4)', {
+  tags: 'slow',
+}, () => {
   const seen = { linearizable: 0, stuck: 0, unknown: 0 }
   const model = casRegister()
   fc.assert(

@@ -60,7 +60,7 @@ const pingers = (count: number) =>
     ],
   })
 
-test('a majority is connected after healing, and some fault stays', () => {
+test('a majority is connected after healing, and some fault stays', { tags: 'slow' }, () => {
   for (let seed = 1; seed <= 20; seed++) {
     expect(simulate(pingers(3), { seed }).violations).toEqual([])
     expect(simulate(pingers(5), { seed }).violations).toHaveLength(1)

@@ -78,7 +78,7 @@ describe('ctx.peers', () => {
     ])
   })
 
-  it('are not built eagerly in a large cluster', () => {
+  it('are not built eagerly in a large cluster', { tags: 'slow' }, () => {
     const crowd = scenario({
       title: 'A crowd',
       nodes: Object.fromEntries(

@@ -25,7 +25,7 @@ describe('a message storm', () => {
     )
   })
 
-  it('is undecided when the scenario ends it earlier by its events', () => {
+  it('is undecided when the scenario ends it earlier by its events', { tags: 'slow' }, () => {
     expect(simulate(scenario({ ...storm, events: 2_048 }), { seed: 1 })).toMatchObject({
       verdict: 'undecided',
       events: 2_048,
