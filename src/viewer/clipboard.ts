@@ -14,18 +14,14 @@ export async function copy(
   text: string,
   successMessage: string,
 ): Promise<void> {
-  const isCopied = await writeToClipboard(text)
-  viewer.notice.value = {
-    text: isCopied ? successMessage : 'The browser does not allow copying from this page.',
-  }
-}
-
-async function writeToClipboard(text: string): Promise<boolean> {
+  let isCopied = true
   try {
     await navigator.clipboard.writeText(text)
-    return true
   } catch {
-    return copyViaSelection(text)
+    isCopied = copyViaSelection(text)
+  }
+  viewer.notice.value = {
+    text: isCopied ? successMessage : 'The browser does not allow copying from this page.',
   }
 }
 

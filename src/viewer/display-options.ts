@@ -1,11 +1,7 @@
 import { signal } from '@preact/signals'
 import type { LaneArrangement } from './diagram/lanes.ts'
 
-export const panels = ['cluster', 'state', 'events', 'why', 'branch', 'history'] as const
-
-export type Panel = (typeof panels)[number]
-
-export const panelTitles: Readonly<Record<Panel, string>> = {
+export const panelTitles = {
   cluster: 'Cluster',
   state: 'State',
   events: 'Events',
@@ -13,6 +9,10 @@ export const panelTitles: Readonly<Record<Panel, string>> = {
   branch: 'What if',
   history: 'History',
 }
+
+export type Panel = keyof typeof panelTitles
+
+export const panels = Object.keys(panelTitles) as Panel[]
 
 /** The switches that decide which panels, lanes and messages are shown. */
 export class DisplayOptions {

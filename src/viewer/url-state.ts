@@ -1,4 +1,4 @@
-import { isObject } from '../simulator/data/kind.ts'
+import { type Fields, isObject } from '../simulator/data/kind.ts'
 import { deserialize, serialize } from '../simulator/data/serialize.ts'
 import type { AxisKind } from './model/axis.ts'
 import type { Change } from './model/what-if/changes.ts'
@@ -46,7 +46,7 @@ export function formatUrlState({
   if (run === 'branch') parameters.set('run', run)
   if (panel !== null && panel !== 'cluster') parameters.set('panel', panel)
   if (axis !== 'time') parameters.set('axis', axis)
-  if (view) parameters.set('view', view.map((position) => Math.round(position)).join('..'))
+  if (view) parameters.set('view', view.map(Math.round).join('..'))
   if (find) parameters.set('find', find)
   if (cone) parameters.set('cone', 'on')
   for (const id of lanes) parameters.append('lane', id)
@@ -98,8 +98,8 @@ function parseChange(text: string): Change[] {
 }
 
 function isChange(value: unknown): value is Change {
-  if (!isObject(value) || !('type' in value)) return false
-  const change = value as Readonly<Record<string, unknown>>
+  if (!isObject(value)) return false
+  const change = value as Fields
   return (
     change.type === 'shrunk' ||
     (change.type === 'inject' && isObject(change.timed)) ||

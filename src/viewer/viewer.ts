@@ -110,11 +110,10 @@ export function createViewer(embedded: EmbeddedData) {
 
   /** Moves the cursor to an entry and scrolls it into view. */
   function select(entry: number): void {
-    const last = run.value.timeline.length - 1
     batch(() => {
       menuAnchor.value = null
       isPlaying.value = false
-      cursor.value = Math.max(0, Math.min(last, entry))
+      cursor.value = Math.max(0, Math.min(run.value.timeline.length - 1, entry))
       viewport.reveal()
     })
   }
@@ -138,7 +137,8 @@ export function createViewer(embedded: EmbeddedData) {
       return
     }
     batch(() => {
-      showExplainedRun()
+      if (!showsExplainedRun.value)
+        setChanges(runs.shrunk === null ? [] : [{ type: 'shrunk' }], true)
       viewport.axisKind.value = 'focus'
       select(findFailureStep(steps, explained.timeline).entry)
       viewport.showEntries(runs.stepEntries.value!.indexOf(1), steps.at(-1)!.entry)
@@ -159,12 +159,6 @@ export function createViewer(embedded: EmbeddedData) {
       if (showsAll) viewport.showAll()
       else viewport.showAround(cursor.value, 120)
     })
-  }
-
-  /** Switches to the run that the steps refer to. */
-  function showExplainedRun(): void {
-    if (showsExplainedRun.value) return
-    setChanges(runs.shrunk === null ? [] : [{ type: 'shrunk' }], true)
   }
 
   /** Selects a step of the failure by its index, and zooms in until its events are legible. */

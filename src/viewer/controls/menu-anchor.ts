@@ -10,6 +10,6 @@ export function getMenuAnchor({ currentTarget, detail, type }: UIEvent): MenuAnc
   const { left, right, top, bottom } = (currentTarget as Element).getBoundingClientRect()
   const isFromKeyboard = detail === 0 && type !== 'pointerdown'
   // A menu opens towards the middle of the screen.
-  const x = right > innerWidth / 2 && left > innerWidth / 2 ? left : right
+  const x = left > innerWidth / 2 ? left : right
   return { x, y: top > innerHeight / 2 ? top : bottom, isFromKeyboard }
 }

@@ -40,7 +40,7 @@ export function Diagram() {
         </label>
       )}
       <TimeCharts />
-      <Legend colours={colours} />
+      {colours.value && <Legend />}
     </section>
   )
 }

@@ -1,9 +1,8 @@
-import type { Flight } from '../model/flights.ts'
 import type { Fold } from '../model/folds.ts'
 import { isNodeEvent } from '../model/timeline.ts'
 import type { MenuTarget } from '../model/what-if/change-options.ts'
 import { landmarkKinds } from './paint/paint-events.ts'
-import { findFoldAt } from './paint/paint-folds.ts'
+import { layOutFolds } from './paint/paint-folds.ts'
 import {
   computeFlightPath,
   entryToX,
@@ -27,12 +26,15 @@ const hitRadius = globalThis.matchMedia?.('(pointer: coarse)').matches ? 18 : 9
 
 /** The fold, event or message nearest to a point (in pixels), in that order of preference. */
 export function hitTest(scene: Scene, x: number, y: number): Hit | null {
-  const fold = findFoldAt(scene, x, y)
-  if (fold !== null) return { type: 'fold', fold }
-  const entry = findNearestEvent(scene, x, y)
-  if (entry !== null) return { type: 'event', entry }
-  const flight = findNearestFlight(scene, x, y)
-  return flight === null ? null : { type: 'flight', flight }
+  return findFoldAt(scene, x, y) ?? findNearestEvent(scene, x, y) ?? findNearestFlight(scene, x, y)
+}
+
+function findFoldAt(scene: Scene, x: number, y: number): Hit | null {
+  const found = layOutFolds(scene).find(
+    ({ left, top, width, height }) =>
+      x >= left - 2 && x <= left + width + 2 && y >= top - 1 && y <= top + height + 2,
+  )
+  return found ? { type: 'fold', fold: found.fold } : null
 }
 
 /** The simulated time and the lane at a point, in pixels. */
@@ -40,13 +42,13 @@ export function getTimeAndNodeAt(scene: Scene, x: number, y: number): MenuTarget
   const { axis, lanes } = scene
   const at = axis.timeAt(xToPosition(scene, x))
   const node = lanes.y.findIndex((middle) => Math.abs(middle - y) <= lanes.laneSpacing / 2)
-  return { type: 'moment', at, node: node < 0 ? null : node }
+  return { type: 'moment', at, node }
 }
 
-function findNearestEvent(scene: Scene, x: number, y: number): number | null {
+function findNearestEvent(scene: Scene, x: number, y: number): Hit | null {
   const { run, lanes, axis } = scene
   const { timeline } = run
-  let best: number | null = null
+  let best: Hit | null = null
   let distance = hitRadius
   for (
     let entry = axis.entryAt(xToPosition(scene, x - hitRadius));
@@ -57,34 +59,33 @@ function findNearestEvent(scene: Scene, x: number, y: number): number | null {
     if (dx > hitRadius) break
     const node = timeline.entryNodes[entry]!
     const kind = timeline.kind(entry)
-    const spansAllLanes = kind === 'violation'
-    const isAboveLanes = kind === 'fault' && y < lanes.headroom
+    const isAboveLanes = (kind === 'fault' || kind === 'violation') && y < lanes.headroom
     if (
       getOpacity(scene, entry) === 0 ||
       scene.folding.entries[entry] !== 0 ||
       (scene.focus?.[entry] === 0 && !landmarkKinds.has(kind)) ||
-      (node < 0 && !spansAllLanes && !isAboveLanes)
+      (node < 0 && !isAboveLanes) ||
+      !isNodeEvent(kind)
     )
       continue
-    if (!isNodeEvent(kind)) continue
-    const dy = isAboveLanes || (spansAllLanes && y < lanes.headroom) ? 0 : lanes.y[node]! - y
+    const dy = isAboveLanes ? 0 : lanes.y[node]! - y
     const candidateDistance = Math.hypot(dx, dy)
     if (candidateDistance < distance || (candidateDistance === distance && kind === 'deliver')) {
       distance = candidateDistance
-      best = entry
+      best = { type: 'event', entry }
     }
   }
   return best
 }
 
-function findNearestFlight(scene: Scene, x: number, y: number): Flight | null {
-  let best: Flight | null = null
+function findNearestFlight(scene: Scene, x: number, y: number): Hit | null {
+  let best: Hit | null = null
   let distance = 6
   for (const flight of listUnfoldedFlights(scene)) {
     const candidateDistance = distanceToSegment(x, y, computeFlightPath(scene, flight))
     if (candidateDistance < distance) {
       distance = candidateDistance
-      best = flight
+      best = { type: 'flight', flight }
     }
   }
   return best

@@ -1,4 +1,3 @@
-import type { ReadonlySignal } from '@preact/signals'
 import { useRef } from 'preact/hooks'
 import { Button } from '../controls/button.tsx'
 import { findMarkAt } from '../model/lane-marks.ts'
@@ -8,15 +7,7 @@ import { hideLane, moveLane, shiftLane, showAllLanes } from './lane-actions.ts'
 import type { Lanes } from './lanes.ts'
 
 /** Each node's name and current role beside its lane. Dragging reorders the lanes. */
-export function LaneNames({
-  run,
-  lanes,
-  zoom,
-}: {
-  run: ShownRun
-  lanes: ReadonlySignal<Lanes>
-  zoom: ReadonlySignal<number>
-}) {
+export function LaneNames({ run, lanes, zoom }: { run: ShownRun; lanes: Lanes; zoom: number }) {
   const viewer = useViewer()
   const list = useRef<HTMLUListElement>(null)
   const dragged = useRef<{ id: string; startY: number } | null>(null)
@@ -24,14 +15,13 @@ export function LaneNames({
   // Each node's roles over time.
   const marks = viewer.colours.getLaneMarks(run)
   // In pixels: `laneSpacing` is the distance between lanes, `headroom` the space above the first.
-  const { y, height, order, laneSpacing, headroom } = lanes.value
+  const { y, height, order, laneSpacing, headroom } = lanes
   const hiddenCount = nodes.length - order.length
   const onDrag = (event: PointerEvent) => {
     const dragState = dragged.current
     if (dragState === null || Math.abs(event.clientY - dragState.startY) < 6) return
     list.current!.setPointerCapture(event.pointerId)
-    const offsetY =
-      (event.clientY - list.current!.getBoundingClientRect().top) / zoom.value - headroom
+    const offsetY = (event.clientY - list.current!.getBoundingClientRect().top) / zoom - headroom
     moveLane(viewer, dragState.id, Math.floor(offsetY / laneSpacing))
   }
   const onDrop = () => {
@@ -41,7 +31,7 @@ export function LaneNames({
     <ul
       ref={list}
       class="lane-names"
-      style={{ height: `${height * zoom.value}px` }}
+      style={{ height: `${height * zoom}px` }}
       aria-label="Nodes"
       onPointerMove={onDrag}
       onPointerUp={onDrop}
@@ -60,7 +50,7 @@ export function LaneNames({
         return (
           <li
             key={id}
-            style={{ top: `${y[node]! * zoom.value}px` }}
+            style={{ top: `${y[node]! * zoom}px` }}
             class={client ? 'client' : ''}
             title={`${id} (${kind}); drag it to order the lanes`}
             onPointerDown={(event) => {

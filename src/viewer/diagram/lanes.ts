@@ -10,18 +10,7 @@ export interface LaneArrangement {
 }
 
 /** The vertical layout of the lanes: servers first, then clients. */
-export interface Lanes {
-  /** Node indices from top to bottom. Nodes that never start have no lane. */
-  readonly order: readonly number[]
-  /** Each lane's centre in pixels, by node index; far off screen for a node without a lane. */
-  readonly y: readonly number[]
-  readonly height: number
-  /** Space above the first lane, for the axis and cluster-wide faults. */
-  readonly headroom: number
-  /** Distance between lanes in pixels. */
-  readonly laneSpacing: number
-  readonly isShown: (node: number) => boolean
-}
+export type Lanes = ReturnType<typeof layOutLanes>
 
 /** Heights of the rows above the lanes, in pixels. */
 const headerHeights = { axis: 22, faults: 16, bars: 28 } as const
@@ -34,7 +23,7 @@ export function layOutLanes(
   availableHeight: number,
   { first, hidden }: LaneArrangement,
   bands: readonly Band[] = [],
-): Lanes {
+) {
   // Bands are fault intervals. Partitions (`cut`) and link faults get bars above the lanes.
   const hasBars = bands.some(({ kind }) => kind === 'cut' || kind === 'link')
   const headroom = headerHeights.axis + headerHeights.faults + (hasBars ? headerHeights.bars : 0)
@@ -55,11 +44,15 @@ export function layOutLanes(
     return position < 0 ? offscreenY : headroom + laneSpacing * (position + 0.5)
   })
   return {
+    /** Node indices from top to bottom. Nodes that never start have no lane. */
     order,
+    /** Each lane's centre in pixels, by node index; far off screen for a node without a lane. */
     y,
+    /** Distance between lanes in pixels. */
     laneSpacing,
+    /** Space above the first lane, for the axis and cluster-wide faults. */
     headroom,
     height: headroom + laneSpacing * order.length + 12,
-    isShown: (node) => node >= 0 && y[node]! > offscreenY,
+    isShown: (node: number) => node >= 0 && y[node]! > offscreenY,
   }
 }

@@ -1,16 +1,13 @@
-import type { ReadonlySignal } from '@preact/signals'
 import { Button } from '../controls/button.tsx'
 import { useViewer } from '../viewer-context.ts'
-import type { Colours } from './colours.ts'
 import { listLegendSymbols } from './legend-symbols.tsx'
 
 /** Number of epochs (terms, ballots or views) listed individually. */
 const maxEpochs = 12
 
 /** Explains the colours and symbols of this run, and lets the user hide message types. */
-export function Legend({ colours }: { colours: ReadonlySignal<Colours | null> }) {
+export function Legend() {
   const viewer = useViewer()
-  if (colours.value === null) return null
   const hues = viewer.colours.hues.value
   const run = viewer.run.value
   // Marks are a node's roles over time; a leader or a decided node is emphasized.

@@ -20,12 +20,12 @@ import { computeFlightPath, entryToX, entryToY, positionToX, type Scene, timeToX
 export function Overlay({
   scene: sceneSignal,
   hovered,
-  isMain,
+  isSelectedRun,
 }: {
   scene: ReadonlySignal<Scene | null>
   hovered: ReadonlySignal<Hit | null>
   /** Whether the cursor is in this run. The other run shows only the playhead. */
-  isMain: ReadonlySignal<boolean>
+  isSelectedRun: boolean
 }) {
   const viewer = useViewer()
   const scene = sceneSignal.value
@@ -33,7 +33,6 @@ export function Overlay({
   const cursor = viewer.cursor.value
   const { run, lanes, width } = scene
   const { zoom } = scene.colours
-  const isSelectedRun = isMain.value
   const isBetweenEvents = viewer.isPlaying.value || !isSelectedRun
   const x = isBetweenEvents ? timeToX(scene, viewer.playhead.value) : entryToX(scene, cursor)
   const node = isBetweenEvents ? -1 : run.timeline.entryNodes[cursor]!

@@ -110,7 +110,7 @@ export function computeFlightPath(scene: Scene, flight: Flight): FlightPath {
   // Lifts a message to oneself off its lane.
   const bulge = from === to ? -lanes.laneSpacing * 0.3 : 0
   if (status === 'lost' && endedAt <= sentAt) {
-    const x1 = timeToX(scene, sentAt + lostFraction * getMedianLatency(run.timeline, run.flights))
+    const x1 = timeToX(scene, sentAt + lostFraction * getMedianLatency(run))
     const minLength = axis.kind === 'time' ? 0 : 6
     return {
       x0,
@@ -130,7 +130,7 @@ export function computeFlightPath(scene: Scene, flight: Flight): FlightPath {
   return { x0, y0, x1: Math.min(x1, x2), y1: target + bulge, x2 }
 }
 
-function getMedianLatency(timeline: Timeline, flights: readonly Flight[]): number {
+function getMedianLatency({ timeline, flights }: ShownRun): number {
   return getOrCreate(medianLatencies, timeline, () => {
     const latencies = flights
       .filter(({ status }) => status === 'delivered')

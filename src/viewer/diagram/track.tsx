@@ -202,7 +202,7 @@ export function Track({
   return (
     <div ref={track} class={`track ${isMain.value ? 'main' : 'beside'}`} data-run={run.name}>
       <div class="track-scroll">
-        <LaneNames run={run} lanes={lanes} zoom={zoom} />
+        <LaneNames run={run} lanes={lanes.value} zoom={zoom.value} />
         {/* biome-ignore lint/a11y/noStaticElementInteractions: keyboard shortcuts and the event table offer the same actions */}
         <div
           ref={frame}
@@ -227,7 +227,7 @@ export function Track({
             role="img"
             aria-label={`The ${run.name} run as a diagram; the Events panel shows the same data as a table.`}
           />
-          <Overlay scene={scene} hovered={hovered} isMain={isMain} />
+          <Overlay scene={scene} hovered={hovered} isSelectedRun={isMain.value} />
         </div>
       </div>
       {runs.branch.value !== null && <span class="track-name">{run.name}</span>}

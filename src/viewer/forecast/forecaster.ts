@@ -1,6 +1,5 @@
 import { signal } from '@preact/signals'
 import type { LiveScenario } from '../../explore/recording/live-scenario.ts'
-import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { ShownRun } from '../model/shown-run.ts'
 import {
   type FailureSample,
@@ -24,11 +23,10 @@ export class Forecaster {
   readonly forecast = signal<Forecast | null>(null)
   private worker: FuturesWorker | null = null
 
-  /** Starts estimating. `live` is the runnable scenario; each plan is the inputs of one future. */
+  /** Starts estimating. `live` is the runnable scenario. */
   async start(run: ShownRun, live: LiveScenario): Promise<void> {
     this.stop()
-    const { property } = run.recording.violations[0]!
-    const worker = createFuturesWorker()
+    const worker = createFuturesWorker(run.recording.violations[0]!.property)
     this.worker = worker
     let forecast: Forecast = { run, samples: [], state: 'running' }
     const update = (next: Partial<Forecast>) => {
@@ -37,8 +35,7 @@ export class Forecaster {
     }
     update({})
     try {
-      const checkPlans = (plans: readonly Plan[]) => worker.checkPlans(plans, property)
-      for await (const samples of sampleFailureProbability(run, live, checkPlans))
+      for await (const samples of sampleFailureProbability(run, live, worker.checkPlans))
         update({ samples })
       update({ state: 'whole' })
     } catch (error) {
@@ -48,9 +45,8 @@ export class Forecaster {
   }
 
   stop(): void {
-    const { worker } = this
+    this.worker?.terminate()
     this.worker = null
-    worker?.terminate()
     const { value } = this.forecast
     if (value?.state === 'running') this.forecast.value = { ...value, state: 'stopped' }
   }

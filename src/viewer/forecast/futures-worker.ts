@@ -11,8 +11,7 @@ globalThis.onmessage = ({ data: { plans, property } }) =>
  * run fails when it is continued with other seeds. It loads the page's embedded code from a blob,
  * because a `file:` page can load nothing else.
  */
-export function createFuturesWorker() {
-  let rejectPending = (_: Error): void => {}
+export function createFuturesWorker(property: string) {
   const code = document.getElementById('lightcone-live')!.textContent!
   // A classic script in strict mode: browsers refuse module workers on `file:` pages.
   const url = URL.createObjectURL(
@@ -21,12 +20,12 @@ export function createFuturesWorker() {
   const worker = new Worker(url)
 
   /**
-   * Returns, for each plan, whether it violates `property`.
-   * @throws Error if the worker cannot start or is terminated.
+   * Returns, for each plan, whether it violates `property`. It never settles once the worker is
+   * terminated.
+   * @throws Error if the worker cannot start.
    */
-  function checkPlans(plans: readonly Plan[], property: string): Promise<readonly boolean[]> {
+  function checkPlans(plans: readonly Plan[]): Promise<readonly boolean[]> {
     return new Promise((resolve, reject) => {
-      rejectPending = reject
       worker.onmessage = ({ data }: MessageEvent<readonly boolean[]>) => resolve(data)
       worker.onerror = ({ message }) =>
         reject(new Error(message || 'This browser does not allow Web Workers on this page.'))
@@ -37,7 +36,6 @@ export function createFuturesWorker() {
   function terminate(): void {
     worker.terminate()
     URL.revokeObjectURL(url)
-    rejectPending(new Error('The worker was terminated.'))
   }
 
   return { checkPlans, terminate }

@@ -3,6 +3,7 @@ import { equal } from '../../simulator/data/equal.ts'
 import { describeFault } from '../../simulator/faults/describe.ts'
 import { type Fault, isPermanent } from '../../simulator/faults/fault.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
+import type { PartitionShape } from '../../simulator/network/partition.ts'
 import type { Timeline } from './timeline.ts'
 
 /** A time interval during which a fault affects some nodes. */
@@ -67,7 +68,12 @@ export function computeBands(timeline: Timeline): Band[] {
       const bandKind = getBandKind(fault)
       if (bandKind === null) continue
       const sides =
-        bandKind === 'cut' && fault.type === 'partition' ? assignSides(fault, nodes) : undefined
+        fault.type === 'partition' &&
+        new Map(
+          listSides(fault.cut, nodes).flatMap((ids, side) =>
+            ids.map((id) => [nodes.indexOf(id), side]),
+          ),
+        )
       const affected = sides ? [...sides.keys()] : listAffectedNodes(fault, nodes)
       open.push({
         kind: bandKind,
@@ -129,29 +135,21 @@ function listAffectedNodes(fault: Fault, nodes: readonly string[]): number[] {
   return [...new Set(endpoints.map((id) => nodes.indexOf(id)))]
 }
 
-function assignSides(
-  { cut }: Extract<Fault, { type: 'partition' }>,
-  nodes: readonly string[],
-): Map<number, number> {
-  const groups = (() => {
-    switch (cut.shape) {
-      case 'groups':
-        return cut.groups
-      case 'oneWay':
-        return [cut.from, cut.to]
-      case 'bridge':
-        return [...cut.sides, [cut.bridge]]
-      case 'ring':
-        return cut.ring.map((id) => [id])
-      case 'isolate':
-        return [[cut.node], nodes.filter((id) => id !== cut.node)]
-      default:
-        return cut satisfies never
-    }
-  })()
-  return new Map(
-    groups.flatMap((group, side) => group.map((id): [number, number] => [nodes.indexOf(id), side])),
-  )
+function listSides(cut: PartitionShape, nodes: readonly string[]) {
+  switch (cut.shape) {
+    case 'groups':
+      return cut.groups
+    case 'oneWay':
+      return [cut.from, cut.to]
+    case 'bridge':
+      return [...cut.sides, [cut.bridge]]
+    case 'ring':
+      return cut.ring.map((id) => [id])
+    case 'isolate':
+      return [[cut.node], nodes.filter((id) => id !== cut.node)]
+    default:
+      return cut satisfies never
+  }
 }
 
 /** The nodes outside the largest side of a partition. */

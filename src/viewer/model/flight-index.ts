@@ -38,5 +38,3 @@ export function createFlightIndex(
 
   return { between, at }
 }
-
-export type FlightIndex = ReturnType<typeof createFlightIndex>

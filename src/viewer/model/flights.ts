@@ -3,7 +3,7 @@
 // called entries; this module matches the two per link. Sends left unmatched at the end of the run
 // are still in flight.
 
-import { getOrCreate } from '../../simulator/data/collections.ts'
+import { appendTo } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { getDisconnectReason } from '../../simulator/node/connection.ts'
 import type { Timeline } from './timeline.ts'
@@ -37,16 +37,13 @@ export interface Flight {
   readonly message: { readonly type: string }
 }
 
-/** One copy of the `sent`th message: sent at time `at`, and scheduled to arrive at `arrival`. */
+/** One copy of a sent message, which no event may have delivered or lost yet. */
 interface ExpectedArrival {
-  readonly sent: number
-  readonly at: Micros
-  readonly arrival: Micros
-  readonly message: unknown
+  /** Its flight if no event does. */
+  readonly flight: Flight
   /** If corrupted, the delivered message may differ from the sent one. */
   readonly isDamaged: boolean
   isMatched: boolean
-  duplicated: boolean
 }
 
 /** Every copy of every message, in the order of sending. */
@@ -75,18 +72,18 @@ export function reconstructFlights(timeline: Timeline): Flight[] {
       message,
       at,
       reason === 'cut in flight',
-    )
+    )?.flight
     // Sends over a connection have no entry.
-    const origin = reason === 'cut in flight' && match !== null ? -1 : timeline.entryCauses[entry]!
-    const isDamaged = kind === 'corrupted' || (match !== null && match.message !== message)
+    const origin = reason === 'cut in flight' && match ? -1 : timeline.entryCauses[entry]!
+    const isDamaged = kind === 'corrupted' || (match && match.message !== message)
     const status: DeliveryStatus =
       kind === 'lost' ? 'lost' : isDamaged ? 'damaged' : held.has(detail) ? 'late' : 'delivered'
     flights.push({
       sent: match?.sent ?? -1,
       from,
       to,
-      sentAt: match?.at ?? (origin >= 0 ? timeline.times[origin]! : at),
-      due: match?.arrival ?? at,
+      sentAt: match?.sentAt ?? (origin >= 0 ? timeline.times[origin]! : at),
+      due: match?.due ?? at,
       endedAt: at,
       origin,
       end: entry,
@@ -95,49 +92,36 @@ export function reconstructFlights(timeline: Timeline): Flight[] {
       message: message as Flight['message'],
     })
   }
-  for (const [link, arrivals] of expected)
-    for (const { sent, at, message, isMatched, duplicated, arrival } of arrivals) {
-      if (isMatched || arrival < timeline.end) continue
-      const [from, to] = link.split('>').map(Number) as [number, number]
-
-      flights.push({
-        sent,
-        from,
-        to,
-        sentAt: at,
-        due: arrival,
-        duplicated,
-        message: message as Flight['message'],
-        origin: -1,
-        end: -1,
-        status: 'flying',
-        endedAt: timeline.end,
-      })
-    }
+  for (const { flight, isMatched } of [...expected.values()].flat())
+    if (!isMatched && flight.due >= timeline.end) flights.push(flight)
   return flights.sort((a, b) => a.sentAt - b.sentAt || a.sent - b.sent)
 }
 
 /** The scheduled arrival of each copy, by link, in send order. */
-function listExpectedArrivals(timeline: Timeline): Map<string, ExpectedArrival[]> {
-  const { sent, details } = timeline.recording
+function listExpectedArrivals({ recording: { sent, details }, end }: Timeline) {
   const links = new Map<string, ExpectedArrival[]>()
-  for (const [index, at] of sent.at.entries()) {
-    const key = `${sent.from[index]}>${sent.to[index]}`
-    const link = getOrCreate(links, key, () => [])
-    const message = details[sent.detail[index]!]
+  for (const [index, sentAt] of sent.at.entries()) {
+    const from = sent.from[index]!
+    const to = sent.to[index]!
     const arrivals = sent.arrivals[index]!
-    const isDamaged = sent.damage[index] !== undefined
-    const duplicated = arrivals.length > 1
     // A message dropped on sending ends at its send time.
     for (const delay of arrivals.length === 0 ? [0] : arrivals)
-      link.push({
-        sent: index,
-        at,
-        arrival: at + delay,
-        message,
-        isDamaged,
+      appendTo(links, `${from}>${to}`, {
+        flight: {
+          sent: index,
+          from,
+          to,
+          sentAt,
+          due: sentAt + delay,
+          endedAt: end,
+          origin: -1,
+          end: -1,
+          status: 'flying',
+          duplicated: arrivals.length > 1,
+          message: details[sent.detail[index]!] as Flight['message'],
+        },
+        isDamaged: sent.damage[index] !== undefined,
         isMatched: false,
-        duplicated,
       })
   }
   return links
@@ -160,15 +144,16 @@ function matchArrival(
   if (first > 64) link.splice(0, first)
   for (let index = first > 64 ? 0 : first; index < link.length; index++) {
     const candidate = link[index]!
-    if (candidate.at > now) break
-    if (candidate.isMatched || (candidate.arrival > now && !isCut)) continue
-    const isSame = candidate.message === message
+    const { sentAt, due } = candidate.flight
+    if (sentAt > now) break
+    if (candidate.isMatched || (due > now && !isCut)) continue
+    const isSame = candidate.flight.message === message
     if (!isSame && !candidate.isDamaged) continue
-    if (isSame && candidate.arrival === now) {
+    if (isSame && due === now) {
       best = candidate
       break
     }
-    if (best === null || (isSame && best.message !== message)) best = candidate
+    if (best === null || (isSame && best.flight.message !== message)) best = candidate
   }
   if (best !== null) best.isMatched = true
   return best

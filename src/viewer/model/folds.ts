@@ -49,13 +49,14 @@ interface Burst {
   isLost: boolean
 }
 
-/** Fold at least `rounds` consecutive bursts of one type that are at most `gap` pixels apart. */
-const repetitionRule = { gap: 76, rounds: 6 }
-/** Fold bursts of any type that are too close to tell apart. Short sequences stay unfolded. */
-const crowdingRules = [
-  { gap: 7, rounds: 10 },
-  { gap: 3, rounds: 4 },
-] as const
+/** Each rule folds at least `rounds` related, consecutive bursts at most `gap` pixels apart. */
+const rules = [
+  // Bursts of any type that are too close to tell apart. Short sequences stay unfolded.
+  { gap: 7, rounds: 10, areRelated: isSameEpoch },
+  { gap: 3, rounds: 4, areRelated: isSameEpoch },
+  // Bursts of one type.
+  { gap: 76, rounds: 6, areRelated: isRepetition },
+]
 
 /** Folds repeated or crowded messages. `scale` is in pixels per axis unit. */
 export function foldFlights(
@@ -66,14 +67,17 @@ export function foldFlights(
 ): Folding {
   const folds: Fold[] = []
   let remaining = groupIntoBursts(timeline, axis, flights)
-  for (const { gap, rounds, areRelated } of [
-    ...crowdingRules.map((rule) => ({ ...rule, areRelated: isSameEpoch })),
-    { ...repetitionRule, areRelated: isRepetition },
-  ]) {
-    const found = remaining.map((sequence) => findChains(sequence, gap / scale, rounds, areRelated))
-    folds.push(...found.flatMap(({ chained }) => chained.map(createFold)))
-    remaining = found.flatMap((chain) => chain.left)
-  }
+  for (const { gap, rounds, areRelated } of rules)
+    remaining = remaining.flatMap((bursts) => {
+      const betweenFolds: Burst[][] = [[]]
+      for (const chain of splitIntoChains(bursts, gap / scale, areRelated))
+        if (chain.length < rounds) betweenFolds.at(-1)!.push(...chain)
+        else {
+          folds.push(createFold(chain))
+          betweenFolds.push([])
+        }
+      return betweenFolds
+    })
   // `origin` and `end` index the events that sent and ended a message; -1 if there is none.
   const folded = new Set(folds.flatMap(({ flights }) => flights))
   const entries = new Uint8Array(timeline.length)
@@ -87,8 +91,8 @@ export function foldFlights(
     if (flight.end >= 0) entries[flight.end] = 0
   }
   for (const { flights } of folds) {
-    const first = flights.find(({ origin }) => entries[origin] === 1)?.origin
-    if (first !== undefined) entries[first] = 2
+    const first = flights.find(({ origin }) => entries[origin] === 1)
+    if (first) entries[first.origin] = 2
   }
   return { folds, isFolded: (flight) => folded.has(flight), entries }
 }
@@ -113,36 +117,15 @@ function groupIntoBursts(timeline: Timeline, axis: Axis, flights: readonly Fligh
   return senders
 }
 
-/**
- * Splits bursts into chains of at least `minLength` related neighbours, and the sequences left
- * between them.
- */
-function findChains(
-  bursts: readonly Burst[],
-  gap: number,
-  minLength: number,
-  areRelated: (a: Burst, b: Burst) => boolean,
-) {
-  const chained: Burst[][] = []
-  const left: Burst[][] = []
-  let chain: Burst[] = []
-  let rest: Burst[] = []
-  const close = () => {
-    if (chain.length >= minLength) {
-      chained.push(chain)
-      if (rest.length > 0) left.push(rest)
-      rest = []
-    } else rest.push(...chain)
-    chain = []
+/** Splits bursts into chains of related neighbours that are at most `gap` apart. */
+function splitIntoChains(bursts: readonly Burst[], gap: number, areRelated: typeof isSameEpoch) {
+  const chains: Burst[][] = []
+  for (const [index, burst] of bursts.entries()) {
+    const last = bursts[index - 1]
+    if (last && burst.at - last.at <= gap && areRelated(last, burst)) chains.at(-1)!.push(burst)
+    else chains.push([burst])
   }
-  for (const burst of bursts) {
-    const last = chain.at(-1)
-    if (last && (burst.at - last.at > gap || !areRelated(last, burst))) close()
-    chain.push(burst)
-  }
-  close()
-  if (rest.length > 0) left.push(rest)
-  return { chained, left }
+  return chains
 }
 
 function isSameEpoch(a: Burst, b: Burst): boolean {

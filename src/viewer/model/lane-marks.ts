@@ -1,5 +1,5 @@
 import type { RecordedNode } from '../../explore/recording/recording.ts'
-import { isObject } from '../../simulator/data/kind.ts'
+import { type Fields, isObject } from '../../simulator/data/kind.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { ParentState } from '../../simulator/node/parts/part-kind.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
@@ -42,8 +42,7 @@ export function computeLaneMarks(
       getStatus(recording.nodes[node]!, state),
     )
     const last = marks[node]!.at(-1)
-    if (status === null || (last && last.role === status.role && last.epoch === status.epoch))
-      continue
+    if (status === null || (last?.role === status.role && last.epoch === status.epoch)) continue
     marks[node]!.push({ ...status, from: timeline.times[entry]!, entry })
   }
   return marks
@@ -58,7 +57,7 @@ export function getStatusFromFields(
   [role, epoch]: NonNullable<RecordedNode['lane']>,
   state: unknown,
 ): NodeStatus {
-  const fields = (state ?? {}) as Readonly<Record<string, unknown>>
+  const fields = (state ?? {}) as Fields
   const name = getTagName(fields[role]) ?? shortJson(fields[role])
   return {
     role: name,
@@ -74,7 +73,7 @@ function isLeaderRole(role: string): boolean {
 /** Guesses the role and epoch from conventional field names. */
 export function inferStatus(state: unknown, id?: string): NodeStatus | null {
   if (!isObject(state)) return null
-  const fields = state as Readonly<Record<string, unknown>>
+  const fields = state as Fields
   const role = getRoleName(fields, id)
   const epoch =
     fields.currentTerm ??
@@ -92,10 +91,7 @@ export function inferStatus(state: unknown, id?: string): NodeStatus | null {
 /**
  * Reads a role from a tag such as `role: 'leader'`, a flag such as `isLeader`, or `leader: 'n1'`.
  */
-function getRoleName(
-  fields: Readonly<Record<string, unknown>>,
-  id: string | undefined,
-): string | null {
+function getRoleName(fields: Fields, id: string | undefined): string | null {
   const tag = getTagName(
     fields.role ?? fields.status ?? fields.phase ?? fields.state ?? fields.mode,
   )
@@ -116,14 +112,11 @@ function getStatusFromNestedProtocols(parts: unknown): NodeStatus | null {
     ([kind, instances]) =>
       Object.entries(instances).flatMap(([id, part]) => {
         const status = inferStatus(part?.state)
-        return status === null ? [] : [{ name: id === '' ? kind : id, ...status }]
+        return status === null ? [] : [{ name: id === '' ? kind : id, status }]
       }),
   )
-  const [only] = statuses
-  if (only === undefined) return null
-  if (statuses.length === 1)
-    return { role: only.role, epoch: only.epoch, isEmphasized: only.isEmphasized }
-  const led = statuses.filter(({ isEmphasized }) => isEmphasized).map(({ name }) => name)
+  if (statuses.length < 2) return statuses[0]?.status ?? null
+  const led = statuses.filter(({ status }) => status.isEmphasized).map(({ name }) => name)
   return {
     role: led.length === 0 ? 'leads none' : `leads ${led.join(', ')}`,
     epoch: '',

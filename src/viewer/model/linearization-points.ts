@@ -11,7 +11,14 @@ export function computeLinearizationPoints(
   history: History,
   end: Micros,
 ) {
-  const latest = computeLatestTimes(operations, history, end)
+  // The latest time at which each operation can take effect and still precede all later ones.
+  const latest: Micros[] = []
+  for (let index = operations.length - 1; index >= 0; index--) {
+    const bound = latest[index + 1] ?? end
+    // An operation that never returned is bounded only by its successor.
+    const { returnedAt, invokedAt = 0 } = history[operations[index]!.place]!
+    latest[index] = Math.max(invokedAt, Math.min(bound, returnedAt ?? bound))
+  }
   let earliest = 0
   return operations.map(({ place, text }, index) => {
     const start = Math.max(earliest, history[place]!.invokedAt ?? 0)
@@ -19,22 +26,4 @@ export function computeLinearizationPoints(
     earliest = at
     return { operationIndex: place, text, at }
   })
-}
-
-/** The latest time at which each operation can take effect and still precede all later ones. */
-function computeLatestTimes(
-  operations: DrawnLinearization['operations'],
-  history: History,
-  end: Micros,
-): number[] {
-  let latest = end
-  return operations
-    .toReversed()
-    .map(({ place }) => {
-      const { returnedAt, invokedAt = 0 } = history[place]!
-      // An operation that never returned is bounded only by its successor.
-      latest = Math.max(invokedAt, Math.min(latest, returnedAt ?? latest))
-      return latest
-    })
-    .reverse()
 }

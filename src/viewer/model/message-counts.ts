@@ -1,20 +1,12 @@
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { ShownRun } from './shown-run.ts'
 
-/** Message statistics of a run, in equal time buckets. */
-export interface MessageCounts {
-  /** In µs. */
-  readonly bucketWidth: Micros
-  /** Messages sent per bucket. */
-  readonly sent: readonly number[]
-  /** Lost messages, by the bucket in which they were sent. */
-  readonly lost: readonly number[]
-  /** Peak number of messages in flight per bucket. */
-  readonly inFlight: readonly number[]
-}
-
-/** Counts a run's flights: each copy of a message, from sending to delivery or loss. */
-export function countMessages({ flights, timeline }: ShownRun, bucketCount: number): MessageCounts {
+/**
+ * Counts a run's flights (each copy of a message, from sending to delivery or loss) in equal time
+ * buckets of `bucketWidth` µs: those `sent` in each, those of them that are `lost`, and the peak
+ * number `inFlight`.
+ */
+export function countMessages({ flights, timeline }: ShownRun, bucketCount: number) {
   const bucketWidth = timeline.end / bucketCount
   const sent = Array.from({ length: bucketCount }, () => 0)
   const lost = [...sent]

@@ -7,23 +7,12 @@ import { Button } from '../controls/button.tsx'
 /** Longer lists show only their last items until expanded. */
 const maxItems = 12
 
-/** Starts watching the field at a path. */
-type WatchField = (path: readonly string[]) => void
-
 /** Renders a value as a tree, highlighting its differences from `before`. */
-export function StateTree({
-  value,
-  before,
-  watch,
-}: {
-  value: unknown
-  before: unknown
-  watch: WatchField
-}) {
-  if (listNamedChildren(value) === null) return <Leaf value={value} before={before} />
+export function StateTree(props: Omit<FieldsProps, 'path' | 'ancestors'>) {
+  if (listNamedChildren(props.value) === null) return <Leaf {...props} />
   return (
     <ul class="tree">
-      <Fields value={value} before={before} path={[]} ancestors={[]} watch={watch} />
+      <Fields {...props} path={[]} ancestors={[]} />
     </ul>
   )
 }
@@ -34,7 +23,8 @@ interface FieldsProps {
   readonly path: readonly string[]
   /** The enclosing objects, for detecting cycles. */
   readonly ancestors: readonly unknown[]
-  readonly watch: WatchField
+  /** Starts watching the field at a path. */
+  readonly watch: (path: readonly string[]) => void
 }
 
 function Fields({ value, before, path, ancestors, watch }: FieldsProps) {
@@ -77,7 +67,8 @@ function Fields({ value, before, path, ancestors, watch }: FieldsProps) {
   )
 }
 
-function Field({ value, before, path, ancestors, watch }: FieldsProps) {
+function Field(props: FieldsProps) {
+  const { value, before, path, ancestors, watch } = props
   const isChanged = !equal(value, before)
   const name = (
     <Button
@@ -95,7 +86,7 @@ function Field({ value, before, path, ancestors, watch }: FieldsProps) {
   if (count === 0 || ancestors.includes(value))
     return (
       <li class={isChanged ? 'changed' : ''}>
-        {name} <Leaf value={value} before={before} />
+        {name} <Leaf {...props} />
       </li>
     )
   const text = shortJson(value, 56)
@@ -113,7 +104,7 @@ function Field({ value, before, path, ancestors, watch }: FieldsProps) {
           {name} <span class="count">{Array.isArray(value) ? `[${count}]` : `{${count}}`}</span>
         </summary>
         <ul>
-          <Fields value={value} before={before} path={path} ancestors={ancestors} watch={watch} />
+          <Fields {...props} />
         </ul>
       </details>
     </li>

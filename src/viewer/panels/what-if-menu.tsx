@@ -82,5 +82,5 @@ export function WhatIfMenu() {
 function describeTarget(run: ShownRun, target: MenuTarget): string {
   if (target.type === 'event') return describeEvent(run.timeline.event(target.entry))
   if (target.type === 'flight') return describeFlight(run.timeline, target.flight).split('\n')[0]!
-  return target.node === null ? '' : run.recording.nodes[target.node]!.id
+  return run.recording.nodes[target.node]?.id ?? ''
 }

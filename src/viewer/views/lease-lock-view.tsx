@@ -2,7 +2,7 @@ import { ms } from '../../simulator/kernel/time.ts'
 import type { Queues } from '../../systems/lease-lock/queues.ts'
 import type { LeaseServer } from '../../systems/lease-lock/server.ts'
 import { getNestedRaftServers, getNestedRaftStatus } from './shared/nested-raft.ts'
-import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+import type { ProtocolView } from './shared/protocol-view.ts'
 import { type GridRow, StateGrid } from './shared/state-grid.tsx'
 
 /** Lease locks: holders, waiters and remaining lease times, according to the latest leader. */
@@ -11,15 +11,14 @@ export default {
   kinds: ['lease-server'],
   getStatus: getNestedRaftStatus,
   Panel({ nodes }) {
-    const getLeaderState = ({ state }: ViewedNode<LeaseServer>) => state.reign
     const [leader] = nodes
-      .filter(getLeaderState)
-      .sort((a, b) => getLeaderState(b)!.term - getLeaderState(a)!.term)
+      .filter(({ state }) => state.reign)
+      .sort((a, b) => b.state.reign!.term - a.state.reign!.term)
     if (leader === undefined) return <p class="empty">No server leads.</p>
     const queues = getNestedRaftServers(leader.state, 'log')[0]!.replica.machine as Queues
     const rows = Object.entries(queues).flatMap(([name, { owners, token }]) =>
       owners.map((id, position): GridRow => {
-        const until = getLeaderState(leader)!.leases[id]
+        const until = leader.state.reign!.leases[id]
         const remaining =
           until === undefined
             ? ''

@@ -1,10 +1,6 @@
-import {
-  isOpen,
-  type Site,
-  type TransactionState,
-} from '../../protocols/three-phase-commit/site.ts'
+import { isOpen, type Site } from '../../protocols/three-phase-commit/site.ts'
 import type { ProtocolView } from './shared/protocol-view.ts'
-import { TransactionTable } from './shared/transaction-table.tsx'
+import { createTransactionTable } from './shared/transaction-table.tsx'
 
 // The cell style `open` is the warning colour, for something pending or out of date.
 
@@ -21,18 +17,11 @@ export default {
     if (open) return { role: open.round ? 'coordinates' : open.status, isEmphasized: true }
     return { role: transactions.at(-1)?.status ?? 'idle' }
   },
-  Panel({ nodes }) {
-    return (
-      <TransactionTable
-        nodes={nodes}
-        listTransactions={(state) => Object.keys(state.transactions)}
-        describeStatus={(state, name) => formatStatus(state.transactions[name])}
-      />
-    )
-  },
+  Panel: createTransactionTable((state) => Object.keys(state.transactions), describeStatus),
 } satisfies ProtocolView<Site>
 
-function formatStatus(transaction: TransactionState | undefined): [tone: string, text: string] {
+function describeStatus(state: Site, name: string): [tone: string, text: string] {
+  const transaction = state.transactions[name]
   if (transaction === undefined) return ['', '']
   if (!isOpen(transaction))
     return transaction.status === 'commit' ? ['good', '✓ commit'] : ['bad', '✗ abort']

@@ -1,7 +1,7 @@
 import type { Coordinator } from '../../protocols/two-phase-commit/coordinator.ts'
 import type { Participant } from '../../protocols/two-phase-commit/participant.ts'
 import type { ProtocolView } from './shared/protocol-view.ts'
-import { TransactionTable } from './shared/transaction-table.tsx'
+import { createTransactionTable } from './shared/transaction-table.tsx'
 
 type Site = Coordinator | Participant
 
@@ -14,25 +14,16 @@ export default {
   kinds: ['coordinator', 'participant'],
   getStatus(state) {
     if (isCoordinator(state)) {
-      const voting = Object.keys(state.voting).length
-      const committed = Object.keys(state.committed).length
-      if (voting > 0) return { role: 'voting', isEmphasized: true }
-      return { role: committed > 0 ? 'committing' : 'idle', isEmphasized: committed > 0 }
+      if (Object.keys(state.voting).length > 0) return { role: 'voting', isEmphasized: true }
+      const isCommitting = Object.keys(state.committed).length > 0
+      return { role: isCommitting ? 'committing' : 'idle', isEmphasized: isCommitting }
     }
     const transactions = Object.values(state.transactions)
-    const uncertain = transactions.filter(({ status }) => status === 'uncertain').length
-    if (uncertain > 0) return { role: 'uncertain', isEmphasized: true }
+    if (transactions.some(({ status }) => status === 'uncertain'))
+      return { role: 'uncertain', isEmphasized: true }
     return { role: transactions.at(-1)?.status ?? 'idle' }
   },
-  Panel({ nodes }) {
-    return (
-      <TransactionTable
-        nodes={nodes}
-        listTransactions={listTransactions}
-        describeStatus={describeStatus}
-      />
-    )
-  },
+  Panel: createTransactionTable(listTransactions, describeStatus),
 } satisfies ProtocolView<Site>
 
 function isCoordinator(state: Site): state is Coordinator {

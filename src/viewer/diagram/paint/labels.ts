@@ -46,10 +46,7 @@ export function createLabels(context: CanvasRenderingContext2D, colours: Colours
   /** Writes text along a line, near its midpoint. Returns whether it fit. */
   function writeAlong(
     text: string,
-    x0: number,
-    y0: number,
-    x1: number,
-    y1: number,
+    { x0, y0, x1, y1 }: Record<'x0' | 'y0' | 'x1' | 'y1', number>,
     colour: string,
   ): boolean {
     context.font = `${colours.fontSize - 1}px system-ui, sans-serif`

@@ -95,7 +95,7 @@ function paintPartition(
     const next = lanes.order[position + 1]
     const side = sides.get(node)
     const other = sides.get(next ?? -1)
-    if (next === undefined || side === undefined || other === undefined || side === other) continue
+    if (side === undefined || other === undefined || side === other) continue
     const y = lanes.y[node]! + lanes.laneSpacing / 2
     context.moveTo(left, y)
     context.lineTo(right, y)

@@ -98,7 +98,9 @@ export function paintEvents(scene: Painting): void {
   for (const entry of entriesInView(scene)) {
     const kind = timeline.kind(entry)
     const node = timeline.entryNodes[entry]!
-    if (!lanes.isShown(node) || isPaintedElsewhere(kind) || landmarkKinds.has(kind)) continue
+    const isPaintedElsewhere =
+      !isNodeEvent(kind) || kind === 'return' || kind === 'invoke' || landmarkKinds.has(kind)
+    if (!lanes.isShown(node) || isPaintedElsewhere) continue
     const alpha = getOpacity(scene, entry)
     if (alpha === 0 || scene.focus?.[entry] === 0) continue
     const x = entryToX(scene, entry)
@@ -120,8 +122,4 @@ export function paintEvents(scene: Painting): void {
   context.fillStyle = colours.ink
   context.fill(ticks)
   context.globalAlpha = 1
-}
-
-function isPaintedElsewhere(kind: EventKind): boolean {
-  return !isNodeEvent(kind) || kind === 'return' || kind === 'invoke'
 }

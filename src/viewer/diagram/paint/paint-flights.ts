@@ -12,6 +12,11 @@ import {
 } from '../scene.ts'
 import { traceCross } from './paint-events.ts'
 
+interface Line {
+  readonly flight: Flight
+  readonly path: FlightPath
+}
+
 const dashes: Readonly<Record<DeliveryStatus, number[]>> = {
   delivered: [],
   late: [],
@@ -33,10 +38,10 @@ const minLabelGap = 150
 export function paintFlights(scene: Painting): () => void {
   const { context, lanes } = scene
   const batches = new Map<string, { flight: Flight; alpha: number; paths: FlightPath[] }>()
-  const lines: { flight: Flight; path: FlightPath }[] = []
+  const lines: Line[] = []
   for (const flight of listUnfoldedFlights(scene)) {
     if (!lanes.isShown(flight.from) || !lanes.isShown(flight.to)) continue
-    const alpha = scene.cone === null ? 1 : getFlightOpacity(scene, flight)
+    const alpha = getFlightOpacity(scene, flight)
     if (alpha === 0) continue
     const path = computeFlightPath(scene, flight)
     if (alpha === 1) lines.push({ flight, path })
@@ -56,21 +61,15 @@ export function paintFlights(scene: Painting): () => void {
 }
 
 /** Labels rare message types first, since they are the most informative. */
-function labelFlights(
-  scene: Painting,
-  lines: readonly { readonly flight: Flight; readonly path: FlightPath }[],
-): void {
-  const { labels } = scene
+function labelFlights(scene: Painting, lines: readonly Line[]): void {
   const counts = countBy(lines, ({ flight }) => flight.message.type)
-  const getTypeCount = ({ flight }: { readonly flight: Flight }) => counts.get(flight.message.type)!
   const labelPositions = new Map<string, number[]>()
-  for (const { flight, path } of sortBy(lines, getTypeCount)) {
+  for (const { flight, path } of sortBy(lines, ({ flight }) => counts.get(flight.message.type)!)) {
     const label = formatMessageLabel(flight.message)
     const positions = labelPositions.get(`${flight.from} ${label}`) ?? []
     if (positions.some((x) => Math.abs(x - path.x0) < minLabelGap)) continue
-    if (!labels.writeAlong(label, path.x0, path.y0, path.x1, path.y1, scene.getColour(flight)))
-      continue
-    labelPositions.set(`${flight.from} ${label}`, [...positions, path.x0])
+    if (scene.labels.writeAlong(label, path, scene.getColour(flight)))
+      labelPositions.set(`${flight.from} ${label}`, [...positions, path.x0])
   }
 }
 

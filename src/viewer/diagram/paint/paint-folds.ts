@@ -78,12 +78,3 @@ export function listFoldLabels(
     `${sign}${formatCount(total)}`,
   ]
 }
-
-/** The fold under a point, in pixels. */
-export function findFoldAt(scene: Scene, x: number, y: number): Fold | null {
-  const found = layOutFolds(scene).find(
-    ({ left, top, width, height }) =>
-      x >= left - 2 && x <= left + width + 2 && y >= top - 1 && y <= top + height + 2,
-  )
-  return found?.fold ?? null
-}

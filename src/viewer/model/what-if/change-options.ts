@@ -13,12 +13,13 @@ import { type Change, delayPin, dropPin } from './changes.ts'
 import { pinSentMessage } from './pins.ts'
 
 /**
- * What the user clicked in the diagram: an event, a message, or a time (on a node's lane or not).
+ * What the user clicked in the diagram: an event, a message, or a time on a node's lane (−1 for
+ * none).
  */
 export type MenuTarget = Readonly<
   | { type: 'event'; entry: number }
   | { type: 'flight'; flight: Flight }
-  | { type: 'moment'; at: Micros; node: number | null }
+  | { type: 'moment'; at: Micros; node: number }
 >
 
 /** An item of the what-if menu. */
@@ -52,7 +53,11 @@ export function listChangeOptions(
   const flight = findTargetFlight(run, target)
   const fault = findTargetFault(run, target)
   const faultIndex =
-    fault === null ? -1 : basePlan.faults.findIndex((planned) => isSameFault(planned, fault))
+    fault === null
+      ? -1
+      : basePlan.faults.findIndex(
+          (planned) => planned.at === fault.at && equal(planned.fault, fault.fault),
+        )
   const at = getTargetTime(run, target)
   const node = findTargetNode(run, target)
   const { nodes } = run.recording
@@ -78,7 +83,7 @@ export function listChangeOptions(
       ],
     })
   }
-  if (node !== null)
+  if (node >= 0)
     groups.push({ subject: nodes[node]!.id, options: listNodeFaultOptions(run, node, at, inject) })
   return groups.filter(({ options }) => options.length > 0)
 }
@@ -89,10 +94,10 @@ function findTargetFlight({ flights }: ShownRun, target: MenuTarget): Flight | n
   return flights.find(({ end }) => end === target.entry) ?? null
 }
 
-function findTargetNode({ timeline }: ShownRun, target: MenuTarget): number | null {
-  if (target.type === 'flight') return null
-  const node = target.type === 'moment' ? target.node : timeline.entryNodes[target.entry]!
-  return node === null || node < 0 ? null : node
+/** The index of the target's node; −1 if it has none. */
+function findTargetNode({ timeline }: ShownRun, target: MenuTarget): number {
+  if (target.type === 'flight') return -1
+  return target.type === 'moment' ? target.node : timeline.entryNodes[target.entry]!
 }
 
 /** The fault that an event injects or is caused by. */
@@ -102,10 +107,6 @@ function findTargetFault({ timeline }: ShownRun, target: MenuTarget): TimedFault
     if (entry >= 0 && timeline.kind(entry) === 'fault')
       return { at: timeline.times[entry]!, fault: timeline.detail(entry) as Fault }
   return null
-}
-
-function isSameFault(a: TimedFault, b: TimedFault): boolean {
-  return a.at === b.at && equal(a.fault, b.fault)
 }
 
 const extraDelay = ms(100)

@@ -51,25 +51,18 @@ function compareLeaders(branch: MarkedRun, baseline: MarkedRun, divergedAt: Micr
   if (branch.marks === null || baseline.marks === null) return []
   const current = findFirstLeader(branch, divergedAt)
   const previous = findFirstLeader(baseline, divergedAt)
-  if (current === null && previous === null) return compareFinalRoles(branch, baseline)
-  if (current === null)
-    return [`${previous!.node} does not become ${previous!.role}${previous!.epoch} any more.`]
-  if (previous === null) return [`${current.node} becomes ${current.role}${current.epoch}.`]
-  if (current.role !== previous.role) return compareFinalRoles(branch, baseline)
+  if (current && !previous) return [`${current.node} becomes ${current.role}${current.epoch}.`]
+  if (previous && !current)
+    return [`${previous.node} does not become ${previous.role}${previous.epoch} any more.`]
+  if (!current || current.role !== previous?.role) return compareFinalRoles(branch, baseline)
   if (current.node === previous.node && current.epoch === previous.epoch) return []
   const instead =
     current.epoch === previous.epoch ? previous.node : `${previous.node}${previous.epoch}`
   return [`${current.node} becomes ${current.role}${current.epoch} instead of ${instead}.`]
 }
 
-interface Leadership {
-  readonly node: string
-  readonly role: string
-  /** Such as ` in term 4`. */
-  readonly epoch: string
-}
-
-function findFirstLeader({ run, marks }: MarkedRun, after: Micros): Leadership | null {
+/** `epoch` is a phrase such as ` in term 4`. */
+function findFirstLeader({ run, marks }: MarkedRun, after: Micros) {
   const leaderships = marks!.flatMap((all, node) => {
     // Leaders and nodes that have decided are emphasized.
     const mark = all.find(({ from, isEmphasized }) => isEmphasized && from >= after)

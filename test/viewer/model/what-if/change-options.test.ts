@@ -43,7 +43,7 @@ it("a point on a lane has options for that node's current state", () => {
   expect(labels({ type: 'moment', at: ms(1_050), node: 0 })).toEqual({
     n1: ['It crashes', 'It resumes', 'It is cut off'],
   })
-  expect(labels({ type: 'moment', at: ms(1_050), node: null })).toEqual({})
+  expect(labels({ type: 'moment', at: ms(1_050), node: -1 })).toEqual({})
 })
 
 it('each option produces a different run', () => {
