@@ -1,6 +1,7 @@
 // Copies what a simulated program passes to `expose` into its node's state, where properties see it.
 
 import { fromKeys } from '../simulator/data/collections.ts'
+import { classify } from '../simulator/data/kind.ts'
 import { deserialize, serialize } from '../simulator/data/serialize.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { isThenable } from '../simulator/node/step.ts'
@@ -110,5 +111,18 @@ export function toPlainData(value: unknown): unknown {
  * it.
  */
 function serializeExposed(value: unknown): string {
-  return serialize(value, { prefersToJson: true, keepsErrorText: true })
+  return serialize(value, { prefersToJson: true, getContents })
+}
+
+/** Reads what an object does not keep in enumerable fields, such as the entries of `Headers`. */
+function getContents(value: object): object {
+  if (value instanceof Error) return { ...value, name: value.name, message: value.message }
+  if (classify(value) !== 'opaque' || !(Symbol.iterator in value) || Object.keys(value).length > 0)
+    return value
+  // Reading an iterator would use it up.
+  if ('next' in value)
+    throw new UsageError(
+      'Expected lightcone/probe to get data, got an iterator; copy it, as in [...map.keys()].',
+    )
+  return [...(value as Iterable<unknown>)]
 }

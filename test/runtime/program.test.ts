@@ -191,6 +191,8 @@ describe('the last reports of a process', () => {
     ['probe.expose({ a: undefined })', 0, undefined],
     ['probe.expose({ a: undefined })', null, null],
     ['probe.expose({ a: null })', 0, null],
+    ["probe.expose({ a: new URLSearchParams('b=1') })", null, [['b', '1']]],
+    ["probe.expose({ a: { h: new Headers({ b: '1' }) } })", null, { h: [['b', '1']] }],
     ['probe.expose(new (class extends Map { a = 1 })())', 0, 1],
     [
       'probe.expose({ a: new Error(1) })',
@@ -232,6 +234,15 @@ describe('the last reports of a process', () => {
       expect(violations).toMatchObject([{ message: expect.stringContaining('to get a record') }])
     },
   )
+
+  it.for([
+    'expose({ a: new Map().keys() })',
+    'expose(() => ({ a: { b: new Set([1]).values() } }))',
+    "invoke({ f: 'list' }).complete([1].values())",
+  ])('may not contain an iterator: %s', (call) => {
+    const { violations } = run(`probe.${call}`).result
+    expect(violations).toMatchObject([{ message: expect.stringContaining('got an iterator') }])
+  })
 
   it('reach the properties if its crash is expected', () => {
     const { violated } = run(`${provide} n = 1; throw 1`, {}, { violates: [noCrash] })

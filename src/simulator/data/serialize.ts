@@ -36,8 +36,8 @@ const typedArrays = {
 interface SerializeOptions {
   /** Write dates and `Buffer`s by their `toJSON` too, instead of tagging them. */
   readonly prefersToJson?: boolean
-  /** Write an error's name and message, which are not enumerable. */
-  readonly keepsErrorText?: boolean
+  /** Returns the object to write in place of one that has no `toJSON`. */
+  readonly getContents?: (value: object) => object
 }
 
 /**
@@ -127,10 +127,7 @@ function encode(value: unknown, ancestors: object[], options: SerializeOptions):
     if (replacement !== value) return encode(replacement, ancestors, options)
   }
   ancestors.push(value)
-  const contents =
-    options.keepsErrorText && value instanceof Error
-      ? { ...value, name: value.name, message: value.message }
-      : value
+  const contents = options.getContents?.(value) ?? value
   const json = encodeContents(contents, (part) => encode(part, ancestors, options))
   ancestors.pop()
   return json
