@@ -28,8 +28,7 @@ export function createColouring(runs: RunSelection) {
   })
   /** The assignment of colours to epochs, message types or field values. */
   const hues = computed((): Hues => {
-    const hues = assignHues(runs.original.flights, types.value)
-    if (watchedField.value === null) return hues
+    if (watchedField.value === null) return assignHues(runs.original.flights, types.value)
     return {
       by: 'value',
       name: watchedField.value.path.join('.'),

@@ -32,8 +32,13 @@ export async function readEmbeddedData(): Promise<EmbeddedData> {
   return { origin, recording, shrunk, live: globalThis.lightconeLive ?? null }
 }
 
+/** Decodes a base64-encoded, gzipped recording. */
 async function readRecording(id: string): Promise<Recording> {
-  return deserialize(await decompress(readElementText(id))) as Recording
+  const binary = atob(readElementText(id))
+  const bytes = new Uint8Array(binary.length)
+  for (let index = 0; index < binary.length; index++) bytes[index] = binary.charCodeAt(index)
+  const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'))
+  return deserialize(await new Response(stream).text()) as Recording
 }
 
 function readElementText(id: string): string {
@@ -41,13 +46,4 @@ function readElementText(id: string): string {
   if (!text)
     throw new Error(`Expected the page to carry ${id}, but it is missing; was the file cut off?`)
   return text
-}
-
-/** Decodes base64-encoded, gzipped text. */
-async function decompress(base64: string): Promise<string> {
-  const binary = atob(base64)
-  const bytes = new Uint8Array(binary.length)
-  for (let index = 0; index < binary.length; index++) bytes[index] = binary.charCodeAt(index)
-  const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'))
-  return new Response(stream).text()
 }

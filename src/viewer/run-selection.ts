@@ -120,10 +120,9 @@ export function createRunSelection({
     stepEntries,
     /** The plan (the inputs of a run) that the changes' fault indices refer to. */
     get basePlan(): Plan {
-      const originalPlan = recording.plan
       return live === null
-        ? originalPlan
-        : selectBasePlan(originalPlan, changes.value, live, origin.told?.plan ?? null)
+        ? recording.plan
+        : selectBasePlan(recording.plan, changes.value, live, origin.told?.plan ?? null)
     },
     flightsByEnd,
     flightsByOrigin,

@@ -40,20 +40,19 @@ export function Overview() {
     context.scale(ratio, ratio)
     const { timeline, bands } = run.value
     const { end } = timeline
+    const toX = (time: number) => (time / end) * width.value
     const columns = new Float64Array(Math.ceil(width.value / 2))
     for (const time of timeline.times)
       columns[Math.min(columns.length - 1, Math.floor((time / end) * columns.length))]!++
     const maxCount = columns.reduce((a, b) => Math.max(a, b), 1)
+    context.fillStyle = colours.muted
     // Fault intervals: partitions (`cut`) along the top, all others along the bottom.
     for (const { from, to, kind } of bands) {
       context.globalAlpha = kind === 'cut' || kind === 'down' ? 0.28 : 0.14
-      context.fillStyle = colours.muted
-      const left = (from / end) * width.value
-      const right = (to / end) * width.value
-      context.fillRect(left, kind === 'cut' ? 0 : height - 10, Math.max(1, right - left), 10)
+      const left = toX(from)
+      context.fillRect(left, kind === 'cut' ? 0 : height - 10, Math.max(1, toX(to) - left), 10)
     }
     context.globalAlpha = 0.75
-    context.fillStyle = colours.muted
     for (const [column, count] of columns.entries())
       if (count > 0) {
         const bar = Math.max(1.5, Math.sqrt(count / maxCount) * (height - 12))
@@ -62,10 +61,10 @@ export function Overview() {
     context.globalAlpha = 1
     context.fillStyle = colours.accent
     for (const entry of matches.value ?? [])
-      context.fillRect((timeline.times[entry]! / end) * width.value - 0.5, 0, 1.5, 5)
+      context.fillRect(toX(timeline.times[entry]!) - 0.5, 0, 1.5, 5)
     context.fillStyle = colours.bad
     for (const entry of timeline.listEntries('violation'))
-      context.fillRect((timeline.times[entry]! / end) * width.value - 1, 0, 2.5, height)
+      context.fillRect(toX(timeline.times[entry]!) - 1, 0, 2.5, height)
   })
   const { end } = run.value.timeline
   const toPercent = (position: number) =>

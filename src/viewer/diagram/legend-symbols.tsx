@@ -4,6 +4,7 @@ import type { ShownRun } from '../model/shown-run.ts'
 const lineStyle = { fill: 'none', stroke: 'currentColor', 'stroke-width': 1.5 } as const
 const outline = { fill: 'var(--surface)', stroke: 'var(--ink)', 'stroke-width': 1.3 } as const
 const errorStyle = { fill: 'none', stroke: 'var(--bad)', 'stroke-width': 1.8 } as const
+const square = <rect x="10" y="4" width="6" height="6" {...outline} />
 const arrowhead = <path d="M18 3.5 L25 7 L18 10.5 Z" fill="currentColor" />
 
 /** The legend entries for the symbols that occur in this run. */
@@ -25,8 +26,8 @@ export function listLegendSymbols(run: ShownRun, hasLeader: boolean) {
     crashes: kinds.has('crash') && (
       <path d="M8 2 l10 10 m0 -10 l-10 10" {...errorStyle} stroke-width="2.5" />
     ),
-    'is on disk': kinds.has('synced') && <rect x="10" y="4" width="6" height="6" {...outline} />,
-    'finishes work': kinds.has('worked') && <rect x="10" y="4" width="6" height="6" {...outline} />,
+    'is on disk': kinds.has('synced') && square,
+    'finishes work': kinds.has('worked') && square,
     'logs a note': kinds.has('note') && (
       <path d="M10 13 V2 L18 4.5 L10 7" stroke="var(--ink)" fill="var(--accent)" />
     ),

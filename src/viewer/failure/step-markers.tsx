@@ -17,9 +17,10 @@ export function StepMarkers({ scene }: { scene: Scene }) {
     return { index, x, y, reasons, priority: index === current ? 2 : Math.min(1, reasons.length) }
   })
   const placed: typeof candidates = []
-  const isShown = ({ index }: { index: number }) =>
-    index === current || scene.focus?.[steps[index]!.entry] !== 0
-  for (const marker of candidates.filter(isShown).sort((a, b) => b.priority - a.priority))
+  const shown = candidates.filter(
+    ({ index }) => index === current || scene.focus?.[steps[index]!.entry] !== 0,
+  )
+  for (const marker of shown.sort((a, b) => b.priority - a.priority))
     if (!placed.some(({ x, y }) => y === marker.y && Math.abs(x - marker.x) < markerSpacing))
       placed.push(marker)
   return (

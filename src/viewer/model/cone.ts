@@ -23,17 +23,11 @@ export function computeCone(timeline: Timeline, selected: number): Uint8Array {
       if (earlier >= 0 && cone[earlier] === ConeRelation.outside) past.push(earlier)
   }
   cone[selected] = ConeRelation.selected
+  const isReached = (entry: number) => entry === selected || cone[entry] === ConeRelation.future
   for (let entry = selected + 1; entry < timeline.length; entry++)
-    if (
-      isSelectedOrFuture(cone[previous[entry]!]) ||
-      isSelectedOrFuture(cone[timeline.entryCauses[entry]!])
-    )
+    if (isReached(previous[entry]!) || isReached(timeline.entryCauses[entry]!))
       cone[entry] = ConeRelation.future
   return cone
-}
-
-function isSelectedOrFuture(relation: number | undefined): boolean {
-  return relation === ConeRelation.selected || relation === ConeRelation.future
 }
 
 const predecessorCache = new WeakMap<Timeline, Int32Array>()

@@ -1,7 +1,7 @@
 import { isObject } from '../../simulator/data/kind.ts'
 
 /** Conventional names of the counter for leaders, proposals or memberships. */
-const epochFields = ['currentTerm', 'term', 'ballot', 'view', 'epoch'] as const
+const epochFields = ['currentTerm', 'term', 'ballot', 'view', 'epoch']
 
 /** The term, ballot, view or epoch of a message or state, as a string; empty if it has none. */
 export function getEpoch(value: unknown): string {

@@ -20,7 +20,7 @@ export interface Band {
 }
 
 interface OpenBand extends Omit<Band, 'to'> {
-  readonly fault: Fault | null
+  readonly fault?: Fault
 }
 
 /** The bands of all crashes, pauses, partitions and other lasting faults, ordered by start time. */
@@ -43,7 +43,6 @@ export function computeBands(timeline: Timeline): Band[] {
       label: `${nodes[node]} ${state}`,
       from,
       nodes: [node],
-      fault: null,
     })
   for (const [node, { comes }] of timeline.recording.nodes.entries())
     if (comes) openDown(node, 'has not been added yet', 0)
@@ -89,7 +88,7 @@ export function computeBands(timeline: Timeline): Band[] {
   return sortBy(bands, ({ from }) => from)
 }
 
-const canHeal = ({ fault }: OpenBand) => fault === null || !isPermanent(fault)
+const canHeal = ({ fault }: OpenBand) => !fault || !isPermanent(fault)
 
 function getBandKind({ type }: Fault): Band['kind'] | null {
   switch (type) {

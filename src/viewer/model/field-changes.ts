@@ -30,13 +30,9 @@ export function listFieldChanges(
     lastStep = step
     // Re-executes the run up to the step, and reads the node's state there.
     rewinder.peek(step, node, (state) => {
-      const value = valueAt(state, path)
+      const value = path.reduce((parent, name) => listNamedChildren(parent)?.get(name), state)
       if (!equal(value, changes.at(-1)?.value)) changes.push({ entry, value: clone(value) })
     })
   }
   return changes
-}
-
-function valueAt(state: unknown, path: readonly string[]): unknown {
-  return path.reduce((value, name) => listNamedChildren(value)?.get(name), state)
 }

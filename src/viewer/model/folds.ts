@@ -5,36 +5,10 @@ import type { Flight } from './flights.ts'
 import type { Timeline } from './timeline.ts'
 
 /** Consecutive similar messages from one node, collapsed into a single box in the diagram. */
-export interface Fold {
-  /** The sender's node index. */
-  readonly from: number
-  /** The recipients, in node order. */
-  readonly to: readonly number[]
-  /** Message counts by type, most frequent first. */
-  readonly types: readonly (readonly [type: string, count: number])[]
-  /** The message that determines the colour. */
-  readonly typical: Flight
-  /** The number of lost messages. */
-  readonly lost: number
-  /** The messages, one per copy. */
-  readonly flights: readonly Flight[]
-  /** Send positions of the first and last message, in axis units. */
-  readonly start: number
-  readonly end: number
-  /** Mean distance between bursts, in axis units. */
-  readonly gap: number
-}
+export type Fold = ReturnType<typeof createFold>
 
 /** All folds of a run at one zoom level. */
-export interface Folding {
-  readonly folds: readonly Fold[]
-  readonly isFolded: (flight: Flight) => boolean
-  /**
-   * Per event of the run: 1 if it only sends or receives folded messages, 2 if it is also the first
-   * of its fold.
-   */
-  readonly entries: Uint8Array
-}
+export type Folding = ReturnType<typeof foldFlights>
 
 /** Messages of one type that a node sends at the same instant. */
 interface Burst {
@@ -64,7 +38,7 @@ export function foldFlights(
   axis: Axis,
   flights: readonly Flight[],
   scale: number,
-): Folding {
+) {
   const folds: Fold[] = []
   let remaining = groupIntoBursts(timeline, axis, flights)
   for (const { gap, rounds, areRelated } of rules)
@@ -94,7 +68,15 @@ export function foldFlights(
     const first = flights.find(({ origin }) => entries[origin] === 1)
     if (first) entries[first.origin] = 2
   }
-  return { folds, isFolded: (flight) => folded.has(flight), entries }
+  return {
+    folds,
+    isFolded: (flight: Flight) => folded.has(flight),
+    /**
+     * Per event of the run: 1 if it only sends or receives folded messages, 2 if it is also the first
+     * of its fold.
+     */
+    entries,
+  }
 }
 
 /** Bursts by sender, in send order. */
@@ -137,20 +119,28 @@ function isRepetition(a: Burst, b: Burst): boolean {
   return a.key === b.key && a.isLost === b.isLost
 }
 
-function createFold(bursts: readonly Burst[]): Fold {
+function createFold(bursts: readonly Burst[]) {
   const flights = bursts.flatMap((burst) => burst.flights)
   const types = countBy(flights, ({ message }) => message.type)
   const start = bursts[0]!.at
   const end = bursts.at(-1)!.at
   return {
+    /** The sender's node index. */
     from: flights[0]!.from,
+    /** The recipients, in node order. */
     to: [...new Set(flights.map(({ to }) => to))].sort((a, b) => a - b),
+    /** Message counts by type, most frequent first. */
     types: [...types].sort(([, a], [, b]) => b - a),
+    /** The message that determines the colour. */
     typical: (bursts.find(({ epoch }) => epoch !== '') ?? bursts[0]!).flights[0]!,
+    /** The number of lost messages. */
     lost: flights.filter(({ status }) => status === 'lost').length,
+    /** The messages, one per copy. */
     flights,
+    /** Send positions of the first and last message, in axis units. */
     start,
     end,
+    /** Mean distance between bursts, in axis units. */
     gap: (end - start) / (bursts.length - 1),
   }
 }

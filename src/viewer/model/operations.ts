@@ -1,28 +1,17 @@
 import type { Operation } from '../../simulator/checkers/history.ts'
 import { groupBy } from '../../simulator/data/collections.ts'
 import { type Fields, isObject } from '../../simulator/data/kind.ts'
-import type { Micros } from '../../simulator/kernel/time.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
 import { firstAbove, type Timeline } from './timeline.ts'
 
 /** A client operation, from invocation to return. */
-export interface ShownOperation {
-  readonly operation: Operation
-  readonly node: number
-  readonly from: Micros
-  /**
-   * Return time. If it never returned, the client's next invocation or the end of the run, though
-   * it may take effect even later.
-   */
-  readonly to: Micros
-  /** The entry (index in the run's event log) of its invocation. */
-  readonly invoked: number
-  /** The entry of its return; −1 without one. */
-  readonly returned: number
-}
+export type ShownOperation = ReturnType<typeof listOperations>[number]
 
-/** The clients' operations, in the order of their invocations. */
-export function listOperations(timeline: Timeline): ShownOperation[] {
+/**
+ * The clients' operations, in the order of their invocations. `invoked` and `returned` are entries
+ * (indices into the run's event log; −1 without a return), and `from` and `to` their times.
+ */
+export function listOperations(timeline: Timeline) {
   const { recording, times, entryNodes, end } = timeline
   const returns = new Map(
     timeline
@@ -38,6 +27,8 @@ export function listOperations(timeline: Timeline): ShownOperation[] {
     const returned = returns.get(index) ?? -1
     const own = invocationsByNode.get(node)!
     const next = own[firstAbove(own, invoked)] ?? -1
+    // If it never returned, it ends at the client's next invocation or the end of the run, though it
+    // may take effect even later.
     const to = times[returned] ?? times[next] ?? end
     return { operation, node, from: times[invoked]!, to, invoked, returned }
   })

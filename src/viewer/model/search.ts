@@ -10,23 +10,12 @@ const searchTextCache = new WeakMap<Timeline, readonly string[]>()
  * order. Quoted phrases match as a whole.
  */
 export function searchEntries(timeline: Timeline, query: string): number[] {
-  const words = parseQuery(query)
-  const matches: number[] = []
-  for (const [entry, line] of getSearchText(timeline).entries())
-    if (words.every((word) => line.includes(word))) matches.push(entry)
-  return matches
-}
-
-function parseQuery(query: string): string[] {
-  return [...query.toLowerCase().matchAll(/"([^"]+)"?|[^\s"]+/g)].map(
+  const words = [...query.toLowerCase().matchAll(/"([^"]+)"?|[^\s"]+/g)].map(
     ([word, phrase]) => phrase ?? word,
   )
-}
-
-function getSearchText(timeline: Timeline): readonly string[] {
-  return getOrCreate(searchTextCache, timeline, () =>
-    Array.from({ length: timeline.length }, (_, entry) =>
-      describeEvent(timeline.event(entry)).toLowerCase(),
-    ),
+  const entries = [...timeline.times.keys()]
+  const lines = getOrCreate(searchTextCache, timeline, () =>
+    entries.map((entry) => describeEvent(timeline.event(entry)).toLowerCase()),
   )
+  return entries.filter((entry) => words.every((word) => lines[entry]!.includes(word)))
 }

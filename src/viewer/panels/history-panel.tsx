@@ -103,7 +103,7 @@ function LinearizationOrder({
   linearization: DrawnLinearization
 }) {
   const viewer = useViewer()
-  const renderOperation = ({ place, text }: { readonly place: number; readonly text: string }) => {
+  const renderOperation = ({ place, text }: (typeof operations)[number]) => {
     const operation = viewer.run.value.operations[place]
     return (
       <Button onClick={() => operation && viewer.select(operation.invoked)}>

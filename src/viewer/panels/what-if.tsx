@@ -1,6 +1,5 @@
 import { useSignal } from '@preact/signals'
 import { getOriginalSeed } from '../../explore/guided/run-name.ts'
-import type { RecordedNode } from '../../explore/recording/recording.ts'
 import { describeTimedFault } from '../../simulator/faults/describe.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
@@ -11,13 +10,13 @@ import { pinSentMessage } from '../model/what-if/pins.ts'
 import { useViewer } from '../viewer-context.ts'
 import { BranchSummary } from './branch-summary.tsx'
 
-const durations: readonly (readonly [label: string, lasts: Micros | null])[] = [
+const durations = [
   ['until the end', null],
   ['for 50 ms', 50_000],
   ['for 200 ms', 200_000],
   ['for 1 s', 1_000_000],
   ['for 5 s', 5_000_000],
-]
+] as const
 
 /**
  * The form for re-running with a change ("what if") at the current time. It needs the runnable
@@ -26,9 +25,11 @@ const durations: readonly (readonly [label: string, lasts: Micros | null])[] = [
 export function WhatIf() {
   const { run, playhead, embedded, addChange, runs } = useViewer()
   const { recording } = run.value
-  const node = useSignal(recording.nodes[0]!.id)
+  const ids = recording.nodes.map(({ id }) => id)
+  const selectedNode = useSignal(ids[0]!)
   const duration = useSignal<Micros | null>(null)
   const seed = useSignal('')
+  const node = selectedNode.value
   const now = playhead.value
   if (embedded.live === null)
     return (
@@ -41,13 +42,13 @@ export function WhatIf() {
   // Indices into the faults of the run's plan (its inputs).
   const removedFaults = findRemovedFaults(runs.changes.value)
   const nodeFaults: Record<string, Fault> = {
-    crashes: { type: 'crash', node: node.value, ...lasts },
-    restarts: { type: 'restart', node: node.value },
-    'is paused': { type: 'pause', node: node.value, ...lasts },
-    resumes: { type: 'resume', node: node.value },
-    'is cut off': { type: 'partition', cut: { shape: 'isolate', node: node.value }, ...lasts },
-    'loses its disk': { type: 'wipe', node: node.value, ...lasts },
-    'has its clock set 500 ms forward': { type: 'clockJump', node: node.value, by: 500_000 },
+    crashes: { type: 'crash', node, ...lasts },
+    restarts: { type: 'restart', node },
+    'is paused': { type: 'pause', node, ...lasts },
+    resumes: { type: 'resume', node },
+    'is cut off': { type: 'partition', cut: { shape: 'isolate', node }, ...lasts },
+    'loses its disk': { type: 'wipe', node, ...lasts },
+    'has its clock set 500 ms forward': { type: 'clockJump', node, by: 500_000 },
   }
   return (
     <div class="what-if">
@@ -59,12 +60,12 @@ export function WhatIf() {
         <legend>a node</legend>
         <select
           aria-label="Node"
-          value={node.value}
+          value={node}
           onChange={(event) => {
-            node.value = event.currentTarget.value
+            selectedNode.value = event.currentTarget.value
           }}
         >
-          {recording.nodes.map(({ id }) => (
+          {ids.map((id) => (
             <option key={id}>{id}</option>
           ))}
         </select>{' '}
@@ -91,10 +92,7 @@ export function WhatIf() {
       </fieldset>
       <fieldset>
         <legend>the network</legend>
-        <PartitionForm
-          nodes={recording.nodes}
-          cut={(cut) => inject({ type: 'partition', cut, ...lasts })}
-        />
+        <PartitionForm ids={ids} cut={(cut) => inject({ type: 'partition', cut, ...lasts })} />
         <Button onClick={() => inject({ type: 'heal' })}>Heal all links</Button>
       </fieldset>
       <fieldset>
@@ -173,14 +171,13 @@ function MessageChanges() {
 
 /** Partitions the selected nodes from all others, by calling `cut` with the two groups. */
 function PartitionForm({
-  nodes,
+  ids,
   cut,
 }: {
-  nodes: readonly RecordedNode[]
+  ids: readonly string[]
   cut: (shape: PartitionShape) => void
 }) {
   const side = useSignal<ReadonlySet<string>>(new Set())
-  const ids = nodes.map(({ id }) => id)
   const others = ids.filter((id) => !side.value.has(id))
   const toggle = (id: string) => {
     const next = new Set(side.value)

@@ -4,7 +4,7 @@ import type { ChainServer } from '../../protocols/chain-replication/state.ts'
 import { sortBy } from '../../simulator/data/collections.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
 import { type LogBox, LogBoxes } from './shared/log-boxes.tsx'
-import type { ProtocolView } from './shared/protocol-view.ts'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 
 /** Chain replication: the chain from head to tail, with the updates in flight. */
 export default {
@@ -24,7 +24,7 @@ export default {
     const [latest] = nodes
       .flatMap(({ state }) => state.configuration ?? [])
       .sort((a, b) => b.number - a.number)
-    const servers = nodes.filter(({ state }) => !isMaster(state))
+    const servers = nodes.filter(({ state }) => !isMaster(state)) as ViewedNode<ChainServer>[]
     if (latest === undefined || servers.length === 0)
       return <p class="empty">There is no chain yet.</p>
     const { chain, joining, number } = latest
@@ -33,7 +33,7 @@ export default {
     const acknowledged = Math.min(
       ...servers
         .filter(({ id }) => chain.includes(id))
-        .map(({ state }) => (state as ChainServer).applied - (state as ChainServer).sent.length),
+        .map(({ state }) => state.applied - state.sent.length),
     )
     const first = Math.max(1, acknowledged - acknowledgedShown + 1)
     return (
@@ -43,7 +43,7 @@ export default {
           up,
           note: getRole(id, latest),
           first,
-          boxes: createUpdateBoxes(first, state as ChainServer, number),
+          boxes: createUpdateBoxes(first, state, number),
         }))}
         explanation={`Chain ${number}. A box is an update that the server has: filled when the tail has acknowledged it, otherwise in flight.`}
       />

@@ -7,7 +7,7 @@ import type { PartitionState } from '../../systems/kafka/metadata.ts'
 import { isInternal } from '../../systems/kafka/partitions.ts'
 import { type LogBox, LogBoxes, type LogRow } from './shared/log-boxes.tsx'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
-import { StateGrid } from './shared/state-grid.tsx'
+import { type GridRow, StateGrid } from './shared/state-grid.tsx'
 
 const consumerKinds = ['kafka-consumer', 'kafka-processor']
 
@@ -78,7 +78,12 @@ export default {
             ],
           }))}
         />
-        {consumers.length > 0 && <ConsumerAssignments consumers={consumers} />}
+        {consumers.length > 0 && (
+          <StateGrid
+            headings={['Consumer', 'Group', 'Generation', 'Owns', 'At']}
+            rows={consumers.map(createConsumerRow)}
+          />
+        )}
       </>
     )
   },
@@ -120,25 +125,18 @@ function createLogRow(
   return [{ id, up, note: `${note}, HW ${watermark}`, first, boxes }]
 }
 
-/** The assignments as each consumer sees them. */
-function ConsumerAssignments({ consumers }: { consumers: readonly ViewedNode[] }) {
-  return (
-    <StateGrid
-      headings={['Consumer', 'Group', 'Generation', 'Owns', 'At']}
-      rows={consumers.map(({ id, up, state }) => {
-        const { membership, positions } = state as Member
-        const offsets = Object.values(positions).map((position) => position?.offset ?? '?')
-        return {
-          id,
-          up,
-          cells: [
-            membership?.group ?? '',
-            membership?.generation ?? '',
-            Object.keys(positions).join(' '),
-            offsets.join(' '),
-          ],
-        }
-      })}
-    />
-  )
+/** A consumer's assignment, as it sees it. */
+function createConsumerRow({ id, up, state }: ViewedNode): GridRow {
+  const { membership, positions } = state as Member
+  const offsets = Object.values(positions).map((position) => position?.offset ?? '?')
+  return {
+    id,
+    up,
+    cells: [
+      membership?.group ?? '',
+      membership?.generation ?? '',
+      Object.keys(positions).join(' '),
+      offsets.join(' '),
+    ],
+  }
 }

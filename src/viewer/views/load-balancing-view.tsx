@@ -12,9 +12,7 @@ import { type GridCell, type GridRow, StateGrid, StateRow } from './shared/state
 export default {
   title: 'Balancers and their servers',
   kinds: ['balancer', 'backend', 'autoscaler'],
-  getStatus: (state) => ({
-    role: getRole(state as Balancer | Backend | Autoscaler),
-  }),
+  getStatus: (state) => ({ role: getRole(state) }),
   Panel({ nodes }) {
     const filterByKind = (kind: string) => nodes.filter((node) => node.kind === kind)
     const fleet = new Map(
@@ -41,7 +39,7 @@ export default {
       </>
     )
   },
-} satisfies ProtocolView
+} satisfies ProtocolView<Balancer | Backend | Autoscaler>
 
 function getRole(state: Balancer | Backend | Autoscaler): string {
   if ('fleet' in state) return `${state.size} servers`

@@ -3,6 +3,7 @@ import type { Participant } from '../../protocols/two-phase-commit/participant.t
 import type { ProtocolView } from './shared/protocol-view.ts'
 import { createTransactionTable } from './shared/transaction-table.tsx'
 
+/** Only the coordinator has `voting`. */
 type Site = Coordinator | Participant
 
 /**
@@ -13,7 +14,7 @@ export default {
   title: 'Transactions of two-phase commit',
   kinds: ['coordinator', 'participant'],
   getStatus(state) {
-    if (isCoordinator(state)) {
+    if ('voting' in state) {
       if (Object.keys(state.voting).length > 0) return { role: 'voting', isEmphasized: true }
       const isCommitting = Object.keys(state.committed).length > 0
       return { role: isCommitting ? 'committing' : 'idle', isEmphasized: isCommitting }
@@ -26,19 +27,15 @@ export default {
   Panel: createTransactionTable(listTransactions, describeStatus),
 } satisfies ProtocolView<Site>
 
-function isCoordinator(state: Site): state is Coordinator {
-  return 'voting' in state
-}
-
 function listTransactions(state: Site): string[] {
-  if (!isCoordinator(state)) return Object.keys(state.transactions)
+  if (!('voting' in state)) return Object.keys(state.transactions)
   const logged = [...state.log, ...state.tail].map(({ transaction }) => transaction)
   return [...logged, ...Object.keys(state.voting), ...Object.keys(state.committed)]
 }
 
 /** A transaction's status at a site, as a CSS class and text. */
 function describeStatus(state: Site, transaction: string): [tone: string, text: string] {
-  if (isCoordinator(state)) {
+  if ('voting' in state) {
     const voting = state.voting[transaction]
     if (voting) return ['open', `${voting.yes.length} of ${voting.participants.length} voted yes`]
     const unacknowledged = state.committed[transaction]

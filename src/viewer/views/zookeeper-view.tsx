@@ -22,7 +22,9 @@ export default {
     }
   },
   Panel({ nodes }) {
-    const servers = nodes.filter(({ kind, up }) => kind === 'zookeeper' && up)
+    const servers = nodes.filter(
+      ({ kind, up }) => kind === 'zookeeper' && up,
+    ) as ViewedNode<ZookeeperServer>[]
     return (
       <>
         <LogBoxes
@@ -51,13 +53,13 @@ export default {
 } satisfies ProtocolView
 
 /** The znodes of the most up-to-date server, with the sessions of clients at any server. */
-function Znodes({ servers }: { servers: readonly ViewedNode[] }) {
+function Znodes({ servers }: { servers: readonly ViewedNode<ZookeeperServer>[] }) {
   const latest = servers.reduce((best, server) =>
-    isAfter(getServer(server).lastZxid, getServer(best).lastZxid) ? server : best,
+    isAfter(server.state.lastZxid, best.state.lastZxid) ? server : best,
   )
-  const { znodes, sessions } = getServer(latest).tree
+  const { znodes, sessions } = latest.state.tree
   const clients = servers.flatMap((server) =>
-    Object.values(getServer(server).clients).map(({ session, isConnected, watches }) => ({
+    Object.values(server.state.clients).map(({ session, isConnected, watches }) => ({
       session,
       at: isConnected ? server.id : null,
       watched: Object.values(watches).flat(),
@@ -94,10 +96,6 @@ function Znodes({ servers }: { servers: readonly ViewedNode[] }) {
       />
     </>
   )
-}
-
-function getServer({ state }: ViewedNode): ZookeeperServer {
-  return state as ZookeeperServer
 }
 
 /** Zab runs either standalone or nested in ZooKeeper, under `parts` with the instance id ''. */

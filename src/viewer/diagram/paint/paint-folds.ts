@@ -63,18 +63,20 @@ export function listFoldLabels(
   nodes: readonly RecordedNode[],
 ): string[] {
   const total = flights.length
-  const [first, ...others] = types.map(([type, count]) => `${formatCount(count)} ${type}`)
+  const counts = types.map(([type, count]) => `${formatCount(count)} ${type}`)
   const isLost = lost === total
   const sign = isLost ? '✕ ' : ''
   const end = isLost ? ' lost' : lost > 0 ? `, ${formatCount(lost)} lost` : ''
   const recipients = ` → ${to.map((node) => nodes[node]!.id).join(' ')}`
-  const short = others.length === 0 ? first! : `${formatCount(total)} messages`
+  const long = counts.join(', ')
+  const number = formatCount(total)
+  const short = counts.length === 1 ? long : `${number} messages`
   return [
-    `${sign}${[first, ...others].join(', ')}${end}${recipients}`,
-    `${sign}${[first, ...others].join(', ')}${end}`,
-    `${sign}${short}${end}${recipients}`,
-    `${sign}${short}${end}`,
-    `${sign}${formatCount(total)}${end}`,
-    `${sign}${formatCount(total)}`,
-  ]
+    long + end + recipients,
+    long + end,
+    short + end + recipients,
+    short + end,
+    number + end,
+    number,
+  ].map((label) => sign + label)
 }

@@ -42,8 +42,7 @@ export function applyChanges(
   if (healAt !== null && injected.some(({ at }) => at >= healAt))
     plan = { ...plan, interactive: true }
   const pins = changes.flatMap((change) => (change.type === 'pin' ? [change.pin] : []))
-  const faults = [...plan.faults, ...injected]
-  faults.sort((a, b) => a.at - b.at)
+  const faults = [...plan.faults, ...injected].sort((a, b) => a.at - b.at)
   if (pins.length === 0) return { ...plan, faults }
   const { network } = plan
   if (!network) return { ...plan, faults, pins: mergePins(plan.pins ?? [], pins) }

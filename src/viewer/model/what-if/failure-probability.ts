@@ -54,17 +54,22 @@ export async function* sampleFailureProbability(
   live: Pick<LiveScenario, 'plan' | 'scenario'>,
   checkPlans: PlanChecker,
 ): AsyncGenerator<readonly FailureSample[]> {
-  const branchPoints = listBranchPoints(run, findViolationEntry(run))
+  const { times } = run.timeline
+  const failedAt = times[findViolationEntry(run)] ?? 0
+  // The last entry of each instant before the violation.
+  const branchPoints = [...times.keys()].filter(
+    (entry) => times[entry]! < failedAt && times[entry] !== times[entry + 1],
+  )
   if (branchPoints.length === 0) return
   // A much later failure probably has a different cause.
-  const until = 2 * run.timeline.times[findViolationEntry(run)]!
+  const until = 2 * failedAt
   const horizon = until < live.scenario.until ? { until } : {}
   const alternatives = Array.from({ length: futuresPerSample }, (_, index) =>
     live.plan(`future ${index + 1}`),
   )
   let samples: readonly FailureSample[] = []
   const sampleAt = async (entry: number) => {
-    const at = run.timeline.times[entry]!
+    const at = times[entry]!
     const plans = alternatives.map((plan) => ({
       ...createFuturePlan(run.recording, at, plan),
       ...horizon,
@@ -103,14 +108,6 @@ export async function* sampleFailureProbability(
       yield await sampleAt(branchPoints[(below + above) >> 1]!)
     }
   }
-}
-
-/** The last entry of each instant before the violation. */
-function listBranchPoints({ timeline: { times } }: ShownRun, violation: number): number[] {
-  const branchPoints: number[] = []
-  for (let entry = 0; entry < violation && times[entry]! < times[violation]!; entry++)
-    if (times[entry] !== times[entry + 1]) branchPoints.push(entry)
-  return branchPoints
 }
 
 /** A change in the failure count between two consecutive samples. */
