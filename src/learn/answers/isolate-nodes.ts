@@ -8,7 +8,7 @@
  * and repeating the call. A node gets a new copy with each initial state, so at every restart.
  */
 
-import { getOrCreate } from '../../simulator/data/collections.ts'
+import { getOrCreate, mapValues } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { NodeDefinition, NodeSpec } from '../../simulator/node/definition.ts'
 import type { Answer } from '../exercises/exercise.ts'
@@ -20,12 +20,11 @@ type ExportedFunction = ((...args: unknown[]) => unknown) & { definition?: NodeD
 
 /** Returns the exports of an answer. `evaluate` creates a new instance of its modules. */
 export function isolateNodes(evaluate: () => Answer, rules: Rules): Answer {
-  const entries = Object.entries(evaluate()).map(([name, value]) => {
-    if (typeof value !== 'function') return [name, value]
+  return mapValues(evaluate(), (value, name) => {
+    if (typeof value !== 'function') return value
     const reload = () => evaluate()[name] as ExportedFunction
-    return [name, isolateFunction(value as ExportedFunction, reload, rules)]
+    return isolateFunction(value as ExportedFunction, reload, rules)
   })
-  return Object.fromEntries(entries)
 }
 
 function isolateFunction(

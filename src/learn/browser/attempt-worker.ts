@@ -24,31 +24,21 @@ addEventListener('message', ({ data }: MessageEvent<string | AttemptRequest>) =>
 function runAttempt({ judge: graderScript, answer }: AttemptRequest): Attempt {
   let script: string
   try {
-    script = compileAnswer(answer)
+    const { code } = transform(answer, {
+      transforms: ['typescript', 'imports'],
+      disableESTransforms: true,
+    })
+    // The script sets the global `answer` to an `AnswerModule`.
+    script = `globalThis.answer = ${createModuleExpression(code)}`
     runScript(graderScript)
     runScript(script)
   } catch (error) {
-    return createFailedAttempt(formatParseError(error))
+    // Formats a parser error as `Unexpected token (line 3, column 5)`.
+    return createFailedAttempt(
+      (error as Error).message
+        .replace(/^.*?SyntaxError: /, '')
+        .replace(/ ?\((\d+):(\d+)\)$/, ' (line $1, column $2)'),
+    )
   }
   return { verdict: gradeAnswer(globalThis.answer), printed: lightconeGrader.printed, script }
-}
-
-/**
- * Compiles a student's answer to a script that sets the global `answer` to an `AnswerModule`.
- * @throws Error if the source has a syntax error.
- */
-function compileAnswer(text: string): string {
-  const { code } = transform(text, {
-    transforms: ['typescript', 'imports'],
-    disableESTransforms: true,
-  })
-  return `globalThis.answer = ${createModuleExpression(code)}`
-}
-
-/** Formats a parser error: `Unexpected token (line 3, column 5)`. */
-function formatParseError(error: unknown): string {
-  const { message } = error as Error
-  return message
-    .replace(/^.*?SyntaxError: /, '')
-    .replace(/ ?\((\d+):(\d+)\)$/, ' (line $1, column $2)')
 }

@@ -1,7 +1,7 @@
 import { indentWithTab } from '@codemirror/commands'
 import { javascript } from '@codemirror/lang-javascript'
 import { syntaxHighlighting } from '@codemirror/language'
-import { EditorState, type Extension, Prec, StateEffect } from '@codemirror/state'
+import { EditorState, Prec, StateEffect } from '@codemirror/state'
 import { EditorView, keymap } from '@codemirror/view'
 import { classHighlighter } from '@lezer/highlight'
 import { effect } from '@preact/signals'
@@ -17,15 +17,19 @@ const highlighting = [javascript({ typescript: true }), syntaxHighlighting(class
 export function Editor({ contents, lesson }: { contents: SiteContents; lesson: Lesson }) {
   const container = useRef<HTMLDivElement>(null)
   useEffect(() => {
-    const view = createEditorView(container.current!, lesson.text.value, [
-      basicSetup,
-      keymap.of([indentWithTab]),
-      highlighting,
-      EditorView.contentAttributes.of({ 'aria-label': 'Your file' }),
-      EditorView.updateListener.of(({ docChanged, state }) => {
-        if (docChanged) lesson.setText(state.doc.toString())
-      }),
-    ])
+    const view = new EditorView({
+      parent: container.current!,
+      doc: lesson.text.value,
+      extensions: [
+        basicSetup,
+        keymap.of([indentWithTab]),
+        highlighting,
+        EditorView.contentAttributes.of({ 'aria-label': 'Your file' }),
+        EditorView.updateListener.of(({ docChanged, state }) => {
+          if (docChanged) lesson.setText(state.doc.toString())
+        }),
+      ],
+    })
     showLine(view, lesson.exercise.taskLine)
     const dispose = effect(() => {
       const insert = lesson.text.value
@@ -50,10 +54,11 @@ export function Editor({ contents, lesson }: { contents: SiteContents; lesson: L
 export function Code({ text }: { text: string }) {
   const container = useRef<HTMLDivElement>(null)
   useEffect(() => {
-    const view = createEditorView(container.current!, text, [
-      highlighting,
-      EditorState.readOnly.of(true),
-    ])
+    const view = new EditorView({
+      parent: container.current!,
+      doc: text,
+      extensions: [highlighting, EditorState.readOnly.of(true)],
+    })
     return () => view.destroy()
   }, [text])
   return <div class="editor" ref={container} />
@@ -68,8 +73,4 @@ function showLine(view: EditorView, index: number): void {
     read: () => view.lineBlockAt(from).top - view.scrollDOM.clientHeight / 3,
     write: (top) => view.scrollDOM.scrollTo({ top }),
   })
-}
-
-function createEditorView(parent: Element, doc: string, extensions: Extension): EditorView {
-  return new EditorView({ parent, state: EditorState.create({ doc, extensions }) })
 }

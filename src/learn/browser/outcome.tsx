@@ -57,15 +57,9 @@ export function Outcome({ classroom, lesson, exerciseIndex }: OutcomeProps) {
               </details>
             </>
           )}
-          {next ? (
-            <a class="primary" href={`#${next.name}`}>
-              Next: {next.title}
-            </a>
-          ) : (
-            <a class="primary" href="#contents">
-              All exercises are done
-            </a>
-          )}
+          <a class="primary" href={`#${next?.name ?? 'contents'}`}>
+            {next ? `Next: ${next.title}` : 'All exercises are done'}
+          </a>
         </section>
       )}
     </div>

@@ -8,22 +8,23 @@ export function createProgressStore(course: string) {
   const progress = signal(emptyProgress)
 
   const prefix = `lightcone: ${course}: `
-  const persistent = tryLocalStorage()
+  const storage = tryLocalStorage()
   /** Whether the data survives closing the page. */
-  const isPersistent = persistent !== null
-  const storage = persistent ?? new MemoryStorage()
+  const isPersistent = storage !== null
+  const memory = new Map<string, string | null>()
   readProgress()
   // Another tab may update the progress.
   addEventListener('storage', readProgress)
 
-  function getAnswer(exercise: string): string | null {
-    return storage.getItem(prefix + exercise)
+  function read(name: string): string | null {
+    return storage?.getItem(prefix + name) ?? memory.get(name) ?? null
   }
 
-  /** Passing `null` deletes the answer. */
-  function saveAnswer(exercise: string, text: string | null): void {
-    if (text === null) storage.removeItem(prefix + exercise)
-    else storage.setItem(prefix + exercise, text)
+  /** Passing `null` deletes the item. */
+  function write(name: string, text: string | null): void {
+    if (storage === null) memory.set(name, text)
+    else if (text === null) storage.removeItem(prefix + name)
+    else storage.setItem(prefix + name, text)
   }
 
   function markDone(exercises: readonly string[]): void {
@@ -37,15 +38,15 @@ export function createProgressStore(course: string) {
 
   function saveProgress(changed: Partial<Progress>): void {
     progress.value = { ...progress.value, ...changed }
-    storage.setItem(`${prefix}progress`, JSON.stringify(progress.value))
+    write('progress', JSON.stringify(progress.value))
   }
 
   function readProgress(): void {
-    const text = storage.getItem(`${prefix}progress`)
+    const text = read('progress')
     if (text !== null) progress.value = JSON.parse(text)
   }
 
-  return { isPersistent, progress, getAnswer, saveAnswer, markDone, recordHints }
+  return { isPersistent, progress, getAnswer: read, saveAnswer: write, markDone, recordHints }
 }
 
 export type ProgressStore = ReturnType<typeof createProgressStore>
@@ -58,21 +59,5 @@ function tryLocalStorage(): Storage | null {
     return localStorage
   } catch {
     return null
-  }
-}
-
-class MemoryStorage {
-  private readonly items = new Map<string, string>()
-
-  getItem(name: string): string | null {
-    return this.items.get(name) ?? null
-  }
-
-  setItem(name: string, text: string): void {
-    this.items.set(name, text)
-  }
-
-  removeItem(name: string): void {
-    this.items.delete(name)
   }
 }

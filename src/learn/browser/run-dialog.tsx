@@ -56,22 +56,13 @@ interface RunPageInput {
   readonly scenario: string
 }
 
-interface RunPage {
-  readonly url: string
-  /** Scripts to post to the page: opened from disk, it cannot load them itself. */
-  readonly scripts: readonly {
-    readonly type: string
-    readonly text: string
-    /** If set, the script is loaded only for runs that have a node of one of these kinds. */
-    readonly kinds?: readonly string[]
-  }[]
-}
+type RunPage = Awaited<ReturnType<typeof createRunPage>>
 
 /** Builds the `--report` page in the browser. It re-runs the scenario, so what-if branches work. */
 async function createRunPage(
   { engine: version }: SiteContents,
   { run, judge, answer, scenario }: RunPageInput,
-): Promise<RunPage> {
+) {
   const [engine, viewer] = await Promise.all([
     loadChunk<string>('engine'),
     // The chunk with the trace viewer.
@@ -105,6 +96,10 @@ async function createRunPage(
 </html>`
   return {
     url: URL.createObjectURL(new Blob([page], { type: 'text/html' })),
+    /**
+     * Scripts to post to the page: opened from disk, it cannot load them itself. One with `kinds` is
+     * loaded only for runs that have a node of one of these kinds.
+     */
     scripts: [
       ...[engine, judge, answer, rerunScript].map((text) => ({ type: 'text/javascript', text })),
       ...viewer.views.map(({ kinds, script: text }) => ({ type: 'text/javascript', text, kinds })),

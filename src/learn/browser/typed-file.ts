@@ -78,9 +78,7 @@ export function createTypedFile(compiler: typeof ts, files: Readonly<Record<stri
     displayParts,
     documentation,
   }: Pick<ts.QuickInfo, 'displayParts' | 'documentation'>): string {
-    const joinParts = (parts: readonly ts.SymbolDisplayPart[] = []) =>
-      parts.map((part) => part.text).join('')
-    return `${joinParts(displayParts)}\n\n${joinParts(documentation)}`.trim()
+    return [displayParts, documentation].map(compiler.displayPartsToString).join('\n\n').trim()
   }
 
   function syncText(text: string): ts.LanguageService {

@@ -7,24 +7,13 @@ import { type ExerciseFolder, readExercise } from './exercise-folder.ts'
 import type { Workspace } from './workspace.ts'
 
 /** A course of exercises, as read from its folder. */
-export interface CourseFolder {
-  readonly title: string
-  /** The introduction before the first topic. */
-  readonly about: string
-  readonly topics: readonly Topic[]
-  readonly exercises: readonly ExerciseFolder[]
-}
-
-export interface Topic {
-  readonly title: string
-  readonly exercises: readonly ExerciseFolder[]
-}
+export type CourseFolder = Readonly<ReturnType<typeof readCourse>>
 
 /**
  * Reads a course folder, whose `course.md` links to one folder per exercise.
  * @throws UsageError if a file is missing or malformed.
  */
-export function readCourse(folderPath: string): CourseFolder {
+export function readCourse(folderPath: string) {
   const path = resolve(folderPath)
   const indexPath = join(path, 'course.md')
   if (!existsSync(indexPath))
@@ -46,6 +35,7 @@ export function readCourse(folderPath: string): CourseFolder {
     )
   return {
     title: /^# (.+)$/m.exec(first)?.[1] ?? 'A course',
+    /** The introduction before the first topic. */
     about: first.replace(/^# .+$/m, '').trim(),
     topics,
     exercises,

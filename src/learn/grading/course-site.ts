@@ -60,7 +60,8 @@ export async function writeSite(
         `lightconePart(${JSON.stringify(name)}, ${JSON.stringify(value)})\n`,
       )
     const types = loadTypeScriptAssets(process.cwd())
-    write('contents', { ...createContents(course), hasTypes: types !== null })
+    const hasTypes = types !== null
+    write('contents', createContents(course, hasTypes))
     if (types === null) write('names', extractCompletions())
     else {
       write('typescript', types.compiler)
@@ -82,7 +83,7 @@ export async function writeSite(
       if (!exercise.isLab)
         write(getExerciseChunkName(exercise.name), await createSiteExercise(exercise))
     }
-    return { hasTypes: types !== null }
+    return { hasTypes }
   } catch (error) {
     if (error instanceof UsageError || !('syscall' in (error as Error))) throw error
     throw new UsageError(
@@ -124,7 +125,7 @@ function clearOutputFolder(folder: string, folderArgument: string): void {
   mkdirSync(join(folder, ASSET_FOLDER), { recursive: true })
 }
 
-function createContents({ title, about, topics }: CourseFolder): Omit<SiteContents, 'hasTypes'> {
+function createContents({ title, about, topics }: CourseFolder, hasTypes: boolean): SiteContents {
   return {
     title,
     about,
@@ -137,6 +138,7 @@ function createContents({ title, about, topics }: CourseFolder): Omit<SiteConten
       }))
       .filter(({ exercises }) => exercises.length > 0),
     engine: version,
+    hasTypes,
   }
 }
 

@@ -9,7 +9,7 @@ import {
   type WrongAnswer,
 } from './exercise-folder.ts'
 import type { GradeOptions, Grader } from './grader.ts'
-import { locateRegions } from './regions.ts'
+import { isInRegion } from './regions.ts'
 
 const MAX_EXCERPT_LENGTH = 60
 
@@ -19,11 +19,11 @@ const MAX_EXCERPT_LENGTH = 60
  */
 function createMutants({ markedSolution, text }: ExerciseFolder): SampleAnswer[] {
   if (markedSolution === null || text.start === null) return []
-  const regions = locateRegions(markedSolution, text.start.keys())
+  const regions = [...text.start.keys()]
   const instrumenter = new Instrumenter()
   const source = instrumenter.instrument(ENTRY_FILE, markedSolution)
   return instrumenter.mutants.flatMap(({ start, original, changed }, index) => {
-    if (!regions.some(([from, to]) => from <= start && start < to)) return []
+    if (!regions.some((name) => isInRegion(markedSolution, name, start))) return []
     const label =
       changed === REMOVED
         ? `remove ${toExcerpt(original)}`
@@ -35,14 +35,6 @@ function createMutants({ markedSolution, text }: ExerciseFolder): SampleAnswer[]
 
 function toExcerpt(code: string): string {
   return shorten(code.replace(/\s+/g, ' ').replaceAll('`', "'"), MAX_EXCERPT_LENGTH)
-}
-
-/** The result of testing an exercise with its author's answers. */
-interface Validation {
-  /** Answers that were graded wrongly. */
-  readonly problems: readonly string[]
-  /** Signs that the exercise is tested too little. */
-  readonly warnings: readonly string[]
 }
 
 const WRONG_ANSWERS_MIN = 5
@@ -57,7 +49,7 @@ export async function validateExercise(
   exercise: ExerciseFolder,
   grader: Grader,
   options: Omit<GradeOptions, 'effort'> = {},
-): Promise<Validation> {
+) {
   const { name, start, solutions, wrong, text } = exercise
   const grade = async (files: AnswerFiles, overrides: GradeOptions) =>
     (await grader.grade(exercise, files, { ...options, ...overrides })).verdict
@@ -97,7 +89,9 @@ export async function validateExercise(
     Promise.all(createMutants(exercise).map(checkMutant)),
   ])
   return {
+    /** Answers that were graded wrongly. */
     problems: [...(solutions.length === 0 ? [`${name} has no solution.`] : []), ...problems.flat()],
+    /** Signs that the exercise is tested too little. */
     warnings: [...checkAnswerCounts(exercise), ...survivors.flat()],
   }
 }

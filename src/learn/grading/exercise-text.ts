@@ -27,8 +27,6 @@ export interface Variant {
   readonly regions: Regions
 }
 
-type Section = readonly [heading: string, body: string]
-
 const KNOWN_HEADING = /^(?:Start|Hint|Afterwards|Equivalent mutants|(?:Wrong|Correct): .+)$/
 
 /**
@@ -41,11 +39,11 @@ export function parseExerciseText(text: string): ExerciseText {
   if (title === undefined) throw new Error("it begins with no '# Title'")
   const solution = /^Solution: \[[^\]]*\]\(([^)]+)\)$/m.exec(introduction)
   const getSections = (name: string) =>
-    sections.filter(([heading]) => heading === name).map(([, body]) => body)
-  const unknown = sections.find(([heading]) => !KNOWN_HEADING.test(heading))
+    sections.filter(({ heading }) => heading === name).map(({ body }) => body)
+  const unknown = sections.find(({ heading }) => !KNOWN_HEADING.test(heading))
   if (unknown !== undefined)
     throw new Error(
-      `'## ${unknown[0]}' is none of '## Start', '## Hint', '## Afterwards', '## Wrong: …', '## Correct: …' and '## Equivalent mutants'`,
+      `'## ${unknown.heading}' is none of '## Start', '## Hint', '## Afterwards', '## Wrong: …', '## Correct: …' and '## Equivalent mutants'`,
     )
   const [start] = getSections('Start')
   return {
@@ -68,8 +66,8 @@ export function parseExerciseText(text: string): ExerciseText {
 export function parseVariants(text: string, kind: 'Wrong' | 'Correct'): Variant[] {
   const prefix = `${kind}: `
   return splitSections(text)
-    .sections.filter(([heading]) => heading.startsWith(prefix))
-    .map(([heading, body]) => ({
+    .sections.filter(({ heading }) => heading.startsWith(prefix))
+    .map(({ heading, body }) => ({
       label: heading.slice(prefix.length),
       regions: parseRegions(body),
     }))
@@ -77,9 +75,9 @@ export function parseVariants(text: string, kind: 'Wrong' | 'Correct'): Variant[
 
 function splitSections(text: string) {
   const [introduction = '', ...rest] = text.split(/^## /m)
-  const sections = rest.map((section): Section => {
+  const sections = rest.map((section) => {
     const [heading = '', ...lines] = section.split('\n')
-    return [heading.trim(), lines.join('\n').trim()]
+    return { heading: heading.trim(), body: lines.join('\n').trim() }
   })
   return { introduction, sections }
 }

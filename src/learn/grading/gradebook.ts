@@ -9,35 +9,21 @@ export interface GradedAnswer {
   readonly attempt: Attempt
 }
 
-/** An exercise or a part of a lab: the unit for which points are given. */
-interface GradeItem {
-  readonly exercise: ExerciseFolder
-  /** The exercise's name, followed in a lab by the part's. */
-  readonly name: string
-  /** The points that it is worth; 1 for an exercise. */
-  readonly points: number
-  readonly passed: boolean
-  /** The verdict's text and the trace of a failure. */
-  readonly feedback: string
-}
-
-export interface StudentGrades {
-  readonly student: string
-  /** The same items for every student, in course order. */
-  readonly items: readonly GradeItem[]
-}
+export type StudentGrades = ReturnType<typeof listGrades>
 
 const notSubmitted: Verdict = { passed: false, found: 'Not submitted.', run: null }
 
 /**
- * Lists a student's result for each item, including those without an answer.
+ * Lists a student's result for each item in course order, including those without an answer. An item
+ * is the unit for which points are given: a part of a lab, or an exercise, which is worth 1. Its
+ * `feedback` is the verdict's text and the trace of a failure.
  * @param partsByExercise the exercises that count, each with its parts if it is a lab
  */
 export function listGrades(
   student: string,
   partsByExercise: ReadonlyMap<ExerciseFolder, LabParts>,
   answers: readonly GradedAnswer[],
-): StudentGrades {
+) {
   const ownAnswers = answers.filter((answer) => answer.student === student)
   const items = [...partsByExercise].flatMap(([exercise, parts]) => {
     const verdict = ownAnswers.find((answer) => answer.exercise === exercise)?.attempt.verdict

@@ -63,14 +63,9 @@ export function hasRegion(text: string, name: string): boolean {
   return text.includes(`// <${name}>`)
 }
 
-/** Returns the offsets at which the named regions start and end. */
-export function locateRegions(
-  text: string,
-  names: Iterable<string>,
-): [start: number, end: number][] {
-  return [...names].flatMap((name) =>
-    [...text.matchAll(new RegExp(`// <${name}>[^]*?// </${name}>`, 'g'))].map(
-      ({ index, 0: region }): [number, number] => [index, index + region.length],
-    ),
+/** Whether an offset lies in a region with the given name. */
+export function isInRegion(text: string, name: string, offset: number): boolean {
+  return [...text.matchAll(new RegExp(`// <${name}>[^]*?// </${name}>`, 'g'))].some(
+    ({ index, 0: region }) => index <= offset && offset < index + region.length,
   )
 }

@@ -9,21 +9,11 @@ import { formatLicenceNotices } from '../../runner/loader/licence-notices.ts'
 import { browserModules, resolveLibraryModule } from '../../runner/package-paths.ts'
 import type { SiteName, SiteNames } from '../exercises/site-parts.ts'
 
-interface TypeScriptAssets {
-  /** The compiler's source, as a script. */
-  readonly compiler: string
-  /**
-   * Declaration files of the standard library and lightcone, keyed by the paths that the compiler
-   * requests.
-   */
-  readonly files: Readonly<Record<string, string>>
-}
-
 /**
  * Loads the project's TypeScript compiler and declarations for the browser editor. Returns `null`
  * unless version 5 or 6 is installed; version 7 is a native binary.
  */
-export function loadTypeScriptAssets(project: string): TypeScriptAssets | null {
+export function loadTypeScriptAssets(project: string) {
   const { resolve } = Module.createRequire(join(project, 'package.json'))
   for (const name of ['typescript', 'typescript-6']) {
     let manifest: string
@@ -40,7 +30,9 @@ export function loadTypeScriptAssets(project: string): TypeScriptAssets | null {
       /^lib\.(es|decorators).*\.d\.ts$/.test(file),
     )
     return {
+      /** The compiler's source, as a script. */
       compiler: `${readFileSync(compiler, 'utf8')}\n${formatLicenceNotices([compiler])}\n`,
+      /** Declarations of the standard library and lightcone, by the path that the compiler requests. */
       files: {
         ...Object.fromEntries(
           libFiles.map((file) => [`/${file}`, readFileSync(join(library, file), 'utf8')]),
