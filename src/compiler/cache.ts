@@ -35,8 +35,8 @@ export function withCache<Value>(
   compute: (inputs: InputTracker) => Value,
 ): CacheEntry<Value> {
   const name = `${hashText(key)}.json`
-  const cached = parseEntry<Value>(readCacheFile(name))
-  if (cached !== null && areUnchanged(cached.inputs)) return cached
+  const cached = readEntry<Value>(name)
+  if (cached?.inputs && areUnchanged(cached.inputs)) return cached
   const inputs = new InputTracker()
   const entry = { value: compute(inputs), inputs: inputs.hashes }
   writeCacheFile(name, JSON.stringify(entry))
@@ -63,10 +63,10 @@ export function writeCacheFile(name: string, content: string | Buffer): void {
   }
 }
 
-function parseEntry<Value>(content: Buffer | undefined): CacheEntry<Value> | null {
+/** `null` if the entry is missing or malformed. */
+function readEntry<Value>(name: string): CacheEntry<Value> | null {
   try {
-    const entry = content && JSON.parse(content.toString())
-    return entry?.inputs ? entry : null
+    return JSON.parse(readCacheFile(name)!.toString())
   } catch {
     return null
   }

@@ -7,7 +7,12 @@ import { withCache } from './cache.ts'
 import { type InputTracker, isTypeScript } from './files.ts'
 import { type ModuleSyntax, scanModule } from './module-syntax.ts'
 import { type Aliases, resolveInProject } from './resolve.ts'
-import { hoistImports, replaceImportExpressions, suspendAtImports } from './transformers.ts'
+import {
+  hoistImports,
+  replaceImportExpressions,
+  suspendAtImports,
+  type Transformer,
+} from './transformers.ts'
 import { type Project, readProject } from './tsconfig.ts'
 import { type TypeScript, withTypeScript } from './typescript.ts'
 
@@ -101,18 +106,16 @@ export function compile(
       )
     }
 
-    const transformers: Required<Pick<ts.CustomTransformers, 'before' | 'after'>> = {
-      before: [],
-      after: [],
-    }
+    const before: Transformer[] = []
+    const after: Transformer[] = []
     if (output !== 'bundle') {
       // With `module: commonjs`, TypeScript itself turns import() into require().
       const isRequire = !isModule && project.modules === 'commonjs'
       if (syntax.hasImportMeta || (syntax.hasDynamicImport && !isRequire))
-        transformers.before.push(replaceImportExpressions(ts))
-      if (isModule) transformers.before.push(hoistImports(ts))
+        before.push(replaceImportExpressions(ts))
+      if (isModule) before.push(hoistImports(ts))
       if (isModule || (output === 'yield' && syntax.staticImports.length > 0))
-        transformers.after.push(suspendAtImports(ts, output))
+        after.push(suspendAtImports(ts, output))
     }
     let code = ''
     let mappings = ''
@@ -120,7 +123,7 @@ export function compile(
       if (name.endsWith('.map')) mappings = JSON.parse(content).mappings
       else code = content.replace(/\/\/# sourceMappingURL=.*$/, '')
     }
-    program.emit(file, write, undefined, false, transformers)
+    program.emit(file, write, undefined, false, { before, after })
     const { hasTopLevelAwait, importedNames, staticImports } = syntax
     const honoursEsModule = project.modules !== 'node'
     return {

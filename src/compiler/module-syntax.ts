@@ -43,11 +43,9 @@ export function scanModule(ts: TypeScript, fileName: string, text: string): Modu
     if (isImportMeta(ts, node)) syntax.hasImportMeta = true
     if (ts.isDecorator(node)) syntax.hasDecorators = true
     if (hasLegacyDecorator(ts, node)) syntax.hasLegacyDecorators = true
-    if (hasSpecifier(ts, node) && node.moduleSpecifier && ts.isStringLiteral(node.moduleSpecifier))
-      syntax.staticImports.push(node.moduleSpecifier.text)
     if (ts.isExportAssignment(node) && node.isExportEquals) syntax.hasExportEquals = true
     if (isDynamicImport(ts, node)) syntax.hasDynamicImport = true
-    addImportedNames(ts, node, syntax.importedNames)
+    addImports(ts, node, syntax)
     ts.forEachChild(node, (child) => {
       pending.push([child, isTopLevel && !ts.isFunctionLike(node)])
     })
@@ -99,16 +97,17 @@ function isAwait(ts: TypeScript, node: ts.Node): boolean {
   )
 }
 
-function addImportedNames(
+function addImports(
   ts: TypeScript,
   node: ts.Node,
-  importedNames: ModuleSyntax['importedNames'],
+  { staticImports, importedNames }: ModuleSyntax,
 ): void {
   const loaded = findLoadedSpecifier(ts, node)
   if (loaded !== undefined && ts.isStringLiteralLike(loaded)) importedNames[loaded.text] = null
   if (!hasSpecifier(ts, node) || !node.moduleSpecifier || !ts.isStringLiteral(node.moduleSpecifier))
     return
   const { text } = node.moduleSpecifier
+  staticImports.push(text)
   const bindings = ts.isImportDeclaration(node)
     ? node.importClause?.namedBindings
     : node.exportClause

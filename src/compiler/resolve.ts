@@ -30,13 +30,14 @@ export function resolveModule(
   importer: Importer,
   kind: ImportKind,
 ): string | null {
+  const { path } = importer
+  const asRequire = () => resolveRequire(specifier, path)
+  const asImport = () => resolveImport(specifier, path, kind)
+  // A package's entry point falls back to that of the other kind.
+  if (kind === 'import') return resolveInProject(specifier, importer) ?? asImport() ?? asRequire()
+  if (isTypeScript(path)) return resolveInProject(specifier, importer) ?? asRequire() ?? asImport()
   // Node's own rules come first for JavaScript: `./a` is a/index.js, even beside an a.mjs.
-  const usesNodeRules = kind === 'require' && !isTypeScript(importer.path)
-  return (
-    (usesNodeRules ? resolveRequire(specifier, importer.path) : null) ??
-    resolveInProject(specifier, importer) ??
-    resolvePackage(specifier, importer.path, kind)
-  )
+  return asRequire() ?? resolveInProject(specifier, importer) ?? asImport()
 }
 
 /** Resolves a path, a file URL or an alias as TypeScript does. It does not look in packages. */
@@ -99,13 +100,6 @@ function findFile(path: string, importer: string): string | null {
 function findInFolder(folder: string, importer: string): string | null {
   const main = isFile(join(folder, 'package.json')) ? resolveRequire(`${folder}/`, importer) : null
   return main ?? findFile(join(folder, 'index'), importer)
-}
-
-/** Resolves a package entry point, falling back to the other import kind's. */
-function resolvePackage(specifier: string, importer: string, kind: ImportKind): string | null {
-  if (kind === 'require')
-    return resolveRequire(specifier, importer) ?? resolveImport(specifier, importer, kind)
-  return resolveImport(specifier, importer, kind) ?? resolveRequire(specifier, importer)
 }
 
 function resolveRequire(specifier: string, importer: string): string | null {

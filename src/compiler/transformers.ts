@@ -5,7 +5,7 @@ import type ts from 'typescript-6'
 import { hasSpecifier, isDynamicImport, isImportMeta } from './module-syntax.ts'
 import type { TypeScript } from './typescript.ts'
 
-type Transformer = ts.TransformerFactory<ts.SourceFile>
+export type Transformer = ts.TransformerFactory<ts.SourceFile>
 
 /** Rewrites `import(x)` to `$lcImport(x)`, and `import.meta` to `$meta()`. */
 export function replaceImportExpressions(ts: TypeScript): Transformer {

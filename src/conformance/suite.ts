@@ -125,16 +125,16 @@ export function defineSuite(problem: Problem, options: SuiteOptions): Scenario {
     ...new Set(guidedProfiles),
     ...(problem.buildBounded ? ['bounded' as const] : []),
   ])
-  const buildBounded = (servers: readonly NodeId[]) => {
-    const { nodes, holds, initial } = problem.buildBounded!(servers)
-    const bounds = { ...createBounds(nodes, tolerates), ...(initial && { initial }) }
-    return { nodes, holds, verify: { ...bounds, parameters: boundedParameters } }
-  }
   return scenario(defaults, (parameters) => {
     const profile = checkProfile(parameters.faults, 'the parameter faults')
     const count = is.nodeCount()(parameters.servers, 'the parameter servers')
     const servers = nameServers(count)
-    if (profile === 'bounded') return { title, ...buildBounded(servers), until: deadline }
+    if (profile === 'bounded') {
+      const { nodes, holds, initial } = problem.buildBounded!(servers)
+      const bounds = { ...createBounds(nodes, tolerates), ...(initial && { initial }) }
+      const verify = { ...bounds, parameters: boundedParameters }
+      return { title, nodes, holds, verify, until: deadline }
+    }
     const timeoutsMax = profile === 'sequences' ? sequenceTimeoutsMax : Infinity
     const stableAt = Math.min(problem.faultTimeouts, timeoutsMax) * timeout
     const { nodes, holds } = problem.build({ profile, servers, timeout, deadline, stableAt })

@@ -74,17 +74,11 @@ function readBlockComment(sql: string, start: number): string {
   return sql.slice(start)
 }
 
-interface RewrittenSql {
-  readonly text: string
-  /** The words of each statement, joined by spaces. */
-  readonly statements: readonly string[]
-  /** The virtual settings that it names, with the values that `SET` gives them. */
-  readonly settings: ReadonlyMap<string, string | undefined>
-}
-
 /** @throws Error if the SQL cannot be simulated. */
-export function rewriteSql(sql: string, isSetup: boolean): RewrittenSql {
+export function rewriteSql(sql: string, isSetup: boolean) {
+  /** The virtual settings that it names, with the values that `SET` gives them. */
   const settings = new Map<string, string | undefined>()
+  /** The words of each statement, joined by spaces. */
   const statements: string[] = []
 
   function rewrite(source: string, isFunctionBody: boolean): string {

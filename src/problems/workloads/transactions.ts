@@ -1,7 +1,7 @@
 // Generators of distributed transactions. As in Jepsen, `f` names an operation.
 
 import type { ListAppend, Transaction } from '../../simulator/checkers/isolation/transaction.ts'
-import { mapValues } from '../../simulator/data/collections.ts'
+import { groupBy, mapValues } from '../../simulator/data/collections.ts'
 import type { Random } from '../../simulator/kernel/random.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import * as is from '../../simulator/options/checks.ts'
@@ -85,11 +85,7 @@ export function listAppendTransactions(
         drawMicroOperation(random, client, `${number}b`),
       ],
     }),
-    work({ value }) {
-      const work: Record<NodeId, ListAppend[]> = {}
-      for (const operation of value) (work[getParticipant(operation)] ??= []).push(operation)
-      return work
-    },
+    work: ({ value }) => Object.fromEntries(groupBy(value, getParticipant)),
     // Merges the participants' results back into the order of the micro-operations.
     output({ value }, results) {
       const remainingResults = mapValues(results, (list) => [...(list as ListAppend[])])
