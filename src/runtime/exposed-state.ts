@@ -1,11 +1,11 @@
 // Copies what a simulated program passes to `expose` into its node's state, where properties see it.
 
 import { fromKeys } from '../simulator/data/collections.ts'
-import { classify } from '../simulator/data/kind.ts'
+import { builtInName } from '../simulator/data/kind.ts'
 import { deserialize, serialize } from '../simulator/data/serialize.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { isThenable } from '../simulator/node/step.ts'
-import type { EmulatedProcess } from './emulated-process.ts'
+import { currentProcess, type EmulatedProcess } from './emulated-process.ts'
 
 /** @param submit Applies a change now, or once the process's blocking calls have returned. */
 export function createExposedState(owner: EmulatedProcess, submit: (change: () => void) => void) {
@@ -49,7 +49,7 @@ export function createExposedState(owner: EmulatedProcess, submit: (change: () =
   function expose(fields: object, provider?: object): void {
     const declared: Record<string, unknown> = { ...owner.launch.state }
     const entries = Object.entries(readGetters(fields, declared))
-    const hidesItems = entries.length === 0 && (fields instanceof Map || fields instanceof Set)
+    const hidesItems = entries.length === 0 && Symbol.iterator in Object(fields)
     if (isThenable(fields) || Array.isArray(fields) || hidesItems)
       throw new UsageError(
         'Expected expose() to get a record, got a promise or a collection; use a synchronous function such as () => ({ items }).',
@@ -117,12 +117,12 @@ function serializeExposed(value: unknown): string {
 /** Reads what an object does not keep in enumerable fields, such as the entries of `Headers`. */
 function getContents(value: object): object {
   if (value instanceof Error) return { ...value, name: value.name, message: value.message }
-  if (classify(value) !== 'opaque' || !(Symbol.iterator in value) || Object.keys(value).length > 0)
-    return value
+  const type = builtInName(value)
   // Reading an iterator would use it up.
-  if ('next' in value)
-    throw new UsageError(
-      'Expected lightcone/probe to get data, got an iterator; copy it, as in [...map.keys()].',
+  if (type.endsWith(' Iterator'))
+    currentProcess().abortUnsupported(
+      'an iterator in lightcone/probe',
+      'copy it, as in [...map.keys()]',
     )
-  return [...(value as Iterable<unknown>)]
+  return /^(Headers|URLSearchParams|FormData)$/.test(type) ? [...(value as unknown[])] : value
 }

@@ -142,6 +142,7 @@ function handleSignal(
 ): void {
   runEventLoopTurn(state, instance, (proc) => {
     proc.describer?.notes.addCause({ text: `gets ${signal}` })
+    proc.wasSignalled = true
     proc.jobs.run(() => proc.signal(signal))
   })
 }
@@ -209,17 +210,16 @@ function cleanUpAfterExit(proc: EmulatedProcess): void {
   if (isSupervised) {
     getProbeReports(proc).resetState()
     host.ctx.after(launch.restartAfter, 'restart')
-  } else if (exitReason.by === 'signal') getProbeReports(proc).resetState()
+  } else if (exitReason.by === 'signal' && proc.wasSignalled) getProbeReports(proc).resetState()
   else if (code !== 0) {
     const reason =
       code === 13 && getModules(proc).hasUnsettledAwait
         ? 'it awaits a promise that can never settle'
         : output.lastErrorLine
-    throw Object.assign(
-      new Error(`the program exited with ${code}${reason === '' ? '' : `: ${reason}`}`),
-      {
-        stack: undefined,
-      },
-    )
+    const ending =
+      exitReason.by === 'signal' ? `killed itself with ${exitReason.signal}` : `exited with ${code}`
+    throw Object.assign(new Error(`the program ${ending}${reason === '' ? '' : `: ${reason}`}`), {
+      stack: undefined,
+    })
   }
 }

@@ -13,18 +13,19 @@ import { UsageError } from '../simulator/kernel/errors.ts'
 import { parseName } from '../simulator/kernel/nearest.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import { scriptPropertyName } from '../simulator/simulation/reactions/script.ts'
-import { findCounterpart } from '../simulator/simulation/scenario/parameters.ts'
 import { hasProperties, type Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../simulator/simulation/simulate.ts'
 import type { Run, SimulationOptions } from '../simulator/simulation/simulation.ts'
 
 /**
- * Returns the given property, as the scenario's parameters build it, or the one with that name.
+ * Returns the given property, or the scenario's property with that name.
  * @throws UsageError if it is not a property that a single run can uphold.
  */
-export function resolveProperty(scenario: Scenario, propertyOrName: Property | string): Property {
-  const { title, nodes, holds, violates } = scenario
+export function resolveProperty(
+  { title, nodes, holds, violates }: Scenario,
+  propertyOrName: Property | string,
+): Property {
   if (typeof propertyOrName === 'string') {
     const declared = [...holds, ...violates, noCrash]
     const names = [...new Set(declared.map(({ name }) => name))]
@@ -43,7 +44,7 @@ export function resolveProperty(scenario: Scenario, propertyOrName: Property | s
     throw new UsageError(
       `Expected a property that each run must uphold, got sometimes('${propertyOrName.name}'), which some run must reach; write toHaveExercised('${propertyOrName.name}').`,
     )
-  return findCounterpart(scenario, propertyOrName)
+  return propertyOrName
 }
 
 /** Says that a scenario lists no property, if so. */

@@ -174,7 +174,11 @@ describe('the last reports of a process', () => {
     [`${provide} n = 1; process.exit(0)`, {}],
     [`${provide} process.on('exit', () => n++)`, {}],
     [`${provide} process.once('beforeExit', () => setTimeout(() => n++, ++n))`, {}],
-    [`${provide} n = 1; process.kill(process.pid, 'SIGKILL')`, {}],
+    [`${provide} n = 1; process.kill(process.pid, 'SIGKILL')`, supervised],
+    [
+      `${provide} process.on('SIGINT', () => process.kill(process.pid, (n = 1) && 9)); setInterval(() => {}, 9)`,
+      { signals: [{ at: 1, signal: 'SIGINT' }] },
+    ],
     [`${provide} n = 1; throw 1`, supervised],
     [`${provide} n = 1`, supervised],
     ['probe.expose(() => new (class { get n() { return 1 } })())', {}],
@@ -191,6 +195,8 @@ describe('the last reports of a process', () => {
     ['probe.expose({ a: undefined })', 0, undefined],
     ['probe.expose({ a: undefined })', null, null],
     ['probe.expose({ a: null })', 0, null],
+    ['probe.expose({ a: 1, ids: (function* () {})() })', 0, 1],
+    ['probe.expose({ a: new (class { #b; *[Symbol.iterator]() { yield this.#b } })() })', 0, {}],
     ["probe.expose({ a: new URLSearchParams('b=1') })", null, [['b', '1']]],
     ["probe.expose({ a: { h: new Headers({ b: '1' }) } })", null, { h: [['b', '1']] }],
     ['probe.expose(new (class extends Map { a = 1 })())', 0, 1],
@@ -227,7 +233,7 @@ describe('the last reports of a process', () => {
     expect(simulation.states.n1.a).toEqual(expected)
   })
 
-  it.for(['async () => ({ n: 1 })', "() => new Map([['n', 1]])", '() => [1]'])(
+  it.for(['async () => ({ n: 1 })', "() => new Map([['n', 1]])", '() => [1]', '[1].keys()'])(
     'are refused: %s',
     (fields) => {
       const { violations } = run(`probe.expose(${fields})`).result
@@ -239,9 +245,18 @@ describe('the last reports of a process', () => {
     'expose({ a: new Map().keys() })',
     'expose(() => ({ a: { b: new Set([1]).values() } }))',
     "invoke({ f: 'list' }).complete([1].values())",
+    'isSimulated; try { probe.expose({ a: [].keys() }) } catch {}',
   ])('may not contain an iterator: %s', (call) => {
-    const { violations } = run(`probe.${call}`).result
-    expect(violations).toMatchObject([{ message: expect.stringContaining('got an iterator') }])
+    expect(() => run(`probe.${call}`)).toThrow('got an iterator')
+  })
+
+  it('count as a crash if it kills itself without having received a signal', () => {
+    const { result } = run(
+      "process.on('uncaughtException', () => process.kill(process.pid)); throw 1",
+    )
+    expect(result.violations).toMatchObject([
+      { property: 'no-crash', message: expect.stringContaining('killed itself with SIGTERM') },
+    ])
   })
 
   it('reach the properties if its crash is expected', () => {

@@ -9,6 +9,7 @@ import * as is from '../../simulator/options/checks.ts'
 import { refuseExtraArgument } from '../../simulator/options/extra-arguments.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
 import { isScenario, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { findCounterpart } from '../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import { type Run, runsWithInjectedFaults } from '../../simulator/simulation/simulation.ts'
 import { formatMessageSuffix } from '../../simulator/trace/violation-text.ts'
@@ -102,7 +103,7 @@ export function toUphold(
   )
   const saved = token ?? replay
   const expectation = isRun(received)
-    ? checkRun(this, received, property, options)
+    ? checkRun(this, received, property && findCounterpart(scenario, property), options)
     : saved === undefined
       ? checkScenario(this, scenario, property, options)
       : checkSaved(this, scenario, property, (token ? parseToken : readFailure)(saved), options)

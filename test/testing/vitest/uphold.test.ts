@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from 'vitest'
 import '../../../src/testing/vitest.ts'
 import { readCorpus } from '../../../src/corpus/corpus.ts'
 import { parseToken } from '../../../src/explore/replay/token.ts'
-import { crash, withParameters } from '../../../src/index.ts'
+import { crash } from '../../../src/index.ts'
 import { always } from '../../../src/simulator/checkers/always.ts'
 import { mean } from '../../../src/simulator/checkers/distribution.ts'
 import { ms, seconds } from '../../../src/simulator/kernel/time.ts'
@@ -416,20 +416,3 @@ it.for([5, 10])(
     expect(findRun(10)).not.toUphold(createLimit(5))
   },
 )
-
-it("checks fixed parameters against their version of the base scenario's property", () => {
-  const node = defineNode('node', { initial: () => ({ count: 9 }) })
-  const base = scenario({ cap: 10, size: 1 }, ({ cap, size }) => ({
-    title: 'Caps',
-    swarm: { size: [2] },
-    nodes: cluster(size, node()),
-    until: 1,
-    holds: [always('cap', node, ([{ count }]) => count <= cap)],
-  }))
-  const strict = withParameters(base, { cap: 5 })
-  const options = { seeds: 1, corpus: false }
-  expect(strict).not.toUphold(base.holds[0], options)
-  expect(simulate(strict, { seed: 1 })).not.toUphold(base.holds[0])
-  expect(base).not.toUphold(strict.holds[0], options)
-  expect(withParameters(strict, { cap: 9 })).toUphold(strict.holds[0], options)
-})

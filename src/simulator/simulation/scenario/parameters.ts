@@ -3,12 +3,9 @@
 // `reaches` (must occur in some run).
 
 import type { Property } from '../../checkers/property.ts'
-import { getOrCreate } from '../../data/collections.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { parseName } from '../../kernel/nearest.ts'
 import type { Parameters, Scenario, Variable } from './scenario.ts'
-
-const counterpartsByProperty = new WeakMap<Property, WeakSet<Property>>()
 
 /**
  * Rebuilds the scenario with some parameters fixed to other values. They are removed from `swarm`,
@@ -31,9 +28,6 @@ export function withParameters(scenario: Scenario, values: Parameters): Scenario
   // Every variant of the result has these values fixed too.
   const build = (parameters: Parameters): Scenario => {
     const built = scenario.variable!.build(parameters)
-    for (const property of listProperties(scenario.variable!.original))
-      for (const other of listProperties(built))
-        if (other.name === property.name) addCounterpart(property, other)
     const variable = { base: built, ...built.variable!, build }
     variable.original = { ...fixValues(built), variable }
     return variable.original
@@ -72,22 +66,6 @@ export function copyOverrides(scenario: Scenario, variant: Scenario): Scenario {
     violates: selectProperties('violates'),
     reaches: selectProperties('reaches'),
   }
-}
-
-/** Records that `counterpart` is `property`, rebuilt for a variant. Returns whether that is new. */
-export function addCounterpart(property: Property, counterpart: Property): boolean {
-  const counterparts = getOrCreate(counterpartsByProperty, property, () => new WeakSet())
-  const isNew = !counterparts.has(counterpart)
-  counterparts.add(counterpart)
-  return isNew
-}
-
-/** Returns a variant's counterpart of a property of a scenario that it was derived from. */
-export function findCounterpart({ holds, violates }: Scenario, property: Property): Property {
-  const counterparts = counterpartsByProperty.get(property)
-  const declared = [...holds, ...violates]
-  if (declared.includes(property)) return property
-  return declared.find((other) => counterparts?.has(other)) ?? property
 }
 
 export function listProperties({ holds, violates, reaches }: Scenario): Property[] {

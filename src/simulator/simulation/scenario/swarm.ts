@@ -8,10 +8,11 @@
 
 import { shareAssumptions } from '../../checkers/assumption-warnings.ts'
 import { bindAddedProperties } from '../../checkers/parts/part-properties.ts'
+import type { Property } from '../../checkers/property.ts'
 import { fromKeys, getOrCreate } from '../../data/collections.ts'
 import { Random } from '../../kernel/random.ts'
 import * as is from '../../options/checks.ts'
-import { addCounterpart, checkParameters, copyOverrides } from './parameters.ts'
+import { checkParameters, copyOverrides } from './parameters.ts'
 import {
   expectsViolation,
   type Parameters,
@@ -24,6 +25,7 @@ import {
 const cacheSize = 512
 /** The seed labels of guided runs. */
 const guidedSeed = /^game \d+$/
+const counterpartsByProperty = new WeakMap<Property, WeakSet<Property>>()
 const caches = new WeakMap<Variable['build'], Map<string, Scenario>>()
 
 /** @throws UsageError unless it lists valid values for parameters that the scenario declares. */
@@ -122,7 +124,15 @@ function buildVariant(
         listed !== undefined,
         `The scenario '${original.title}' has the property '${name}' in ${list} with the parameters ${key}, but not with its defaults. Choose defaults that have every property.`,
       )
-      if (addCounterpart(listed, property)) shareAssumptions(property, listed)
+      const counterparts = getOrCreate(counterpartsByProperty, listed, () => new WeakSet())
+      if (!counterparts.has(property)) shareAssumptions(property, listed)
+      counterparts.add(property)
     }
   return variant
+}
+
+/** Returns a variant's counterpart of a property that was built for the default parameters. */
+export function findCounterpart({ holds, violates }: Scenario, property: Property): Property {
+  const counterparts = counterpartsByProperty.get(property)
+  return [...holds, ...violates].find((other) => counterparts?.has(other)) ?? property
 }
