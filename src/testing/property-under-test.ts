@@ -13,8 +13,9 @@ import { UsageError } from '../simulator/kernel/errors.ts'
 import { parseName } from '../simulator/kernel/nearest.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import { scriptPropertyName } from '../simulator/simulation/reactions/script.ts'
+import { listProperties } from '../simulator/simulation/scenario/parameters.ts'
 import { hasProperties, type Scenario } from '../simulator/simulation/scenario/scenario.ts'
-import { selectVariant } from '../simulator/simulation/scenario/swarm.ts'
+import { findCounterpart, selectVariant } from '../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../simulator/simulation/simulate.ts'
 import type { Run, SimulationOptions } from '../simulator/simulation/simulation.ts'
 
@@ -22,10 +23,8 @@ import type { Run, SimulationOptions } from '../simulator/simulation/simulation.
  * Returns the given property, or the scenario's property with that name.
  * @throws UsageError if it is not a property that a single run can uphold.
  */
-export function resolveProperty(
-  { title, nodes, holds, violates }: Scenario,
-  propertyOrName: Property | string,
-): Property {
+export function resolveProperty(scenario: Scenario, propertyOrName: Property | string): Property {
+  const { title, nodes, holds, violates } = scenario
   if (typeof propertyOrName === 'string') {
     const declared = [...holds, ...violates, noCrash]
     const names = [...new Set(declared.map(({ name }) => name))]
@@ -44,7 +43,21 @@ export function resolveProperty(
     throw new UsageError(
       `Expected a property that each run must uphold, got sometimes('${propertyOrName.name}'), which some run must reach; write toHaveExercised('${propertyOrName.name}').`,
     )
+  warnIfNotRebuilt(scenario, propertyOrName)
   return propertyOrName
+}
+
+/** Warns if a test passes the base scenario's property for the result of `withParameters`. */
+export function warnIfNotRebuilt(scenario: Scenario, property: Property): void {
+  const namesakes = listProperties(scenario).filter(({ name }) => name === property.name)
+  if (
+    scenario.variable?.fixed &&
+    namesakes.length > 0 &&
+    !namesakes.includes(findCounterpart(scenario, property))
+  )
+    console.warn(
+      `Warning: the given '${property.name}' is not the property that withParameters rebuilt, so it does not see the new values. Pass its name to check that one.`,
+    )
 }
 
 /** Says that a scenario lists no property, if so. */

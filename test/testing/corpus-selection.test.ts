@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from 'vitest'
 import '../../src/testing/vitest.ts'
 import { saveFailure } from '../../src/corpus/corpus.ts'
 import { createFailureRecord } from '../../src/explore/replay/create-failure-record.ts'
-import { always, cluster, defineNode, scenario } from '../../src/index.ts'
+import { always, cluster, defineNode, scenario, verify } from '../../src/index.ts'
 import { withParameters } from '../../src/simulator/simulation/scenario/parameters.ts'
 import { planOf } from '../../src/simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'
@@ -222,4 +222,26 @@ it('a shrunk failure is skipped if other parameters add a node that its plan lac
   )
   expectFailure(sized, 'saved before')
   expectPass(withParameters(sized, { size: 3 }))
+})
+
+it('a counterexample of verify is skipped if its parameter is fixed to another value', async () => {
+  const root = createProject({
+    'capped.ts': `import { always, defineNode, scenario } from ${JSON.stringify(resolve('src/index.ts'))}
+      const node = defineNode('node', { initial: () => ({ count: 9 }) })
+      export default scenario({ cap: 10 }, ({ cap }) => ({
+        title: 'Capped',
+        nodes: { a: node() },
+        until: 1,
+        verify: { parameters: { cap: 4 } },
+        holds: [always('never 7', node, ([{ count }]) => count <= cap)],
+      }))`,
+  })
+  const capped = await load(root, 'capped.ts')
+  const { plan } = verify(capped).violations[0]
+  saveFailure(
+    join(root, 'corpus'),
+    createFailureRecord(capped, plan, 'never 7', { engine: '0', scenario: 'capped' }),
+  )
+  expectFailure(capped, 'saved before')
+  expectPass(withParameters(capped, { cap: 20 }))
 })

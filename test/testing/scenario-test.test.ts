@@ -81,7 +81,7 @@ const table = [
 ]
 
 const testFile = `
-import { at, crash, crashes, defineNode, scriptedScenario, ms, noCrash, percentile, scenario, planOf, faultTrigger, linearizable, registerModel, restart, simulate, traceProperty } from 'lightcone'
+import { always, at, crash, crashes, defineNode, scriptedScenario, ms, noCrash, percentile, scenario, planOf, faultTrigger, linearizable, registerModel, restart, simulate, sometimes, traceProperty, withParameters } from 'lightcone'
 import { check } from 'lightcone/fast-check'
 import { lab } from 'lightcone/course'
 import { simulated } from 'lightcone/inline'
@@ -260,6 +260,20 @@ const anyTrace = () => traceProperty('p', { memory: () => [], atEnd: () => true 
 it('a failed script', () => expect(scripted(false)).toUphold(anyTrace(), { seeds: 2 }))
 it('a run of a failed script', () => expect(simulate(scripted(false), { seed: 1 })).toUphold(anyTrace()))
 it('plans of a failed script', () => check(scripted(false), { assert: anyTrace(), runs: 2 }))
+const counter = defineNode('counter', { initial: () => ({ count: 9 }) })
+const capped = scenario({ cap: 10, size: 1 }, ({ cap }) => ({
+  title: 'Capped', nodes: { a: counter() }, until: 1, swarm: { size: [2] },
+  holds: [always('cap', counter, ([{ count }]) => count <= cap)],
+  reaches: [sometimes('counts', counter, () => true)],
+}))
+const lowered = withParameters(capped, { cap: 9 })
+it('a property of the base scenario', () => expect(lowered).toUphold(capped.holds[0], { seeds: 2 }))
+it('a goal of the base scenario', () => expect(lowered).toHaveExercised(capped.reaches[0]))
+it('a rebuilt property', () => {
+  expect(simulate(lowered, { seed: 1 })).toHaveExercised(lowered.reaches[0])
+  expect(lowered).toUphold(lowered.holds[0], { seeds: 2 })
+  expect(simulate(lowered, { seed: 1 })).toUphold(lowered.holds[0])
+})
 it('a sound script', () => expect(scripted(true)).toUphold(anyTrace(), { seeds: 2 }))
 it('a lost verdict in one run', () => expect(simulate(slow, { seed: 1 })).toUphold(traceProperty('p', { memory: () => [1], atEnd: (all) => all.every((n) => n < 0 || 'positive') })))
 it('a vacuous run', () => expect(simulate(slow, { seed: 1 })).toUphold(traceProperty('p', { memory: () => [], onOutput: () => false })))
@@ -415,6 +429,8 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['a message inside every', 'inside every'],
     ['a discarded result of assert', 'Add return'],
     ['a field of nodes that are down', 'were down'],
+    ['a property of the base scenario', 'Pass its name'],
+    ['a goal of the base scenario', 'Pass its name'],
     ['a failed script', 'the script fails with seed 1'],
     ['a run of a failed script', 'the script fails with seed 1'],
     ['plans of a failed script', 'the script fails with seed 1'],
@@ -450,6 +466,7 @@ describe('the front ends', { tags: 'slow' }, () => {
     'a correct wait for the first node',
     'a correct script',
     'a sound script',
+    'a rebuilt property',
     'a correct run',
     'a correct observer',
     'a delivered message',

@@ -12,8 +12,10 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 import { editDistance } from '../../simulator/kernel/nearest.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { isScenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { findCounterpart } from '../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import { findScenario, type Run } from '../../simulator/simulation/simulation.ts'
+import { warnIfNotRebuilt } from '../property-under-test.ts'
 import { type MatcherResult, toMatcherResult } from './expectation.ts'
 import { getReplayOptions, isInlineTest, isRun } from './received.ts'
 
@@ -57,12 +59,15 @@ export function toHaveExercised(
 }
 
 /** A declared goal of the same name may have another predicate, so a run is repeated with this one. */
-function withGoal(received: unknown, goal: Property): unknown {
-  if (isScenario(received)) return { ...received, reaches: [goal] }
-  const scenario = isRun(received) && findScenario(received)
-  return scenario && !scenario.reaches.includes(goal) && !isInlineTest(scenario)
-    ? simulate({ ...scenario, reaches: [goal] }, getReplayOptions(received, scenario))
-    : received
+function withGoal(received: unknown, given: Property): unknown {
+  const scenario = isRun(received) ? findScenario(received) : received
+  if (!isScenario(scenario)) return received
+  warnIfNotRebuilt(scenario, given)
+  if (!isRun(received)) return { ...scenario, reaches: [given] }
+  const goal = findCounterpart(scenario, given)
+  return scenario.reaches.includes(goal) || isInlineTest(scenario)
+    ? received
+    : simulate({ ...scenario, reaches: [goal] }, getReplayOptions(received, scenario))
 }
 
 function countExercised(received: unknown, seeds: number): Tally {

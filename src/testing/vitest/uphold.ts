@@ -182,7 +182,7 @@ function checkSaved(
     throw new UsageError(
       `Expected a saved run that violated '${property.name}', got one of '${failure.property}'.`,
     )
-  const checked = withOnlyProperty(scenario, property)
+  const checked = named || state.isNot ? withOnlyProperty(scenario, property) : scenario
   const { finding, run, note } = replaySavedFailure(checked, failure)
   return {
     isMet: finding === (state.isNot ? 'violated' : 'upheld'),

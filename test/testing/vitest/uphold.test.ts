@@ -2,11 +2,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
-import { afterAll, describe, expect, it } from 'vitest'
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
 import '../../../src/testing/vitest.ts'
-import { readCorpus } from '../../../src/corpus/corpus.ts'
+import { readCorpus, saveFailure } from '../../../src/corpus/corpus.ts'
+import { createFailureRecord } from '../../../src/explore/replay/create-failure-record.ts'
 import { parseToken } from '../../../src/explore/replay/token.ts'
-import { crash } from '../../../src/index.ts'
+import { crash, planOf, sometimes } from '../../../src/index.ts'
 import { always } from '../../../src/simulator/checkers/always.ts'
 import { mean } from '../../../src/simulator/checkers/distribution.ts'
 import { ms, seconds } from '../../../src/simulator/kernel/time.ts'
@@ -408,11 +409,40 @@ it.for([5, 10])(
       nodes: { a: node() },
       until: 1,
       holds: [createLimit(cap)],
+      reaches: [sometimes('full', node, ([{ count }]) => count >= cap)],
     }))
     const runs = [1, 2, 3, 4, 5, 6].map((seed) => simulate(subject, { seed }))
     const findRun = (cap) => runs.find(({ plan }) => plan.parameters.cap === cap)
     expect(findRun(5)).not.toUphold(subject.holds[0])
     expect(findRun(10)).toUphold(subject.holds[0])
     expect(findRun(10)).not.toUphold(createLimit(5))
+    expect(findRun(5)).toHaveExercised(subject.reaches[0])
+    expect(findRun(10)).not.toHaveExercised(subject.reaches[0])
   },
 )
+
+it('checks a replayed failure against the other properties, unless one is named', () => {
+  const node = defineNode('node', { initial: ({ options }) => ({ ...options }) })
+  const createBank = (state) =>
+    scenario({
+      title: 'Bank',
+      nodes: { a: node(state) },
+      until: 1,
+      holds: [
+        always('solvent', node, ([{ balance }]) => balance >= 0),
+        always('conserved', node, ([{ balance, paid }]) => balance + paid === 0),
+      ],
+    })
+  const overdrawn = createBank({ balance: -1, paid: 1 })
+  const record = createFailureRecord(overdrawn, planOf(overdrawn, 1), 'solvent', {
+    engine: '0',
+    scenario: 'bank',
+  })
+  const folder = mkdtempSync(join(tmpdir(), 'lightcone-bank-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const replay = saveFailure(folder, record).path
+  const clamped = createBank({ balance: 0, paid: 1 })
+  expect(() => expect(clamped).toUphold({ replay })).toThrow('conserved')
+  expect(clamped).toUphold('solvent', { replay })
+  expect(createBank({ balance: 0, paid: 0 })).toUphold({ replay })
+})

@@ -25,14 +25,15 @@ export function withParameters(scenario: Scenario, values: Parameters): Scenario
     ...omitFixed(omitFixed(built, 'swarm'), 'guidedSwarm'),
     verify: omitFixed(built.verify!, 'parameters'),
   })
+  const source = scenario.variable!
   // Every variant of the result has these values fixed too.
   const build = (parameters: Parameters): Scenario => {
-    const built = scenario.variable!.build(parameters)
-    const variable = { base: built, ...built.variable!, build }
+    const built = source.build(parameters)
+    const variable = { ...built.variable!, build, fixed: { ...source.fixed, ...values } }
     variable.original = { ...fixValues(built), variable }
     return variable.original
   }
-  return fixValues(copyOverrides(scenario, build({ ...scenario.variable!.parameters, ...values })))
+  return fixValues(copyOverrides(scenario, build({ ...source.parameters, ...values })))
 }
 
 /**

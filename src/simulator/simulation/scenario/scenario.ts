@@ -168,8 +168,8 @@ export interface Variable {
   readonly build: (parameters: Parameters) => Scenario
   /** The scenario as `build` returned it for `parameters`, without any overrides by callers. */
   readonly original: Scenario
-  /** @internal `original` before `withParameters` removed the fixed parameters from its swarms. */
-  readonly base?: Scenario
+  /** @internal The values that `withParameters` has fixed. */
+  readonly fixed?: Parameters
 }
 
 /**

@@ -12,7 +12,7 @@ import type { Property } from '../../checkers/property.ts'
 import { fromKeys, getOrCreate } from '../../data/collections.ts'
 import { Random } from '../../kernel/random.ts'
 import * as is from '../../options/checks.ts'
-import { checkParameters, copyOverrides } from './parameters.ts'
+import { checkParameters, copyOverrides, listProperties } from './parameters.ts'
 import {
   expectsViolation,
   type Parameters,
@@ -49,15 +49,15 @@ export function drawParameters(scenario: Scenario, seed: string): Parameters | u
 }
 
 /**
- * Whether a plan drew a value for a parameter that `withParameters` has since fixed to another
- * value.
+ * Whether a plan has another value for a parameter that `withParameters` has fixed, or that a copy
+ * of the scenario no longer draws.
  */
 export function contradictsFixedParameters(
   { swarm, guidedSwarm, variable }: Scenario,
   { parameters = {} }: { parameters?: Parameters },
 ): boolean {
-  const declared = variable?.base ?? variable?.original
-  return Object.keys({ ...declared?.swarm, ...declared?.guidedSwarm }).some(
+  const { original, fixed } = variable ?? {}
+  return Object.keys({ ...original?.swarm, ...original?.guidedSwarm, ...fixed }).some(
     (name) =>
       !Object.hasOwn({ ...swarm, ...guidedSwarm }, name) &&
       Object.hasOwn(parameters, name) &&
@@ -132,7 +132,7 @@ function buildVariant(
 }
 
 /** Returns a variant's counterpart of a property that was built for the default parameters. */
-export function findCounterpart({ holds, violates }: Scenario, property: Property): Property {
+export function findCounterpart(scenario: Scenario, property: Property): Property {
   const counterparts = counterpartsByProperty.get(property)
-  return [...holds, ...violates].find((other) => counterparts?.has(other)) ?? property
+  return listProperties(scenario).find((other) => counterparts?.has(other)) ?? property
 }
