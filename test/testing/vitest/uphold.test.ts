@@ -422,7 +422,7 @@ it.for([5, 10])(
 )
 
 it('checks a replayed failure against the other properties, unless one is named', () => {
-  const node = defineNode('node', { initial: ({ options }) => ({ ...options }) })
+  const node = defineNode('node', { initial: (options) => ({ ...options }) })
   const createBank = (state) =>
     scenario({
       title: 'Bank',
