@@ -111,8 +111,8 @@ export class EmulatedProcess implements JobOwner {
   global: object | null = null
   exitReason: ExitReason | null = null
   hasExited = false
-  /** Whether the scenario or another node has sent it a signal. */
-  wasSignalled = false
+  /** The signals that the scenario or another node has sent it. */
+  readonly receivedSignals = new Set<string>()
   /** Called once as the process ends, while its code can still run. */
   onEnd: (() => void) | null = null
   /** Number of timers, sockets and requests that keep the process alive. */

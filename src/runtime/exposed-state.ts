@@ -119,7 +119,7 @@ function getContents(value: object): object {
   if (value instanceof Error) return { ...value, name: value.name, message: value.message }
   const type = builtInName(value)
   // Reading an iterator would use it up.
-  if (type.endsWith(' Iterator'))
+  if (type.includes('Iterator'))
     currentProcess().abortUnsupported(
       'an iterator in lightcone/probe',
       'copy it, as in [...map.keys()]',

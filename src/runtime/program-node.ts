@@ -142,7 +142,7 @@ function handleSignal(
 ): void {
   runEventLoopTurn(state, instance, (proc) => {
     proc.describer?.notes.addCause({ text: `gets ${signal}` })
-    proc.wasSignalled = true
+    proc.receivedSignals.add(signal)
     proc.jobs.run(() => proc.signal(signal))
   })
 }
@@ -207,10 +207,13 @@ function cleanUpAfterExit(proc: EmulatedProcess): void {
     exitReason.by === 'signal' ? `is killed by ${exitReason.signal}` : `exits with ${code}`,
   )
   proc.describer?.noteProcessEnd(code !== 0)
+  const wasAskedToStop =
+    exitReason.by === 'signal' &&
+    [exitReason.signal, 'SIGTERM', 'SIGINT'].some((signal) => proc.receivedSignals.has(signal))
   if (isSupervised) {
     getProbeReports(proc).resetState()
     host.ctx.after(launch.restartAfter, 'restart')
-  } else if (exitReason.by === 'signal' && proc.wasSignalled) getProbeReports(proc).resetState()
+  } else if (wasAskedToStop) getProbeReports(proc).resetState()
   else if (code !== 0) {
     const reason =
       code === 13 && getModules(proc).hasUnsettledAwait

@@ -53,10 +53,11 @@ export function warnIfNotRebuilt(scenario: Scenario, property: Property): void {
   if (
     scenario.variable?.fixed &&
     namesakes.length > 0 &&
+    !namesakes.flatMap(listOriginals).includes(property) &&
     !namesakes.includes(findCounterpart(scenario, property))
   )
     console.warn(
-      `Warning: the given '${property.name}' is not the property that withParameters rebuilt, so it does not see the new values. Pass its name to check that one.`,
+      `Warning: the given '${property.name}' is not the property that withParameters rebuilt, so it does not see the new values. Pass its name if you meant that one.`,
     )
 }
 

@@ -245,6 +245,7 @@ describe('the last reports of a process', () => {
     'expose({ a: new Map().keys() })',
     'expose(() => ({ a: { b: new Set([1]).values() } }))',
     "invoke({ f: 'list' }).complete([1].values())",
+    "expose({ a: Object.create({ [Symbol.toStringTag]: 'Iterator Helper' }) })",
     'isSimulated; try { probe.expose({ a: [].keys() }) } catch {}',
   ])('may not contain an iterator: %s', (call) => {
     expect(() => run(`probe.${call}`)).toThrow('got an iterator')
@@ -257,6 +258,14 @@ describe('the last reports of a process', () => {
     expect(result.violations).toMatchObject([
       { property: 'no-crash', message: expect.stringContaining('killed itself with SIGTERM') },
     ])
+  })
+
+  it('count as a crash if it kills itself after an unrelated signal', () => {
+    const { violated } = run(
+      "process.on('SIGHUP', () => {}); setTimeout(() => process.kill(process.pid), 50)",
+      { signals: [{ at: 1, signal: 'SIGHUP' }] },
+    )
+    expect(violated).toEqual(['no-crash'])
   })
 
   it('reach the properties if its crash is expected', () => {
