@@ -1,7 +1,7 @@
 // Copies what a simulated program passes to `expose` into its node's state, where properties see it.
 
 import { fromKeys } from '../simulator/data/collections.ts'
-import { builtInName } from '../simulator/data/kind.ts'
+import { builtInName, classify } from '../simulator/data/kind.ts'
 import { deserialize, serialize } from '../simulator/data/serialize.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { isThenable } from '../simulator/node/step.ts'
@@ -101,23 +101,38 @@ function readGetters(value: object, declared: unknown): object {
     : { ...value, ...fromKeys(names, (name) => object[name]) }
 }
 
-export function toPlainData(value: unknown): unknown {
+export function toPlainData(value: unknown, read = getContents): unknown {
   if (value instanceof Error) return value.message
-  return typeof value === 'object' ? deserialize(serializeExposed(value)) : value
+  return typeof value === 'object' ? deserialize(serializeExposed(value, read)) : value
+}
+
+/** Like `getContents`, but refuses an object that would become `{}`, and so equal any other. */
+export function getComparableContents(value: object): object {
+  if (
+    classify(value) === 'opaque' &&
+    /^(Object|Promise)$/.test(builtInName(value)) &&
+    Object.keys(value).length === 0
+  )
+    currentProcess().abortUnsupported(
+      'a promise or an object with only #private fields in an operation',
+      'await it, or give its class a toJSON method',
+    )
+  return getContents(value)
 }
 
 /**
  * Properties see plain data only. Values with a `toJSON` method, including dates, are converted by
  * it.
  */
-function serializeExposed(value: unknown): string {
-  return serialize(value, { prefersToJson: true, getContents })
+function serializeExposed(value: unknown, read = getContents): string {
+  return serialize(value, { prefersToJson: true, getContents: read })
 }
 
 /** Reads what an object does not keep in enumerable fields, such as the entries of `Headers`. */
 function getContents(value: object): object {
   if (value instanceof Error) return { ...value, name: value.name, message: value.message }
   const type = builtInName(value)
+  if (type === 'RegExp') return { pattern: `${value}` }
   // Reading an iterator would use it up.
   if (type.includes('Iterator'))
     currentProcess().abortUnsupported(

@@ -4,7 +4,7 @@
 
 import type * as Probe from '../entries/probe.ts'
 import { currentProcess, type EmulatedProcess, perProcess } from './emulated-process.ts'
-import { createExposedState, toPlainData } from './exposed-state.ts'
+import { createExposedState, getComparableContents, toPlainData } from './exposed-state.ts'
 
 /**
  * Applies a process's `lightcone/probe` calls to its node. A call made after a blocking call is
@@ -103,12 +103,12 @@ export const probe: typeof Probe = {
   invoke(input) {
     currentProcess().describer?.noteProbeCall()
     const { ctx } = currentProcess().host
-    const data = toPlainData(input)
+    const data = toPlainData(input, getComparableContents)
     let operation: number | undefined
     const begin = () => (operation ??= ctx.invoke(data))
     getProbeReports().submitInvocation(begin)
     const createFinisher = (method: 'complete' | 'fail') => (value: unknown) => {
-      const copy = toPlainData(value)
+      const copy = toPlainData(value, method === 'fail' ? undefined : getComparableContents)
       getProbeReports().submitReturn(() => ctx[method](begin(), copy))
     }
     return { complete: createFinisher('complete'), fail: createFinisher('fail') }

@@ -195,6 +195,7 @@ describe('the last reports of a process', () => {
     ['probe.expose({ a: undefined })', 0, undefined],
     ['probe.expose({ a: undefined })', null, null],
     ['probe.expose({ a: null })', 0, null],
+    ['probe.expose({ a: [/b/i] })', 0, [{ pattern: '/b/i' }]],
     ['probe.expose({ a: 1, ids: (function* () {})() })', 0, 1],
     ['probe.expose({ a: new (class { #b; *[Symbol.iterator]() { yield this.#b } })() })', 0, {}],
     ["probe.expose({ a: new URLSearchParams('b=1') })", null, [['b', '1']]],
@@ -249,6 +250,13 @@ describe('the last reports of a process', () => {
     'isSimulated; try { probe.expose({ a: [].keys() }) } catch {}',
   ])('may not contain an iterator: %s', (call) => {
     expect(() => run(`probe.${call}`)).toThrow('got an iterator')
+  })
+
+  it.for([
+    'invoke({ value: new (class { #a; get a() { return this.#a } })() })',
+    'invoke({}).complete(Promise.resolve(1))',
+  ])('may not record a value whose contents are hidden: %s', (call) => {
+    expect(() => run(`probe.${call}`)).toThrow('toJSON')
   })
 
   it('count as a crash if it kills itself without having received a signal', () => {
