@@ -68,6 +68,7 @@ export function splitIntoTimelines<State, Input, Output>(
  */
 export function checkKeys(timelines: readonly Timeline<unknown, unknown>[]): void {
   const keys = new Set(timelines.map(({ key }) => key))
+  const numericKeys = new Set([...keys].map((key) => typeof key === 'number' && `${key}`))
   const hasKeyField = timelines.some(
     ({ key, operations }) => key !== '' && 'key' in Object(operations[0]!.input),
   )
@@ -76,7 +77,7 @@ export function checkKeys(timelines: readonly Timeline<unknown, unknown>[]): voi
     const isSuspect =
       key === '' && Object(input).key === undefined
         ? hasKeyField
-        : typeof key === 'number' && keys.has(`${key}`)
+        : numericKeys.has(`${key}`) && keys.has(`${key}`)
     // A `clear` that a copy of a model adds would clear none of the keys.
     const clearsAll =
       key === '' &&
@@ -87,7 +88,7 @@ export function checkKeys(timelines: readonly Timeline<unknown, unknown>[]): voi
       (isSuspect && [READ, OVERWRITES].some((flag) => kinds.every((kind) => kind & flag)))
     )
       throw new UsageError(
-        `Expected reads and writes to give their keys alike, but the key of ${formatValue(input)} is ${key === '' ? 'missing' : 'a string elsewhere'}; correct the call that records it.`,
+        `Expected reads and writes to give their keys alike, but the key of ${formatValue(input)} is ${key === '' ? 'missing' : typeof key === 'number' ? 'a string elsewhere' : 'a number elsewhere'}; correct the call that records it.`,
       )
   }
 }

@@ -83,8 +83,9 @@ function listElements(output: SetOutput | undefined): unknown[] | null {
   return Array.isArray(found) || found instanceof Set ? [...found] : null
 }
 
-function encodeSetPrefix(input: SetInput): string {
-  return `${fingerprint(input.key ?? null)}:`
+/** As in a record, `1` and `'1'` are one key. */
+function encodeSetPrefix({ key }: SetInput): string {
+  return `${fingerprint(typeof key === 'number' ? `${key}` : (key ?? null))}:`
 }
 
 function encodeElement(input: Exclude<SetInput, { f: 'read' }>): string {

@@ -50,11 +50,18 @@ it.for([
   ],
   [registerModel, { f: 'write', key: 'x', value: 1 }, { f: 'read' }, 'missing'],
   [registerModel, { f: 'write', value: 1 }, { f: 'read', key: 'x' }, 'missing'],
+  [counterModel, { f: 'add', key: 1, value: 1 }, { f: 'read', key: '1' }, 'a number elsewhere'],
   [counterModel, { f: 'increment' }, { f: 'read' }, 'rename it'],
   [registerModel, { f: 'read' }, { f: 'set', value: 1, output: null }, 'rename it'],
   [counterModel, { f: 'add', value: '1' }, { f: 'read' }, 'the value of an add'],
 ])('a misrecorded operation is refused (%#)', ([model, update, read, message]) => {
   expect(() => check(model, update, read)).toThrow(message)
+})
+
+it("1 and '1' are the key of one set", () => {
+  const add = { f: 'add', key: 1, value: 'a' }
+  expect(check(setModel, add, { f: 'read', key: '1', output: [] })).toBe('not-linearizable')
+  expect(check(setModel, add, { f: 'read', key: '1', output: ['a'] })).toBe('linearizable')
 })
 
 it("a model's own key may be empty", () => {
