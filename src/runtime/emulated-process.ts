@@ -326,7 +326,7 @@ export class EmulatedProcess implements JobOwner {
     return emitter.exitCode
   }
 
-  private end(exitReason: ExitReason): void {
+  end(exitReason: ExitReason): void {
     const { onEnd } = this
     this.onEnd = null
     if (exitReason.by !== 'refusal') onEnd?.()

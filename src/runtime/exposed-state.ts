@@ -1,7 +1,7 @@
 // Copies what a simulated program passes to `expose` into its node's state, where properties see it.
 
 import { fromKeys } from '../simulator/data/collections.ts'
-import { builtInName, classify } from '../simulator/data/kind.ts'
+import { builtInName, classify, isObject } from '../simulator/data/kind.ts'
 import { deserialize, serialize } from '../simulator/data/serialize.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { isThenable } from '../simulator/node/step.ts'
@@ -43,10 +43,23 @@ export function createExposedState(owner: EmulatedProcess, submit: (change: () =
   }
 
   function refreshExposedState(): void {
-    for (const provider of stateProviders) owner.jobs.run(() => expose(provider(), provider))
+    for (const provider of stateProviders)
+      owner.jobs.run(() => {
+        try {
+          expose(provider(), provider)
+        } catch (error) {
+          // If a listener or supervisor handled it, properties would check a stale state.
+          owner.end({ by: 'refusal', error })
+        }
+      })
   }
 
   function expose(fields: object, provider?: object): void {
+    // `false` and `0` may come from `isReady && { … }`.
+    if ((fields ?? true) && !isObject(fields))
+      throw new TypeError(
+        `Expected expose() to get a record, got ${String(fields)}; write () => ({ count }).`,
+      )
     const declared: Record<string, unknown> = { ...owner.launch.state }
     const entries = Object.entries(readGetters(fields, declared))
     const hidesItems = entries.length === 0 && Symbol.iterator in Object(fields)

@@ -195,6 +195,7 @@ describe('the last reports of a process', () => {
     ['probe.expose({ a: undefined })', 0, undefined],
     ['probe.expose({ a: undefined })', null, null],
     ['probe.expose({ a: null })', 0, null],
+    ['probe.expose(() => false && { a: 1 })', 0, 0],
     ['probe.expose({ a: [/b/i] })', 0, [{ pattern: '/b/i' }]],
     ['probe.expose({ a: 1, ids: (function* () {})() })', 0, 1],
     ['probe.expose({ a: new (class { #b; *[Symbol.iterator]() { yield this.#b } })() })', 0, {}],
@@ -212,7 +213,7 @@ describe('the last reports of a process', () => {
       2,
     ],
     [
-      'let b = 1; probe.expose(() => b || { a: 2 }); probe.expose(() => b && { a: 1 }); setTimeout(() => b--)',
+      'let b = 1; probe.expose(() => !b && { a: 2 }); probe.expose(() => b && { a: 1 }); setTimeout(() => b--)',
       0,
       2,
     ],
@@ -234,13 +235,17 @@ describe('the last reports of a process', () => {
     expect(simulation.states.n1.a).toEqual(expected)
   })
 
-  it.for(['async () => ({ n: 1 })', "() => new Map([['n', 1]])", '() => [1]', '[1].keys()'])(
-    'are refused: %s',
-    (fields) => {
-      const { violations } = run(`probe.expose(${fields})`).result
-      expect(violations).toMatchObject([{ message: expect.stringContaining('to get a record') }])
-    },
-  )
+  it.for([
+    'async () => ({ n: 1 })',
+    "() => new Map([['n', 1]])",
+    '() => [1]',
+    '() => 2',
+    '() => {}',
+    '[1].keys()',
+  ])('are refused: %s', (fields) => {
+    const { violations } = run(`probe.expose(${fields})`).result
+    expect(violations).toMatchObject([{ message: expect.stringContaining('to get a record') }])
+  })
 
   it.for([
     'expose({ a: new Map().keys() })',
@@ -257,6 +262,14 @@ describe('the last reports of a process', () => {
     'invoke({}).complete(Promise.resolve(1))',
   ])('may not record a value whose contents are hidden: %s', (call) => {
     expect(() => run(`probe.${call}`)).toThrow('toJSON')
+  })
+
+  it.for([
+    ["process.on('uncaughtException', () => {});", {}],
+    ['', supervised],
+  ])('cannot hide an error of the function: %s %j', ([listen, options]) => {
+    const { violated } = run(`${listen} probe.expose(() => ({ n: missing }))`, options)
+    expect(violated).toEqual(['no-crash'])
   })
 
   it('count as a crash if it kills itself without having received a signal', () => {
