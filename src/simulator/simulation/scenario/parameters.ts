@@ -49,11 +49,16 @@ export function copyOverrides(scenario: Scenario, variant: Scenario): Scenario {
   const [originalProperties, variantProperties] = [original, variant].map(listProperties)
   const selectProperties = (list: 'holds' | 'violates' | 'reaches') => {
     if (scenario[list] === original[list]) return variant[list]
-    const kept = scenario[list].flatMap((property) =>
-      originalProperties!.includes(property)
-        ? variantProperties!.filter(({ name }) => name === property.name)
-        : property,
-    )
+    const kept = scenario[list].flatMap((property) => {
+      // A renamed copy of a property shares its `monitor`.
+      const source = originalProperties!.includes(property)
+        ? property
+        : originalProperties!.find(({ monitor }) => monitor === property.monitor)
+      if (!source) return property
+      return variantProperties!
+        .filter(({ name }) => name === source.name)
+        .map((rebuilt) => (source === property ? rebuilt : { ...rebuilt, name: property.name }))
+    })
     const added = variant[list].filter(
       ({ name }) => ![...originalProperties!, ...kept].some((property) => property.name === name),
     )

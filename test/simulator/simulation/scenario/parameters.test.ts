@@ -108,3 +108,9 @@ it('gives the same scenario whether values are fixed at once or one after the ot
 it('keeps a declared bound whose override is undefined', () => {
   expect(prepareSearch(limits, 1, { crashes: undefined }).bounds.crashes).toBe(3)
 })
+
+it('rebuilds a property that a copy has renamed', () => {
+  const renamed = { ...limits, holds: [{ ...limits.holds[0], name: 'renamed' }] }
+  const { violations } = verify(withParameters(renamed, { limit: 2 }))
+  expect(violations).toMatchObject([{ property: 'renamed' }])
+})
