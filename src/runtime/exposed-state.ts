@@ -15,6 +15,7 @@ export function createExposedState(owner: EmulatedProcess, submit: (change: () =
   const lastExposed = new Map<string, string>()
   /** The function that exposed each field last. A field that it no longer returns is cleared. */
   const sources = new Map<string, object | undefined>()
+  const serializeState = createStateSerializer(owner.launch.state)
   let state: Record<string, unknown> = {}
   /** Whether `state` has changed in this turn, since properties last saw it. */
   let isUnchecked = false
@@ -80,7 +81,7 @@ export function createExposedState(owner: EmulatedProcess, submit: (change: () =
         typeof value === 'function' ||
         typeof value === 'symbol' ||
         (value ?? declared[name]) === null
-      const text = serializeExposed(isNull ? null : readGetters(value, declared[name]))
+      const text = serializeState(isNull ? null : readGetters(value, declared[name]))
       if (lastExposed.get(name) === text) continue
       lastExposed.set(name, text)
       submit(() => {
@@ -96,7 +97,7 @@ export function createExposedState(owner: EmulatedProcess, submit: (change: () =
       // The report of a violation shows the state that caused it.
       if (!checkState()) return
       for (const name of lastExposed.keys()) delete state[name]
-      Object.assign(state, toPlainData(owner.launch.state))
+      Object.assign(state, deserialize(serializeState(owner.launch.state)))
     })
   }
 
@@ -114,31 +115,37 @@ function readGetters(value: object, declared: unknown): object {
     : { ...value, ...fromKeys(names, (name) => object[name]) }
 }
 
+/**
+ * Returns the function that serializes a program's state. Values with a `toJSON` method are
+ * converted by it, except dates and Buffers if the initial state has a date.
+ */
+export function createStateSerializer(initial: unknown): (value: unknown) => string {
+  const prefersToJson = !serialize(initial).includes('"$lightcone":"Date"')
+  return (value) => serialize(value, { prefersToJson, getContents })
+}
+
+/** Copies an operation's input or result. Values with a `toJSON` method are converted by it. */
 export function toPlainData(value: unknown, read = getContents): unknown {
   if (value instanceof Error) return value.message
-  return typeof value === 'object' ? deserialize(serializeExposed(value, read)) : value
+  return typeof value === 'object'
+    ? deserialize(serialize(value, { prefersToJson: true, getContents: read }))
+    : value
 }
 
 /** Like `getContents`, but refuses an object that would become `{}`, and so equal any other. */
 export function getComparableContents(value: object): object {
+  const contents = getContents(value)
+  // `fetch(…).then(operation.complete)` is a common way to end a write.
   if (
-    classify(value) === 'opaque' &&
-    /^(Object|Promise)$/.test(builtInName(value)) &&
-    Object.keys(value).length === 0
+    builtInName(value) !== 'Response' &&
+    classify(contents) === 'opaque' &&
+    Object.keys(contents).length === 0
   )
     currentProcess().abortUnsupported(
-      'a promise or an object with only #private fields in an operation',
-      'await it, or give its class a toJSON method',
+      `an instance of ${value.constructor?.name} with hidden contents in an operation`,
+      'await it, record its data, or give its class a toJSON method',
     )
-  return getContents(value)
-}
-
-/**
- * Properties see plain data only. Values with a `toJSON` method, including dates, are converted by
- * it.
- */
-function serializeExposed(value: unknown, read = getContents): string {
-  return serialize(value, { prefersToJson: true, getContents: read })
+  return contents
 }
 
 /** Reads what an object does not keep in enumerable fields, such as the entries of `Headers`. */

@@ -1,4 +1,4 @@
-import { deserialize, serialize } from '../simulator/data/serialize.ts'
+import { deserialize } from '../simulator/data/serialize.ts'
 import type { AnyMessage } from '../simulator/node/context.ts'
 import { defineNode } from '../simulator/node/define-node.ts'
 import type { NodeDefinition, NodeSpec } from '../simulator/node/definition.ts'
@@ -10,6 +10,7 @@ import { getOutput } from './builtins/standard-streams.ts'
 import { getImmediates } from './builtins/timers.ts'
 import { createProgramDescriber } from './describe/program-describer.ts'
 import { EmulatedProcess } from './emulated-process.ts'
+import { createStateSerializer } from './exposed-state.ts'
 import { createVolume } from './files/volume.ts'
 import type { LaunchConfig } from './launch.ts'
 import { hashProgram } from './loader/program-hash.ts'
@@ -58,7 +59,7 @@ export function createProgramNode<State>(
   adapter?: MessageAdapter,
 ): NodeSpec<State> {
   const { kind, client = false, operations, signals = [] } = launch
-  const initial = serialize(launch.state ?? {}, { prefersToJson: true })
+  const initial = createStateSerializer(launch.state)(launch.state ?? {})
 
   function start(state: unknown, { instance }: SimulatedContext): void {
     if (isSuppressed) return

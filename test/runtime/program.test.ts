@@ -195,6 +195,9 @@ describe('the last reports of a process', () => {
     ['probe.expose({ a: undefined })', 0, undefined],
     ['probe.expose({ a: undefined })', null, null],
     ['probe.expose({ a: null })', 0, null],
+    ['', new Date(1), new Date(1)],
+    ['probe.expose({ a: new Date(2) })', new Date(1), new Date(2)],
+    ['probe.expose({ a: new Date(2) })', '', '1970-01-01T00:00:00.002Z'],
     ['probe.expose(() => false && { a: 1 })', 0, 0],
     ['probe.expose({ a: [/b/i] })', 0, [{ pattern: '/b/i' }]],
     ['probe.expose({ a: 1, ids: (function* () {})() })', 0, 1],
@@ -259,6 +262,7 @@ describe('the last reports of a process', () => {
 
   it.for([
     'invoke({ value: new (class { #a; get a() { return this.#a } })() })',
+    "invoke({ value: new Blob(['a']) })",
     'invoke({}).complete(Promise.resolve(1))',
   ])('may not record a value whose contents are hidden: %s', (call) => {
     expect(() => run(`probe.${call}`)).toThrow('toJSON')
@@ -270,6 +274,10 @@ describe('the last reports of a process', () => {
   ])('cannot hide an error of the function: %s %j', ([listen, options]) => {
     const { violated } = run(`${listen} probe.expose(() => ({ n: missing }))`, options)
     expect(violated).toEqual(['no-crash'])
+  })
+
+  it('may end an operation with a Response', () => {
+    expect(run('probe.invoke({}).complete(new Response())').violated).toEqual([])
   })
 
   it('count as a crash if it kills itself without having received a signal', () => {

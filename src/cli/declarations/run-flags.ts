@@ -45,7 +45,7 @@ const flagsByGroup: Readonly<Record<string, readonly Flag[]>> = {
       '--until-quiet [percentage]',
       'stop when the chance of new coverage falls below this (default: 1%)',
     ],
-    ['--until <time>', 'end each run early, such as 500ms; liveness is then undecided'],
+    ['--until <time>', 'end each run early, such as 500ms; a pass is then undecided'],
   ],
   'Extra checks': [
     ['--strict', 'exit 2 if a fault was never injected or a property was never exercised'],
