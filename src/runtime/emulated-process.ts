@@ -20,7 +20,7 @@ import { SharedObjectPatches } from './realm/patches.ts'
 import { formatProgramStack, restoreRealPaths } from './realm/stacks.ts'
 import { createCodedError } from './system-error.ts'
 
-/** How a process ended. `refusal` means that it used a feature that cannot be simulated. */
+/** How a process ended. `refusal` is an error that neither listeners nor a supervisor may handle. */
 type ExitReason =
   | { readonly by: 'exit'; readonly code: number }
   | { readonly by: 'signal'; readonly signal: string }

@@ -1,6 +1,6 @@
 // Copies what a simulated program passes to `expose` into its node's state, where properties see it.
 
-import { fromKeys } from '../simulator/data/collections.ts'
+import { fromKeys, mapValues } from '../simulator/data/collections.ts'
 import { builtInName, classify, isObject } from '../simulator/data/kind.ts'
 import { deserialize, serialize } from '../simulator/data/serialize.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
@@ -15,7 +15,9 @@ export function createExposedState(owner: EmulatedProcess, submit: (change: () =
   const lastExposed = new Map<string, string>()
   /** The function that exposed each field last. A field that it no longer returns is cleared. */
   const sources = new Map<string, object | undefined>()
-  const serializeState = createStateSerializer(owner.launch.state)
+  const declared: Record<string, unknown> = {
+    ...readGetters(owner.launch.state ?? {}, owner.launch.state),
+  }
   let state: Record<string, unknown> = {}
   /** Whether `state` has changed in this turn, since properties last saw it. */
   let isUnchecked = false
@@ -56,12 +58,11 @@ export function createExposedState(owner: EmulatedProcess, submit: (change: () =
   }
 
   function expose(fields: object, provider?: object): void {
-    // `false` and `0` may come from `isReady && { … }`.
-    if ((fields ?? true) && !isObject(fields))
+    // `isReady && { … }` and `isClosed || { … }` may return a primitive.
+    if (!isObject(fields) && (fields ? !`${provider}`.includes('||') : fields == null))
       throw new TypeError(
         `Expected expose() to get a record, got ${String(fields)}; write () => ({ count }).`,
       )
-    const declared: Record<string, unknown> = { ...owner.launch.state }
     const entries = Object.entries(readGetters(fields, declared))
     const hidesItems = entries.length === 0 && Symbol.iterator in Object(fields)
     if (isThenable(fields) || Array.isArray(fields) || hidesItems)
@@ -81,7 +82,10 @@ export function createExposedState(owner: EmulatedProcess, submit: (change: () =
         typeof value === 'function' ||
         typeof value === 'symbol' ||
         (value ?? declared[name]) === null
-      const text = serializeState(isNull ? null : readGetters(value, declared[name]))
+      const text = serializeField(
+        isNull ? null : readGetters(value, declared[name]),
+        declared[name],
+      )
       if (lastExposed.get(name) === text) continue
       lastExposed.set(name, text)
       submit(() => {
@@ -97,17 +101,22 @@ export function createExposedState(owner: EmulatedProcess, submit: (change: () =
       // The report of a violation shows the state that caused it.
       if (!checkState()) return
       for (const name of lastExposed.keys()) delete state[name]
-      Object.assign(state, deserialize(serializeState(owner.launch.state)))
+      Object.assign(state, copyInitialState(owner.launch.state))
     })
   }
 
   return { stateProviders, attachState, checkState, refreshExposedState, expose, resetState }
 }
 
-/** Adds the fields of `declared` that are getters of the value's class, which a copy would lose. */
+/** Adds the fields and getters of `declared` that are getters of the value's class, which a copy would lose. */
 function readGetters(value: object, declared: unknown): object {
   const object = Object(value)
-  const names = Object.keys(Object(declared)).filter(
+  const inherited =
+    isObject(declared) && classify(declared) === 'instance' ? Object.getPrototypeOf(declared) : {}
+  const getters = Object.entries(Object.getOwnPropertyDescriptors(inherited)).flatMap(
+    ([name, { get }]) => (get ? name : []),
+  )
+  const names = [...Object.keys(Object(declared)), ...getters].filter(
     (name) => name in object && !Object.prototype.propertyIsEnumerable.call(object, name),
   )
   return names.length === 0 || object.toJSON
@@ -116,12 +125,19 @@ function readGetters(value: object, declared: unknown): object {
 }
 
 /**
- * Returns the function that serializes a program's state. Values with a `toJSON` method are
- * converted by it, except dates and Buffers if the initial state has a date.
+ * Values with a `toJSON` method are converted by it, except dates and Buffers in a field whose
+ * initial value has either.
  */
-export function createStateSerializer(initial: unknown): (value: unknown) => string {
-  const prefersToJson = !serialize(initial).includes('"$lightcone":"Date"')
-  return (value) => serialize(value, { prefersToJson, getContents })
+function serializeField(value: unknown, initial: unknown): string {
+  const prefersToJson = !/"\$lightcone":"(Date|Uint8Array)"/.test(serialize(initial))
+  return serialize(value, { prefersToJson, getContents })
+}
+
+/** Copies the option `state`, converted like the values that replace its fields. */
+export function copyInitialState(state: object = {}): Record<string, unknown> {
+  return mapValues({ ...readGetters(state, state) } as Record<string, unknown>, (value) =>
+    isObject(value) ? deserialize(serializeField(readGetters(value, value), value)) : value,
+  )
 }
 
 /** Copies an operation's input or result. Values with a `toJSON` method are converted by it. */
@@ -135,9 +151,9 @@ export function toPlainData(value: unknown, read = getContents): unknown {
 /** Like `getContents`, but refuses an object that would become `{}`, and so equal any other. */
 export function getComparableContents(value: object): object {
   const contents = getContents(value)
-  // `fetch(…).then(operation.complete)` is a common way to end a write.
+  // These are rarely the data of an operation: `fetch(…).then(operation.complete)` ends a write.
   if (
-    builtInName(value) !== 'Response' &&
+    !/^(Response|AbortSignal)$/.test(builtInName(value)) &&
     classify(contents) === 'opaque' &&
     Object.keys(contents).length === 0
   )

@@ -1,4 +1,4 @@
-import { deserialize } from '../simulator/data/serialize.ts'
+import { deserialize, serialize } from '../simulator/data/serialize.ts'
 import type { AnyMessage } from '../simulator/node/context.ts'
 import { defineNode } from '../simulator/node/define-node.ts'
 import type { NodeDefinition, NodeSpec } from '../simulator/node/definition.ts'
@@ -10,7 +10,7 @@ import { getOutput } from './builtins/standard-streams.ts'
 import { getImmediates } from './builtins/timers.ts'
 import { createProgramDescriber } from './describe/program-describer.ts'
 import { EmulatedProcess } from './emulated-process.ts'
-import { createStateSerializer } from './exposed-state.ts'
+import { copyInitialState } from './exposed-state.ts'
 import { createVolume } from './files/volume.ts'
 import type { LaunchConfig } from './launch.ts'
 import { hashProgram } from './loader/program-hash.ts'
@@ -59,7 +59,7 @@ export function createProgramNode<State>(
   adapter?: MessageAdapter,
 ): NodeSpec<State> {
   const { kind, client = false, operations, signals = [] } = launch
-  const initial = createStateSerializer(launch.state)(launch.state ?? {})
+  const initial = serialize(copyInitialState(launch.state))
 
   function start(state: unknown, { instance }: SimulatedContext): void {
     if (isSuppressed) return
@@ -210,7 +210,9 @@ function cleanUpAfterExit(proc: EmulatedProcess): void {
   proc.describer?.noteProcessEnd(code !== 0)
   const wasAskedToStop =
     exitReason.by === 'signal' &&
-    [exitReason.signal, 'SIGTERM', 'SIGINT'].some((signal) => proc.receivedSignals.has(signal))
+    [exitReason.signal, 'SIGTERM', 'SIGINT', 'SIGQUIT'].some((signal) =>
+      proc.receivedSignals.has(signal),
+    )
   if (isSupervised) {
     getProbeReports(proc).resetState()
     host.ctx.after(launch.restartAfter, 'restart')

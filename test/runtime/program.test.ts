@@ -196,6 +196,26 @@ describe('the last reports of a process', () => {
     ['probe.expose({ a: undefined })', null, null],
     ['probe.expose({ a: null })', 0, null],
     ['', new Date(1), new Date(1)],
+    ['probe.expose({ a: Buffer.from([1]) })', Buffer.alloc(0), Uint8Array.of(1)],
+    ['probe.expose({ a: Buffer.from([1]) })', null, { type: 'Buffer', data: [1] }],
+    [
+      '',
+      new (class {
+        get b() {
+          return 0
+        }
+      })(),
+      { b: 0 },
+    ],
+    [
+      'probe.expose({ a: new (class { get b() { return 1 } })() })',
+      new (class {
+        get b() {
+          return 0
+        }
+      })(),
+      { b: 1 },
+    ],
     ['probe.expose({ a: new Date(2) })', new Date(1), new Date(2)],
     ['probe.expose({ a: new Date(2) })', '', '1970-01-01T00:00:00.002Z'],
     ['probe.expose(() => false && { a: 1 })', 0, 0],
@@ -216,7 +236,7 @@ describe('the last reports of a process', () => {
       2,
     ],
     [
-      'let b = 1; probe.expose(() => !b && { a: 2 }); probe.expose(() => b && { a: 1 }); setTimeout(() => b--)',
+      'let b = 1; probe.expose(() => b || { a: 2 }); probe.expose(() => b && { a: 1 }); setTimeout(() => b--)',
       0,
       2,
     ],
@@ -243,6 +263,7 @@ describe('the last reports of a process', () => {
     "() => new Map([['n', 1]])",
     '() => [1]',
     '() => 2',
+    '() => true',
     '() => {}',
     '[1].keys()',
   ])('are refused: %s', (fields) => {
@@ -277,7 +298,9 @@ describe('the last reports of a process', () => {
   })
 
   it('may end an operation with a Response', () => {
-    expect(run('probe.invoke({}).complete(new Response())').violated).toEqual([])
+    expect(
+      run('probe.invoke({ signal: AbortSignal.abort() }).complete(new Response())').violated,
+    ).toEqual([])
   })
 
   it('count as a crash if it kills itself without having received a signal', () => {

@@ -50,14 +50,12 @@ export function copyOverrides(scenario: Scenario, variant: Scenario): Scenario {
   const selectProperties = (list: 'holds' | 'violates' | 'reaches') => {
     if (scenario[list] === original[list]) return variant[list]
     const kept = scenario[list].flatMap((property) => {
-      // A renamed copy of a property shares its `monitor`.
       const source = originalProperties!.includes(property)
         ? property
-        : originalProperties!.find(({ monitor }) => monitor === property.monitor)
+        : originalProperties!.find((other) => isRenamedCopy(property, other))
       if (!source) return property
-      return variantProperties!
-        .filter(({ name }) => name === source.name)
-        .map((rebuilt) => (source === property ? rebuilt : { ...rebuilt, name: property.name }))
+      const rebuilt = variantProperties!.filter(({ name }) => name === source.name)
+      return source === property ? rebuilt : { ...(rebuilt[0] ?? property), name: property.name }
     })
     const added = variant[list].filter(
       ({ name }) => ![...originalProperties!, ...kept].some((property) => property.name === name),
@@ -72,6 +70,13 @@ export function copyOverrides(scenario: Scenario, variant: Scenario): Scenario {
     violates: selectProperties('violates'),
     reaches: selectProperties('reaches'),
   }
+}
+
+function isRenamedCopy(copy: Property, source: Property): boolean {
+  const keys = Object.keys({ ...source, ...copy }) as (keyof Property)[]
+  return (
+    keys.includes('monitor') && keys.every((key) => key === 'name' || copy[key] === source[key])
+  )
 }
 
 export function listProperties({ holds, violates, reaches }: Scenario): Property[] {

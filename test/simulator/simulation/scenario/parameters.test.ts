@@ -114,3 +114,8 @@ it('rebuilds a property that a copy has renamed', () => {
   const { violations } = verify(withParameters(renamed, { limit: 2 }))
   expect(violations).toMatchObject([{ property: 'renamed' }])
 })
+
+it('keeps an added property that differs from a declared one in more than its name', () => {
+  const added = { ...limits.holds[0], name: 'added', rule: undefined }
+  expect(withParameters({ ...limits, holds: [added] }, { limit: 2 }).holds[0]).toBe(added)
+})
