@@ -4,7 +4,8 @@
 
 import type * as Probe from '../entries/probe.ts'
 import { currentProcess, type EmulatedProcess, perProcess } from './emulated-process.ts'
-import { createExposedState, getComparableContents, toPlainData } from './exposed-state.ts'
+import { createExposedState } from './exposed-state.ts'
+import { getComparableContents, toPlainData } from './plain-data.ts'
 
 /**
  * Applies a process's `lightcone/probe` calls to its node. A call made after a blocking call is

@@ -196,6 +196,11 @@ describe('the last reports of a process', () => {
     ['probe.expose({ a: undefined })', null, null],
     ['probe.expose({ a: null })', 0, null],
     ['', new Date(1), new Date(1)],
+    [
+      'probe.expose({ a: { b: new (class { get c() { return 1 } })() } })',
+      { b: { c: 0 } },
+      { b: { c: 1 } },
+    ],
     ['probe.expose({ a: Buffer.from([1]) })', Buffer.alloc(0), Uint8Array.of(1)],
     ['probe.expose({ a: Buffer.from([1]) })', null, { type: 'Buffer', data: [1] }],
     [
@@ -296,6 +301,14 @@ describe('the last reports of a process', () => {
     const { violated } = run(`${listen} probe.expose(() => ({ n: missing }))`, options)
     expect(violated).toEqual(['no-crash'])
   })
+
+  it.for(['{ n() {} }', '() => new (class { n() {} })()'])(
+    'may not contain an uncalled method: %s',
+    (fields) => {
+      const { violations } = run(`probe.expose(${fields})`).result
+      expect(violations).toMatchObject([{ message: expect.stringContaining("data for 'n'") }])
+    },
+  )
 
   it('may end an operation with a Response', () => {
     expect(

@@ -1,0 +1,100 @@
+// Converts what a simulated program passes to `lightcone/probe` to the data that properties see.
+
+import { mapValues } from '../simulator/data/collections.ts'
+import { builtInName, classify, type Fields, isObject } from '../simulator/data/kind.ts'
+import { deserialize, serialize } from '../simulator/data/serialize.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
+import { isThenable } from '../simulator/node/step.ts'
+import { currentProcess } from './emulated-process.ts'
+
+/**
+ * Reads the getters that a copy would lose, if `declared` has them as fields or getters.
+ * @throws UsageError for a promise or a function in place of declared data.
+ */
+export function readDeclaredFields(
+  value: Fields,
+  declared: Fields,
+  ancestors: Fields[] = [],
+): Fields {
+  if (
+    !isObject(value) ||
+    value.toJSON ||
+    builtInName(declared) !== 'Object' ||
+    ancestors.includes(declared)
+  )
+    return value
+  const inherited = Object.getOwnPropertyDescriptors(Object.getPrototypeOf(declared) ?? {})
+  const getters = Object.keys(inherited).filter(
+    (name) => inherited[name]!.get && name !== '__proto__',
+  )
+  let result = value
+  for (const name of [...Object.keys(declared), ...getters]) {
+    if (!(name in value)) continue
+    const field = value[name]
+    if (isThenable(field) || (typeof field === 'function' && typeof declared[name] !== 'function'))
+      throw new UsageError(
+        `Expected expose() to get data for '${name}', got a promise or a function; await or call it.`,
+      )
+    const read = readDeclaredFields(field as Fields, declared[name] as Fields, [
+      ...ancestors,
+      declared,
+    ])
+    if (!Object.is(read, field) || !Object.prototype.propertyIsEnumerable.call(value, name))
+      result = { ...result, [name]: read }
+  }
+  return result
+}
+
+/**
+ * Values with a `toJSON` method are converted by it, except dates and Buffers in a field whose
+ * initial value has either.
+ */
+export function serializeField(value: unknown, initial: unknown): string {
+  const prefersToJson = !/"\$lightcone":"(Date|Uint8Array)"/.test(serialize(initial))
+  return serialize(value, { prefersToJson, getContents })
+}
+
+/** Copies the option `state`, converted like the values that replace its fields. */
+export function copyInitialState(state: object = {}): Fields {
+  return mapValues(readDeclaredFields(state as Fields, state as Fields), (value) =>
+    isObject(value) ? deserialize(serializeField(value, value)) : value,
+  )
+}
+
+/** Copies an operation's input or result. Values with a `toJSON` method are converted by it. */
+export function toPlainData(value: unknown, read = getContents): unknown {
+  if (value instanceof Error) return value.message
+  return typeof value === 'object'
+    ? deserialize(serialize(value, { prefersToJson: true, getContents: read }))
+    : value
+}
+
+/** Like `getContents`, but refuses an object that would become `{}`, and so equal any other. */
+export function getComparableContents(value: object): object {
+  const contents = getContents(value)
+  // These are rarely the data of an operation: `fetch(…).then(operation.complete)` ends a write.
+  if (
+    !/^(Response|AbortSignal)$/.test(builtInName(value)) &&
+    classify(contents) === 'opaque' &&
+    Object.keys(contents).length === 0
+  )
+    currentProcess().abortUnsupported(
+      `an instance of ${value.constructor?.name} with hidden contents in an operation`,
+      'await it, record its data, or give its class a toJSON method',
+    )
+  return contents
+}
+
+/** Reads what an object does not keep in enumerable fields, such as the entries of `Headers`. */
+function getContents(value: object): object {
+  if (value instanceof Error) return { ...value, name: value.name, message: value.message }
+  const type = builtInName(value)
+  if (type === 'RegExp') return { pattern: `${value}` }
+  // Reading an iterator would use it up.
+  if (type.includes('Iterator'))
+    currentProcess().abortUnsupported(
+      'an iterator in lightcone/probe',
+      'copy it, as in [...map.keys()]',
+    )
+  return /^(Headers|URLSearchParams|FormData)$/.test(type) ? [...(value as unknown[])] : value
+}
