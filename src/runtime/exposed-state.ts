@@ -1,11 +1,12 @@
 // Copies what a simulated program passes to `expose` into its node's state, where properties see it.
 
+import { getOrCreate } from '../simulator/data/collections.ts'
 import { type Fields, isObject } from '../simulator/data/kind.ts'
 import { deserialize } from '../simulator/data/serialize.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { isThenable } from '../simulator/node/step.ts'
 import type { EmulatedProcess } from './emulated-process.ts'
-import { copyInitialState, readDeclaredFields, serializeField } from './plain-data.ts'
+import { copyInitialState, createFieldSerializer, readDeclaredFields } from './plain-data.ts'
 
 /** @param submit Applies a change now, or once the process's blocking calls have returned. */
 export function createExposedState(owner: EmulatedProcess, submit: (change: () => void) => void) {
@@ -16,6 +17,7 @@ export function createExposedState(owner: EmulatedProcess, submit: (change: () =
   /** The function that exposed each field last. A field that it no longer returns is cleared. */
   const sources = new Map<string, object | undefined>()
   const declared = (owner.launch.state ?? {}) as Fields
+  const serializers = new Map<string, (value: unknown) => string>()
   let state: Record<string, unknown> = {}
   /** Whether `state` has changed in this turn, since properties last saw it. */
   let isUnchecked = false
@@ -57,7 +59,10 @@ export function createExposedState(owner: EmulatedProcess, submit: (change: () =
 
   function expose(fields: object, provider?: object): void {
     // `isReady && { … }` and `isClosed || { … }` may return a primitive.
-    if (!isObject(fields) && (fields ? !`${provider}`.includes('||') : fields == null))
+    if (
+      !isObject(fields) &&
+      (fields ? fields !== true || !`${provider}`.includes('||') : fields == null)
+    )
       throw new TypeError(
         `Expected expose() to get a record, got ${String(fields)}; write () => ({ count }).`,
       )
@@ -76,7 +81,10 @@ export function createExposedState(owner: EmulatedProcess, submit: (change: () =
         typeof value === 'function' ||
         typeof value === 'symbol' ||
         (value ?? declared[name]) === null
-      const text = serializeField(isNull ? null : value, declared[name])
+      const serializeField = getOrCreate(serializers, name, () =>
+        createFieldSerializer(declared[name]),
+      )
+      const text = serializeField(isNull ? null : value)
       if (lastExposed.get(name) === text) continue
       lastExposed.set(name, text)
       submit(() => {

@@ -7,8 +7,10 @@ import { UsageError } from '../simulator/kernel/errors.ts'
 import { isThenable } from '../simulator/node/step.ts'
 import { currentProcess } from './emulated-process.ts'
 
+const isCode = (value: unknown) => typeof value === 'function' || isThenable(value)
+
 /**
- * Reads the getters that a copy would lose, if `declared` has them as fields or getters.
+ * Reads the getters that a copy would lose, if `declared` has them as fields.
  * @throws UsageError for a promise or a function in place of declared data.
  */
 export function readDeclaredFields(
@@ -23,41 +25,42 @@ export function readDeclaredFields(
     ancestors.includes(declared)
   )
     return value
-  const inherited = Object.getOwnPropertyDescriptors(Object.getPrototypeOf(declared) ?? {})
-  const getters = Object.keys(inherited).filter(
-    (name) => inherited[name]!.get && name !== '__proto__',
-  )
   let result = value
-  for (const name of [...Object.keys(declared), ...getters]) {
+  for (const name of Object.keys(declared)) {
     if (!(name in value)) continue
     const field = value[name]
-    if (isThenable(field) || (typeof field === 'function' && typeof declared[name] !== 'function'))
+    const isOwn = Object.prototype.propertyIsEnumerable.call(value, name)
+    // An instance may keep a callback or a pending promise beside its data.
+    const isOptional = isOwn && ancestors.length > 0 && declared[name] == null
+    if (isCode(field) && !isCode(declared[name]) && !isOptional)
       throw new UsageError(
         `Expected expose() to get data for '${name}', got a promise or a function; await or call it.`,
       )
+    if (isOwn && !isObject(field)) continue
     const read = readDeclaredFields(field as Fields, declared[name] as Fields, [
       ...ancestors,
       declared,
     ])
-    if (!Object.is(read, field) || !Object.prototype.propertyIsEnumerable.call(value, name))
-      result = { ...result, [name]: read }
+    if (!Object.is(read, field) || !isOwn) result = { ...result, [name]: read }
   }
   return result
 }
 
 /**
  * Values with a `toJSON` method are converted by it, except dates and Buffers in a field whose
- * initial value has either.
+ * initial value has one.
  */
-export function serializeField(value: unknown, initial: unknown): string {
-  const prefersToJson = !/"\$lightcone":"(Date|Uint8Array)"/.test(serialize(initial))
-  return serialize(value, { prefersToJson, getContents })
+export function createFieldSerializer(initial: unknown): (value: unknown) => string {
+  const lacks = (type: string) => !`${serialize(initial)}`.includes(`"$lightcone":"${type}"`)
+  const prefersToJson = { date: lacks('Date'), binary: lacks('Uint8Array') }
+  return (value) => serialize(value, { prefersToJson, getContents })
 }
 
 /** Copies the option `state`, converted like the values that replace its fields. */
 export function copyInitialState(state: object = {}): Fields {
-  return mapValues(readDeclaredFields(state as Fields, state as Fields), (value) =>
-    isObject(value) ? deserialize(serializeField(value, value)) : value,
+  const fields = (state as { toJSON?(): Fields }).toJSON?.() ?? (state as Fields)
+  return mapValues(fields, (value) =>
+    isObject(value) ? deserialize(createFieldSerializer(value)(value)) : value,
   )
 }
 
@@ -65,7 +68,9 @@ export function copyInitialState(state: object = {}): Fields {
 export function toPlainData(value: unknown, read = getContents): unknown {
   if (value instanceof Error) return value.message
   return typeof value === 'object'
-    ? deserialize(serialize(value, { prefersToJson: true, getContents: read }))
+    ? deserialize(
+        serialize(value, { prefersToJson: { date: true, binary: true }, getContents: read }),
+      )
     : value
 }
 

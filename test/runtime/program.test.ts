@@ -203,24 +203,8 @@ describe('the last reports of a process', () => {
     ],
     ['probe.expose({ a: Buffer.from([1]) })', Buffer.alloc(0), Uint8Array.of(1)],
     ['probe.expose({ a: Buffer.from([1]) })', null, { type: 'Buffer', data: [1] }],
-    [
-      '',
-      new (class {
-        get b() {
-          return 0
-        }
-      })(),
-      { b: 0 },
-    ],
-    [
-      'probe.expose({ a: new (class { get b() { return 1 } })() })',
-      new (class {
-        get b() {
-          return 0
-        }
-      })(),
-      { b: 1 },
-    ],
+    ['probe.expose({ a: [new Date(2)] })', [Buffer.alloc(0)], ['1970-01-01T00:00:00.002Z']],
+    ['probe.expose({ a: { b: 1, done() {} } })', { b: 0, done: null }, { b: 1 }],
     ['probe.expose({ a: new Date(2) })', new Date(1), new Date(2)],
     ['probe.expose({ a: new Date(2) })', '', '1970-01-01T00:00:00.002Z'],
     ['probe.expose(() => false && { a: 1 })', 0, 0],
@@ -241,7 +225,7 @@ describe('the last reports of a process', () => {
       2,
     ],
     [
-      'let b = 1; probe.expose(() => b || { a: 2 }); probe.expose(() => b && { a: 1 }); setTimeout(() => b--)',
+      'let b = 1; probe.expose(() => !!b || { a: 2 }); probe.expose(() => b && { a: 1 }); setTimeout(() => b--)',
       0,
       2,
     ],
@@ -267,7 +251,7 @@ describe('the last reports of a process', () => {
     'async () => ({ n: 1 })',
     "() => new Map([['n', 1]])",
     '() => [1]',
-    '() => 2',
+    '() => 2 || 0',
     '() => true',
     '() => {}',
     '[1].keys()',

@@ -34,8 +34,8 @@ const typedArrays = {
 }
 
 interface SerializeOptions {
-  /** Write dates and `Buffer`s by their `toJSON` too, instead of tagging them. */
-  readonly prefersToJson?: boolean
+  /** Whether dates and `Buffer`s are written by their `toJSON` too, instead of being tagged. */
+  readonly prefersToJson?: { readonly date: boolean; readonly binary: boolean }
   /** Returns the object to write in place of one that has no `toJSON`. */
   readonly getContents?: (value: object) => object
 }
@@ -121,7 +121,7 @@ function encode(value: unknown, ancestors: object[], options: SerializeOptions):
   const { toJSON } = value as { readonly toJSON?: unknown }
   if (
     typeof toJSON === 'function' &&
-    (options.prefersToJson || (kind !== 'binary' && kind !== 'date'))
+    ((kind !== 'binary' && kind !== 'date') || options.prefersToJson?.[kind])
   ) {
     const replacement: unknown = toJSON.call(value)
     if (replacement !== value) return encode(replacement, ancestors, options)

@@ -22,7 +22,10 @@ const headerSize = 12
  * as tagged JSON. Values with a `toJSON`, including dates, are written as its result.
  */
 export function encodeRecord(value: unknown): Uint8Array {
-  const json = value === undefined ? undefined : serialize(value, { prefersToJson: true })
+  const json =
+    value === undefined
+      ? undefined
+      : serialize(value, { prefersToJson: { date: true, binary: true } })
   if (json === undefined)
     throw new UsageError(`Expected a JSON value to write as a record, got ${String(value)}.`)
   const text = json.replace(

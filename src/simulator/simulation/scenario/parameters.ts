@@ -54,8 +54,9 @@ export function copyOverrides(scenario: Scenario, variant: Scenario): Scenario {
         ? property
         : originalProperties!.find((other) => isRenamedCopy(property, other))
       if (!source) return property
-      const rebuilt = variantProperties!.filter(({ name }) => name === source.name)
-      return source === property ? rebuilt : { ...(rebuilt[0] ?? property), name: property.name }
+      return variantProperties!
+        .filter(({ name }) => name === source.name)
+        .map((rebuilt) => (source === property ? rebuilt : { ...rebuilt, name: property.name }))
     })
     const added = variant[list].filter(
       ({ name }) => ![...originalProperties!, ...kept].some((property) => property.name === name),
