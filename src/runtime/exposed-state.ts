@@ -66,15 +66,19 @@ export function createExposedState(owner: EmulatedProcess, submit: (change: () =
       throw new TypeError(
         `Expected expose() to get a record, got ${String(fields)}; write () => ({ count }).`,
       )
-    const entries = Object.entries(readDeclaredFields(fields as Fields, declared))
+    const json = (fields as { toJSON?(): unknown }).toJSON?.()
+    const current = {
+      ...(isObject(json) && json),
+      ...readDeclaredFields(fields as Fields, declared),
+    }
+    const entries = Object.entries(current)
     const hidesItems = entries.length === 0 && Symbol.iterator in Object(fields)
     if (isThenable(fields) || Array.isArray(fields) || hidesItems)
       throw new UsageError(
         'Expected expose() to get a record, got a promise or a collection; use a synchronous function such as () => ({ items }).',
       )
     for (const [name, source] of sources)
-      if (provider && source === provider && !(name in Object(fields)))
-        expose({ [name]: undefined })
+      if (provider && source === provider && !(name in current)) expose({ [name]: undefined })
     for (const [name, value] of entries) {
       sources.set(name, provider)
       const isNull =

@@ -20,7 +20,7 @@ export function readDeclaredFields(
 ): Fields {
   if (
     !isObject(value) ||
-    value.toJSON ||
+    (value.toJSON && ancestors.length > 0) ||
     builtInName(declared) !== 'Object' ||
     ancestors.includes(declared)
   )

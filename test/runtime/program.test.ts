@@ -196,6 +196,8 @@ describe('the last reports of a process', () => {
     ['probe.expose({ a: undefined })', null, null],
     ['probe.expose({ a: null })', 0, null],
     ['', new Date(1), new Date(1)],
+    ['probe.expose(() => new (class { toJSON() { return { a: 1 } } })())', 0, 1],
+    ['probe.expose(() => new (class { get a() { return 1 } toJSON() {} })())', 0, 1],
     [
       'probe.expose({ a: { b: new (class { get c() { return 1 } })() } })',
       { b: { c: 0 } },
