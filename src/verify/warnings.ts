@@ -2,6 +2,7 @@
 
 import { resetAssumptions } from '../simulator/checkers/assumption-warnings.ts'
 import { listOriginals } from '../simulator/checkers/parts/part-properties.ts'
+import type { Property } from '../simulator/checkers/property.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { selectCheckedVariant } from './requirements.ts'
 import type { TransitionSystem } from './states/transition-system.ts'
@@ -10,7 +11,7 @@ import type { TransitionSystem } from './states/transition-system.ts'
 export function resetWarnings(scenario: Scenario): void {
   const { holds } = selectCheckedVariant(scenario)
   resetAssumptions(holds)
-  for (const { rule, watchedView } of holds.flatMap(listOriginals)) {
+  for (const { rule, watchedView } of listWithOriginals(holds)) {
     delete watchedView?.hasValue
     if (rule?.usage) rule.usage.isExercised = false
   }
@@ -26,8 +27,7 @@ export function listVacuityWarnings(
   const timerNames = new Set(
     synchronous ? timers.values.map((_, timer) => timers.getName(timer)) : [],
   )
-  return holds
-    .flatMap(listOriginals)
+  const warnings = listWithOriginals(holds)
     .flatMap(({ name, rule, watchedView, predicates }) =>
       watchedView?.hasValue === false
         ? `not exercised: the view of '${name}' (always undefined or empty)`
@@ -51,4 +51,10 @@ export function listVacuityWarnings(
         ? 'not exercised: crashes (clients crash only if mayCrash lists them)'
         : [],
     )
+  return [...new Set(warnings)]
+}
+
+/** A property that reads parts records its own usage, apart from that of its original. */
+function listWithOriginals(holds: readonly Property[]): Property[] {
+  return [...holds.flatMap(listOriginals), ...holds]
 }

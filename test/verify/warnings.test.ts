@@ -8,6 +8,7 @@ import {
   eventuallyAlways,
   linearizable,
   noCrash,
+  parts,
   registerModel,
   scenario,
   serializable,
@@ -179,3 +180,23 @@ test.for([
   const subject = scenario({ title: 'Clients', nodes, until: 1e6, verify: bounds })
   expect(verify(subject).warnings ?? []).toEqual(warnings)
 })
+
+test.for([always, eventuallyAlways])(
+  'warns of a property whose part is never created (%#)',
+  (create) => {
+    const job = defineNode('job', { initial: () => ({}) })
+    const jobs = parts('jobs', job)
+    const findWarnings = (boot) =>
+      verify(
+        scenario({
+          title: 'Jobs',
+          nodes: { a: defineNode('host', { initial: () => ({}), parts: [jobs], boot })() },
+          until: 1000,
+          verify: {},
+          holds: [create('done', job, () => true)],
+        }),
+      ).warnings ?? []
+    expect(findWarnings(() => {})).toEqual(["not exercised: 'done'"])
+    expect(findWarnings((state, ctx) => jobs.add(state, ctx, 'a'))).toEqual([])
+  },
+)

@@ -12,11 +12,13 @@ import type { PartGroups } from './groups.ts'
 export function createGroupPredicate(
   rule: { begin(nodes: WatchedNodes): () => Answer },
   groups: PartGroups,
+  usage = { isExercised: false },
 ): GroupPredicate {
   const evaluators = new Map<string, () => Answer>()
   return {
     listPresent: () => groups.listPresent(),
     check(group) {
+      usage.isExercised = true
       const evaluate = getOrCreate(evaluators, group, () => rule.begin(groups.getNodes(group)))
       return prefixWithGroup(group, toViolationMessage(evaluate()))
     },

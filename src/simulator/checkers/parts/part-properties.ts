@@ -174,12 +174,13 @@ function liftRule(rule: Rule, type: Property['type'], scope: PropertyScope): Rul
   switch (rule.type) {
     case 'state':
     case 'progress': {
+      const usage = { isExercised: false }
       const beginGroups = (nodes: WatchedNodes) =>
-        createGroupPredicate(rule, new PartGroups(scope, nodes))
+        createGroupPredicate(rule, new PartGroups(scope, nodes), usage)
       return {
         ...rule,
         ...(rule.type === 'state'
-          ? { beginGroups }
+          ? { beginGroups, usage }
           : { guard: rule.guard && liftRule(rule.guard, type, scope) }),
         begin(nodes) {
           const { listPresent, check } = beginGroups(nodes)
