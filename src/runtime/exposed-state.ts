@@ -6,7 +6,7 @@ import { deserialize } from '../simulator/data/serialize.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { isThenable } from '../simulator/node/step.ts'
 import type { EmulatedProcess } from './emulated-process.ts'
-import { copyInitialState, createFieldSerializer, readDeclaredFields } from './plain-data.ts'
+import { copyInitialState, createFieldSerializer, readExposedFields } from './plain-data.ts'
 
 /** @param submit Applies a change now, or once the process's blocking calls have returned. */
 export function createExposedState(owner: EmulatedProcess, submit: (change: () => void) => void) {
@@ -66,11 +66,7 @@ export function createExposedState(owner: EmulatedProcess, submit: (change: () =
       throw new TypeError(
         `Expected expose() to get a record, got ${String(fields)}; write () => ({ count }).`,
       )
-    const json = (fields as { toJSON?(): unknown }).toJSON?.()
-    const current = {
-      ...(isObject(json) && json),
-      ...readDeclaredFields(fields as Fields, declared),
-    }
+    const current = readExposedFields(fields as Fields, declared)
     const entries = Object.entries(current)
     const hidesItems = entries.length === 0 && Symbol.iterator in Object(fields)
     if (isThenable(fields) || Array.isArray(fields) || hidesItems)

@@ -10,14 +10,26 @@ import { currentProcess } from './emulated-process.ts'
 const isCode = (value: unknown) => typeof value === 'function' || isThenable(value)
 
 /**
+ * Returns the fields of the argument of `expose`. Those of its `toJSON` take precedence, unless only
+ * its own field has the declared type, such as `Set`.
+ */
+export function readExposedFields(value: Fields, declared: Fields): Fields {
+  const json = (value as { toJSON?(): Fields }).toJSON?.()
+  if (!isObject(json)) return { ...readDeclaredFields(value, declared) }
+  const result = { ...value, ...json }
+  for (const [name, initial] of Object.entries(declared)) {
+    const hasType = (fields: Fields) => builtInName(fields[name]) === builtInName(initial)
+    if (name in value && (!(name in json) || (!hasType(json) && hasType(value))))
+      result[name] = value[name]
+  }
+  return readDeclaredFields(result, declared)
+}
+
+/**
  * Reads the getters that a copy would lose, if `declared` has them as fields.
  * @throws UsageError for a promise or a function in place of declared data.
  */
-export function readDeclaredFields(
-  value: Fields,
-  declared: Fields,
-  ancestors: Fields[] = [],
-): Fields {
+function readDeclaredFields(value: Fields, declared: Fields, ancestors: Fields[] = []): Fields {
   if (
     !isObject(value) ||
     (value.toJSON && ancestors.length > 0) ||

@@ -196,6 +196,13 @@ describe('the last reports of a process', () => {
     ['probe.expose({ a: undefined })', null, null],
     ['probe.expose({ a: null })', 0, null],
     ['', new Date(1), new Date(1)],
+    ['probe.expose(new (class { a = new Set([1]); toJSON() { return { a: [1] } } })())', [], [1]],
+    [
+      'probe.expose(new (class { a = new Set([1]); toJSON() { return { a: [1] } } })())',
+      new Set(),
+      new Set([1]),
+    ],
+    ['probe.expose(new (class { a() {} toJSON() { return { a: 1 } } })())', 0, 1],
     ['probe.expose(() => new (class { toJSON() { return { a: 1 } } })())', 0, 1],
     ['probe.expose(() => new (class { get a() { return 1 } toJSON() {} })())', 0, 1],
     [
