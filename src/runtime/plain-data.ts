@@ -10,17 +10,19 @@ import { currentProcess } from './emulated-process.ts'
 const isCode = (value: unknown) => typeof value === 'function' || isThenable(value)
 
 /**
- * Returns the fields of the argument of `expose`. Those of its `toJSON` take precedence, unless only
- * its own field has the declared type, such as `Set`.
+ * Returns the fields of the argument of `expose`. Its `toJSON` supplies those that it lacks, and
+ * those that have the declared type only there, such as an array in place of a `Set`.
  */
 export function readExposedFields(value: Fields, declared: Fields): Fields {
   const json = (value as { toJSON?(): Fields }).toJSON?.()
-  if (!isObject(json)) return { ...readDeclaredFields(value, declared) }
-  const result = { ...value, ...json }
+  if (!isObject(json) || Array.isArray(json)) return { ...readDeclaredFields(value, declared) }
+  const result = { ...json, ...value }
   for (const [name, initial] of Object.entries(declared)) {
-    const hasType = (fields: Fields) => builtInName(fields[name]) === builtInName(initial)
-    if (name in value && (!(name in json) || (!hasType(json) && hasType(value))))
-      result[name] = value[name]
+    if (!(name in value)) continue
+    const field = value[name]
+    const hasType = (other: unknown) => builtInName(other) === builtInName(initial)
+    const usesJson = name in json && (isCode(field) || (hasType(json[name]) && !hasType(field)))
+    result[name] = usesJson ? json[name] : field
   }
   return readDeclaredFields(result, declared)
 }
@@ -43,7 +45,8 @@ function readDeclaredFields(value: Fields, declared: Fields, ancestors: Fields[]
     const field = value[name]
     const isOwn = Object.prototype.propertyIsEnumerable.call(value, name)
     // An instance may keep a callback or a pending promise beside its data.
-    const isOptional = isOwn && ancestors.length > 0 && declared[name] == null
+    const isOptional =
+      isOwn && ancestors.length > 0 && declared[name] == null && classify(value) !== 'record'
     if (isCode(field) && !isCode(declared[name]) && !isOptional)
       throw new UsageError(
         `Expected expose() to get data for '${name}', got a promise or a function; await or call it.`,

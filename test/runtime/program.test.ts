@@ -213,7 +213,12 @@ describe('the last reports of a process', () => {
     ['probe.expose({ a: Buffer.from([1]) })', Buffer.alloc(0), Uint8Array.of(1)],
     ['probe.expose({ a: Buffer.from([1]) })', null, { type: 'Buffer', data: [1] }],
     ['probe.expose({ a: [new Date(2)] })', [Buffer.alloc(0)], ['1970-01-01T00:00:00.002Z']],
-    ['probe.expose({ a: { b: 1, done() {} } })', { b: 0, done: null }, { b: 1 }],
+    [
+      'probe.expose({ a: new (class { b = 1; done = () => {} })() })',
+      { b: 0, done: null },
+      { b: 1 },
+    ],
+    ['probe.expose(new (class { a = [1, 2]; toJSON() { return { a: [2] } } })())', [], [1, 2]],
     ['probe.expose({ a: new Date(2) })', new Date(1), new Date(2)],
     ['probe.expose({ a: new Date(2) })', '', '1970-01-01T00:00:00.002Z'],
     ['probe.expose(() => false && { a: 1 })', 0, 0],
@@ -261,6 +266,7 @@ describe('the last reports of a process', () => {
     "() => new Map([['n', 1]])",
     '() => [1]',
     '() => 2 || 0',
+    'new (class extends Set { toJSON() { return [1] } })([1])',
     '() => true',
     '() => {}',
     '[1].keys()',
@@ -302,6 +308,14 @@ describe('the last reports of a process', () => {
       expect(violations).toMatchObject([{ message: expect.stringContaining("data for 'n'") }])
     },
   )
+
+  it('may not contain a promise in a nested record', () => {
+    const node = inlineProgram('probe.expose({ lock: { holder: Promise.resolve(1) } })', {
+      state: { lock: { holder: null } },
+    })
+    const { violations } = new Simulation(singleNodeScenario(node), { seed: 1 }).run()
+    expect(violations).toMatchObject([{ message: expect.stringContaining("data for 'holder'") }])
+  })
 
   it('may end an operation with a Response', () => {
     expect(
