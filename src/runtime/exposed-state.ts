@@ -18,6 +18,7 @@ export function createExposedState(owner: EmulatedProcess, submit: (change: () =
   const sources = new Map<string, object | undefined>()
   const declared = (owner.launch.state ?? {}) as Fields
   const serializers = new Map<string, (value: unknown) => string>()
+  const { exposure } = owner.host.spec.definition
   let state: Record<string, unknown> = {}
   /** Whether `state` has changed in this turn, since properties last saw it. */
   let isUnchecked = false
@@ -77,6 +78,7 @@ export function createExposedState(owner: EmulatedProcess, submit: (change: () =
       if (provider && source === provider && !(name in current)) expose({ [name]: undefined })
     for (const [name, value] of entries) {
       sources.set(name, provider)
+      if (exposure) exposure.hasValue = true
       const isNull =
         typeof value === 'function' ||
         typeof value === 'symbol' ||

@@ -121,6 +121,7 @@ export function createProgramNode<State>(
   const definition = {
     ...base.definition,
     isReal: true,
+    exposure: initial === '{}' ? undefined : { hasValue: false },
     unheard: runSuppressed,
     steady: () => true,
     boot,

@@ -317,6 +317,21 @@ describe('the last reports of a process', () => {
     expect(violations).toMatchObject([{ message: expect.stringContaining("data for 'holder'") }])
   })
 
+  it('count as idle in each run that exposes nothing', () => {
+    const node = inlineProgram('if (Math.random() < 0.5) probe.expose({ n: 1 })', {
+      state: { n: 0 },
+    })
+    const subject = singleNodeScenario(node)
+    const seen = new Set()
+    for (let seed = 1; seed <= 8; seed++) {
+      const simulation = new Simulation(subject, { seed })
+      const { callbackUses } = simulation.run()
+      expect(Object.values(callbackUses)).toEqual([simulation.states.n1.n])
+      seen.add(simulation.states.n1.n)
+    }
+    expect(seen.size).toBe(2)
+  })
+
   it('may end an operation with a Response', () => {
     expect(
       run('probe.invoke({ signal: AbortSignal.abort() }).complete(new Response())').violated,

@@ -19,7 +19,10 @@ export function isCallbackOfKind(name: string, kind: CallbackKind): boolean {
  * it selected something in the run that has just ended, or else 0. One that never does in a
  * campaign, as after a typo, tests nothing. Resets the views for the next run.
  */
-export function takeCallbackUses({ faults, holds, violates }: Scenario, matched: Set<unknown>) {
+export function takeCallbackUses(
+  { nodes, faults, holds, violates }: Scenario,
+  matched: Set<unknown>,
+) {
   const uses: Record<string, number> = {}
   // An expected violation shows that the faults suffice.
   if (violates.length === 0)
@@ -34,6 +37,14 @@ export function takeCallbackUses({ faults, holds, violates }: Scenario, matched:
   for (const { name, watchedView: { hasValue } = {} } of holds)
     if (hasValue !== undefined)
       uses[`${prefixes.view} '${name}' (always undefined or empty)`] = +hasValue
+  for (const {
+    definition: { kind, exposure },
+  } of Object.values(nodes))
+    if (exposure) {
+      uses[`${prefixes.view} the program '${kind}' (it never exposes a field)`] ||=
+        +exposure.hasValue
+      exposure.hasValue = false
+    }
   // Separately, since properties may share a view.
   for (const { watchedView } of holds) delete watchedView?.hasValue
   return uses
