@@ -1,6 +1,6 @@
 // Converts what a simulated program passes to `lightcone/probe` to the data that properties see.
 
-import { mapValues } from '../simulator/data/collections.ts'
+import { fromKeys, mapValues } from '../simulator/data/collections.ts'
 import { builtInName, classify, type Fields, isObject } from '../simulator/data/kind.ts'
 import { deserialize, serialize } from '../simulator/data/serialize.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
@@ -28,17 +28,19 @@ export function readExposedFields(value: Fields, declared: Fields): Fields {
 }
 
 /**
- * Reads the getters that a copy would lose, if `declared` has them as fields.
+ * Reads the fields of `declared` that a copy would lose: getters, and those that `toJSON` omits.
  * @throws UsageError for a promise or a function in place of declared data.
  */
 function readDeclaredFields(value: Fields, declared: Fields, ancestors: Fields[] = []): Fields {
-  if (
-    !isObject(value) ||
-    (value.toJSON && ancestors.length > 0) ||
-    builtInName(declared) !== 'Object' ||
-    ancestors.includes(declared)
-  )
+  if (!isObject(value) || builtInName(declared) !== 'Object' || ancestors.includes(declared))
     return value
+  if (value.toJSON && ancestors.length > 0) {
+    const json = (value as { toJSON(): Fields }).toJSON()
+    if (declared.toJSON || builtInName(json) !== 'Object' || json === value) return value
+    const omitted = Object.keys(declared).filter((name) => name in value && !(name in json))
+    const fields = { ...json, ...fromKeys(omitted, (name) => value[name]) }
+    return readDeclaredFields(fields, declared, ancestors)
+  }
   let result = value
   for (const name of Object.keys(declared)) {
     if (!(name in value)) continue

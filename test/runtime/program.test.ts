@@ -196,6 +196,11 @@ describe('the last reports of a process', () => {
     ['probe.expose({ a: undefined })', null, null],
     ['probe.expose({ a: null })', 0, null],
     ['', new Date(1), new Date(1)],
+    [
+      'probe.expose({ a: new (class { d = 3; get b() { return 1 } toJSON() { return { c: 2 } } })() })',
+      { b: 0 },
+      { b: 1, c: 2 },
+    ],
     ['probe.expose(new (class { a = new Set([1]); toJSON() { return { a: [1] } } })())', [], [1]],
     [
       'probe.expose(new (class { a = new Set([1]); toJSON() { return { a: [1] } } })())',
