@@ -84,10 +84,10 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
   }
 }
 
-/** Names the triggers, conditions and views that selected nothing in any run. */
+/** Names the triggers, conditions, views and programs' states that were idle in every run. */
 export function listIdleCallbacks(
   batch: Batch,
-  kinds: readonly CallbackKind[] = ['trigger', 'condition', 'view'],
+  kinds: readonly CallbackKind[] = ['trigger', 'condition', 'view', 'state'],
 ): string[] {
   const uses = batch.callbackUses ?? {}
   return Object.keys(uses).filter((name) => {

@@ -19,6 +19,7 @@ export function createExposedState(owner: EmulatedProcess, submit: (change: () =
   const declared = (owner.launch.state ?? {}) as Fields
   const serializers = new Map<string, (value: unknown) => string>()
   const { exposure } = owner.host.spec.definition
+  if (exposure) exposure.hasValue ??= false
   let state: Record<string, unknown> = {}
   /** Whether `state` has changed in this turn, since properties last saw it. */
   let isUnchecked = false

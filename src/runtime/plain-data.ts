@@ -34,11 +34,13 @@ export function readExposedFields(value: Fields, declared: Fields): Fields {
 function readDeclaredFields(value: Fields, declared: Fields, ancestors: Fields[] = []): Fields {
   if (!isObject(value) || builtInName(declared) !== 'Object' || ancestors.includes(declared))
     return value
-  if (value.toJSON && ancestors.length > 0) {
+  if (typeof value.toJSON === 'function' && ancestors.length > 0) {
     const json = (value as { toJSON(): Fields }).toJSON()
-    if (declared.toJSON || builtInName(json) !== 'Object' || json === value) return value
+    if (declared.toJSON || builtInName(json) !== 'Object' || json.toJSON) return value
     const omitted = Object.keys(declared).filter((name) => name in value && !(name in json))
     const fields = { ...json, ...fromKeys(omitted, (name) => value[name]) }
+    for (const name in declared)
+      if (declared[name] == null && isCode(fields[name])) delete fields[name]
     return readDeclaredFields(fields, declared, ancestors)
   }
   let result = value

@@ -121,7 +121,7 @@ export function createProgramNode<State>(
   const definition = {
     ...base.definition,
     isReal: true,
-    exposure: initial === '{}' ? undefined : { hasValue: false },
+    exposure: initial === '{}' ? undefined : {},
     unheard: runSuppressed,
     steady: () => true,
     boot,

@@ -3,6 +3,8 @@ import { resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { type ProgramOptions, program, signal } from '../../src/entries/host.ts'
 import * as probe from '../../src/entries/probe.ts'
+import { batchFromRun } from '../../src/explore/batch.ts'
+import { listIdleCallbacks } from '../../src/explore/batch-verdict.ts'
 import {
   always,
   at,
@@ -11,6 +13,7 @@ import {
   crash,
   defineNode,
   explain,
+  later,
   ms,
   type NodeSpec,
   noCrash,
@@ -197,6 +200,13 @@ describe('the last reports of a process', () => {
     ['probe.expose({ a: null })', 0, null],
     ['', new Date(1), new Date(1)],
     [
+      'probe.expose({ a: { b: 1, c: Promise.resolve(), toJSON: () => ({ b: 1 }) } })',
+      { b: 0, c: null },
+      { b: 1 },
+    ],
+    ['probe.expose({ a: { toJSON: () => ({ toJSON: () => ({ b: 1 }) }) } })', { b: 0 }, { b: 1 }],
+    ['probe.expose({ a: { toJSON: true } })', { b: 0 }, { toJSON: true }],
+    [
       'probe.expose({ a: new (class { d = 3; get b() { return 1 } toJSON() { return { c: 2 } } })() })',
       { b: 0 },
       { b: 1, c: 2 },
@@ -335,6 +345,21 @@ describe('the last reports of a process', () => {
       seen.add(simulation.states.n1.n)
     }
     expect(seen.size).toBe(2)
+  })
+
+  it('are reported as idle unless a version exposes them or the program never starts', () => {
+    const create = (code) => inlineProgram(`${code}; setInterval(() => {}, 9)`, { state: { n: 0 } })
+    const listIdle = (parts) => {
+      const subject = scenario({ title: 'Idle', until: ms(50), ...parts })
+      return listIdleCallbacks(batchFromRun(subject, simulate(subject, { seed: 1 })))
+    }
+    expect(listIdle({ nodes: { a: create('') } })).toEqual([
+      expect.stringContaining('never calls expose()'),
+    ])
+    const versions = { next: create('probe.expose({ n: 1 })') }
+    const faults = [at(ms(10), upgrade('a', 'next'))]
+    expect(listIdle({ nodes: { a: create('') }, versions, faults })).toEqual([])
+    expect(listIdle({ nodes: { a: inlineProgram(''), b: later(create('')) } })).toEqual([])
   })
 
   it('may end an operation with a Response', () => {

@@ -74,7 +74,7 @@ export interface NodeDefinition {
    */
   readonly isReal?: true
   /** @internal For a program with the option `state`: whether it has exposed any in this run. */
-  readonly exposure?: { hasValue: boolean } | undefined
+  readonly exposure?: { hasValue?: boolean } | undefined
   /** Set for a real server. `attach` gets its `NodeInstance` when a run is created. */
   readonly database?: { readonly version: string; attach(instance: object): void }
   /**

@@ -5,6 +5,7 @@ const prefixes = {
   trigger: 'fault trigger',
   condition: 'the condition of',
   view: 'the view of',
+  state: 'the state of the program',
 }
 
 export type CallbackKind = keyof typeof prefixes
@@ -17,10 +18,11 @@ export function isCallbackOfKind(name: string, kind: CallbackKind): boolean {
 /**
  * For each trigger, `when`, filter of a delay and view of a property, by its name in reports: 1 if
  * it selected something in the run that has just ended, or else 0. One that never does in a
- * campaign, as after a typo, tests nothing. Resets the views for the next run.
+ * campaign, as after a typo, tests nothing. A program's state counts as selected once it is
+ * exposed. Resets views and programs for the next run.
  */
 export function takeCallbackUses(
-  { nodes, faults, holds, violates }: Scenario,
+  { nodes, versions, faults, holds, violates }: Scenario,
   matched: Set<unknown>,
 ) {
   const uses: Record<string, number> = {}
@@ -39,11 +41,11 @@ export function takeCallbackUses(
       uses[`${prefixes.view} '${name}' (always undefined or empty)`] = +hasValue
   for (const {
     definition: { kind, exposure },
-  } of Object.values(nodes))
-    if (exposure) {
-      uses[`${prefixes.view} the program '${kind}' (it never exposes a field)`] ||=
+  } of [...Object.values(nodes), ...Object.values(versions)])
+    if (exposure?.hasValue !== undefined) {
+      uses[`${prefixes.state} '${kind}' (it never calls expose() with a field)`] ||=
         +exposure.hasValue
-      exposure.hasValue = false
+      delete exposure.hasValue
     }
   // Separately, since properties may share a view.
   for (const { watchedView } of holds) delete watchedView?.hasValue
