@@ -9,6 +9,12 @@ import { currentProcess } from './emulated-process.ts'
 
 const isCode = (value: unknown) => typeof value === 'function' || isThenable(value)
 
+/** Whether `value` has the type of `initial`, and `other` does not. */
+function isOnlyMatch(value: unknown, other: unknown, initial: unknown): boolean {
+  const type = builtInName(initial)
+  return builtInName(value) === type && builtInName(other) !== type
+}
+
 /**
  * Returns the fields of the argument of `expose`. Its `toJSON` supplies those that it lacks, and
  * those that have the declared type only there, such as an array in place of a `Set`.
@@ -20,15 +26,15 @@ export function readExposedFields(value: Fields, declared: Fields): Fields {
   for (const [name, initial] of Object.entries(declared)) {
     if (!(name in value)) continue
     const field = value[name]
-    const hasType = (other: unknown) => builtInName(other) === builtInName(initial)
-    const usesJson = name in json && (isCode(field) || (hasType(json[name]) && !hasType(field)))
+    const usesJson = name in json && (isCode(field) || isOnlyMatch(json[name], field, initial))
     result[name] = usesJson ? json[name] : field
   }
   return readDeclaredFields(result, declared)
 }
 
 /**
- * Reads the fields of `declared` that a copy would lose: getters, and those that `toJSON` omits.
+ * Reads the fields of `declared` that a copy would lose: getters, and those that `toJSON` omits or
+ * converts to another type.
  * @throws UsageError for a promise or a function in place of declared data.
  */
 function readDeclaredFields(value: Fields, declared: Fields, ancestors: Fields[] = []): Fields {
@@ -37,8 +43,11 @@ function readDeclaredFields(value: Fields, declared: Fields, ancestors: Fields[]
   if (typeof value.toJSON === 'function' && ancestors.length > 0) {
     const json = (value as { toJSON(): Fields }).toJSON()
     if (declared.toJSON || builtInName(json) !== 'Object' || json.toJSON) return value
-    const omitted = Object.keys(declared).filter((name) => name in value && !(name in json))
-    const fields = { ...json, ...fromKeys(omitted, (name) => value[name]) }
+    const lost = Object.keys(declared).filter(
+      (name) =>
+        name in value && (!(name in json) || isOnlyMatch(value[name], json[name], declared[name])),
+    )
+    const fields = { ...json, ...fromKeys(lost, (name) => value[name]) }
     for (const name in declared)
       if (declared[name] == null && isCode(fields[name])) delete fields[name]
     return readDeclaredFields(fields, declared, ancestors)

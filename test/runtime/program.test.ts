@@ -200,6 +200,12 @@ describe('the last reports of a process', () => {
     ['probe.expose({ a: null })', 0, null],
     ['', new Date(1), new Date(1)],
     [
+      'probe.expose({ a: { b: new Set([1]), toJSON: () => ({ b: [1] }) } })',
+      { b: new Set() },
+      { b: new Set([1]) },
+    ],
+    ['probe.expose({ a: { b: new Set([1]), toJSON: () => ({ b: [1] }) } })', { b: [] }, { b: [1] }],
+    [
       'probe.expose({ a: { b: 1, c: Promise.resolve(), toJSON: () => ({ b: 1 }) } })',
       { b: 0, c: null },
       { b: 1 },
