@@ -41,12 +41,15 @@ function readDeclaredFields(value: Fields, declared: Fields, ancestors: Fields[]
   if (!isObject(value) || builtInName(declared) !== 'Object' || ancestors.includes(declared))
     return value
   if (typeof value.toJSON === 'function' && ancestors.length > 0) {
-    const json = (value as { toJSON(): Fields }).toJSON()
-    if (declared.toJSON || builtInName(json) !== 'Object' || json.toJSON) return value
+    if (declared.toJSON) return value
+    const converted = (value as { toJSON(): Fields }).toJSON()
+    const isRecord = builtInName(converted) === 'Object' && !converted.toJSON
+    const json = isRecord ? converted : {}
     const lost = Object.keys(declared).filter(
       (name) =>
         name in value && (!(name in json) || isOnlyMatch(value[name], json[name], declared[name])),
     )
+    if (!isRecord && lost.length === 0) return value
     const fields = { ...json, ...fromKeys(lost, (name) => value[name]) }
     for (const name in declared)
       if (declared[name] == null && isCode(fields[name])) delete fields[name]
