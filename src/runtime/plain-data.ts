@@ -44,7 +44,8 @@ function readDeclaredFields(value: Fields, declared: Fields, ancestors: Fields[]
     if (declared.toJSON) return value
     const converted = (value as { toJSON(): Fields }).toJSON()
     const isRecord = builtInName(converted) === 'Object' && !converted.toJSON
-    const json = isRecord ? converted : {}
+    // Comparisons of the whole value need the converted data too.
+    const json: Fields = isRecord ? converted : { json: converted }
     const lost = Object.keys(declared).filter(
       (name) =>
         name in value && (!(name in json) || isOnlyMatch(value[name], json[name], declared[name])),
