@@ -44,14 +44,18 @@ function readDeclaredFields(value: Fields, declared: Fields, ancestors: Fields[]
     if (declared.toJSON) return value
     const converted = (value as { toJSON(): Fields }).toJSON()
     const isRecord = builtInName(converted) === 'Object' && !converted.toJSON
-    // Comparisons of the whole value need the converted data too.
-    const json: Fields = isRecord ? converted : { json: converted }
+    const json = isRecord ? converted : {}
     const lost = Object.keys(declared).filter(
       (name) =>
         name in value && (!(name in json) || isOnlyMatch(value[name], json[name], declared[name])),
     )
     if (!isRecord && lost.length === 0) return value
-    const fields = { ...json, ...fromKeys(lost, (name) => value[name]) }
+    // Only `toJSON` can show `#private` fields.
+    const hidden = classify(value) === 'opaque' && { json: converted }
+    const fields: Fields = {
+      ...(isRecord ? json : { ...hidden, ...value, toJSON: undefined }),
+      ...fromKeys(lost, (name) => value[name]),
+    }
     for (const name in declared)
       if (declared[name] == null && isCode(fields[name])) delete fields[name]
     return readDeclaredFields(fields, declared, ancestors)

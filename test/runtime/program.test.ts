@@ -199,7 +199,12 @@ describe('the last reports of a process', () => {
     ['probe.expose({ a: undefined })', null, null],
     ['probe.expose({ a: null })', 0, null],
     ['', new Date(1), new Date(1)],
-    ['probe.expose({ a: { b: 1, toJSON: () => [1] } })', { b: 0 }, { b: 1, json: [1] }],
+    ['probe.expose({ a: { b: 1, c: 2, toJSON: () => [1] } })', { b: 0 }, { b: 1, c: 2 }],
+    [
+      'probe.expose({ a: new (class { b = 1; #c = 2; toJSON() { return this.#c } })() })',
+      { b: 0 },
+      { b: 1, json: 2 },
+    ],
     ["probe.expose({ a: { b: 1, toJSON: () => 'text' } })", { c: 0 }, 'text'],
     [
       'probe.expose({ a: { b: new Set([1]), toJSON: () => ({ b: [1] }) } })',
