@@ -35,27 +35,28 @@ export function readExposedFields(value: Fields, declared: Fields): Fields {
 /**
  * Reads the fields of `declared` that a copy would lose: getters, and those that `toJSON` omits or
  * converts to another type.
- * @throws UsageError for a promise or a function in place of declared data.
+ * @throws UsageError for a promise or a function in place of declared data, or a `toJSON` that
+ *   returns no record in place of a declared one.
  */
 function readDeclaredFields(value: Fields, declared: Fields, ancestors: Fields[] = []): Fields {
   if (!isObject(value) || builtInName(declared) !== 'Object' || ancestors.includes(declared))
     return value
   if (typeof value.toJSON === 'function' && ancestors.length > 0) {
     if (declared.toJSON) return value
-    const converted = (value as { toJSON(): Fields }).toJSON()
-    const isRecord = builtInName(converted) === 'Object' && !converted.toJSON
-    const json = isRecord ? converted : {}
+    const json = (value as { toJSON(): Fields }).toJSON()
+    const isRecord = builtInName(json) === 'Object' && !json.toJSON
     const lost = Object.keys(declared).filter(
       (name) =>
-        name in value && (!(name in json) || isOnlyMatch(value[name], json[name], declared[name])),
+        name in value &&
+        (!(name in Object(json)) || isOnlyMatch(value[name], json[name], declared[name])),
     )
     if (!isRecord && lost.length === 0) return value
-    // Only `toJSON` can show `#private` fields.
-    const hidden = classify(value) === 'opaque' && { json: converted }
-    const fields: Fields = {
-      ...(isRecord ? json : { ...hidden, ...value, toJSON: undefined }),
-      ...fromKeys(lost, (name) => value[name]),
-    }
+    // Either the declared fields or the converted data would be lost.
+    if (!isRecord)
+      throw new UsageError(
+        `Expected expose() to get a record with '${lost[0]}', as the option state declares, got an object whose toJSON() returns none; expose a record of the fields to check, or declare what toJSON() returns.`,
+      )
+    const fields = { ...json, ...fromKeys(lost, (name) => value[name]) }
     for (const name in declared)
       if (declared[name] == null && isCode(fields[name])) delete fields[name]
     return readDeclaredFields(fields, declared, ancestors)

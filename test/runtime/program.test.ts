@@ -199,12 +199,7 @@ describe('the last reports of a process', () => {
     ['probe.expose({ a: undefined })', null, null],
     ['probe.expose({ a: null })', 0, null],
     ['', new Date(1), new Date(1)],
-    ['probe.expose({ a: { b: 1, c: 2, toJSON: () => [1] } })', { b: 0 }, { b: 1, c: 2 }],
-    [
-      'probe.expose({ a: new (class { b = 1; #c = 2; toJSON() { return this.#c } })() })',
-      { b: 0 },
-      { b: 1, json: 2 },
-    ],
+    ['probe.expose({ a: { length: 1, b: 2, toJSON: () => [3] } })', { length: 0 }, [3]],
     ["probe.expose({ a: { b: 1, toJSON: () => 'text' } })", { c: 0 }, 'text'],
     [
       'probe.expose({ a: { b: new Set([1]), toJSON: () => ({ b: [1] }) } })',
@@ -336,6 +331,14 @@ describe('the last reports of a process', () => {
       expect(violations).toMatchObject([{ message: expect.stringContaining("data for 'n'") }])
     },
   )
+
+  it.for(['[1]', "'text'"])('may not replace a declared record by %s through toJSON', (json) => {
+    const node = inlineProgram(`probe.expose({ queue: { size: 1, toJSON: () => ${json} } })`, {
+      state: { queue: { size: 0 } },
+    })
+    const { violations } = new Simulation(singleNodeScenario(node), { seed: 1 }).run()
+    expect(violations).toMatchObject([{ message: expect.stringContaining("a record with 'size'") }])
+  })
 
   it('may not contain a promise in a nested record', () => {
     const node = inlineProgram('probe.expose({ lock: { holder: Promise.resolve(1) } })', {
