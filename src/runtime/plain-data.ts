@@ -35,8 +35,7 @@ export function readExposedFields(value: Fields, declared: Fields): Fields {
 /**
  * Reads the fields of `declared` that a copy would lose: getters, and those that `toJSON` omits or
  * converts to another type.
- * @throws UsageError for a promise or a function in place of declared data, or a `toJSON` that
- *   returns no record in place of a declared one.
+ * @throws UsageError for a promise or a function in place of declared data.
  */
 function readDeclaredFields(value: Fields, declared: Fields, ancestors: Fields[] = []): Fields {
   if (!isObject(value) || builtInName(declared) !== 'Object' || ancestors.includes(declared))
@@ -44,18 +43,17 @@ function readDeclaredFields(value: Fields, declared: Fields, ancestors: Fields[]
   if (typeof value.toJSON === 'function' && ancestors.length > 0) {
     if (declared.toJSON) return value
     const json = (value as { toJSON(): Fields }).toJSON()
-    const isRecord = builtInName(json) === 'Object' && !json.toJSON
-    const lost = Object.keys(declared).filter(
-      (name) =>
-        name in value &&
-        (!(name in Object(json)) || isOnlyMatch(value[name], json[name], declared[name])),
-    )
-    if (!isRecord && lost.length === 0) return value
-    // Either the declared fields or the converted data would be lost.
-    if (!isRecord)
-      throw new UsageError(
-        `Expected expose() to get a record with '${lost[0]}', as the option state declares, got an object whose toJSON() returns none; expose a record of the fields to check, or declare what toJSON() returns.`,
+    const names = Object.keys(declared).filter((name) => name in value)
+    if (builtInName(json) !== 'Object' || json.toJSON) {
+      // The converted data cannot hold the declared fields too, so their loss gets a warning.
+      currentProcess().host.spec.definition.exposure!.lostField ??= names.find(
+        (name) => !Object.is(value[name], Object(json)[name]),
       )
+      return value
+    }
+    const lost = names.filter(
+      (name) => !(name in json) || isOnlyMatch(value[name], json[name], declared[name]),
+    )
     const fields = { ...json, ...fromKeys(lost, (name) => value[name]) }
     for (const name in declared)
       if (declared[name] == null && isCode(fields[name])) delete fields[name]

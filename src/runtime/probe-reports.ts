@@ -3,6 +3,7 @@
 // `null` in an ordinary run.
 
 import type * as Probe from '../entries/probe.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
 import { currentProcess, type EmulatedProcess, perProcess } from './emulated-process.ts'
 import { createExposedState } from './exposed-state.ts'
 import { getComparableContents, toPlainData } from './plain-data.ts'
@@ -116,7 +117,14 @@ export const probe: typeof Probe = {
   },
   expose(fields) {
     if (typeof fields === 'function') getProbeReports().stateProviders.push(fields as () => object)
-    else getProbeReports().expose(fields)
+    else
+      try {
+        getProbeReports().expose(fields)
+      } catch (error) {
+        // If the program caught a refusal, properties would check a stale state.
+        if (error instanceof UsageError) currentProcess().uncaught(error)
+        throw error
+      }
   },
   note(label) {
     const { ctx } = currentProcess().host

@@ -332,12 +332,27 @@ describe('the last reports of a process', () => {
     },
   )
 
-  it.for(['[1]', "'text'"])('may not replace a declared record by %s through toJSON', (json) => {
-    const node = inlineProgram(`probe.expose({ queue: { size: 1, toJSON: () => ${json} } })`, {
-      state: { queue: { size: 0 } },
+  it.for([
+    ['[1]', 0],
+    ['[1, 2]', 1],
+    ["'text'", 1],
+    ['5', 1],
+  ])('are reported if toJSON returns %s for a declared record', ([json, warningCount]) => {
+    const node = inlineProgram(`probe.expose({ queue: { length: 1, toJSON: () => ${json} } })`, {
+      state: { queue: { length: 0 } },
     })
-    const { violations } = new Simulation(singleNodeScenario(node), { seed: 1 }).run()
-    expect(violations).toMatchObject([{ message: expect.stringContaining("a record with 'size'") }])
+    const subject = singleNodeScenario(node)
+    const result = simulate(subject, { seed: 1 })
+    expect(result.violations).toEqual([])
+    expect(listIdleCallbacks(batchFromRun(subject, result))).toEqual(
+      Array(warningCount).fill(expect.stringContaining("drops the declared field 'length'")),
+    )
+  })
+
+  it('are refused even if the program catches the error', () => {
+    expect(run('try { probe.expose({ n: Promise.resolve(1) }) } catch {}').violated).toEqual([
+      'no-crash',
+    ])
   })
 
   it('may not contain a promise in a nested record', () => {

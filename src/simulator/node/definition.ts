@@ -73,8 +73,11 @@ export interface NodeDefinition {
    * connections are sockets.
    */
   readonly isReal?: true
-  /** @internal For a program with the option `state`: whether it has exposed any in this run. */
-  readonly exposure?: { hasValue?: boolean } | undefined
+  /**
+   * @internal For a program with the option `state`: whether it has exposed any in this run, and a
+   *   declared field that a `toJSON` has dropped.
+   */
+  readonly exposure?: { hasValue?: boolean | undefined; lostField?: string | undefined } | undefined
   /** Set for a real server. `attach` gets its `NodeInstance` when a run is created. */
   readonly database?: { readonly version: string; attach(instance: object): void }
   /**

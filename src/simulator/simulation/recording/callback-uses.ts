@@ -45,7 +45,11 @@ export function takeCallbackUses(
     if (exposure?.hasValue !== undefined) {
       uses[`${prefixes.state} '${kind}' (it never calls expose() with a field)`] ||=
         +exposure.hasValue
-      delete exposure.hasValue
+      if (exposure.lostField)
+        uses[
+          `${prefixes.state} '${kind}' (toJSON() drops the declared field '${exposure.lostField}'; expose a record)`
+        ] = 0
+      exposure.hasValue = exposure.lostField = undefined
     }
   // Separately, since properties may share a view.
   for (const { watchedView } of holds) delete watchedView?.hasValue
