@@ -25,11 +25,11 @@ export function findExportedScenarios(): Map<string, Scenario> {
   return scenarios
 }
 
-/** The paths of the user's modules that vitest has loaded. */
+/** The paths of the user's modules that vitest has loaded. A virtual module has no file. */
 export function listLoadedFiles(): string[] {
   return listModules()
     .map(({ file }) => file)
-    .filter((file) => !file.includes('node_modules') && isFile(file))
+    .filter((file) => !file.includes('node_modules'))
 }
 
 function listModules() {

@@ -1,5 +1,3 @@
-/** @module-tag slow */
-
 // Comments and minification change no verdict: each program runs as written, with misleading
 // comments on every line, and minified.
 

@@ -7,6 +7,7 @@ import { Server, Socket } from 'node:net'
 import { Stream } from 'node:stream'
 import { types } from 'node:util'
 import { libraryRequire } from '../../compiler/files.ts'
+import { isDeterminismGuardActive } from '../../simulator/simulation/determinism-guard.ts'
 import { wrap } from '../globals/wrappers.ts'
 import { listPrivateFields } from '../report/hidden-values.ts'
 import { isTrackingOwners } from '../run/ownership.ts'
@@ -24,12 +25,16 @@ const socketDepthMax = 5
 
 const clients = new WeakList<object>()
 
-/** Records the possible clients that are created outside the runs of a test. */
+/**
+ * Records the possible clients that are created outside all simulations. Recording those of a
+ * program would retain every run of a campaign, since a new `WeakRef` is strong until its task ends.
+ */
 export function trackClients(onCreated: (client: object) => void): void {
   // The constructor of `EventEmitter` calls this function.
   wrap(EventEmitter, 'init', {
     apply(original, emitter: object, args) {
-      if (!isTrackingOwners() && mayBeClient(emitter)) {
+      const isSimulated = isTrackingOwners() || isDeterminismGuardActive()
+      if (!isSimulated && mayBeClient(emitter)) {
         clients.add(emitter)
         onCreated(emitter)
       }

@@ -1,5 +1,3 @@
-/** @module-tag slow */
-
 import { chaos, defineNode, ms, scenario, seconds, serviceFaults, simulate } from 'lightcone'
 import { check } from 'lightcone/fast-check'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'

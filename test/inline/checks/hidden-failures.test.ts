@@ -1,5 +1,3 @@
-/** @module-tag slow */
-
 import assert from 'node:assert'
 import { setTimeout as delay } from 'node:timers/promises'
 import { crash, ms } from 'lightcone'

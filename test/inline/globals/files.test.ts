@@ -1,5 +1,3 @@
-/** @module-tag slow */
-
 import fs from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'

@@ -1,5 +1,3 @@
-/** @module-tag slow */
-
 import { at, chaos, crash, kill, ms, seconds, serviceFaults } from 'lightcone'
 import { type Sim, simulated } from 'lightcone/inline'
 import { expect, test } from 'vitest'
