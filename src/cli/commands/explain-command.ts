@@ -1,7 +1,7 @@
 import { isReplacedBy, locateFailure, removeFailure, saveFailure } from '../../corpus/corpus.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
+import { describeStaleFailure } from '../../corpus/stale-failure.ts'
 import { version } from '../../corpus/version.ts'
-import type { Explanation } from '../../explore/explain/explain.ts'
 import { explanationText } from '../../explore/explain/explanation-text.ts'
 import { addSchedule } from '../../explore/regression/record-schedule.ts'
 import {
@@ -12,7 +12,11 @@ import { replay } from '../../explore/replay/replay.ts'
 import { encodeToken } from '../../explore/replay/token.ts'
 import { formatExplanationHints } from '../../runner/reports/budgeted-explanation.ts'
 import { runInWorker } from '../../runner/threads/thread-task.ts'
-import type { ExplainTask, ShrinkProgress } from '../../runner/workers/explain-worker.ts'
+import type {
+  ExplainResult,
+  ExplainTask,
+  ShrinkProgress,
+} from '../../runner/workers/explain-worker.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { parseTime } from '../../simulator/kernel/time.ts'
@@ -66,7 +70,7 @@ export async function explainCommand(
     alone: options.alone,
     budget,
   }
-  const explanation = await runInWorker<ExplainTask, ShrinkProgress, Explanation | null>(
+  const explanation = await runInWorker<ExplainTask, ShrinkProgress, ExplainResult>(
     'explain-worker',
     task,
     {
@@ -82,14 +86,17 @@ export async function explainCommand(
     },
   )
   progressLine.clear()
-  if (explanation === null) {
-    console.log(
-      failure
-        ? `'${failure.property}' holds now: the failure of ${file.name} recurs neither in its run nor near it.`
-        : [`Seed ${seed} of ${file.name} violates nothing.`, ...describeShrunkSeed(seed)].join(
-            '\n',
-          ),
-    )
+  if (explanation.violation === null) {
+    if (failure === null)
+      console.log(
+        [`Seed ${seed} of ${file.name} violates nothing.`, ...describeShrunkSeed(seed)].join('\n'),
+      )
+    else if (explanation.stale !== undefined)
+      console.log(`Nothing to explain: ${describeStaleFailure(name, explanation.stale).message}`)
+    else
+      console.log(
+        `'${failure.property}' holds now: the failure of ${file.name} recurs neither in its run nor near it.`,
+      )
     return exitCodes.ok
   }
   const origin = { engine: version, scenario: file.name }

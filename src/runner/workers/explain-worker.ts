@@ -35,24 +35,28 @@ export interface ShrinkProgress {
   readonly isAnalysing: boolean
 }
 
-/**
- * Shrinks and explains a failure. Returns `null` if no property (for a saved failure, its property)
- * is violated.
- */
-export default defineScenarioWorker<ExplainTask, Explanation | null>((scenario, task) => {
+/** No property is violated; for a saved failure, not its own. */
+interface NoViolation {
+  readonly violation: null
+  /** See `SavedOutcome`. */
+  readonly stale: string | undefined
+}
+
+export type ExplainResult = Explanation | NoViolation
+
+/** Shrinks and explains a failure. */
+export default defineScenarioWorker<ExplainTask, ExplainResult>((scenario, task) => {
   const { file, seed, also, alone, budget, vitals, port } = task
-  const failure = task.failure && {
-    ...task.failure,
-    plan: findFailingPlan(scenario, task.failure, vitals),
-  }
+  const found = task.failure && findFailingPlan(scenario, task.failure, vitals)
+  const plan = found?.plan ?? planOf(scenario, seed!)
+  const failure = task.failure && { ...task.failure, plan }
   const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
-  const plan = failure?.plan ?? planOf(scenario, seed!)
   // The `vitals` option receives the watchdog's progress counters.
   const violated = simulate(checkedScenario, { plan, vitals }).violations.map(
     ({ property }) => property,
   )
   const property = task.property ?? violated[0]
-  if (property === undefined) return null
+  if (property === undefined) return { violation: null, stale: found?.stale }
   if (!violated.includes(property))
     throw new UsageError(
       `Expected --property to be one that ${failure ? 'the failure' : `seed ${seed}`} of ${file.name} violates (${violated.join(', ') || 'none'}), got '${property}'.`,
@@ -88,7 +92,11 @@ export default defineScenarioWorker<ExplainTask, Explanation | null>((scenario, 
 })
 
 /** Returns the plan in which a saved failure occurs now; its own if there is none. */
-function findFailingPlan(scenario: Scenario, failure: FailureRecord, vitals: Int32Array): Plan {
+function findFailingPlan(
+  scenario: Scenario,
+  failure: FailureRecord,
+  vitals: Int32Array,
+): { readonly plan: Plan; readonly stale?: string } {
   const replayRecord = (record: FailureRecord) => replay(scenario, record, { vitals })
   const { outcome, run } = replayWithOriginal(
     scenario,
@@ -96,7 +104,8 @@ function findFailingPlan(scenario: Scenario, failure: FailureRecord, vitals: Int
     replayRecord,
     isStillFailing,
   ).result
-  if (outcome !== 'passes' || run.hash === failure.hash) return run.plan
+  if (outcome !== 'passes' || run.hash === failure.hash) return { plan: run.plan }
   const found = new RegressionSearch(scenario, { vitals }).check(failure)
-  return (found.status === 'recurs' ? found.run : run).plan
+  if (found.status === 'stale') return { plan: run.plan, stale: found.reason }
+  return { plan: (found.status === 'recurs' ? found.run : run).plan }
 }

@@ -244,6 +244,7 @@ it('commands say whether a saved failure recurs, holds or is stale', { tags: 'sl
   expect((await runWith({ isFixed: true }, 'corpus', 'list')).out).toContain('holds now')
   const renamed = { isFixed: true, version: 2 }
   expect((await runWith(renamed, 'corpus', 'list')).out).toContain('is stale')
+  expect((await runWith(renamed, 'explain', path)).out).toContain(`${path} is stale`)
   expect(await runWith(renamed, 'run', 'store.js', '--json')).toMatchObject({
     code: 2,
     out: expect.stringContaining('"code":"stale-failure"'),
