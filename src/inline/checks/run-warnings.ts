@@ -15,11 +15,10 @@ import type { Watchers } from '../run/watchers.ts'
 export function warnOfMissingValues(
   { instance }: Incarnation,
   nodes: readonly (Incarnation | undefined)[],
-  waitsForCrash: () => boolean,
 ): void {
   const isUnstarted = nodes.length > 0 && instance.environment.now === 0 && !nodes.at(-1)?.result
   const areAllDown = nodes.length > 1 && !nodes.some((node) => node?.isAlive && node.result)
-  if (isUnstarted || (areAllDown && !waitsForCrash()))
+  if (isUnstarted || areAllDown)
     emitDiagnostic({
       code: 'suspicious-code',
       subject: 'missing-values',

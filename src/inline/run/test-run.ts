@@ -65,8 +65,6 @@ export class TestRun {
   private haveFaultsEnded = false
   /** The async nodes whose `handle.value` was read since the latest `sim.until` check began. */
   private readonly readNodes = new Set<string>()
-  /** Replaces the value of every async node during `waitsForCrash`. */
-  private placeholderValue: object | undefined
 
   constructor(state: RunState, control: DriverControl, scenario: Scenario | null) {
     this.state = state
@@ -209,7 +207,7 @@ export class TestRun {
     const readAsyncValue = () => {
       this.state.readValues.add(name)
       this.readNodes.add(name)
-      return this.placeholderValue ?? getValue()
+      return getValue()
     }
     const handle = {
       name,
@@ -334,28 +332,13 @@ export class TestRun {
       const value = evaluate()
       if (!value) return false
       const nodes = [...this.readNodes].map((name) => this.incarnations.get(name))
-      warnOfMissingValues(caller, nodes, () => this.waitsForCrash(condition))
+      warnOfMissingValues(caller, nodes)
       cancel?.()
       caller.wake(() => resolve(value))
       return true
     }
     this.watchers.watch(caller, check, () => reject(createUnfinishedError('sim.until', origin)))
     return promise
-  }
-
-  /** Whether a condition is false if nodes have any value at all, as `!a.value && !b.value` is. */
-  private waitsForCrash(condition: () => unknown): boolean {
-    // A revoked proxy throws as soon as the condition looks inside it.
-    const { proxy, revoke } = Proxy.revocable({}, {})
-    revoke()
-    this.placeholderValue = proxy
-    try {
-      return !condition()
-    } catch {
-      return false
-    } finally {
-      this.placeholderValue = undefined
-    }
   }
 
   private always(test: Incarnation, check: () => unknown): void {

@@ -50,11 +50,8 @@ function warnOfPromise({ object, promise, negate, _name: matcher }: Flags): void
 export function observeExpectCalls(): void {
   wrapFunctions(findAssertionPrototype() ?? {}, 'expect.', {
     withTest,
-    assert(_node, args: unknown[], callOriginal, assertion: { __flags: Flags }) {
-      const [_passes, _message, _negatedMessage, expected] = args
-      // A comparison with another promise is about the promises themselves.
-      const isComparison = types.isPromise(expected) && expected !== assertion.__flags.object
-      if (!isComparison) warnOfPromise(assertion.__flags)
+    assert(_node, _args, callOriginal, assertion: { __flags: Flags }) {
+      warnOfPromise(assertion.__flags)
       return callOriginal()
     },
     toThrow: expectErrors,

@@ -12,7 +12,11 @@ it.for<[string, () => unknown, string[]]>([
   ],
   ['resolves', () => expect(Promise.resolve(0)).resolves.not.toBe(1), []],
   ['a check of the promise itself', () => expect(Promise.resolve()).toBeInstanceOf(Promise), []],
-  ['two promises', () => expect(Promise.resolve()).not.toBe(Promise.resolve()), []],
+  [
+    'two promises',
+    () => expect(Promise.resolve()).not.toBe(Promise.resolve()),
+    ['suspicious-code:expect/promise'],
+  ],
   ['a custom matcher', () => expect(1).toBeOneOf([1]), []],
   ['a property', () => [expect(1).to.be.ok], []],
 ])('the warnings about an expect with %s', async ([, body, warnings]) => {
