@@ -70,9 +70,14 @@ export function findScenarioFile(project: string, name: string): string | undefi
 
 /** Returns the first of the paths that names a file, as it is or with a scenario's extension. */
 export function findScriptFile(paths: readonly string[]): string | undefined {
+  return findScriptFiles(paths)[0]
+}
+
+/** Like {@link findScriptFile}, but returns every match. */
+export function findScriptFiles(paths: readonly string[]): string[] {
   return paths
     .flatMap((path) => ['', ...scenarioExtensions].map((extension) => path + extension))
-    .find(isFile)
+    .filter(isFile)
 }
 
 /** Formats a path relative to a folder, with `/` on every system. */

@@ -1,6 +1,8 @@
+import { realpathSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import {
   findScriptFile,
+  findScriptFiles,
   formatPath,
   getNameWithin,
   getScenarioName,
@@ -112,12 +114,13 @@ export function hasScenarioFile(name: string): boolean {
   return findScriptFile([...getSearchPaths(name), resolve(builtInFolder, name)]) !== undefined
 }
 
-/** `lock.ts` and `scenarios/lock.ts` are both `lock` in printed commands and saved failures. */
+/** `lock.ts`, `lock.js` and `scenarios/lock.ts` are all `lock` in commands and saved failures. */
 export function describeAmbiguousName(name: string): string | null {
-  const used = findUserFile(name)
-  const other = findScriptFile([resolve(scenarioFolder(), name)])
-  if (other === undefined || used === other || isFile(name)) return null
-  return `'${name}' names both ${formatPath(used!)}, which is used, and ${formatPath(other)}. Rename one.`
+  const [used, ...others] = findScriptFiles(getSearchPaths(name))
+  if (used === undefined || isFile(name)) return null
+  const other = others.find((path) => realpathSync(path) !== realpathSync(used))
+  if (other === undefined) return null
+  return `'${name}' names both ${formatPath(used)}, which is used, and ${formatPath(other)}. Rename one.`
 }
 
 function getSearchPaths(argument: string): string[] {

@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { readCorpus, saveFailure } from '../../../src/corpus/corpus.ts'
 import { failureFormat } from '../../../src/explore/replay/failure-record.ts'
@@ -144,14 +144,23 @@ describe('the corpus', () => {
     expect(readCorpus(folder).saved).toHaveLength(3)
   })
 
-  it('does not prune the failures of a name that two files have', { tags: 'slow' }, async () => {
-    command.write('scenarios/twin.js', createStore({}))
-    await command.run(['run', 'twin', '--jobs', '1', '--corpus', 'twins'])
-    command.write('twin.ts', lock(true))
-    const { err } = await command.run(['corpus', 'prune', '--corpus', 'twins'])
-    expect(readCorpus(join(command.folder, 'twins')).saved).toHaveLength(1)
-    expect(err).toContain('names both')
-  })
+  it.for([
+    ['scenarios/twin.js', 'twin.ts'],
+    ['scenarios/pair.js', 'scenarios/pair.ts'],
+    ['double.js', 'double.ts'],
+  ])(
+    'does not prune the failures of %s after %s takes its name',
+    { tags: 'slow' },
+    async ([failing, other]) => {
+      const corpus = `corpus-of-${basename(failing)}`
+      command.write(failing, createStore({}))
+      await command.run(['run', failing, '--jobs', '1', '--corpus', corpus])
+      command.write(other, lock(true))
+      const { err } = await command.run(['corpus', 'prune', '--corpus', corpus])
+      expect(readCorpus(join(command.folder, corpus)).saved).toHaveLength(1)
+      expect(err).toContain('names both')
+    },
+  )
 
   it('reports a corrupt or newer file and leaves it unchanged', async () => {
     command.write('odd/newer.json', '{"format": "lightcone-failure/2"}')
