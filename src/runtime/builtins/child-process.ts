@@ -20,8 +20,13 @@ function failCommand(functionName: string, command: string): NodeJS.ErrnoExcepti
   const owner = currentProcess()
   const feature = `child_process.${functionName}`
   const isFromPackage = captureCallSites(owner.launch.image)[0]?.isOwn === false
-  if (!isFromPackage || owner.hasReceivedInput || NODE_COMMAND.test(command))
+  if (!isFromPackage || NODE_COMMAND.test(command))
     owner.abortUnsupported(feature, USE_NODES_ADVICE)
+  if (owner.hasReceivedInput)
+    owner.abortUnsupported(
+      feature,
+      `${USE_NODES_ADVICE}; if '${command}' is optional, load its package before the first connection`,
+    )
   const syscall = `${functionName.endsWith('Sync') ? 'spawnSync' : 'spawn'} ${command}`
   const error = createFileError('ENOENT', syscall, command)
   error.message = `${syscall} ENOENT`
