@@ -2,7 +2,7 @@
 // is nothing to shrink or to explain in such a failure, so it is reported from the first run alone.
 
 import type { RunExecutor } from '../explore/campaign.ts'
-import { formatTime } from '../simulator/kernel/time.ts'
+import { formatTime, seconds } from '../simulator/kernel/time.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { isExpectedIn } from '../simulator/simulation/scenario/swarm.ts'
@@ -13,13 +13,16 @@ import { printDiagnostics } from './report-diagnostics.ts'
 
 const OUTPUT_LINES_MAX = 20
 
+/** A later crash, as of a scheduled job, may depend on the seed. */
+const START_UP_TIME_MAX = seconds(10)
+
 /**
  * Returns the error for a recorded run in which a program crashed before any fault, and before any
  * data was exchanged except between it and databases. Returns `null` for other runs.
  */
 export function reportStartUpCrash(run: Run): Error | null {
   const { trace, violations, plan, hash } = run
-  if (!trace || !hasProgramCrashed(trace.scenario, run)) return null
+  if (!trace || !hasProgramCrashedEarly(trace.scenario, run)) return null
   const { property, node, at, stack = '' } = violations[0]!
   const { nodes } = trace.scenario
   const isOwnTraffic = (id: string | null) => id === node || nodes[id ?? '']?.definition.database
@@ -54,7 +57,7 @@ export function stopAtStartUpCrash(scenario: Scenario): RunExecutor {
   let runCount = 0
   return (options) => {
     const run = simulate(scenario, options)
-    if (++runCount > 1 || !hasProgramCrashed(scenario, run)) return run
+    if (++runCount > 1 || !hasProgramCrashedEarly(scenario, run)) return run
     if (isExpectedIn(scenario, run.plan, noCrash.name)) return run
     const error = reportStartUpCrash(new Simulation(scenario, { ...options, record: true }).run())
     if (error === null) return run
@@ -63,9 +66,11 @@ export function stopAtStartUpCrash(scenario: Scenario): RunExecutor {
   }
 }
 
-function hasProgramCrashed({ nodes }: Scenario, { violations: [first] }: Run): boolean {
+function hasProgramCrashedEarly({ nodes }: Scenario, { violations: [first] }: Run): boolean {
   return (
-    first?.property === noCrash.name && 'hashProgram' in (nodes[first.node ?? '']?.definition ?? {})
+    first?.property === noCrash.name &&
+    first.at <= START_UP_TIME_MAX &&
+    'hashProgram' in (nodes[first.node ?? '']?.definition ?? {})
   )
 }
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import '../../src/testing/vitest.ts'
-import { ms, scenario } from '../../src/engine.ts'
+import { ms, scenario, seconds } from '../../src/engine.ts'
 import { simulated } from '../../src/entries/inline.ts'
 import { inlineProgram } from '../runtime/inline-programs.ts'
 
@@ -33,6 +33,14 @@ it.each([
 ])('explains a crash %s', async (_, code, options) => {
   const { error } = await fail(code, options)
   expect(error.message).toContain('Seed 1 fails')
+})
+
+it('toUphold explains the crash of a scheduled job', () => {
+  const nodes = { job: inlineProgram('setTimeout(() => process.exit(1), 60_000)') }
+  const job = scenario({ title: 'Job', nodes, until: seconds(61) })
+  expect(() => expect(job).toUphold('no-crash', { seeds: 2, corpus: false })).toThrow(
+    '2 of 2 seeds fail',
+  )
 })
 
 it('toUphold repeats only the first run of a program that crashes at start-up', () => {
