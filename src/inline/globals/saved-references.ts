@@ -5,6 +5,7 @@
 
 import nodeCrypto from 'node:crypto'
 import type { Runtime } from 'node:inspector'
+import { getHeapStatistics } from 'node:v8'
 import { post, setBreakpoint } from '../inspector.ts'
 import { jestFile } from '../jest/jest-state.ts'
 import { type Incarnation, importOrderAdvice } from '../run/incarnation.ts'
@@ -34,9 +35,12 @@ const bridgeName = '__lightconeSavedReferences'
 
 /**
  * To set a breakpoint on a native function, V8 walks the whole heap, which can take a second. So the
- * breakpoints stay for the next test, until this many calls have made them costly.
+ * breakpoints stay for the next test, until calls have cost as much. One call costs about as much as
+ * walking this many bytes.
  */
-const idleCallsMax = 1_000
+const heapBytesPerCall = 25_000
+
+let idleCallsMax = 0
 
 /** The calls since the last run that needed the breakpoints; `null` during such a run. */
 let idleCallCount: number | null = null
@@ -95,6 +99,7 @@ export function detectSavedReferences<Result>(work: () => Result): Result {
       value: { originals, reportCall },
       configurable: true,
     })
+    idleCallsMax = getHeapStatistics().used_heap_size / heapBytesPerCall
     removers.push(...Object.keys(originals).map(watchOriginal))
   }
   idleCallCount = null
