@@ -20,8 +20,8 @@ const { Agent } = libraryRequire('node:http') as typeof import('node:http')
 /** Reaches `client.queue.items`. */
 const queueDepthMax = 2
 
-/** Reaches `pool.connections.items[0].connection.socket`. */
-const socketDepthMax = 5
+/** Reaches `pool.connections.items[0].connection`, which has the socket. */
+const socketOwnerDepthMax = 4
 
 const clients = new WeakList<object>()
 
@@ -60,8 +60,8 @@ export const listClients = (): object[] => clients.list()
 const failedSockets = new WeakMap<object, Socket>()
 
 export function listClientSockets(client: object): Socket[] {
-  const objects = [...findReachable(client, socketDepthMax), failedSockets.get(client)]
-  return objects.filter((it) => it instanceof Socket)
+  const values = [...takeSnapshot([client], socketOwnerDepthMax).values()].flat()
+  return [...values, failedSockets.get(client)].filter(isData).filter((it) => it instanceof Socket)
 }
 
 /** From now on, links each client to the socket whose failure it reports. */
@@ -75,28 +75,60 @@ export function watchFailures(): void {
   })
 }
 
-/** Returns a function that tells whether a client holds any value that it does not hold now. */
-export function watchClient(client: object): () => boolean {
-  const listContents = () => [...findReachable(client, queueDepthMax)].flatMap(listValues)
-  const before = listContents()
+/** The values of all objects near some clients, at one moment. */
+type Snapshot = ReadonlyMap<object, readonly unknown[]>
+
+/**
+ * Returns a function that lists the clients which hold any value that they do not hold now. A process
+ * may have a thousand that share their objects, so those are read once for all of them.
+ */
+export function watchClients(watched: readonly object[]): () => object[] {
+  const before = takeSnapshot(watched, queueDepthMax)
+  return () => {
+    const changed = findChangedObjects(before)
+    return watched.filter((client) => changed.has(client) && hasGrown(client, before))
+  }
+}
+
+/** Includes the objects that lead to a changed one. */
+function findChangedObjects(before: Snapshot): Set<unknown> {
+  const changed = new Set<unknown>()
+  for (const [object, values] of before) {
+    const current = listValues(object)
+    if (current.length !== values.length || current.some((it, index) => it !== values[index]))
+      changed.add(object)
+  }
+  for (let depth = 0; depth < queueDepthMax; depth++)
+    for (const [object, values] of before)
+      if (values.some((it) => changed.has(it))) changed.add(object)
+  return changed
+}
+
+function hasGrown(client: object, snapshot: Snapshot): boolean {
+  const before = [...takeSnapshot([client], queueDepthMax, snapshot).values()].flat()
+  const after = [...takeSnapshot([client], queueDepthMax).values()].flat()
   const known = new Set(before)
   // A changed number is a statistic, and a replaced array matters only for its items.
   const isNew = (value: unknown) =>
     !known.has(value) && typeof value !== 'number' && !Array.isArray(value)
-  return () => {
-    const after = listContents()
-    return after.length > before.length || after.some(isNew)
-  }
+  return after.length > before.length || after.some(isNew)
 }
 
-function findReachable(root: object, depthMax: number): Set<object> {
-  const found = new Set([root])
-  let level = [root]
-  for (let depth = 0; depth < depthMax; depth++) {
-    level = [...new Set(level.flatMap(listValues))].filter(isData).filter((it) => !found.has(it))
-    for (const object of level) found.add(object)
+/** @param source An earlier snapshot, to read instead of the objects. */
+function takeSnapshot(roots: readonly object[], depthMax: number, source?: Snapshot): Snapshot {
+  const snapshot = new Map<object, readonly unknown[]>()
+  let level = roots
+  for (let depth = 0; depth <= depthMax; depth++) {
+    const next: object[] = []
+    for (const object of level) {
+      if (snapshot.has(object)) continue
+      const values = source?.get(object) ?? listValues(object)
+      snapshot.set(object, values)
+      for (const value of values) if (isData(value)) next.push(value)
+    }
+    level = next
   }
-  return found
+  return snapshot
 }
 
 function isData(value: unknown): value is object {

@@ -8,7 +8,7 @@ import { getOrCreate } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { importOrderAdvice } from '../run/incarnation.ts'
 import { suspendCauses } from './causes.ts'
-import { listClientSockets, listClients, watchClient, watchFailures } from './clients.ts'
+import { listClientSockets, listClients, watchClients, watchFailures } from './clients.ts'
 import type { RealConnection } from './real-connection.ts'
 import {
   findCaller,
@@ -70,7 +70,8 @@ interface Destination {
 }
 
 class RealClientCheck {
-  private readonly clients = listClients().map((it) => ({ client: it, isUsed: watchClient(it) }))
+  private readonly clients = listClients()
+  private readonly listUsedClients = watchClients(this.clients)
   private readonly destinations = new Map<string, Destination>()
   private readonly destinationsBySocket = new WeakMap<Socket, Destination>()
   private hasCheckedFailure = false
@@ -105,7 +106,7 @@ class RealClientCheck {
     const refusal = this.findRefusal()
     for (const connection of usedConnections) connection.block()
     usedConnections.clear()
-    for (const { client } of this.clients) watchedClients.add(client)
+    for (const client of this.clients) watchedClients.add(client)
     for (const connection of listConnections()) {
       connection.predatesTest = true
       connection.isClientChecked = false
@@ -122,7 +123,7 @@ class RealClientCheck {
 
   private findRefusal(): UsageError | undefined {
     let lazyAddress: string | undefined
-    for (const { client } of this.clients.filter(({ isUsed }) => isUsed())) {
+    for (const client of this.listUsedClients()) {
       usedClients.add(client)
       for (const socket of listClientSockets(client)) {
         const connection = findConnection(socket)

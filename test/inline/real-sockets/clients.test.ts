@@ -1,6 +1,7 @@
 import { EventEmitter } from 'node:events'
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { listClients } from '../../../src/inline/real-sockets/clients.ts'
+import { listClients, watchClients } from '../../../src/inline/real-sockets/clients.ts'
 import { runProgram, writeTempFile } from '../../runtime/inline-programs.ts'
 import { runOnce } from '../run-once.ts'
 
@@ -14,4 +15,28 @@ test('only an event emitter from outside all simulations may be a real client', 
     console.log(new Client().createdBy)`)
   expect(runProgram(program)).toEqual(['program'])
   expect(listClients().filter((client) => 'createdBy' in client)).toEqual([clients[0]])
+})
+
+test('clients that share objects are used exactly if a queue within two fields has grown', () => {
+  const index = fc.nat(7)
+  const graphs = fc.array(fc.array(index, { maxLength: 2 }), { minLength: 8, maxLength: 8 })
+  fc.assert(
+    fc.property(graphs, fc.uniqueArray(index), index, index, (edges, roots, queue, counter) => {
+      const objects = edges.map(() => ({ count: 0 }))
+      for (const [from, targets] of edges.entries())
+        Object.assign(
+          objects[from],
+          targets.map((to) => objects[to]),
+        )
+      const listUsed = watchClients(roots.map((root) => objects[root]))
+      objects[counter].count++
+      expect(listUsed()).toEqual([])
+      Object.assign(objects[queue], { command: 'flush' })
+      const reaches = (from, depth) =>
+        from === queue || (depth > 0 && edges[from].some((to) => reaches(to, depth - 1)))
+      expect(listUsed().map((client) => objects.indexOf(client))).toEqual(
+        roots.filter((root) => reaches(root, 2)),
+      )
+    }),
+  )
 })
