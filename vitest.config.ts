@@ -1,4 +1,4 @@
-import { realpathSync } from 'node:fs'
+import { readdirSync, readFileSync, realpathSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import { configDefaults, defineConfig } from 'vitest/config'
@@ -78,7 +78,33 @@ const withSources = (mode: string) => ({
   },
 })
 
+/** Lists the test files below a folder that import the inline mode, directly or by its helper. */
+function listInlineTests(folder: string): string[] {
+  const toUrl = (path: string) => new URL(path, import.meta.url)
+  const inlineImport = /^(?:import|\} from) .*\/(?:inline|run-once)[/.']/m
+  return readdirSync(toUrl(folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}/${entry.name}`
+    if (entry.isDirectory()) return entry.name === 'node_modules' ? [] : listInlineTests(path)
+    const isTest = path.endsWith('.test.ts')
+    return isTest && inlineImport.test(readFileSync(toUrl(path), 'utf8')) ? [path] : []
+  })
+}
+
+/**
+ * Gives inline tests their own processes. They leave an async hook and V8's debugger on, which slow
+ * the other tests, whose large heap in turn slows that debugger. The exhaustive mode mixes both.
+ */
+function separateInlineTests({ resolve, test }: ReturnType<typeof withSources>) {
+  const inlineTests = listInlineTests('test')
+  const projects = [
+    { resolve, test: { ...test, name: 'engine', exclude: [...test.exclude, ...inlineTests] } },
+    { resolve, test: { ...test, name: 'inline', include: inlineTests } },
+  ]
+  return { test: { ...test, projects } }
+}
+
 export default defineConfig(({ mode }) => {
+  if (mode === 'test') return separateInlineTests(withSources(mode))
   if (mode === 'services') return withServers('test/services/*.test.ts')
   if (mode === 'servers') return withServers('test/servers/*.test.ts')
   return mode === 'clients' ? withServers('test/servers/clients/*.test.ts') : withSources(mode)
