@@ -7,7 +7,7 @@ import { Server, Socket } from 'node:net'
 import { Stream } from 'node:stream'
 import { types } from 'node:util'
 import { libraryRequire } from '../../compiler/files.ts'
-import { isDeterminismGuardActive } from '../../simulator/simulation/determinism-guard.ts'
+import { emulatedEmitterBrand } from '../../runtime/builtins/emulated-emitter-brand.ts'
 import { wrap } from '../globals/wrappers.ts'
 import { listPrivateFields } from '../report/hidden-values.ts'
 import { isTrackingOwners } from '../run/ownership.ts'
@@ -26,14 +26,14 @@ const socketOwnerDepthMax = 4
 const clients = new WeakList<object>()
 
 /**
- * Records the possible clients that are created outside all simulations. Recording those of a
- * program would retain every run of a campaign, since a new `WeakRef` is strong until its task ends.
+ * Records the possible clients that are created outside inline runs and programs. Those of a program
+ * would retain every run of a campaign, since a new `WeakRef` is strong until its task ends.
  */
 export function trackClients(onCreated: (client: object) => void): void {
   // The constructor of `EventEmitter` calls this function.
   wrap(EventEmitter, 'init', {
     apply(original, emitter: object, args) {
-      const isSimulated = isTrackingOwners() || isDeterminismGuardActive()
+      const isSimulated = isTrackingOwners() || emulatedEmitterBrand in emitter
       if (!isSimulated && mayBeClient(emitter)) {
         clients.add(emitter)
         onCreated(emitter)
@@ -79,7 +79,7 @@ export function watchFailures(): void {
 type Snapshot = ReadonlyMap<object, readonly unknown[]>
 
 /**
- * Returns a function that lists the clients which hold any value that they do not hold now. A process
+ * Returns a function that lists the clients which have gained a value since this call. A process
  * may have a thousand that share their objects, so those are read once for all of them.
  */
 export function watchClients(watched: readonly object[]): () => object[] {

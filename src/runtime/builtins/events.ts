@@ -6,6 +6,7 @@ import { type Coroutine, EmulatedAsyncGenerator, Yielded } from '../loop/corouti
 import { jobs } from '../loop/jobs.ts'
 import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { createAbortError } from '../system-error.ts'
+import { emulatedEmitterBrand } from './emulated-emitter-brand.ts'
 
 type EventSource = NodeEmitter | EventTarget
 type Listener = (...args: unknown[]) => void
@@ -127,6 +128,7 @@ Emitter.prototype = Object.create(NodeEmitter.prototype, {
   ...Object.getOwnPropertyDescriptors(NodeEmitter.prototype),
   constructor: { value: Emitter, writable: true, configurable: true },
   _maxListeners: { value: Infinity, writable: true, configurable: true },
+  [emulatedEmitterBrand]: { value: true, writable: true, configurable: true },
 })
 Object.defineProperty(Emitter, 'name', { value: 'EventEmitter' })
 
