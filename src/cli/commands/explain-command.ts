@@ -91,8 +91,10 @@ export async function explainCommand(
       console.log(
         [`Seed ${seed} of ${file.name} violates nothing.`, ...describeShrunkSeed(seed)].join('\n'),
       )
-    else if (explanation.stale !== undefined)
-      console.log(`Nothing to explain: ${describeStaleFailure(name, explanation.stale).message}`)
+    else if (explanation.staleReason !== undefined)
+      console.log(
+        `Nothing to explain: ${describeStaleFailure(name, explanation.staleReason).message}`,
+      )
     else
       console.log(
         `'${failure.property}' holds now: the failure of ${file.name} recurs neither in its run nor near it.`,

@@ -38,8 +38,8 @@ export interface ShrinkProgress {
 /** No property is violated; for a saved failure, not its own. */
 interface NoViolation {
   readonly violation: null
-  /** See `SavedOutcome`. */
-  readonly stale: string | undefined
+  /** Why the saved failure is stale, if it is. */
+  readonly staleReason?: string
 }
 
 export type ExplainResult = Explanation | NoViolation
@@ -48,6 +48,7 @@ export type ExplainResult = Explanation | NoViolation
 export default defineScenarioWorker<ExplainTask, ExplainResult>((scenario, task) => {
   const { file, seed, also, alone, budget, vitals, port } = task
   const found = task.failure && findFailingPlan(scenario, task.failure, vitals)
+  if (found?.staleReason !== undefined) return { violation: null, staleReason: found.staleReason }
   const plan = found?.plan ?? planOf(scenario, seed!)
   const failure = task.failure && { ...task.failure, plan }
   const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
@@ -56,7 +57,7 @@ export default defineScenarioWorker<ExplainTask, ExplainResult>((scenario, task)
     ({ property }) => property,
   )
   const property = task.property ?? violated[0]
-  if (property === undefined) return { violation: null, stale: found?.stale }
+  if (property === undefined) return { violation: null }
   if (!violated.includes(property))
     throw new UsageError(
       `Expected --property to be one that ${failure ? 'the failure' : `seed ${seed}`} of ${file.name} violates (${violated.join(', ') || 'none'}), got '${property}'.`,
@@ -96,7 +97,7 @@ function findFailingPlan(
   scenario: Scenario,
   failure: FailureRecord,
   vitals: Int32Array,
-): { readonly plan: Plan; readonly stale?: string } {
+): { readonly plan: Plan; readonly staleReason?: string } {
   const replayRecord = (record: FailureRecord) => replay(scenario, record, { vitals })
   const { outcome, run } = replayWithOriginal(
     scenario,
@@ -106,6 +107,6 @@ function findFailingPlan(
   ).result
   if (outcome !== 'passes' || run.hash === failure.hash) return { plan: run.plan }
   const found = new RegressionSearch(scenario, { vitals }).check(failure)
-  if (found.status === 'stale') return { plan: run.plan, stale: found.reason }
+  if (found.status === 'stale') return { plan: run.plan, staleReason: found.reason }
   return { plan: (found.status === 'recurs' ? found.run : run).plan }
 }
