@@ -25,7 +25,7 @@ export function findExportedScenarios(): Map<string, Scenario> {
   return scenarios
 }
 
-/** The paths of the user's modules that vitest has loaded. A virtual module has no file. */
+/** The paths of the user's modules that vitest has loaded, including virtual ones without a file. */
 export function listLoadedFiles(): string[] {
   return listModules()
     .map(({ file }) => file)

@@ -17,8 +17,8 @@ const OUTPUT_LINES_MAX = 20
 const START_UP_TIME_MAX = seconds(10)
 
 /**
- * Returns the error for a recorded run in which a program crashed before any fault, and before any
- * data was exchanged except between it and databases. Returns `null` for other runs.
+ * Returns the error for a recorded run in which a program crashed early, before any fault, and before
+ * any data was exchanged except between it and databases. Returns `null` for other runs.
  */
 export function reportStartUpCrash(run: Run): Error | null {
   const { trace, violations, plan, hash } = run

@@ -25,7 +25,7 @@ function failCommand(functionName: string, command: string): NodeJS.ErrnoExcepti
   if (owner.hasReceivedInput)
     owner.abortUnsupported(
       feature,
-      `${USE_NODES_ADVICE}; if '${command}' is optional, load its package before the first connection`,
+      `${USE_NODES_ADVICE}; if '${command}' is optional, let its package run it before the first connection`,
     )
   const syscall = `${functionName.endsWith('Sync') ? 'spawnSync' : 'spawn'} ${command}`
   const error = createFileError('ENOENT', syscall, command)

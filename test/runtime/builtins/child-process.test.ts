@@ -64,5 +64,10 @@ it.each([
   const nodes = { queue: inlineProgram(send), worker: program(file) }
   expect(() =>
     simulate(scenario({ title: 'Jobs', nodes, until: seconds(1) }), { seed: 1 }),
-  ).toThrow(expect.objectContaining({ code: 'unsupported-feature' }))
+  ).toThrow(
+    expect.objectContaining({
+      code: 'unsupported-feature',
+      message: expect.stringContaining("if 'convert' is optional"),
+    }),
+  )
 })
