@@ -28,7 +28,7 @@ it("types and the manual's lint configuration report each mistake, and no correc
     'eslint.config.js',
     blocks.find(({ info }) => info === 'js eslint.config.js')!.text,
   )
-  consumer.run('npm', 'install', '--no-audit', '--no-fund', '--prefer-offline')
+  consumer.run('npm', 'install', '--no-audit', '--no-fund')
   const code = readFileSync('test/installed/linted-code.txt', 'utf8')
   const typeErrors = consumer.compile(code, { module: 'nodenext', skipLibCheck: true })
   const messages = JSON.parse(consumer.run('node', '--input-type=module', '--eval', runEslint))
