@@ -39,7 +39,7 @@ export interface ShrinkProgress {
 interface NoViolation {
   readonly violation: null
   /** Why the saved failure is stale, if it is. */
-  readonly staleReason?: string
+  readonly staleReason: string | undefined
 }
 
 export type ExplainResult = Explanation | NoViolation
@@ -48,7 +48,6 @@ export type ExplainResult = Explanation | NoViolation
 export default defineScenarioWorker<ExplainTask, ExplainResult>((scenario, task) => {
   const { file, seed, also, alone, budget, vitals, port } = task
   const found = task.failure && findFailingPlan(scenario, task.failure, vitals)
-  if (found?.staleReason !== undefined) return { violation: null, staleReason: found.staleReason }
   const plan = found?.plan ?? planOf(scenario, seed!)
   const failure = task.failure && { ...task.failure, plan }
   const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
@@ -57,7 +56,7 @@ export default defineScenarioWorker<ExplainTask, ExplainResult>((scenario, task)
     ({ property }) => property,
   )
   const property = task.property ?? violated[0]
-  if (property === undefined) return { violation: null }
+  if (property === undefined) return { violation: null, staleReason: found?.staleReason }
   if (!violated.includes(property))
     throw new UsageError(
       `Expected --property to be one that ${failure ? 'the failure' : `seed ${seed}`} of ${file.name} violates (${violated.join(', ') || 'none'}), got '${property}'.`,

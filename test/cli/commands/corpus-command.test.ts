@@ -254,6 +254,7 @@ it('commands say whether a saved failure recurs, holds or is stale', { tags: 'sl
   const renamed = { isFixed: true, version: 2 }
   expect((await runWith(renamed, 'corpus', 'list')).out).toContain('is stale')
   expect((await runWith(renamed, 'explain', path)).out).toContain(`${path} is stale`)
+  expect((await runWith(renamed, 'explain', path, '--property', 'grows')).code).toBe(64)
   expect(await runWith(renamed, 'run', 'store.js', '--json')).toMatchObject({
     code: 2,
     out: expect.stringContaining('"code":"stale-failure"'),
