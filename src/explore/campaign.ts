@@ -5,8 +5,6 @@
 import { DiagnosticSet } from '../simulator/kernel/diagnostics.ts'
 import { HandlerCoverage } from '../simulator/node/own-handlers.ts'
 import { showsSharedObject } from '../simulator/simulation/isolation/shared-objects.ts'
-import { identifyFailure } from '../simulator/simulation/properties/failure-identity.ts'
-import type { Violation } from '../simulator/simulation/properties/violation.ts'
 import { formatJitterSeed } from '../simulator/simulation/scenario/jitter.ts'
 import { type Plan, planOf, type Seed } from '../simulator/simulation/scenario/plan.ts'
 import { formatRoughSeed } from '../simulator/simulation/scenario/rough-runs.ts'
@@ -23,8 +21,6 @@ import {
   mergeBatches,
   withoutMetrics,
 } from './batch.ts'
-import { describeUndecidedRuns } from './batch-diagnostics.ts'
-import { evaluateBatch } from './batch-verdict.ts'
 import {
   CheckedRuns,
   type CheckOptions,
@@ -37,19 +33,19 @@ import {
   countDepartures,
   hasComparableVariant,
 } from './departures/departure-count.ts'
+import { type DistinctFailure, DistinctFailures } from './distinct-failures.ts'
 import type { GuidedRunOptions } from './guided/guided-run.ts'
 import { countAffordableGuidedRuns, type SearchEffort } from './guided/guided-run-budget.ts'
 import { GuidedSearch } from './guided/guided-search.ts'
 import { countAffordableRoughRuns } from './rough-run-budget.ts'
+import { type RunSequence, runToEnd } from './run-sequence.ts'
 import { countJitterRuns, listStages } from './stages.ts'
-import { addCallCoverage, type CallCoverage } from './systematic/call-coverage.ts'
-import { runDense } from './systematic/dense-search.ts'
 import {
   type SearchPosition,
   type SystematicLimits,
-  SystematicSearch,
   supportsSystematicSearch,
 } from './systematic/systematic-search.ts'
+import { runSystematicStage } from './systematic/systematic-stage.ts'
 
 /** Executes one run of a campaign with at least these options. */
 export type RunExecutor = (options: SimulationOptions & { readonly plan: Plan }) => Run
@@ -67,17 +63,6 @@ export interface CampaignPolicy {
   readonly checksOnlySample?: boolean
   /** Counts the seeds in which a variant departs from its base. */
   readonly countsDepartures?: boolean
-}
-
-/** The runs that violate the same property, or throw the same type of error in the same place. */
-export interface DistinctFailure {
-  readonly count: number
-  /** That of the shortest run. */
-  readonly violation: Violation
-  /** The shortest few, which shrink best, from the shortest on. */
-  readonly runs: readonly Run[]
-  /** Whether a run besides the seeds found it, so that none of them generates its plan. */
-  readonly isGuided: boolean
 }
 
 export interface CampaignResult {
@@ -126,18 +111,6 @@ interface SystematicOptions extends SystematicLimits {
   readonly failuresMax?: number
 }
 
-/** Work that yields between its runs, where the caller may pause or abandon it. */
-export type RunSequence<Result = void> = Generator<void, Result, void>
-
-function runToEnd(sequence: RunSequence): void {
-  while (!sequence.next().done);
-}
-
-/** Further generated workloads are searched until the systematic runs number this many per seed. */
-const workloadRunsPerSeed = 1.5
-
-const shortestRunsMax = 5
-
 /**
  * Merge the batches of single runs this often. Keeping them all would promote them to V8's old
  * generation, and merging each one would re-sort the metrics.
@@ -159,7 +132,7 @@ export class Campaign implements CampaignResult {
   private readonly empty: Batch
   private merged: Batch[]
   private readonly unmerged: Batch[] = []
-  private readonly failuresByIdentity = new Map<string, DistinctFailure>()
+  private readonly distinctFailures = new DistinctFailures()
   /** The expected violations that some run has produced. */
   private readonly shown = new Set<string>()
   private readonly handlers = new HandlerCoverage()
@@ -187,7 +160,7 @@ export class Campaign implements CampaignResult {
   }
 
   get failures(): DistinctFailure[] {
-    return [...this.failuresByIdentity.values()].sort((a, b) => byLength(a.runs[0]!, b.runs[0]!))
+    return this.distinctFailures.list()
   }
 
   /**
@@ -202,71 +175,20 @@ export class Campaign implements CampaignResult {
   *iterateSystematic(
     number: number,
     seedCount: number,
-    options: SystematicOptions = {},
+    { execute = this.execute, failuresMax = 1, ...limits }: SystematicOptions = {},
   ): RunSequence {
-    const { scenario } = this
-    if (!supportsSystematicSearch(scenario, number)) return
-    const first = new SystematicSearch(scenario, number)
-    let callCoverage = yield* this.searchWorkload(first, seedCount, options)
-    // A bug may need both a fault and an input that the first generated workload lacks.
-    const hasMoreWorkloads = scenario.drawOperations !== undefined && seedCount < Infinity
-    const runsMax = hasMoreWorkloads ? workloadRunsPerSeed * seedCount : 0
-    const canContinue = () => this.failedRuns === 0 && !options.isOutOfTime?.()
-    for (let next = number + 1; callCoverage.runs < runsMax && canContinue(); next++) {
-      const further = new SystematicSearch(scenario, next, true)
-      callCoverage = addCallCoverage(
-        callCoverage,
-        yield* this.searchWorkload(further, seedCount, { ...options, resumeFrom: undefined }),
-      )
-    }
-    const denseRuns = yield* this.searchDense(number, first.denseBudget, options)
-    if (denseRuns > 0) callCoverage = { ...callCoverage, denseRuns }
+    if (!supportsSystematicSearch(this.scenario, number)) return
+    const { callCoverage, position } = yield* runSystematicStage(this.scenario, number, {
+      seedCount,
+      limits,
+      failuresMax,
+      diagnostics: this.diagnostics,
+      execute: (options) => this.diagnostics.collect(() => execute(options)),
+      addFailure: (run) => this.addSearchedFailure(run),
+      countFailures: () => this.failedRuns,
+    })
+    this.searchPosition = position ?? this.searchPosition
     this.add({ ...this.empty, callCoverage }, null, true)
-  }
-
-  /** Returns the number of passing runs. */
-  private *searchDense(
-    firstNumber: number,
-    budget: number,
-    { execute = this.execute, failuresMax = 1, ...limits }: SystematicOptions,
-  ): RunSequence<number> {
-    if (this.failedRuns >= failuresMax) return 0
-    const counts = { passed: 0, violated: 0, undecided: 0 }
-    const runPlan = (plan: Plan) => this.diagnostics.collect(() => execute({ plan }))
-    for (const run of runDense(this.scenario, firstNumber, budget, runPlan, limits)) {
-      counts[run.verdict]++
-      if (run.verdict === 'violated') this.addSearchedFailure(run)
-      if (this.failedRuns >= failuresMax) break
-      yield
-    }
-    const { passed, violated, undecided } = counts
-    if (undecided > 0)
-      this.diagnostics.add(describeUndecidedRuns('dense', undecided, passed + violated + undecided))
-    return passed
-  }
-
-  private *searchWorkload(
-    search: SystematicSearch,
-    seedCount: number,
-    { execute = this.execute, failuresMax = 1, ...limits }: SystematicOptions,
-  ): RunSequence<CallCoverage> {
-    let undecided = 0
-    const runPlan = (plan: Plan) =>
-      this.diagnostics.collect(() => execute({ plan, recordCalls: true }))
-    for (const run of search.run(seedCount, runPlan, limits)) {
-      if (run.verdict === 'undecided') undecided++
-      if (run.verdict === 'violated') {
-        this.addSearchedFailure(run)
-        if (this.failedRuns >= failuresMax) break
-      }
-      yield
-    }
-    for (const diagnostic of search.diagnostics) this.diagnostics.add(diagnostic)
-    if (undecided > 0)
-      this.diagnostics.add(describeUndecidedRuns('systematic', undecided, search.coverage.runs))
-    const state = limits.resumeFrom && search.save()
-    if (state) this.searchPosition = { ...limits.resumeFrom!, state }
-    return search.coverage
   }
 
   /** Executes the jitter runs that the seeds so far call for, until one fails. */
@@ -413,56 +335,10 @@ export class Campaign implements CampaignResult {
     const violation = run.violations.find(
       ({ property }) => !isExpectedIn(this.scenario, run.plan, property),
     )!
-    const identity = identifyFailure(violation)
-    const known = this.failuresByIdentity.get(identity)
-    const runs = [...(known?.runs ?? []), run].sort(byLength).slice(0, shortestRunsMax)
-    this.failuresByIdentity.set(identity, {
-      count: (known?.count ?? 0) + 1,
-      violation: runs[0] === run ? violation : known!.violation,
-      runs,
-      isGuided,
-    })
+    this.distinctFailures.add(run, violation, isGuided)
   }
 }
 
 function createRepetition(scenario: Scenario, plan: Plan): Repetition {
   return (options) => simulate(scenario, { plan, ...options })
-}
-
-function byLength(a: Run, b: Run): number {
-  return a.events - b.events
-}
-
-export function formatSeedCount(count: number): string {
-  return count === 1 ? '1 seed' : `${count} seeds`
-}
-
-/**
- * Lists, as messages, why a campaign in which no run failed does not pass all the same.
- * @param mustExercise Whether each property under `holds` must have been exercised, or at least one.
- */
-export function listUnmetExpectations(
-  scenario: Scenario,
-  batch: Batch,
-  mustExercise: 'each' | 'some',
-): string[] {
-  const seeds = formatSeedCount(batch.seeds)
-  if (batch.undecided > 0)
-    return [
-      `${batch.undecided} of ${seeds} could not be decided: nothing was violated, but the run reached its limit on events, or a checker ran out of budget.`,
-    ]
-  const verdict = evaluateBatch(scenario, batch)
-  const where = `${seeds} of '${scenario.title}'`
-  const vacuous = scenario.holds.filter(({ name }) => verdict.notExercised.includes(name))
-  return [
-    ...[...verdict.violated, ...verdict.open].map(
-      (name) =>
-        `Expected '${name}' to hold over ${seeds}, but ${verdict.judgements[name]?.sentence ?? 'it failed, and is listed under violates too'}.`,
-    ),
-    ...verdict.notShown.map((name) => `'${name}' is listed under violates, but held in ${where}.`),
-    ...verdict.notReached.map((name) => `'${name}' was not reached in ${where}.`),
-    ...(mustExercise === 'each' || vacuous.length === scenario.holds.length ? vacuous : []).map(
-      ({ name }) => `'${name}' was never exercised in ${where}, so it held only vacuously.`,
-    ),
-  ]
 }

@@ -7,17 +7,13 @@ import { checkSavedFailure, passesToEndOfPlan } from '../corpus/replay-saved.ts'
 import { describeStaleFailure } from '../corpus/stale-failure.ts'
 import type { Batch } from '../explore/batch.ts'
 import { evaluateBatch } from '../explore/batch-verdict.ts'
-import {
-  Campaign,
-  formatSeedCount,
-  listUnmetExpectations,
-  type RunSequence,
-} from '../explore/campaign.ts'
+import { Campaign } from '../explore/campaign.ts'
 import { hasAimableFaults } from '../explore/guided/allowed-faults.ts'
 import type { SearchEffort } from '../explore/guided/guided-run-budget.ts'
 import { formatRunName } from '../explore/guided/run-name.ts'
 import { RegressionSearch } from '../explore/regression/regression-search.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
+import type { RunSequence } from '../explore/run-sequence.ts'
 import { findSearchedFailure } from '../explore/searched-failure.ts'
 import { listStages } from '../explore/stages.ts'
 import {
@@ -25,6 +21,7 @@ import {
   describeSystematicFailure,
   formatCallCoverage,
 } from '../explore/systematic/call-coverage.ts'
+import { formatSeedCount, listUnmetExpectations } from '../explore/unmet-expectations.ts'
 import { createProgressLog } from '../programs/progress-log.ts'
 import { failsCalls, isServiceFaults } from '../simulator/faults/service-faults.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'

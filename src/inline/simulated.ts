@@ -1,5 +1,5 @@
 import { types } from 'node:util'
-import type { RunSequence } from '../explore/campaign.ts'
+import type { RunSequence } from '../explore/run-sequence.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { seconds } from '../simulator/kernel/time.ts'
 import * as is from '../simulator/options/checks.ts'

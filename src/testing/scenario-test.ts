@@ -6,14 +6,8 @@ import { version } from '../corpus/version.ts'
 import type { Batch } from '../explore/batch.ts'
 import { listBatchDiagnostics, listCheckDiagnostics } from '../explore/batch-diagnostics.ts'
 import { evaluateBatch } from '../explore/batch-verdict.ts'
-import {
-  type CampaignPolicy,
-  type CampaignResult,
-  type DistinctFailure,
-  formatSeedCount,
-  listUnmetExpectations,
-  runCampaign,
-} from '../explore/campaign.ts'
+import { type CampaignPolicy, type CampaignResult, runCampaign } from '../explore/campaign.ts'
+import type { DistinctFailure } from '../explore/distinct-failures.ts'
 import { formatRunName } from '../explore/guided/run-name.ts'
 import { addSchedule } from '../explore/regression/record-schedule.ts'
 import { createFailureRecord } from '../explore/replay/create-failure-record.ts'
@@ -21,6 +15,7 @@ import {
   describeSystematicFailure,
   formatCallCoverage,
 } from '../explore/systematic/call-coverage.ts'
+import { formatSeedCount, listUnmetExpectations } from '../explore/unmet-expectations.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { identifyFailure } from '../simulator/simulation/properties/failure-identity.ts'
 import type { Plan } from '../simulator/simulation/scenario/plan.ts'

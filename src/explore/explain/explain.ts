@@ -6,6 +6,7 @@ import { hasOwnMessage } from '../../simulator/trace/violation-text.ts'
 import { findBase } from '../departures/base.ts'
 import { renderDiagram } from '../diagram/text.ts'
 import { describeFaultRate } from '../guided/fault-rate.ts'
+import { formatRunName } from '../guided/run-name.ts'
 import { computeSavedPrefixHashes } from '../replay/failure-record.ts'
 import type { Trail } from '../replay/prefix-hashes.ts'
 import type { PlanSize } from '../shrink/plan-size.ts'
@@ -197,7 +198,7 @@ export function explain(
     ...(!hasOwnMessage(violation) && {
       statesRead: describeCause(variant, shrunk.plan, violation, vitals),
     }),
-    instead: shrunk.from === plan ? null : describeOrigin(shrunk.from),
+    instead: shrunk.from === plan ? null : formatRunName(shrunk.from.seed),
     plan: shrunk.plan,
     original: shrunk.from,
     hash: run.hash,
@@ -248,8 +249,3 @@ const alwaysTracedKinds: ReadonlySet<string> = new Set([
   'invoke',
   'return',
 ])
-
-/** Names the run that a plan comes from. Some seeds are labels, such as `game 3` or `rough run 3`. */
-function describeOrigin({ seed }: Plan): string {
-  return /^(game|rough run) /.test(seed) ? seed : `seed ${seed}`
-}

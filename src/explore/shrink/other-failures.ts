@@ -1,8 +1,13 @@
 import { getEventCost } from '../../simulator/simulation/scenario/event-cost.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import {
+  formatRoughSeed,
+  parseRoughNumber,
+} from '../../simulator/simulation/scenario/rough-runs.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import { GuidedSearch } from '../guided/guided-search.ts'
+import { getOriginalSeed, parseGuidedRunNumber } from '../guided/run-name.ts'
 import { runOverheads } from '../run-costs.ts'
 import type { ShrinkOptions } from './shrink-session.ts'
 import { restrictToProperty } from './trial-runner.ts'
@@ -25,17 +30,20 @@ export function findOtherFailures(
   { stop = () => false, vitals }: Pick<ShrinkOptions, 'stop' | 'vitals'> = {},
 ): Plan[] {
   const restricted = restrictToProperty(scenario, property)
-  const [, prefix = '', number] = /^(game |rough run )?(\d+)/.exec(seed) ?? []
+  const original = getOriginalSeed(seed)
+  const guidedNumber = parseGuidedRunNumber(original)
+  const roughNumber = parseRoughNumber(original)
+  const formatSeed = roughNumber === null ? String : formatRoughSeed
   const options = { ...(vitals && { vitals }) }
-  const search = prefix === 'game ' ? new GuidedSearch(restricted) : null
+  const search = guidedNumber === null ? null : new GuidedSearch(restricted)
   const found: Plan[] = []
-  let next = Number(number ?? 0) + 1
+  let next = (guidedNumber ?? roughNumber ?? (Number.parseInt(original, 10) || 0)) + 1
   for (let cost = 0; cost < costMax && found.length < failuresMax && !stop(); next++) {
     const guided = search?.run(next, options)
     const run =
       guided === undefined
         ? // `trusted` skips copying messages and checking them for mutation.
-          simulate(restricted, { seed: `${prefix}${next}`, messages: 'trusted', ...options })
+          simulate(restricted, { seed: formatSeed(next), messages: 'trusted', ...options })
         : guided.failingRun
     cost += getEventCost(scenario) * (runOverheads.trial + (guided ?? run)!.events)
     if (run?.violations.some((violation) => violation.property === property)) found.push(run.plan)

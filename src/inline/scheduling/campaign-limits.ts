@@ -1,6 +1,6 @@
 // Applies the options `seeds`, `for` and `shard` to the stages of an inline test.
 
-import type { RunSequence } from '../../explore/campaign.ts'
+import type { RunSequence } from '../../explore/run-sequence.ts'
 import { isInShard, parseShard, type Shard } from '../../explore/shard.ts'
 import type { SystematicLimits } from '../../explore/systematic/systematic-search.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'

@@ -9,7 +9,7 @@
 
 import { AsyncResource } from 'node:async_hooks'
 import { setImmediate } from 'node:timers'
-import type { RunSequence } from '../../explore/campaign.ts'
+import type { RunSequence } from '../../explore/run-sequence.ts'
 import { suspendCauses } from '../real-sockets/causes.ts'
 import { hasBusyConnections, hasLiveConnections } from '../real-sockets/real-client-check.ts'
 import { GlobalFunctions } from './global-functions.ts'

@@ -15,7 +15,8 @@ import {
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { evaluateBatch, listIdleCallbacks } from '../../../../src/explore/batch-verdict.ts'
-import { listUnmetExpectations, runCampaign } from '../../../../src/explore/campaign.ts'
+import { runCampaign } from '../../../../src/explore/campaign.ts'
+import { listUnmetExpectations } from '../../../../src/explore/unmet-expectations.ts'
 import { create, holds, kind, yes } from '../ticking-scenario.ts'
 
 const runSeeds = (model) =>

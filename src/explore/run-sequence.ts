@@ -1,0 +1,8 @@
+/** Work that yields between its runs, where the caller may pause or abandon it. */
+export type RunSequence<Result = void> = Generator<void, Result, void>
+
+export function runToEnd<Result>(sequence: RunSequence<Result>): Result {
+  let step = sequence.next()
+  while (!step.done) step = sequence.next()
+  return step.value
+}
