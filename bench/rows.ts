@@ -3,7 +3,12 @@ export type Row = {
   readonly title: string
   /** A case of `cases.ts` with its arguments. */
   readonly figure: string
-} & ({ readonly against: string } | { readonly unit: keyof typeof units })
+} & (
+  | { readonly against: string }
+  /** The same work in another tool. */
+  | { readonly peer: string }
+  | { readonly unit: keyof typeof units }
+)
 
 /** Converts the nanoseconds that a case returns. */
 export const units = {
@@ -16,7 +21,7 @@ function compare(title: string, work: string, peer: string): Row {
   return {
     title: `${title}: lightcone / ${peer}`,
     figure: `contest ${work} lightcone`,
-    against: `contest ${work} ${peer}`,
+    peer: `contest ${work} ${peer}`,
   }
 }
 
@@ -24,6 +29,11 @@ export const rows: readonly Row[] = [
   {
     title: 'Raft seed under faults: five servers, ten virtual seconds, 100 commands, no properties',
     figure: 'raft plain seed',
+    unit: 'ms',
+  },
+  {
+    title: "Seed of a user's Raft under `replicatedLogSuite`, among 300 of `run`",
+    figure: 'user-raft 300',
     unit: 'ms',
   },
   {
@@ -94,6 +104,23 @@ export const rows: readonly Row[] = [
     figure: 'verify-threads chosen-rows 1',
     unit: 'ms',
   },
+  { title: 'Model checking of Raft with one crash', figure: 'contest raft lightcone', unit: 'ms' },
+  {
+    title: 'Model checking of Paxos with two crashes',
+    figure: 'contest paxos lightcone',
+    unit: 'ms',
+  },
+  {
+    title: 'Model checking of a replicated set, mostly its audit',
+    figure: 'contest crdt lightcone',
+    unit: 'ms',
+  },
+  { title: '`lightcone demo`', figure: 'demo', unit: 'ms' },
+  {
+    title: 'Shrinking a fixed list of 200 operations / 20',
+    figure: 'shrinking 200',
+    against: 'shrinking 20',
+  },
   { title: 'Verdict of `lightcone run lock.ts`, just saved', figure: 'verdict saved', unit: 'ms' },
   { title: 'Verdict after a save under `ui`', figure: 'verdict ui', unit: 'ms' },
   { title: 'Verdict after a save under `vitest --watch`', figure: 'verdict vitest', unit: 'ms' },
@@ -105,9 +132,5 @@ export const rows: readonly Row[] = [
   compare('Two-phase commit, 1,745,408 states', 'commit', 'Stateright'),
   compare('Two-phase commit, 1,745,408 states', 'commit', 'Spin'),
   compare('Two-phase commit, 10,340,352 states', 'large-commit', 'Stateright'),
-  compare('Model checking of Raft with one crash', 'raft', 'release'),
-  compare('Model checking of Paxos with two crashes', 'paxos', 'release'),
-  compare('Model checking of a replicated set, mostly its audit', 'crdt', 'release'),
-  compare("A user's Raft under `replicatedLogSuite`, 500 seeds", 'user-raft', 'release'),
   compare('Linearizability, 200 × 10,000 operations on 100 keys', 'registers', 'Porcupine'),
 ]

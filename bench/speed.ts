@@ -1,16 +1,16 @@
 /**
  * `npm run bench -- [filter words] [--repeats 3] [--write]`: measures the rows of README.md, and
  * prints them as a table. Each figure is the median of interleaved repeats, each in a fresh process.
- * A filter word can list alternatives, as in `'Raft|Kafka'`.
+ * A filter word can list alternatives, as in `'Raft|Kafka'`. If `LIGHTCONE_RELEASE` names a
+ * built checkout, each figure of lightcone is also measured with that build.
  */
-import { execFileSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { availableParallelism, cpus, tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { rolldown } from 'rolldown'
 import { formatTable } from '../scripts/markdown-table.ts'
 import { formatNumber, ratioOfMedians, showProgress } from './figures.ts'
+import { MeasuredBuild } from './measured-build.ts'
 import { type Row, rows, units } from './rows.ts'
 
 const PAGE = 'bench/README.md'
@@ -29,31 +29,36 @@ if (!Number.isInteger(repeats) || repeats < 1)
 if (values.write && positionals.length > 0)
   refuse('--write replaces all rows by those of one run. Leave out the filter words.')
 
-const figures = [...new Set(chosen.flatMap(listFigures))]
-const samples = new Map<string, number[]>(figures.map((figure) => [figure, []]))
-const unavailable = new Map<string, string>()
+const releasePath = process.env.LIGHTCONE_RELEASE
+if (releasePath !== undefined && !existsSync(join(releasePath, 'dist')))
+  refuse(`Expected LIGHTCONE_RELEASE to name a built checkout, but ${releasePath} has no dist.`)
+
 const folder = mkdtempSync(join(tmpdir(), 'lightcone-bench-'))
+const current = new MeasuredBuild('.', join(folder, 'current'))
+const release =
+  releasePath === undefined ? null : new MeasuredBuild(releasePath, join(folder, 'release'))
 try {
-  const program = join(folder, 'measure.mjs')
-  const build = await rolldown({ input: resolve('bench/measure.ts'), platform: 'node' })
-  await build.write({ file: program, format: 'esm' })
-  await build.close()
-  for (let repeat = 0; repeat < repeats; repeat++)
-    for (const [index, figure] of figures.entries()) {
-      showProgress(`${repeat * figures.length + index + 1}/${repeats * figures.length} ${figure}`)
-      const args = [program, ...figure.split(' ')]
-      const printed = execFileSync(process.execPath, args, { encoding: 'utf8' })
-      if (printed.startsWith('unavailable')) unavailable.set(figure, printed.trim())
-      else samples.get(figure)!.push(Number(printed))
-    }
+  await current.install()
+  await release?.install()
+  measureFigures()
 } finally {
   showProgress('')
   rmSync(folder, { recursive: true })
 }
 
 const table = formatTable(
-  ['Benchmark', 'Result'],
-  chosen.map((row) => [row.title, formatResult(row)]),
+  ['Benchmark', 'Result', ...(release ? ['This build / release'] : [])],
+  chosen.map((row) => [
+    row.title,
+    formatResult(row),
+    ...(release
+      ? [
+          listOwnFigures(row)
+            .map((it) => compareBuilds(it, release))
+            .join('; '),
+        ]
+      : []),
+  ]),
 )
 const results = `${describeRun()}\n\n${table}\n`
 console.log(results)
@@ -64,25 +69,56 @@ function refuse(message: string): never {
   process.exit(64)
 }
 
+function measureFigures(): void {
+  const figures = [...new Set(chosen.flatMap(listFigures))]
+  const ownFigures = new Set(chosen.flatMap(listOwnFigures))
+  for (let repeat = 0; repeat < repeats; repeat++)
+    for (const [index, figure] of figures.entries()) {
+      showProgress(`${repeat * figures.length + index + 1}/${repeats * figures.length} ${figure}`)
+      current.measure(figure)
+      try {
+        if (ownFigures.has(figure)) release?.measure(figure)
+      } catch {
+        // A release may lack what a newer case uses. The case has printed its error.
+        release!.unavailable.set(figure, 'failed in the release')
+      }
+    }
+}
+
 function listFigures(row: Row): string[] {
+  return 'peer' in row ? [row.figure, row.peer] : listOwnFigures(row)
+}
+
+/** Lists the figures that measure lightcone. */
+function listOwnFigures(row: Row): string[] {
   return 'against' in row ? [row.figure, row.against] : [row.figure]
 }
 
 function formatResult(row: Row): string {
-  const [reason] = listFigures(row).flatMap((figure) => unavailable.get(figure) ?? [])
+  const [reason] = listFigures(row).flatMap((figure) => current.unavailable.get(figure) ?? [])
   if (reason !== undefined) return reason
-  const measured = samples.get(row.figure)!
-  const { ratio, low, high } =
-    'against' in row
-      ? ratioOfMedians(measured, samples.get(row.against)!)
-      : ratioOfMedians(measured.map(units[row.unit]), Array(repeats).fill(1))
-  const unit = 'unit' in row ? ` ${row.unit}` : ''
+  const [measured, base] = listFigures(row).map((figure) => current.samples.get(figure)!)
+  return 'unit' in row
+    ? formatRatio(measured!.map(units[row.unit]), Array(repeats).fill(1), ` ${row.unit}`)
+    : formatRatio(measured!, base!)
+}
+
+function compareBuilds(figure: string, base: MeasuredBuild): string {
+  return (
+    current.unavailable.get(figure) ??
+    base.unavailable.get(figure) ??
+    formatRatio(current.samples.get(figure)!, base.samples.get(figure)!)
+  )
+}
+
+function formatRatio(measured: readonly number[], base: readonly number[], unit = ''): string {
+  const { ratio, low, high } = ratioOfMedians(measured, base)
   return `${formatNumber(ratio)}${unit} (${formatNumber(low)}–${formatNumber(high)})`
 }
 
 function describeRun(): string {
-  const { version } = JSON.parse(readFileSync('package.json', 'utf8'))
+  const builds = `${current.version}${release ? ` beside release ${release.version}` : ''}`
   const date = new Date().toISOString().slice(0, 10)
   const machine = `${availableParallelism()} cores of ${cpus()[0]?.model.trim()}`
-  return `Measured in one run on ${date}: lightcone ${version}, Node ${process.versions.node}, ${machine}, \`--repeats ${repeats}\`.`
+  return `Measured in one run on ${date}: lightcone ${builds}, Node ${process.versions.node}, ${machine}, \`--repeats ${repeats}\`.`
 }

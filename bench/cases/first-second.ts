@@ -13,6 +13,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { median } from '../figures.ts'
+import { installed } from '../project.ts'
 
 const main = 'node_modules/lightcone/dist/cli/main.js'
 const run = { command: `node ${main} run lock.ts`, verdict: /violated 'mutual exclusion'/ }
@@ -83,12 +84,12 @@ function createProject(): string {
     join(folder, 'warm.mjs'),
     "import { warmThreads as pool } from 'lightcone/vitest-pool'\nexport default { test: { pool } }",
   )
-  const installed = join(folder, 'node_modules/lightcone')
+  const copy = join(folder, 'node_modules/lightcone')
   mkdirSync(join(folder, 'node_modules'), { recursive: true })
   // Copy the package, because vitest treats a linked package as source and transforms it.
   for (const part of ['package.json', 'dist'])
-    cpSync(part, join(installed, part), { recursive: true })
-  symlinkSync(resolve('node_modules'), join(installed, 'node_modules'))
+    cpSync(join(installed, part), join(copy, part), { recursive: true })
+  symlinkSync(join(installed, 'node_modules'), join(copy, 'node_modules'))
   for (const name of ['typescript', 'vitest'])
     symlinkSync(resolve('node_modules', name), join(folder, 'node_modules', name))
   return folder

@@ -1,9 +1,9 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { RedisServer } from '../../test/runner/distributed/redis-server.ts'
+import { commandLine } from '../project.ts'
 import { Unavailable } from './programs.ts'
 
-const main = 'dist/cli/main.js'
 const threads = ['--jobs', '2']
 
 /**
@@ -18,7 +18,15 @@ export async function fleetCampaign(isQueued: boolean, seeds: string): Promise<n
 
 async function run(seeds: string, extraArgs: readonly string[]): Promise<number> {
   const startedAt = performance.now()
-  const args = [main, 'run', 'raft/leader-crashes', '--seeds', seeds, '--no-corpus', ...extraArgs]
+  const args = [
+    commandLine,
+    'run',
+    'raft/leader-crashes',
+    '--seeds',
+    seeds,
+    '--no-corpus',
+    ...extraArgs,
+  ]
   const [code] = await once(spawn(process.execPath, args, { stdio: 'ignore' }), 'exit')
   if (code !== 0) throw new Error(`Expected the campaign to exit with 0, got ${code}.`)
   return (performance.now() - startedAt) * 1e6
@@ -27,7 +35,7 @@ async function run(seeds: string, extraArgs: readonly string[]): Promise<number>
 async function runThroughQueue(seeds: string): Promise<number> {
   const redis = new RedisServer()
   await redis.start()
-  const worker = spawn(process.execPath, [main, 'worker', redis.url, ...threads])
+  const worker = spawn(process.execPath, [commandLine, 'worker', redis.url, ...threads])
   try {
     await once(worker.stderr, 'data')
     return await run(seeds, ['--queue', redis.url])

@@ -1,12 +1,16 @@
-import { always } from '../../src/simulator/checkers/always.ts'
-import { each } from '../../src/simulator/checkers/each.ts'
-import { eventually } from '../../src/simulator/checkers/eventually.ts'
-import { summed } from '../../src/simulator/checkers/summed.ts'
-import { ms, seconds } from '../../src/simulator/kernel/time.ts'
-import { uniform } from '../../src/simulator/network/latency.ts'
-import { cluster, defineNode } from '../../src/simulator/node/define-node.ts'
-import { scenario } from '../../src/simulator/simulation/scenario/define-scenario.ts'
-import { Simulation } from '../../src/simulator/simulation/simulation.ts'
+import {
+  always,
+  cluster,
+  defineNode,
+  each,
+  eventually,
+  ms,
+  Simulation,
+  scenario,
+  seconds,
+  summed,
+  uniform,
+} from 'lightcone'
 import { nanosecondsPer } from '../stopwatch.ts'
 
 type Rumour = { readonly type: 'rumour'; readonly hops: number }

@@ -1,14 +1,16 @@
-import type { Operation } from '../../src/simulator/checkers/history.ts'
-import { checkLinearizability } from '../../src/simulator/checkers/linearizability/check.ts'
-import type { Model } from '../../src/simulator/checkers/linearizability/model.ts'
-import { casRegister } from '../../src/simulator/checkers/models/cas-register.ts'
-import { counter } from '../../src/simulator/checkers/models/counter.ts'
-import { keyValue } from '../../src/simulator/checkers/models/key-value.ts'
-import { mutex } from '../../src/simulator/checkers/models/mutex.ts'
-import { queue } from '../../src/simulator/checkers/models/queue.ts'
-import { register } from '../../src/simulator/checkers/models/register.ts'
-import { set } from '../../src/simulator/checkers/models/set.ts'
-import { Random } from '../../src/simulator/kernel/random.ts'
+import {
+  casRegisterModel,
+  checkLinearizability,
+  counterModel,
+  keyValueModel,
+  type Model,
+  mutexModel,
+  type Operation,
+  queueModel,
+  Random,
+  registerModel,
+  setModel,
+} from 'lightcone'
 import { nanosecondsPer } from '../stopwatch.ts'
 
 interface Load {
@@ -24,13 +26,13 @@ interface Load {
 }
 
 const models: Record<Load['kind'], () => unknown> = {
-  register: () => register(),
-  cas: () => casRegister(),
-  append: () => keyValue(),
-  counter: () => counter(),
-  queue: () => queue(),
-  set: () => set(),
-  mutex: () => mutex(),
+  register: () => registerModel(),
+  cas: () => casRegisterModel(),
+  append: () => keyValueModel(),
+  counter: () => counterModel(),
+  queue: () => queueModel(),
+  set: () => setModel(),
+  mutex: () => mutexModel(),
 }
 
 type ApplyOperation = (input: { f: string; value?: unknown }) => unknown

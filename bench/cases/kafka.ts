@@ -1,19 +1,11 @@
-import {
-  chaos,
-  cluster,
-  intactLogs,
-  type Scenario,
-  scenario,
-  seconds,
-  simulate,
-} from '../../src/engine.ts'
+import { chaos, cluster, intactLogs, type Scenario, scenario, seconds, simulate } from 'lightcone'
 import {
   kafka,
   kafkaConsumer,
   kafkaProducer,
   kafkaSafety,
   oneOwnerForEachPartition,
-} from '../../src/entries/kafka.ts'
+} from 'lightcone/kafka'
 import { nanosecondsPer } from '../stopwatch.ts'
 
 function createScenario(): Scenario {

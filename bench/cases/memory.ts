@@ -1,8 +1,4 @@
-import { ms, seconds } from '../../src/simulator/kernel/time.ts'
-import { uniform } from '../../src/simulator/network/latency.ts'
-import { cluster, defineNode } from '../../src/simulator/node/define-node.ts'
-import { scenario } from '../../src/simulator/simulation/scenario/define-scenario.ts'
-import { Simulation } from '../../src/simulator/simulation/simulation.ts'
+import { cluster, defineNode, ms, Simulation, scenario, seconds, uniform } from 'lightcone'
 
 type Message = { readonly type: 'pass' }
 

@@ -1,4 +1,7 @@
 import { execFileSync } from 'node:child_process'
+import { cpSync } from 'node:fs'
+import { join } from 'node:path'
+import { commandLine, project } from '../project.ts'
 
 /** Thrown when a figure cannot be measured on this machine. */
 export class Unavailable extends Error {}
@@ -14,7 +17,7 @@ function measureWallTime(program: string, args: readonly string[]): number {
 export function campaign(seeds: string, jobs: string): number {
   const scenarios = 'scenarios/raft/leader-crashes.ts'
   return measureWallTime(process.execPath, [
-    'dist/cli/main.js',
+    commandLine,
     'run',
     scenarios,
     '--seeds',
@@ -27,7 +30,7 @@ export function campaign(seeds: string, jobs: string): number {
 /** Times the model checking of a scenario in `bench/searches` with the built command line. */
 export function parallelSearch(name: string, jobs: string): number {
   return measureWallTime(process.execPath, [
-    'dist/cli/main.js',
+    commandLine,
     'verify',
     `bench/searches/${name}.ts`,
     '--memory',
@@ -36,8 +39,9 @@ export function parallelSearch(name: string, jobs: string): number {
   ])
 }
 
-/** CPU nanoseconds per event of real programs in the built package. */
-export function measureProgramEvent(protocol: string): number {
-  const args = ['bench/programs/measure.mjs', protocol]
-  return Number(execFileSync(process.execPath, args, { encoding: 'utf8' }))
+/** Runs a script of `bench/programs` in the project, and returns the number that it prints. */
+export function runScript(name: string, argument: string): number {
+  cpSync('bench/programs', join(project, 'programs'), { recursive: true })
+  const args = [join(project, 'programs', name), argument]
+  return Number(execFileSync(process.execPath, args, { encoding: 'utf8', stdio: 'pipe' }))
 }

@@ -13,8 +13,8 @@ import {
   seconds,
   simulate,
   uniform,
-} from '../../src/engine.ts'
-import { leaderIsElected, raft, raftSafety } from '../../src/entries/raft.ts'
+} from 'lightcone'
+import { leaderIsElected, raft, raftSafety } from 'lightcone/raft'
 import { nanosecondsPer } from '../stopwatch.ts'
 
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5']

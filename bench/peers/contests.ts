@@ -4,10 +4,8 @@ import { generateHistory } from '../cases/histories.ts'
 import {
   type Build,
   buildFolder,
-  inCommandLine,
   inLightcone,
   inPorcupine,
-  inRelease,
   inRust,
   inSpin,
   measureCpuTime,
@@ -34,7 +32,7 @@ function createSearch(name: string, states: number): Contest {
   return {
     getArgs: () => [name],
     count: states,
-    tools: { lightcone: inLightcone('scenarios'), release: inRelease('scenarios') },
+    tools: { lightcone: inLightcone('scenarios') },
   }
 }
 
@@ -70,14 +68,6 @@ const contests: Readonly<Record<string, Contest>> = {
   raft: createSearch('raft', 3_375_598),
   paxos: createSearch('paxos', 644_189),
   crdt: createSearch('crdt', 113_274),
-  'user-raft': {
-    getArgs: () => [500],
-    count: 500,
-    tools: {
-      lightcone: inCommandLine('user-raft'),
-      release: inRelease('user-raft', inCommandLine),
-    },
-  },
   registers: {
     getArgs() {
       const file = join(buildFolder, 'history.json')

@@ -1,7 +1,8 @@
 import { execFileSync, spawnSync } from 'node:child_process'
-import { cpSync, existsSync, mkdirSync, rmSync, symlinkSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { cpSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { Unavailable } from '../cases/programs.ts'
+import { commandLine, project } from '../project.ts'
 
 /** A command that prints how much work it did. */
 export interface Program {
@@ -16,18 +17,14 @@ export interface Program {
  */
 export type Build = (args: readonly string[]) => Program
 
-/** Where programs are built and run. It is cached, because Rust builds take minutes. */
+/** Where the peers' programs are built. It is cached, because Rust builds take minutes. */
 export const buildFolder = resolve('node_modules/.cache/peers')
 
-/** A script in `lightcone/` that imports the built package in the folder `root`. */
-export function inLightcone(name: string, root = '.'): Build {
+/** A script in `lightcone/` that imports the project's package. */
+export function inLightcone(name: string): Build {
   return (args) => {
-    const link = join(buildFolder, 'script/node_modules/lightcone')
-    rmSync(link, { force: true })
-    mkdirSync(dirname(link), { recursive: true })
-    symlinkSync(resolve(root), link)
     // Bundling compiles the scenarios that the script imports.
-    const output = join(buildFolder, 'script/main.mjs')
+    const output = join(project, `${name}.mjs`)
     const options = ['--config', 'bench/peers/lightcone/bundle.config.mjs', '--file', output]
     runTool('npx', ['rolldown', ...options, '--input', `bench/peers/lightcone/${name}.mjs`], '.')
     return { command: [process.execPath, output, ...args] }
@@ -35,24 +32,11 @@ export function inLightcone(name: string, root = '.'): Build {
 }
 
 /** `lightcone run` on a scenario in `lightcone/`. The only argument is the number of seeds. */
-export function inCommandLine(name: string, root = '.'): Build {
+export function inCommandLine(name: string): Build {
   return ([seeds]) => {
-    const [node, file] = inLightcone(name, root)([]).command
+    const [node, file] = inLightcone(name)([]).command
     const flags = ['--seeds', seeds!, '--jobs', '1', '--no-corpus']
-    return {
-      command: [node!, resolve(root, 'dist/cli/main.js'), 'run', file!, ...flags],
-      count: /(\d+) seeds/,
-    }
-  }
-}
-
-/** The same script on an earlier release. */
-export function inRelease(name: string, build = inLightcone): Build {
-  return (args) => {
-    const root = process.env.LIGHTCONE_RELEASE
-    if (root === undefined || !existsSync(join(root, 'dist')))
-      throw new Unavailable('no release here: let LIGHTCONE_RELEASE name a built checkout')
-    return build(name, root)(args)
+    return { command: [node!, commandLine, 'run', file!, ...flags], count: /(\d+) seeds/ }
   }
 }
 
@@ -94,7 +78,7 @@ export function measureCpuTime({ command, count = /^(\d+)$/m }: Program, expecte
     'bash',
     ['-c', '"$@" && times', 'bash', ...command],
     {
-      cwd: buildFolder,
+      cwd: project,
       encoding: 'utf8',
       // Loading extra certificates at startup is specific to the machine and not part of the work.
       env: { ...process.env, LC_ALL: 'C', FORCE_COLOR: '0', NODE_EXTRA_CA_CERTS: undefined },
