@@ -35,7 +35,7 @@ export async function checkReproducible(
   const findViolation = ({ violations }: RunSummary) =>
     violations.find((violation) => violation.property === property)
   const isSame = (run: RunSummary) => run.hash === hash && findViolation(run)?.at === at
-  const inlineRun = await runFreshCopy(file, explicitPlan)
+  const inlineRun = await runFreshCopy(file, explicitPlan, stall)
   if (inlineRun !== null && isSame(inlineRun)) return null
   const task: ReplayTask = { file, seed, failure: null, explicitPlan }
   const runIsolated = () =>
@@ -60,8 +60,12 @@ export async function checkReproducible(
  * out. Most failures reproduce, and this confirms it long before a worker thread could load the
  * engine.
  */
-async function runFreshCopy(file: ScenarioFile, plan: Plan): Promise<RunSummary | null> {
+async function runFreshCopy(
+  file: ScenarioFile,
+  plan: Plan,
+  stall: number,
+): Promise<RunSummary | null> {
   const copy = await loadFreshScenario(file)
   if (copy === null) return null
-  return runWithTimeout(() => new Simulation(copy, { plan, record: true }).run())
+  return runWithTimeout(() => new Simulation(copy, { plan, record: true }).run(), stall)
 }

@@ -2,12 +2,12 @@ import { availableParallelism } from 'node:os'
 import { setImmediate } from 'node:timers/promises'
 import type { Tinypool } from 'tinypool'
 import { loadScenario } from '../loader/scenario-loader.ts'
-import { SHORT_RUN_EVENTS, withLateOptimization } from '../threads/late-optimization.ts'
-import { runWithTimeout } from '../threads/main-thread.ts'
+import { SHORT_RUN_EVENTS } from '../threads/late-optimization.ts'
+import { runInSlices } from '../threads/main-thread.ts'
 import { shouldUseWorkerThreads } from '../threads/thread-policy.ts'
 import { createThreadPool, restoreUsageError } from '../threads/thread-pool.ts'
 import { isDebugging, resetVitals, startWatchdog } from '../threads/watchdog.ts'
-import { type RunTask, runTask, type WorkItem, type WorkResult } from '../workers/run-worker.ts'
+import { iterateTask, type RunTask, type WorkItem, type WorkResult } from '../workers/run-worker.ts'
 import type { Workers } from './dispatcher.ts'
 import { countSeeds, type SeedRange } from './generations.ts'
 
@@ -19,6 +19,8 @@ import { countSeeds, type SeedRange } from './generations.ts'
  */
 export class LocalWorkers implements Required<Workers> {
   private pool: Promise<Tinypool> | null = null
+  /** Settles when the main thread has ended the tasks so far, which it runs one at a time. */
+  private mainThreadQueue: Promise<unknown> = Promise.resolve()
   private mainThreadMs = 0
   private mainThreadEvents = 0
   private readonly mainThreadFiles = new Set<WorkItem['file']>()
@@ -83,21 +85,25 @@ export class LocalWorkers implements Required<Workers> {
   private async dispatch(task: RunTask, signal: AbortSignal): Promise<WorkResult> {
     // The determinism check needs a fresh thread to detect state that is kept outside the nodes.
     if (this.useMainThread && !task.checkDeterminism) {
-      // Yield between tasks so that Ctrl-C is handled.
-      await setImmediate(undefined, { signal })
-      const result = this.useMainThread ? await this.runOnMainThread(task) : null
+      const turn = this.mainThreadQueue.then(() => this.runOnMainThread(task, signal))
+      this.mainThreadQueue = turn.catch(() => undefined)
+      const result = await turn
       if (result !== null) return result
     }
     this.pool ??= createThreadPool('run-worker', this.jobs)
     return (await this.pool).run(task, { signal })
   }
 
-  /** Returns `null` on timeout, in which case a worker thread must redo the whole task. */
-  private async runOnMainThread(task: RunTask): Promise<WorkResult | null> {
-    const scenario = await loadScenario(task.file)
-    const execute = () => runWithTimeout(() => runTask(scenario, task))
-    const result =
-      this.mainThreadEvents < SHORT_RUN_EVENTS ? withLateOptimization(execute) : execute()
+  /** Returns `null` if worker threads have taken over, or must redo the task because a run may hang. */
+  private async runOnMainThread(task: RunTask, signal: AbortSignal): Promise<WorkResult | null> {
+    // Yield between tasks so that Ctrl-C, and the result of the last task, are handled.
+    await setImmediate(undefined, { signal })
+    if (!this.useMainThread) return null
+    const result = await runInSlices(iterateTask(await loadScenario(task.file), task), {
+      stall: task.stall,
+      isShort: this.mainThreadEvents < SHORT_RUN_EVENTS,
+      signal,
+    })
     this.mainThreadEvents += result?.batch.events ?? 0
     if (result === null) resetVitals(task.vitals)
     if (result === null || this.recordAndCheckHandoff(task, result)) this.useMainThread = false

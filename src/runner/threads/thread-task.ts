@@ -1,5 +1,6 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads'
 import type { Tinypool } from 'tinypool'
+import { isRunSequence, type RunSequence, runToEnd } from '../../explore/run-sequence.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
@@ -57,18 +58,22 @@ export function defineWorker<Task, Result>(
 
 /**
  * A scenario task. To be run inline too, it must run all user code before its first `await`,
- * because the main thread's timeout covers only the synchronous part.
+ * because the main thread's timeout covers only the synchronous part. A task with many runs returns
+ * a sequence, so that the timeout applies to each of them.
  */
 export type ScenarioWork<Task, Result> = (
   scenario: Scenario,
   task: Task & ThreadTask,
-) => Result | Promise<Result>
+) => Result | Promise<Result> | RunSequence<Result>
 
 /** Like {@link defineWorker}, but loads the task's scenario first. */
 export function defineScenarioWorker<Task extends ScenarioTask, Result>(
   work: ScenarioWork<Task, Result>,
 ): (task: Task & ThreadTask) => Promise<Reply<Result>> {
-  return defineWorker<Task, Result>(async (task) => work(await loadScenario(task.file), task))
+  return defineWorker<Task, Result>(async (task) => {
+    const started = work(await loadScenario(task.file), task)
+    return isRunSequence<Result>(started) ? runToEnd(started) : started
+  })
 }
 
 /** Yields the messages that are queued on a port. */

@@ -18,7 +18,7 @@ const { eventsOffset, nodeOffset, runsOffset } = watchdogLayout
 const activityOffset = Object.keys(watchdogLayout).length
 
 const SAMPLE_INTERVAL_MS = 250
-const INT32_MAX = 0x7fff_ffff
+export const INT32_MAX = 0x7fff_ffff
 
 export function createVitals(): Int32Array {
   const length = activityOffset + activityLayout.length

@@ -13,6 +13,19 @@ const JIT_SPEEDUP = 3
 export class SearchAbandonedError extends Error {}
 
 /**
+ * Returns a clock, in ms, that stands still while the process waits for a core. Otherwise a busy
+ * machine would abandon, and repeat, a search that an idle one finishes.
+ */
+export function startWorkClock(): () => number {
+  const [startTime, startUsage] = [Date.now(), process.cpuUsage()]
+  return () => {
+    const { user, system } = process.cpuUsage(startUsage)
+    // The CPU time includes V8's compiler threads, and so may be the greater.
+    return Math.min(Date.now() - startTime, (user + system) / 1000)
+  }
+}
+
+/**
  * Predicts from the progress so far (`levels` holds the state count at each depth) whether a search
  * will exceed `limitMs`. Returns false if it is too early to estimate.
  */

@@ -1,6 +1,6 @@
 import { MessageChannel } from 'node:worker_threads'
 import type { VerifyProgress } from '../../verify/progress.ts'
-import { MAIN_THREAD_TIMEOUT_MS, tryRunInline } from '../threads/main-thread.ts'
+import { tryRunInline } from '../threads/main-thread.ts'
 import { runInWorker } from '../threads/thread-task.ts'
 import { isDebugging } from '../threads/watchdog.ts'
 import type { ShardTask } from '../workers/verify-shard-worker.ts'
@@ -11,6 +11,9 @@ import {
   type VerifyTask,
 } from '../workers/verify-worker.ts'
 import { SearchAbandonedError } from './main-thread-attempt.ts'
+
+/** A search that needs more CPU time than this gains from threads, progress and Ctrl-C. */
+const INLINE_SEARCH_MS = 1_000
 
 interface VerifyThreadsOptions {
   /** Maximum number of threads. */
@@ -38,9 +41,9 @@ export async function runModelChecker(
       const attempt = {
         ...task,
         links: [],
-        ...(!isDebugging() && { inlineTimeoutMs: MAIN_THREAD_TIMEOUT_MS }),
+        ...(!isDebugging() && { inlineTimeoutMs: INLINE_SEARCH_MS }),
       }
-      const result = await tryRunInline(searchAndExplain, attempt)
+      const result = await tryRunInline(searchAndExplain, attempt, { stall })
       if (result !== null) return result
     } catch (error) {
       if (!(error instanceof SearchAbandonedError)) throw error

@@ -1,6 +1,7 @@
 import type { SavedFailure } from '../../corpus/corpus.ts'
 import { replaySaved, type SavedOutcome } from '../../corpus/replay-saved.ts'
 import { RegressionSearch } from '../../explore/regression/regression-search.ts'
+import type { RunSequence } from '../../explore/run-sequence.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { defineScenarioWorker, type ScenarioTask, type ThreadTask } from '../threads/thread-task.ts'
 
@@ -12,16 +13,18 @@ interface CorpusTask extends ScenarioTask {
  * Replays a scenario's saved failures. Posts each outcome immediately, in case a later replay
  * hangs. The `vitals` option receives the watchdog's progress counters.
  */
-export function replayEach(
+export function* replayEach(
   scenario: Scenario,
   { saved, vitals, port }: CorpusTask & ThreadTask,
-): SavedOutcome[] {
+): RunSequence<SavedOutcome[]> {
   const search = new RegressionSearch(scenario, { failureCount: saved.length, vitals })
-  return saved.map((entry) => {
-    const outcome = replaySaved(scenario, entry, { vitals }, search)
-    port.postMessage(outcome)
-    return outcome
-  })
+  const outcomes: SavedOutcome[] = []
+  for (const entry of saved) {
+    outcomes.push(replaySaved(scenario, entry, { vitals }, search))
+    port.postMessage(outcomes.at(-1))
+    yield
+  }
+  return outcomes
 }
 
 export default defineScenarioWorker(replayEach)

@@ -8,6 +8,7 @@ import { CoverageCollector } from '../../explore/coverage/coverage-collector.ts'
 import type { RunCoverage } from '../../explore/coverage/run-coverage.ts'
 import { GuidedSearch } from '../../explore/guided/guided-search.ts'
 import { formatSystematicSeed } from '../../explore/guided/run-name.ts'
+import { type RunSequence, runToEnd } from '../../explore/run-sequence.ts'
 import type { SearchPosition } from '../../explore/systematic/systematic-search.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -146,13 +147,13 @@ export default async function run(task: RunTask): Promise<WorkResult> {
   const hasLoaded = !loadedPaths.has(task.file.path)
   loadedPaths.add(task.file.path)
   const result = await failOnUnhandledRejection(async () =>
-    runTask(await loadScenario(task.file), task),
+    runToEnd(iterateTask(await loadScenario(task.file), task)),
   )
   return { ...result, hasLoaded }
 }
 
 /** Runs a task's seeds or guided runs. */
-export function runTask(scenario: Scenario, task: RunTask): WorkResult {
+export function* iterateTask(scenario: Scenario, task: RunTask): RunSequence<WorkResult> {
   const { seeds, isGuided, until, checkDeterminism, repetition, watchEvery, vitals } = task
   const startTime = performance.now()
   const discoveries: RunCoverage[] = []
@@ -165,10 +166,11 @@ export function runTask(scenario: Scenario, task: RunTask): WorkResult {
   campaign.countDepartures(seeds.first - (task.firstSeed ?? seeds.first), vitals)
   let runError: RunError | null = null
   for (let seed = seeds.first; seed <= seeds.last && runError === null; seed++) {
+    if (seed > seeds.first) yield
     // Tells the watchdog which run of the range is in progress.
     vitals[watchdogLayout.runsOffset] = seed - seeds.first + 1
     try {
-      if (task.systematic !== undefined) runSystematic(seed, task.systematic)
+      if (task.systematic !== undefined) yield* iterateSystematic(seed, task.systematic)
       else if (task.isJitter) campaign.runJitterRun(seed, executeSearched)
       else if (task.isRough) campaign.runRoughRun(seed, executeRough)
       else if (isGuided) runGuided(seed)
@@ -260,10 +262,14 @@ export function runTask(scenario: Scenario, task: RunTask): WorkResult {
     return withDeterminismCheck(plan, () => execute({ ...options, plan }))
   }
 
-  function runSystematic(number: number, work: SystematicWork): void {
+  function iterateSystematic(number: number, work: SystematicWork): RunSequence {
     const { budget, timeLimitMs = Infinity, ...limits } = work
     const isOutOfTime = () => performance.now() - startTime >= timeLimitMs
-    campaign.runSystematic(number, budget, { ...limits, isOutOfTime, execute: executeSearched })
+    return campaign.iterateSystematic(number, budget, {
+      ...limits,
+      isOutOfTime,
+      execute: executeSearched,
+    })
   }
 
   function runGuided(index: number): void {

@@ -10,7 +10,11 @@ import { explainWithinBudget } from '../reports/budgeted-explanation.ts'
 import { defineScenarioWorker, type ScenarioTask, type ThreadTask } from '../threads/thread-task.ts'
 import { watchdogLayout } from '../threads/watchdog.ts'
 import { readCheckpoint, type SearchIdentity, writeCheckpoint } from '../verify/checkpoint-file.ts'
-import { SearchAbandonedError, willExceedLimit } from '../verify/main-thread-attempt.ts'
+import {
+  SearchAbandonedError,
+  startWorkClock,
+  willExceedLimit,
+} from '../verify/main-thread-attempt.ts'
 import {
   runParallelSearch,
   type SearchSettings,
@@ -62,6 +66,7 @@ export function searchAndExplain(
 ): VerifyResult | Promise<VerifyResult> {
   const { search, time, budget, links, forceParallel, checkpoint, resume, vitals, port } = task
   const startTime = Date.now()
+  const readWorkMs = startWorkClock()
   let lastReportTime = startTime
   const isStopped = () => Atomics.load(vitals, watchdogLayout.stopOffset) === 1
   const options = {
@@ -71,10 +76,7 @@ export function searchAndExplain(
     stop: () =>
       isStopped() ? 'stopped' : time !== null && Date.now() - startTime > time ? 'time' : null,
     progress: (progress: VerifyProgress) => {
-      if (
-        task.inlineTimeoutMs &&
-        willExceedLimit(progress, Date.now() - startTime, task.inlineTimeoutMs)
-      )
+      if (task.inlineTimeoutMs && willExceedLimit(progress, readWorkMs(), task.inlineTimeoutMs))
         throw new SearchAbandonedError()
       if (Date.now() - lastReportTime < 100) return
       lastReportTime = Date.now()

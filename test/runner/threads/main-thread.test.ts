@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest'
-import { runWithTimeout } from '../../../src/runner/threads/main-thread.ts'
+import { runInSlices, runWithTimeout } from '../../../src/runner/threads/main-thread.ts'
 import { UsageError } from '../../../src/simulator/kernel/errors.ts'
 import { withDeterminismGuard } from '../../../src/simulator/simulation/determinism-guard.ts'
 
 it('work on the main thread returns its result and propagates its errors', () => {
-  expect(runWithTimeout(() => [7])).toEqual([7])
+  expect(runWithTimeout(() => [7], 10_000)).toEqual([7])
   const throwing = () => {
     throw new UsageError('Expected a node.')
   }
-  expect(() => runWithTimeout(throwing)).toThrow(UsageError)
+  expect(() => runWithTimeout(throwing, 10_000)).toThrow(UsageError)
 })
 
 it('an endless run times out and restores the real clock, timers and Math.random', {
@@ -19,8 +19,18 @@ it('an endless run times out and restores the real clock, timers and Math.random
   const endless = () => {
     for (;;);
   }
-  expect(runWithTimeout(() => withDeterminismGuard(() => withDeterminismGuard(endless)))).toBeNull()
+  expect(
+    runWithTimeout(() => withDeterminismGuard(() => withDeterminismGuard(endless)), 0),
+  ).toBeNull()
   expect(ambient()).toEqual(before)
   expect(() => withDeterminismGuard(() => Date.now())).toThrow('ctx.now')
   expect(ambient()).toEqual(before)
+})
+
+it('a long sequence lets timers through between its runs, and ends at an abort', async () => {
+  function* endless() {
+    for (;;) yield
+  }
+  const options = { stall: 10_000, isShort: false, signal: AbortSignal.timeout(1) }
+  await expect(runInSlices(endless(), options)).rejects.toThrow('aborted')
 })
