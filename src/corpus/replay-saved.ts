@@ -207,6 +207,11 @@ export function isStillFailing({ outcome }: Pick<SavedOutcome, 'outcome'>): bool
   return outcome === 'reproduced' || outcome === 'drifted'
 }
 
+/** Returns true if a violation that the scenario does not expect still occurs. */
+export function isUnexpectedFailure(saved: SavedOutcome): boolean {
+  return isStillFailing(saved) && !saved.declared
+}
+
 /** Returns true if a fixed failure passes, or an expected violation still occurs. */
 export function hasExpectedOutcome(saved: SavedOutcome): boolean {
   return !isInconclusive(saved) && (saved.outcome === 'passes') !== saved.declared

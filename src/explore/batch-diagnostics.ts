@@ -24,9 +24,7 @@ export function listBatchDiagnostics(
   return [
     ...listCheckDiagnostics(batch),
     ...(batch.departures && batch.failed === 0 ? [describeDepartureCount(batch.departures)] : []),
-    ...listCopyWarnings(scenario, isOfOneProperty),
-    ...describeUnusedInitialStates(scenario),
-    ...describeIgnoredMessages(scenario, batch.ignored),
+    ...listScenarioWarnings(scenario, batch, isOfOneProperty),
     ...describeNotExercised(batch, [...notExercised, ...listIdleCallbacks(batch)]),
     ...describeIdleGenerators(scenario, batch),
     // A run ends at its violation.
@@ -34,6 +32,23 @@ export function listBatchDiagnostics(
       ? describeUnusedHandlers(listUnusedHandlers(batch.handlerUses))
       : []),
     ...(asDeclared ? describeCoverageGaps(scenario, batch.perils) : []),
+  ]
+}
+
+/** Leaves out what never happened, because the seeds that did not run might have shown it. */
+export function listPartialBatchDiagnostics(scenario: Scenario, batch: Batch): Diagnostic[] {
+  return [...listCheckDiagnostics(batch), ...listScenarioWarnings(scenario, batch)]
+}
+
+function listScenarioWarnings(
+  scenario: Scenario,
+  batch: Batch,
+  isOfOneProperty = false,
+): Diagnostic[] {
+  return [
+    ...listCopyWarnings(scenario, isOfOneProperty),
+    ...describeUnusedInitialStates(scenario),
+    ...describeIgnoredMessages(scenario, batch.ignored),
   ]
 }
 

@@ -39,7 +39,7 @@ import { countAffordableGuidedRuns, type SearchEffort } from './guided/guided-ru
 import { GuidedSearch } from './guided/guided-search.ts'
 import { countAffordableRoughRuns } from './rough-run-budget.ts'
 import { type RunSequence, runToEnd } from './run-sequence.ts'
-import { countJitterRuns, listStages } from './stages.ts'
+import { countJitterRuns, findBlockEnd, listStages } from './stages.ts'
 import {
   type SearchPosition,
   type SystematicLimits,
@@ -58,6 +58,10 @@ export interface CampaignPolicy {
   readonly effort?: SearchEffort
   /** Skips the remaining seeds once this many have failed. By default, all run. */
   readonly failuresMax?: number
+  /** Skips the seeds after the block in which the first one fails. They must start at 1. */
+  readonly endsAtFailure?: boolean
+  /** Called before each stage, of which each seed is one. */
+  readonly onProgress?: (campaign: Campaign) => void
   readonly execute?: RunExecutor
   /** Checks only a sample of runs for shared memory, even if nodes hold one mutable object. */
   readonly checksOnlySample?: boolean
@@ -77,19 +81,24 @@ export function runCampaign(scenario: Scenario, policy: CampaignPolicy): Campaig
   campaign.checksOnlySample = policy.checksOnlySample ?? false
   if (policy.countsDepartures) campaign.countDepartures()
   const { firstGuidedRun, failuresMax = Infinity, effort } = policy
-  if (firstGuidedRun === null) {
-    campaign.runSeeds(policy.seeds, failuresMax)
-    return campaign
-  }
   const seeds = [...policy.seeds]
-  for (const stage of listStages(scenario, seeds, { systematic: true, guided: true })) {
-    if (stage.type === 'systematic') campaign.runSystematic(firstGuidedRun, seeds.length)
+  const isSearching = firstGuidedRun !== null
+  const number = firstGuidedRun ?? 0
+  let seedCount = 0
+  for (const stage of listStages(scenario, seeds, {
+    systematic: isSearching,
+    guided: isSearching,
+  })) {
+    policy.onProgress?.(campaign)
+    if (stage.type === 'systematic') campaign.runSystematic(number, seeds.length)
     else if (stage.type === 'seeds') campaign.run(planOf(scenario, stage.block))
-    else if (stage.type === 'jitter') campaign.runJitter(firstGuidedRun)
+    else if (stage.type === 'jitter') campaign.runJitter(number)
     else if (stage.type === 'guided')
-      campaign.runGuided(firstGuidedRun, effort === 'light' ? effort : stage.effort)
-    else if (effort !== 'light') campaign.runRough(firstGuidedRun)
-    if (campaign.hasSearchFailed || campaign.failedRuns >= failuresMax) break
+      campaign.runGuided(number, effort === 'light' ? effort : stage.effort)
+    else if (effort !== 'light') campaign.runRough(number)
+    if (stage.type === 'seeds') seedCount++
+    const mayEnd = policy.endsAtFailure && seedCount === findBlockEnd(seedCount)
+    if (campaign.hasSearchFailed || campaign.failedRuns >= (mayEnd ? 1 : failuresMax)) break
   }
   return campaign
 }

@@ -50,6 +50,16 @@ export function interleavesGuidedRuns(scenario: Scenario): boolean {
   return hasRealCode(scenario)
 }
 
+/** Seeds come in blocks: so many first, and then each block is as long as all before it. */
+export const firstBlockLength = 16
+
+/** Returns the last seed of the block that contains `seed`, in a campaign that starts at seed 1. */
+export function findBlockEnd(seed: number): number {
+  let end = firstBlockLength
+  while (end < seed) end *= 2
+  return end
+}
+
 /** Two writes at the same instant arrive in each order in about half of the runs. */
 const jitterRunsMin = 8
 const seedsPerJitterRun = 10

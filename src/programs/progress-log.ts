@@ -1,22 +1,33 @@
 import { performance } from 'node:perf_hooks'
 
-const intervalMs = 10_000
+const intervalMinMs = 10_000
+const intervalMaxMs = 300_000
+/** Between those limits, the interval is this fraction of the time so far. */
+const intervalFraction = 0.1
+
+/** A failure is announced only if its report takes longer than this, so that it appears once. */
+export const announcementDelayMs = 1_000
 
 /** Bound before a simulation or a test's fake timers can replace it. */
-const readRealClockMs = performance.now.bind(performance)
+export const readRealClockMs: () => number = performance.now.bind(performance)
 
 /**
  * Returns a function that now and then reports on stderr how far some long work is. A test runner
- * shows nothing while a test is busy, and holds back `console`.
+ * shows nothing while a test is busy, and holds back `console`; and a pipe has no status line.
+ * @param firstDelayMs Shorter work prints nothing.
  */
 export function createProgressLog(
-  readClockMs = readRealClockMs,
+  readClockMs: () => number = readRealClockMs,
   output: { write(text: string): unknown } = process.stderr,
-): (describe: () => string) => void {
-  let printedAt = readClockMs()
+  firstDelayMs: number = intervalMinMs,
+): (describe: (elapsedMs: number) => string) => void {
+  const startedAt = readClockMs()
+  let dueAfterMs = firstDelayMs
   return (describe) => {
-    if (readClockMs() - printedAt < intervalMs) return
-    printedAt = readClockMs()
-    output.write(`lightcone: ${describe()}\n`)
+    const elapsedMs = readClockMs() - startedAt
+    if (elapsedMs < dueAfterMs) return
+    dueAfterMs =
+      elapsedMs + Math.min(intervalMaxMs, Math.max(intervalMinMs, intervalFraction * elapsedMs))
+    output.write(`lightcone: ${describe(elapsedMs)}\n`)
   }
 }

@@ -60,11 +60,12 @@ export function testScenario(test: ScenarioTest, policy: TestPolicy): TestOutcom
   const { scenario } = test
   const saved = testSavedFailures(test)
   if (saved !== null) return saved
-  const result = runCampaign(scenario, { ...policy, countsDepartures: true })
+  const seeds = [...policy.seeds]
+  const result = runCampaign(scenario, { ...policy, seeds, countsDepartures: true })
   if (result.failures.length > 0) {
     printDiagnostics(scenario, result.batch.diagnostics)
     return {
-      ...reportFailures(test, result, policy),
+      ...reportFailures(test, result, policy, seeds.length),
       violated: result.failures.map(({ violation }) => violation.property),
     }
   }
@@ -122,19 +123,21 @@ function reportFailures(
   { scenario, location, isDeclared, options }: ScenarioTest,
   { batch, failures }: CampaignResult,
   { failuresMax, savesFailures = true }: TestPolicy,
+  seedCount: number,
 ): TestOutcome {
   const [{ runs, violation, isGuided }, ...unexplained] = failures as [DistinctFailure]
   const [plan, ...others] = runs.map((run) => run.plan) as [Plan]
   const { property } = violation
   const seeds = formatSeedCount(batch.seeds)
   const runName = formatRunName(plan.seed)
+  const hint = batch.seeds < seedCount ? ` To run all seeds: { seeds: ${seedCount} }.` : ''
   const found = isGuided
     ? batch.seeds === 0
       ? describeSystematicFailure(plan)
       : `None of ${seeds} fails, but ${runName}, which followed them, does.`
     : failuresMax === 1
       ? `The first run that fails is that of ${runName}.`
-      : `${batch.failed} of ${seeds} ${batch.failed === 1 ? 'fails' : 'fail'}; the shortest run is that of ${runName}.${unexplained.map(formatOtherFailure).join('')}`
+      : `${batch.failed} of ${seeds} ${batch.failed === 1 ? 'fails' : 'fail'}; the shortest run is that of ${runName}.${hint}${unexplained.map(formatOtherFailure).join('')}`
   const failing = {
     scenario,
     plan,

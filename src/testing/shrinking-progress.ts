@@ -1,7 +1,14 @@
+import type { Campaign } from '../explore/campaign.ts'
+import type { DistinctFailure } from '../explore/distinct-failures.ts'
 import { truncateLine } from '../explore/explain/event-text.ts'
+import { formatRunName } from '../explore/guided/run-name.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import type { PlanSize } from '../explore/shrink/plan-size.ts'
-import { createProgressLog } from '../programs/progress-log.ts'
+import {
+  announcementDelayMs,
+  createProgressLog,
+  readRealClockMs,
+} from '../programs/progress-log.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import { formatMessageSuffix, getErrorText } from '../simulator/trace/violation-text.ts'
 
@@ -29,6 +36,26 @@ export function announceFailure(
     path === undefined ? '' : `Until it is shrunk, it is stored in ${path}.`,
   ]
   process.stderr.write(`${lines.filter(Boolean).join('\n  ')}\n`)
+}
+
+/** Returns a callback that announces a campaign's first failure if its other seeds take long. */
+export function createFailureAnnouncer(
+  title: string,
+  readClockMs: () => number = readRealClockMs,
+  announce: typeof announceFailure = announceFailure,
+): (campaign: Pick<Campaign, 'failures'>) => void {
+  let first: { readonly failure: DistinctFailure; dueAt: number } | undefined
+  return (campaign) => {
+    if (first === undefined) {
+      const [failure] = campaign.failures
+      first = failure && { failure, dueAt: readClockMs() + announcementDelayMs }
+    } else if (readClockMs() >= first.dueAt) {
+      first.dueAt = Infinity
+      const { violation, runs } = first.failure
+      const name = formatRunName(runs[0]!.plan.seed)
+      announce(title, violation, `That is ${name}. Further seeds are running.`)
+    }
+  }
 }
 
 /** Returns a callback that now and then reports on stderr how far shrinking is. */

@@ -30,6 +30,16 @@ export interface ProcessOptions {
   readonly onStderr?: (kill: (signal: NodeJS.Signals) => void) => void
 }
 
+interface OutputOptions {
+  /** Keep the lines that only slow work prints to standard error. They depend on the machine. */
+  readonly keepsProgress?: true
+}
+
+function filterProgress(result: CommandResult, { keepsProgress }: OutputOptions): CommandResult {
+  const progressLines = /^lightcone: (✗ .*|.* \[\d+ s\])\n/gm
+  return keepsProgress ? result : { ...result, err: result.err.replace(progressLines, '') }
+}
+
 /** Runs the commands of all test files that share this process. */
 let sharedProcess: ReusableProcess | undefined
 
@@ -63,7 +73,10 @@ export class BuiltCommand {
    * Runs the command to completion. Uses a shared process, which starts a command in milliseconds,
    * unless a `ProcessOptions` field is set.
    */
-  run(args: readonly string[], options: RunOptions & ProcessOptions = {}): Promise<CommandResult> {
+  run(
+    args: readonly string[],
+    options: RunOptions & ProcessOptions & OutputOptions = {},
+  ): Promise<CommandResult> {
     const { head, closesStdout, closesStderr, coverage, maxFileBlocks, onStderr } = options
     const needsOwnProcess = [
       head,
@@ -75,10 +88,12 @@ export class BuiltCommand {
     ].some((option) => option !== undefined)
     if (needsOwnProcess) return this.runInNewProcess(args, options)
     sharedProcess ??= new ReusableProcess(this.main)
-    return sharedProcess.run(this.folder, args, {
-      ...options,
-      env: { ...this.installation, ...options.env },
-    })
+    return sharedProcess
+      .run(this.folder, args, {
+        ...options,
+        env: { ...this.installation, ...options.env },
+      })
+      .then((result) => filterProgress(result, options))
   }
 
   /** Runs the command in a new process, as users do. */
@@ -94,7 +109,8 @@ export class BuiltCommand {
       coverage,
       maxFileBlocks,
       onStderr,
-    }: RunOptions & ProcessOptions = {},
+      ...output
+    }: RunOptions & ProcessOptions & OutputOptions = {},
   ): Promise<CommandResult> {
     const node = [process.execPath, this.main, ...args]
     const [program, ...rest] =
@@ -123,7 +139,9 @@ export class BuiltCommand {
     if (closesStderr) child.stderr.destroy()
     child.stdin.on('error', () => undefined)
     child.stdin.end(input)
-    return new Promise((done) => child.on('close', (code) => done({ code, out, err })))
+    return new Promise((done) =>
+      child.on('close', (code) => done(filterProgress({ code, out, err }, output))),
+    )
   }
 
   /** Returns the source files of the modules that a run loaded, from its coverage folder. */

@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest'
-import { createProgressPrinter } from '../../src/testing/shrinking-progress.ts'
+import {
+  createFailureAnnouncer,
+  createProgressPrinter,
+} from '../../src/testing/shrinking-progress.ts'
 
 it('stays silent while shrinking is quick, and then reports at most every ten seconds', () => {
   const lines: string[] = []
@@ -8,4 +11,17 @@ it('stays silent while shrinking is quick, and then reports at most every ten se
   for (; now < 25_000; now += 1_000)
     print({ faults: 2, operations: 0, nodes: 3, pins: 0 }, now / 1_000)
   expect(lines.map((text) => /tried: (\d+)/.exec(text)![1])).toEqual(['10', '20'])
+})
+
+it('announces the first failure once, if the campaign goes on for a second', () => {
+  let now = 0
+  const announced: unknown[] = []
+  const onProgress = createFailureAnnouncer(
+    'Lock',
+    () => now,
+    (_title, { property }, origin) => announced.push([now, property, origin]),
+  )
+  const failure = { violation: { property: 'safe' }, runs: [{ plan: { seed: '7' } }] }
+  for (; now < 5_000; now += 500) onProgress({ failures: now < 2_000 ? [] : [failure] })
+  expect(announced).toEqual([[3_000, 'safe', expect.stringContaining('seed 7')]])
 })

@@ -28,8 +28,9 @@ export async function diffCommand(
 ): Promise<ExitCode> {
   const loaded = await loadSingleScenario(name)
   const { file } = loaded
+  const stall = parseTime(options.stall) / 1000
   const parseComparedRun = async (argument: string): Promise<ComparedRun> => {
-    const failure = parseSavedFailure(argument) ?? (await recordGuidedRun(loaded, argument))
+    const failure = parseSavedFailure(argument) ?? (await recordGuidedRun(loaded, argument, stall))
     return failure ? { failure } : { seed: argument }
   }
   const task = {
@@ -38,9 +39,7 @@ export async function diffCommand(
     b: await parseComparedRun(b),
     context: parseContextLines(options.context),
   }
-  const result = await runInlineOrInWorker('diff-worker', compareRuns, task, {
-    stall: parseTime(options.stall) / 1000,
-  })
+  const result = await runInlineOrInWorker('diff-worker', compareRuns, task, { stall })
   console.log(
     options.json
       ? serialize({ type: 'diff', scenario: file.name, ...result })

@@ -68,6 +68,7 @@ export async function explainCommand(
   const interrupt = new AbortController()
   process.once('SIGINT', () => interrupt.abort())
   const progressLine = new ProgressLine()
+  progressLine.showIfSlow(() => 'repeating the failure, and looking for others like it')
   const task: ExplainTask = {
     file,
     seed,
@@ -92,8 +93,7 @@ export async function explainCommand(
           unshrunk = new UnshrunkFailure(options.corpus, message.unshrunk)
       },
     },
-  )
-  progressLine.clear()
+  ).finally(() => progressLine.clear())
   if (explanation.violation === null) {
     if (explanation.undecidedReason !== undefined) {
       console.log(`The saved failure could not be decided: ${explanation.undecidedReason}`)

@@ -56,13 +56,21 @@ export async function gradeCommand(
   const grader = new Grader(sandboxes)
   const signal = createInterruptSignal()
   const parts = new Map<ExerciseFolder, LabParts>()
+  const progressLine = new ProgressLine()
   let graded: GradedAnswer[]
   try {
+    progressLine.showIfSlow(() => 'loading the exercises')
     for (const exercise of exercises) parts.set(exercise, await grader.getParts(exercise))
     const { salt, allowExternal = false } = options
-    graded = await gradeAll(submissions, grader, jobs, { salt, signal, allowExternal })
+    graded = await gradeAll(submissions, grader, jobs, progressLine, {
+      salt,
+      signal,
+      allowExternal,
+    })
+    progressLine.showIfSlow(() => 'checking that the solutions pass where no answer did')
     await checkJudges(graded, grader, { salt, signal, effort: 0 })
   } finally {
+    progressLine.clear()
     await sandboxes.end()
   }
 
@@ -91,6 +99,7 @@ async function gradeAll(
   submissions: readonly Submission[],
   grader: Grader,
   jobs: number,
+  progressLine: ProgressLine,
   { allowExternal, ...options }: GradeOptions & { readonly allowExternal: boolean },
 ): Promise<GradedAnswer[]> {
   const tasks = submissions.flatMap(({ student, answers, folders }) =>
@@ -101,7 +110,6 @@ async function gradeAll(
       folder: folders.get(exercise),
     })),
   )
-  const progressLine = new ProgressLine()
   const results: (GradedAnswer | undefined)[] = []
   const remaining = tasks.entries()
   let done = 0
@@ -120,11 +128,7 @@ async function gradeAll(
       done++
     }
   }
-  try {
-    await Promise.all(Array.from({ length: jobs }, gradeRemaining))
-  } finally {
-    progressLine.clear()
-  }
+  await Promise.all(Array.from({ length: jobs }, gradeRemaining))
   return results.filter((result) => result !== undefined)
 }
 

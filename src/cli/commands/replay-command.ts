@@ -28,6 +28,7 @@ import {
   describeViolation,
   formatRunSummary,
 } from '../output/explained-run.ts'
+import { ProgressLine } from '../output/progress-line.ts'
 import { requireReportName, writeReport } from '../pages/html-report.ts'
 import { parseWhatIf, runWhatIf, type WhatIfOptions } from './what-if-command.ts'
 
@@ -173,12 +174,18 @@ function executeReplay(
   { file, seed, failure, stall }: ReplayTarget,
   rest: Pick<ReplayTask, 'until' | 'exportTo' | 'transcript'>,
 ): Promise<ReplayResult> {
+  const progressLine = new ProgressLine()
+  progressLine.showIfSlow(() => `replaying a run of ${file.name}`)
+  const printLines = (lines: string) => {
+    progressLine.clear()
+    console.log(lines)
+  }
   return runInlineOrInWorker(
     'replay-worker',
     replayRun,
     { file, seed, failure, ...rest },
-    { stall, onProgress: console.log },
-  )
+    { stall, onProgress: printLines },
+  ).finally(() => progressLine.clear())
 }
 
 /**

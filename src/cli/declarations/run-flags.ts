@@ -28,7 +28,11 @@ const queueExample = '--queue redis://queue:6379'
 
 const flagsByGroup: Readonly<Record<string, readonly Flag[]>> = {
   'What to run': [
-    ['--seeds <count or A..B>', 'number or range of seeds', { default: '100' }],
+    [
+      '--seeds <count or A..B>',
+      'number or range of seeds; if given, all run even after a failure',
+      { default: '100' },
+    ],
     ['--seed <seed>', 'run only this seed'],
     [
       PARAM_OPTION[0],

@@ -3,9 +3,7 @@ import { extname } from 'node:path'
 import { readFailure } from '../../corpus/corpus.ts'
 import { formatTestCommand } from '../../corpus/inline-failure.ts'
 import { isFile } from '../../corpus/project.ts'
-import { version } from '../../corpus/version.ts'
 import { parseGuidedRunNumber, parseSystematicNumber } from '../../explore/guided/run-name.ts'
-import { createFailureRecord } from '../../explore/replay/create-failure-record.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { isToken, parseToken } from '../../explore/replay/token.ts'
 import { findScenarioFiles } from '../../runner/loader/scenario-files.ts'
@@ -14,8 +12,11 @@ import {
   loadScenario,
   loadSingleScenario,
 } from '../../runner/loader/scenario-loader.ts'
+import { runInWorker } from '../../runner/threads/thread-task.ts'
+import type { SearchedFailureTask } from '../../runner/workers/searched-failure-worker.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { parseTime } from '../../simulator/kernel/time.ts'
+import { ProgressLine } from '../output/progress-line.ts'
 import { applyParamOptions } from './parameters.ts'
 import { warnOfAmbiguousName } from './scenario-arguments.ts'
 import { requireSeed } from './seeds.ts'
@@ -81,7 +82,7 @@ export async function selectRun(
     return {
       ...loaded,
       seed: requiredSeed,
-      failure: await recordGuidedRun(loaded, requiredSeed),
+      failure: await recordGuidedRun(loaded, requiredSeed, stall),
       stall,
     }
   }
@@ -103,16 +104,21 @@ export async function selectRun(
 export async function recordGuidedRun(
   { file, scenario }: LoadedScenario,
   seed: string,
+  stall: number,
 ): Promise<FailureRecord | null> {
   if ((parseGuidedRunNumber(seed) ?? parseSystematicNumber(seed)) === null) return null
-  const { findSearchedFailure } = await import('../../explore/searched-failure.ts')
-  const run = findSearchedFailure(scenario, seed)
-  if (run === null)
+  const progressLine = new ProgressLine()
+  progressLine.showIfSlow(() => `repeating the search of '${seed}': ${file.name}`)
+  const failure = await runInWorker<SearchedFailureTask, never, FailureRecord | null>(
+    'searched-failure-worker',
+    { file, seed },
+    { stall, nodes: Object.keys(scenario.nodes) },
+  ).finally(() => progressLine.clear())
+  if (failure === null)
     throw new UsageError(
       `Expected a guided or systematic run that fails, but '${seed}' of ${file.name} violates nothing.`,
     )
-  const source = { engine: version, scenario: file.name }
-  return createFailureRecord(scenario, run.plan, run.violations[0]!.property, source)
+  return failure
 }
 
 /**

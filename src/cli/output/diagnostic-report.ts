@@ -2,6 +2,7 @@ import {
   describeNotExercised,
   listBatchDiagnostics,
   listCheckDiagnostics,
+  listPartialBatchDiagnostics,
 } from '../../explore/batch-diagnostics.ts'
 import { evaluateBatch } from '../../explore/batch-verdict.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/parallel-campaign.ts'
@@ -12,12 +13,13 @@ import {
   type ReportedDiagnostic,
 } from '../../simulator/kernel/diagnostics.ts'
 
-export function listDiagnostics({ scenario, batch }: ScenarioOutcome): ReportedDiagnostic[] {
+export function listDiagnostics(outcome: ScenarioOutcome): ReportedDiagnostic[] {
+  const { scenario, batch, skippedSeeds } = outcome
   // A systematic run may fail before any seed could exercise anything.
   const found =
     batch.seeds === 0 && batch.failed > 0
       ? listCheckDiagnostics(batch)
-      : listBatchDiagnostics(scenario, batch)
+      : (skippedSeeds ? listPartialBatchDiagnostics : listBatchDiagnostics)(scenario, batch)
   return applyLevels(found, scenario.diagnostics)
 }
 

@@ -1,21 +1,62 @@
-/** A status line that is rewritten in place. Does nothing if standard error is not a terminal. */
-export class ProgressLine {
-  private writtenAt = 0
-  private shown = false
+import { createProgressLog } from '../../programs/progress-log.ts'
 
-  /** Updates the line, at most ten times a second. */
+const REFRESH_INTERVAL_MS = 1_000
+const REDRAW_INTERVAL_MIN_MS = 100
+/** Shorter work writes nothing to a pipe. */
+const FIRST_LOG_LINE_MS = 5_000
+
+/**
+ * Shows on standard error how far a command is. A terminal gets one line that is rewritten in place,
+ * and a pipe or file gets a line now and then.
+ */
+export class ProgressLine {
+  private readonly log = createProgressLog(Date.now, process.stderr, FIRST_LOG_LINE_MS)
+  private text = () => ''
+  private refresher: NodeJS.Timeout | undefined
+  private drawnAt = 0
+  private isDrawn = false
+
+  /** Updates the line, which lasts until it is cleared. */
   show(text: () => string): void {
+    this.showIfSlow(text)
+    this.refresh()
+  }
+
+  /** Like {@link show}, for work that usually ends before anyone could read the line. */
+  showIfSlow(text: () => string): void {
+    this.text = text
+    this.refresher ??= setInterval(() => this.refresh(), REFRESH_INTERVAL_MS).unref()
+  }
+
+  /** Prints a line that stays, while the work goes on. */
+  print(text: string): void {
+    this.erase()
+    process.stderr.write(`${text}\n`)
+  }
+
+  clear(): void {
+    clearInterval(this.refresher)
+    this.refresher = undefined
+    this.erase()
+  }
+
+  private refresh(): void {
+    if (process.stderr.isTTY) this.draw()
+    else this.log((elapsedMs) => `${this.text().trim()} [${Math.round(elapsedMs / 1000)} s]`)
+  }
+
+  private draw(): void {
     const now = Date.now()
-    if (!process.stderr.isTTY || now - this.writtenAt < 100) return
-    this.writtenAt = now
-    this.shown = true
-    const line = text()
+    if (now - this.drawnAt < REDRAW_INTERVAL_MIN_MS) return
+    this.drawnAt = now
+    this.isDrawn = true
+    const line = this.text()
     const width = process.stderr.columns || 80
     process.stderr.write(`\r\x1b[2K${line.length < width ? line : `${line.slice(0, width - 2)}…`}`)
   }
 
-  clear(): void {
-    if (this.shown) process.stderr.write('\r\x1b[2K')
-    this.shown = false
+  private erase(): void {
+    if (this.isDrawn) process.stderr.write('\r\x1b[2K')
+    this.isDrawn = false
   }
 }

@@ -121,19 +121,22 @@ export function getReportedStatus(
 
 /** Describes a scenario's result in one line. */
 export function formatResult(outcome: ScenarioOutcome, { saved }: TableOptions): string {
-  const { scenario, batch, runError, complete } = outcome
+  const { scenario, batch, runError, complete, skippedSeeds } = outcome
   const unexpectedSaved = findUnexpected(outcome, saved).length
   if (runError?.type === 'difference')
     return `${formatRunName(runError.seed)} is nondeterministic: ${runError.sentence}`
   if (runError !== null) return `${formatRunName(runError.seed)}: ${runError.sentence}`
   const verdict = evaluateBatch(scenario, batch)
   const parts: string[] = []
-  if (verdict.violated.length > 0)
+  // A sample that ends at a failure cannot decide a statistical property.
+  const isDecided = (name: string) => !skippedSeeds || !Object.hasOwn(verdict.judgements, name)
+  const [violated, open] = [verdict.violated.filter(isDecided), verdict.open.filter(isDecided)]
+  if (violated.length > 0)
     parts.push(
-      `violated ${quoteNames(verdict.violated)}${batch.failed > 0 ? ` (${pluralize(batch.failed, 'run')})` : ''}`,
+      `violated ${quoteNames(violated)}${batch.failed > 0 ? ` (${pluralize(batch.failed, 'run')})` : ''}`,
     )
   if (batch.undecided > 0) parts.push(`${batch.undecided} undecided`)
-  if (verdict.open.length > 0) parts.push(`not decided: ${quoteNames(verdict.open)}`)
+  if (open.length > 0) parts.push(`not decided: ${quoteNames(open)}`)
   if (complete && verdict.notShown.length > 0)
     parts.push(`no seed violates ${quoteNames(verdict.notShown)}, which is expected to fail`)
   if (complete && verdict.notReached.length > 0)
@@ -143,7 +146,8 @@ export function formatResult(outcome: ScenarioOutcome, { saved }: TableOptions):
       `${unexpectedSaved} saved ${unexpectedSaved === 1 ? 'failure does' : 'failures do'} not pass`,
     )
   if (hasErrorDiagnostic(outcome)) parts.push('a diagnostic is an error')
-  if (!complete) parts.push('stopped')
+  if (skippedSeeds) parts.push(`to run all seeds, add --seeds ${batch.seeds + skippedSeeds}`)
+  else if (!complete) parts.push('stopped')
   const statisticalViolations = scenario.violates
     .map(({ name }) => name)
     .filter((name) => verdict.judgements[name]?.answer === 'violated')

@@ -149,9 +149,13 @@ export class GuidedSearch {
 }
 
 /** Executes the guided run that a seed label names, if any, and returns it if it fails. */
-export function findGuidedFailure(scenario: Scenario, seed: string | number): Run | null {
+export function findGuidedFailure(
+  scenario: Scenario,
+  seed: string | number,
+  options?: Pick<GuidedRunOptions, 'vitals'>,
+): Run | null {
   const runNumber = parseGuidedRunNumber(seed)
-  return runNumber === null ? null : new GuidedSearch(scenario).run(runNumber).failingRun
+  return runNumber === null ? null : new GuidedSearch(scenario).run(runNumber, options).failingRun
 }
 
 function hasEndlessFaults(scenario: Scenario): boolean {

@@ -1,4 +1,5 @@
 import { type Batch, emptyBatch, mergeBatches } from '../../explore/batch.ts'
+import { findBlockEnd } from '../../explore/stages.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { getEventCost } from '../../simulator/simulation/scenario/event-cost.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -56,12 +57,18 @@ export class Dispatcher {
     return this.dispatchQueue
   }
 
-  /** Runs all seeds or guided runs of a request. If aborted, returns the completed part. */
+  /**
+   * Runs the seeds or guided runs of a request. If aborted, returns the completed part.
+   * @param progress Receives the results that count, in the order of their seeds.
+   * @param endsAtFailure Ends with the first block of seeds that has a failure. Later blocks start
+   *   as soon as a worker is free, and are discarded, so a range without failures never waits.
+   */
   async run(
     scenario: Scenario,
     workItem: WorkItem,
     signal: AbortSignal,
     progress: (increment: Batch) => void,
+    endsAtFailure = false,
   ): Promise<RangeFindings> {
     const kind = workItem.isGuided ? 'games' : 'seeds'
     const taskSizes = getOrCreate(this.taskSizesByScenario, scenario, () => {
@@ -69,15 +76,20 @@ export class Dispatcher {
       return { seeds: size, games: size }
     })
     const controllers = new Map<number, AbortController>()
-    const tasks: Promise<RangeFindings[]>[] = []
-    const errors: unknown[] = []
+    const findEnd = (seed: number) => (endsAtFailure ? findBlockEnd(seed) : Infinity)
+    const results: RangeFindings[] = []
+    let collected = Promise.resolve()
+    /** The error of the earliest block that has one. */
+    let thrown: { readonly error: unknown; readonly blockEnd: number } | undefined
+    let lastCounted = Infinity
     let last = signal.aborted ? -1 : workItem.seeds.last
     const stopAfter = (seed: number) => {
       last = Math.min(last, seed)
       for (const [first, controller] of controllers) if (first > last) controller.abort()
     }
     const abortAll = () => stopAfter(-1)
-    const runTask = async (seeds: SeedRange): Promise<RangeFindings[]> => {
+    const runTask = async (seeds: SeedRange): Promise<RangeFindings | null> => {
+      const blockEnd = findEnd(seeds.first)
       const controller = new AbortController()
       controllers.set(seeds.first, controller)
       this.inFlight++
@@ -93,20 +105,33 @@ export class Dispatcher {
         // Report the error of the lowest seed regardless of timing, so let tasks with lower seeds
         // finish.
         if (runError !== null) stopAfter(runError.seed)
-        progress(batch)
+        if (batch.failed > 0) {
+          lastCounted = Math.min(lastCounted, blockEnd)
+          stopAfter(blockEnd)
+        }
         const done =
           batch[kind] === 0 ? [] : [{ first: seeds.first, last: seeds.first + batch[kind] - 1 }]
-        return [{ ...findings, done }]
+        return { ...findings, done }
       } catch (error) {
-        if (controller.signal.aborted) return []
-        errors.push(error)
-        abortAll()
-        return []
+        if (controller.signal.aborted) return null
+        if (thrown === undefined || blockEnd < thrown.blockEnd) thrown = { error, blockEnd }
+        // An earlier block may still fail, in which case one worker would never have got here.
+        stopAfter(endsAtFailure ? seeds.first : -1)
+        return null
       } finally {
         controllers.delete(seeds.first)
         this.inFlight--
         this.onWorkerFree?.()
       }
+    }
+    const collect = (seeds: SeedRange, task: Promise<RangeFindings | null>) => {
+      collected = collected.then(async () => {
+        const findings = await task
+        if (findings === null || seeds.first > lastCounted) return
+        if (findings.runError !== null) lastCounted = seeds.last
+        results.push(findings)
+        progress(findings.batch)
+      })
     }
     signal.addEventListener('abort', abortAll)
     this.dispatchQueue = this.dispatchQueue.then(async () => {
@@ -114,15 +139,16 @@ export class Dispatcher {
         await this.waitForFreeWorker()
         if (first > last) break
         const count = Math.min(taskSizes[kind], this.maxTaskSize(last - first + 1))
-        tasks.push(runTask({ first, last: first + count - 1 }))
-        first += count
+        const seeds = { first, last: Math.min(first + count - 1, findEnd(first)) }
+        collect(seeds, runTask(seeds))
+        first = seeds.last + 1
       }
     })
     await this.dispatchQueue
-    const results = await Promise.all(tasks)
+    await collected
     signal.removeEventListener('abort', abortAll)
-    if (errors.length > 0) throw errors[0]
-    return concatFindings(scenario, results.flat())
+    if (thrown !== undefined && thrown.blockEnd <= findEnd(lastCounted)) throw thrown.error
+    return concatFindings(scenario, results)
   }
 
   /**

@@ -14,7 +14,12 @@ import {
 } from '../../explore/guided/guided-run-budget.ts'
 import type { StrategyName } from '../../explore/guided/strategy-names.ts'
 import { countAffordableRoughRuns } from '../../explore/rough-run-budget.ts'
-import { countJitterRuns, interleavesGuidedRuns, listStages } from '../../explore/stages.ts'
+import {
+  countJitterRuns,
+  firstBlockLength,
+  interleavesGuidedRuns,
+  listStages,
+} from '../../explore/stages.ts'
 import { isAboutUntestedCalls } from '../../explore/systematic/call-diagnostics.ts'
 import { supportsSystematicSearch } from '../../explore/systematic/systematic-search.ts'
 import { showsSharedObject } from '../../simulator/simulation/isolation/shared-objects.ts'
@@ -51,9 +56,16 @@ export interface CampaignOptions extends RunSettings {
   readonly runsNothing?: boolean
   /** Runs the seeds even if a systematic or guided run before them has failed. */
   readonly runsAllSeeds?: boolean
+  /**
+   * Ends with the block of seeds in which the first run fails, unless the scenario expects a
+   * violation. The seeds must start at 1.
+   */
+  readonly endsAtFailure?: boolean
+  /** With `endsAtFailure`: scenarios that are known to fail, and get only their first block. */
+  readonly failingScenarios?: ReadonlySet<string>
   /** Stops the campaign. Completed work is still reported. */
   readonly signal: AbortSignal
-  /** Called as each task completes, in any order, and each second during the systematic runs. */
+  /** Called with the result of each task, and each second during the systematic runs. */
   readonly progress: (increment: Batch, file: ScenarioFile, isSystematic?: true) => void
   /** Called with the first seed of each distinct failure, once no earlier seed can show it. */
   readonly onFailure?: (failure: Failure, loaded: LoadedScenario) => void
@@ -78,6 +90,8 @@ export interface ScenarioOutcome extends LoadedScenario {
   readonly slowProperty: string | null
   /** False if the campaign stopped before it ran all seeds or saturated its coverage. */
   readonly complete: boolean
+  /** The number of seeds that `endsAtFailure` has left out, if any. */
+  readonly skippedSeeds?: number
   /** Estimates how much coverage further seeds would add; `null` unless requested. */
   readonly novelty: NoveltyEstimator | null
 }
@@ -97,9 +111,6 @@ export interface StoredRuns {
   readonly systematic: RangeFindings | undefined
   readonly getSeeds: (block: SeedRange) => Promise<RangeFindings>
 }
-
-/** Real code gets its first guided runs after this many seeds. */
-const FIRST_BLOCK_LENGTH = 16
 
 const PROGRESS_INTERVAL_MS = 1_000
 
@@ -129,18 +140,28 @@ export class ParallelCampaign {
   private isSaturated = false
   private readonly novelty: NoveltyEstimator | null
   private readonly signal: AbortSignal
+  private readonly endsAtFailure: boolean
+  private readonly isKnownToFail: boolean
+  private hasEndedAtFailure = false
 
   constructor(loaded: LoadedScenario, dispatcher: Dispatcher, options: CampaignOptions) {
     this.loaded = loaded
     this.dispatcher = dispatcher
     this.options = options
     this.novelty = options.untilQuiet === null ? null : new NoveltyEstimator()
+    this.endsAtFailure = options.endsAtFailure === true && loaded.scenario.violates.length === 0
+    this.isKnownToFail =
+      this.endsAtFailure && options.failingScenarios?.has(loaded.file.name) === true
     this.signal = AbortSignal.any([options.signal, this.finished.signal])
     setMaxListeners(0, this.signal)
   }
 
   async run(generation: Generation, stored?: StoredRuns): Promise<GenerationResult> {
     const { scenario } = this.loaded
+    if (this.isKnownToFail) {
+      const [block] = splitByDoubling(generation.seeds, firstBlockLength)
+      return { seeds: await this.runRange(block!), guided: null }
+    }
     const isSearching = this.options.strategy === 'adversary'
     const { firstGuidedRun, isFirst = false } = generation
     const stages = listStages(scenario, this.listBlocks(generation), {
@@ -169,6 +190,7 @@ export class ParallelCampaign {
         if (listFindings(result).some(({ runError }) => runError !== null)) break
         if (!this.options.runsAllSeeds && (systematic?.batch.failed || guided?.batch.failed))
           return { ...result, isCutShort: true }
+        if (this.endsAtFailure && seeds.batch.failed > 0) break
         const { block } = stage
         const findings = await (stored?.getSeeds(block) ?? this.runRange(block, false, [seeds]))
         result = { ...result, seeds: concatFindings(scenario, [seeds, findings]) }
@@ -185,7 +207,7 @@ export class ParallelCampaign {
     return isFirst &&
       this.options.strategy === 'adversary' &&
       interleavesGuidedRuns(this.loaded.scenario)
-      ? splitByDoubling(seeds, FIRST_BLOCK_LENGTH)
+      ? splitByDoubling(seeds, firstBlockLength)
       : [seeds]
   }
 
@@ -201,8 +223,12 @@ export class ParallelCampaign {
   ): Promise<RangeFindings> {
     const { file, scenario } = this.loaded
     const workItem = this.createWorkItem(seeds, isGuided)
-    const findings = await this.dispatcher.run(scenario, workItem, this.signal, (increment) =>
-      this.options.progress(increment, file),
+    const findings = await this.dispatcher.run(
+      scenario,
+      workItem,
+      this.signal,
+      (increment) => this.options.progress(increment, file),
+      this.endsAtFailure && !isGuided,
     )
     if (findings.runError !== null) return findings
     const checkedRuns = new CheckedRuns(scenario)
@@ -236,7 +262,7 @@ export class ParallelCampaign {
     { firstGuidedRun: first, isFirst }: Generation,
     result: GenerationResult,
   ): Promise<RangeFindings | null> {
-    const { scenario } = this.loaded
+    const { file, scenario } = this.loaded
     const { seeds, guided } = result
     const count = countJitterRuns(scenario, seeds.batch)
     if (
@@ -252,7 +278,7 @@ export class ParallelCampaign {
       scenario,
       { ...workItem, isJitter: true },
       this.signal,
-      () => {},
+      (increment) => this.options.progress(increment, file),
     )
     return concatFindings(scenario, [
       ...(guided ? [guided] : []),
@@ -344,12 +370,16 @@ export class ParallelCampaign {
         this.options.onFailure?.(failure, this.loaded)
       this.foundFailures.add(identifyFailure(failure))
     }
-    if (this.isSaturated || isCutShort || this.runError !== null) this.finished.abort()
+    this.hasEndedAtFailure =
+      isComplete && this.endsAtFailure && (batch.failed > 0 || this.isKnownToFail)
+    if (this.isSaturated || this.hasEndedAtFailure || isCutShort || this.runError !== null)
+      this.finished.abort()
     return batch
   }
 
   /** @param requestedSeeds the number of seeds at which the campaign is complete */
   async outcome(requestedSeeds: number): Promise<ScenarioOutcome> {
+    const skippedSeeds = this.hasEndedAtFailure ? requestedSeeds - this.seeds : 0
     return {
       ...this.loaded,
       batch: mergeBatches(emptyBatch(this.loaded.scenario), ...this.partialSums),
@@ -359,6 +389,7 @@ export class ParallelCampaign {
           ? null
           : await describeRunError(this.runError, this.loaded, this.options),
       complete: this.isSaturated || this.seeds >= requestedSeeds,
+      ...(skippedSeeds > 0 && { skippedSeeds }),
       novelty: this.novelty,
     }
   }
@@ -389,7 +420,7 @@ export class ParallelCampaign {
     const workItem = { ...this.createWorkItem({ first, last: first }, true), systematic }
     const ticker = setInterval(() => progress(mergeBatches(), file, true), PROGRESS_INTERVAL_MS)
     const { runError, ...findings } = await this.dispatcher
-      .run(scenario, workItem, this.signal, () => {})
+      .run(scenario, workItem, this.signal, (increment) => progress(increment, file))
       .finally(() => clearInterval(ticker))
     return { ...findings, runError: runError && { ...runError, isSystematic: true } }
   }

@@ -2,7 +2,6 @@ import { randomBytes } from 'node:crypto'
 import type { Redis } from 'ioredis'
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { type Failure, firstFailures } from '../../explore/batch.ts'
-import { formatRunName } from '../../explore/guided/run-name.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
@@ -29,6 +28,8 @@ interface QueueOptions {
   readonly session: {
     /** Reports progress. */
     warn(message: string): void
+    /** Reports a failure as soon as a worker has found it. */
+    printFailure(scenario: string, failure: Failure): void
     /** Aborts the run, which then counts as unsuccessful. */
     giveUp(reason: string): void
   }
@@ -124,7 +125,7 @@ export async function openQueueWorkers({
     const result = (await submit(file, { run }, signal)) as WorkResult
     for (const failure of firstFailures(result.batch)) {
       const key = `${file.path} ${identifyFailure(failure)}`
-      if (!reportedFailures.has(key)) session.warn(formatFailureLine(file.name, failure))
+      if (!reportedFailures.has(key)) session.printFailure(file.name, failure)
       reportedFailures.add(key)
     }
     return result
@@ -250,9 +251,4 @@ function describeJob(job: Job): string {
   if (job.run.isRough) return `rough runs ${seeds.first}..${seeds.last}`
   if (job.run.isJitter) return `jitter runs ${seeds.first}..${seeds.last}`
   return `${isGuided ? 'guided runs' : 'seeds'} ${seeds.first}..${seeds.last}`
-}
-
-/** Formats a failure as one line, for printing before the final report. */
-export function formatFailureLine(scenario: string, { seed, property }: Failure): string {
-  return `✗ ${scenario}, ${formatRunName(seed)}: '${property}' does not hold`
 }

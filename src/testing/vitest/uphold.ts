@@ -35,6 +35,7 @@ import { reportDiagnostics } from '../report-diagnostics.ts'
 import { formatUndecided, replaySavedFailure } from '../saved-plans.ts'
 import { locateScenario } from '../scenario-file.ts'
 import { type ScenarioTest, testScenario } from '../scenario-test.ts'
+import { createFailureAnnouncer } from '../shrinking-progress.ts'
 import { stopAtStartUpCrash } from '../start-up-crash.ts'
 import { type Expectation, getPalette, type MatcherResult, toMatcherResult } from './expectation.ts'
 import { getReplayOptions, getScenario, isInlineTest, isRun } from './received.ts'
@@ -48,7 +49,8 @@ export interface ExplainedOptions extends ReportOptions {
 /** Which runs must uphold the property, and what happens to a failure. */
 export interface UpholdOptions extends ExplainedOptions {
   /**
-   * For a scenario: the number of seeds, starting at 1, or the first and the last seed.
+   * For a scenario: the number of seeds, starting at 1, or the first and the last seed. If it is
+   * given, all of them run even after a failure.
    * @defaultValue 100, or the scenario's `seeds` if no property is named
    */
   readonly seeds?: number | readonly [first: number, last: number]
@@ -230,9 +232,12 @@ function checkScenario(
   const { verdict, violated, text } = testScenario(test, {
     seeds: listSeeds(first, last),
     firstGuidedRun: isGuided ? first : null,
+    // A test that expects a violation must not end at another one.
+    endsAtFailure: options.seeds === undefined && !state.isNot && scenario.violates.length === 0,
     isOfOneProperty: property !== null,
     warnsOfVacuity: true,
     savesFailures: !state.isNot,
+    ...(!state.isNot && { onProgress: createFailureAnnouncer(scenario.title) }),
     ...(!(state.isNot || options.full || options.save) && {
       execute: stopAtStartUpCrash(test.scenario),
     }),

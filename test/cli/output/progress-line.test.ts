@@ -67,9 +67,32 @@ describe('in a terminal, a long run', () => {
       expect(line.length).toBeLessThan(30)
     }
   })
+})
 
-  it('prints no progress line if standard error is not a terminal', { tags: 'slow' }, async () => {
-    const { err } = await command.run(['run', 'ball.ts', '--seeds', '300', '--no-corpus'])
-    expect(err).toBe('')
+describe('in a pipe', () => {
+  it('run, explain and the replay of a guided run show progress during one long run', {
+    tags: 'slow',
+  }, async () => {
+    // Only the first run in a worker thread is slow.
+    const pause = `
+import { isMainThread } from 'node:worker_threads'
+let pauseMs = isMainThread ? 0 : 6_500
+const pause = () => { Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMs); pauseMs = 0 }`
+    command.write('pauses.ts', pause + ballGame.replace('state.balls++', 'pause(); state.balls--'))
+    const lines = [
+      ['run', 'pauses.ts', '--seeds', '2', '--jobs', '2', '--no-corpus'],
+      ['explain', 'pauses.ts', '--seed', '1', '--alone', '--no-corpus'],
+      ['replay', 'pauses.ts', '--seed', 'guided run 1'],
+    ]
+    const results = await Promise.all(
+      lines.map((args) =>
+        command.runInNewProcess([...args, '--stall', '60s'], { keepsProgress: true }),
+      ),
+    )
+    for (const { code, out, err } of results) {
+      expect(err).toMatch(/^lightcone: .* \[\d+ s\]$/m)
+      expect(out).not.toContain('lightcone: ')
+      expect(code).toBe(1)
+    }
   })
 })

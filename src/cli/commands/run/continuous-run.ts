@@ -22,7 +22,6 @@ import {
   ScenarioLog,
 } from '../../../runner/campaign-log/scenario-progress.ts'
 import { computeCodeVersion } from '../../../runner/distributed/code-version.ts'
-import { formatFailureLine } from '../../../runner/distributed/queue-workers.ts'
 import { groupBy, sortBy } from '../../../simulator/data/collections.ts'
 import { formatLogSummary, summarizeLog } from '../../output/campaign-log-summary.ts'
 import { writeLogReport } from '../../pages/campaign-log-page.ts'
@@ -73,7 +72,7 @@ export const runContinuously: RunMode = async (
     onFailure(failure, loaded) {
       nextFlushTime = startTime
       if (settings.onFailure) settings.onFailure(failure, loaded)
-      else session.warn(formatFailureLine(loaded.file.name, failure))
+      else session.printFailure(loaded.file.name, failure)
       const saved =
         options.corpus === false ? [] : saveIfNew(loaded, failure, session.replayed, options.corpus)
       if (saved.length > 0) session.warn(saved.join('\n').trim())

@@ -1,3 +1,4 @@
+import { isUnexpectedFailure } from '../../../corpus/replay-saved.ts'
 import { parseStrategy } from '../../../explore/guided/strategy-names.ts'
 import { countSeeds } from '../../../runner/campaign/generations.ts'
 import { LocalWorkers } from '../../../runner/campaign/local-workers.ts'
@@ -25,6 +26,7 @@ export async function runCommand(
   // With `--for`, the report shows the campaign log instead of a single run.
   const session = new RunSession(isTimed ? { ...options, report: undefined } : options)
   const settings = {
+    endsAtFailure: !hasGivenSeeds && !needsAllSeeds(options),
     stall: session.stall,
     signal: session.signal,
     strategy: parseStrategy(options.strategy),
@@ -52,6 +54,15 @@ export async function runCommand(
   }
 }
 
+/** These options ask for more than a verdict, or divide the work before any result is known. */
+function needsAllSeeds(options: RunCommandOptions): boolean {
+  const { shard, queue, for: duration, untilQuiet, checkDeterminism, json, reporter = [] } = options
+  return (
+    (shard ?? queue ?? duration ?? untilQuiet ?? checkDeterminism ?? json) !== undefined ||
+    reporter.some((name) => name !== 'default')
+  )
+}
+
 async function selectMode(options: RunCommandOptions): Promise<RunMode> {
   if (options.shard !== undefined) return (await import('./shard-run.ts')).runShard
   if (options.for !== undefined) return (await import('./continuous-run.ts')).runContinuously
@@ -62,12 +73,16 @@ const runAll: RunMode = async ({ scenarios, seeds, getSeeds, session, settings }
   await session.begin(scenarios)
   const runs = sumBy(scenarios, (loaded) => countSeeds(getSeeds(loaded)))
   const progress = session.createProgressReporter({ runs })
+  const failingScenarios = new Set(
+    session.replayed.filter(isUnexpectedFailure).map(({ scenario }) => scenario),
+  )
+  const options = { ...settings, workers, progress, failingScenarios }
   // Adjacent scenarios with the same seeds run together, so that they share the threads.
   const groups = [...groupAdjacent(scenarios, (loaded) => getSeeds(loaded).last)]
   async function* runGroups() {
     for (const group of groups)
       if (group === groups[0] || !settings.signal.aborted)
-        yield* runFolders(group, { ...settings, workers, seeds: getSeeds(group[0]!), progress })
+        yield* runFolders(group, { ...options, seeds: getSeeds(group[0]!) })
   }
   return session.conclude(runGroups(), { ...settings, seeds })
 }

@@ -2,11 +2,12 @@ import { setImmediate } from 'node:timers/promises'
 import { writeFileAtomically } from '../../../corpus/atomic-write.ts'
 import { readCorpus, type SavedFailure, type UnreadableFile } from '../../../corpus/corpus.ts'
 import { formatTestCommand } from '../../../corpus/inline-failure.ts'
-import type { SavedOutcome } from '../../../corpus/replay-saved.ts'
+import { isUnexpectedFailure, type SavedOutcome } from '../../../corpus/replay-saved.ts'
 import { formatCommand } from '../../../corpus/shell-command.ts'
 import type { Failure } from '../../../explore/batch.ts'
 import { describeCause } from '../../../explore/explain/states-read.ts'
 import { describeFaultRate } from '../../../explore/guided/fault-rate.ts'
+import { formatFailureLine } from '../../../runner/campaign/failure-line.ts'
 import { checkReproducible } from '../../../runner/campaign/failure-recheck.ts'
 import { countSeeds, type SeedRange } from '../../../runner/campaign/generations.ts'
 import type {
@@ -23,9 +24,9 @@ import { hasScenarioFile, type ScenarioFile } from '../../../runner/loader/scena
 import { type LoadedScenario, loadScenario } from '../../../runner/loader/scenario-loader.ts'
 import type { ExportTarget } from '../../../runner/reports/export-file.ts'
 import { exportRun } from '../../../runner/reports/run-export.ts'
-import { groupBy, sum, sumBy } from '../../../simulator/data/collections.ts'
+import { groupBy, sumBy } from '../../../simulator/data/collections.ts'
 import { pluralize } from '../../../simulator/kernel/number-format.ts'
-import { formatTime, type Micros, parseTime } from '../../../simulator/kernel/time.ts'
+import { type Micros, parseTime } from '../../../simulator/kernel/time.ts'
 import { hasExternalNodes } from '../../../simulator/simulation/scenario/event-cost.ts'
 import { planOf } from '../../../simulator/simulation/scenario/plan.ts'
 import { getMessage, hasOwnMessage } from '../../../simulator/trace/violation-text.ts'
@@ -34,7 +35,6 @@ import { type ExportOptions, parseExportTarget } from '../../options/export-targ
 import { getSeedArgs } from '../../options/parameters.ts'
 import { parseReporters, type ReporterOptions, type Reporters } from '../../options/reporters.ts'
 import { console, writeJsonLine } from '../../output/console.ts'
-import { ProgressLine } from '../../output/progress-line.ts'
 import {
   formatRunDetails,
   formatRunTotals,
@@ -47,6 +47,7 @@ import { formatAnnotations } from '../../reporters/github-actions.ts'
 import { formatJunit } from '../../reporters/junit.ts'
 import { adjustExitCodeIfIncomplete, computeExitCode, GAVE_UP } from './run-exit-code.ts'
 import { printJson } from './run-json.ts'
+import { type ProgressGoal, RunProgress } from './run-progress.ts'
 
 /** The reporting options shared by `run` and `merge`. */
 export interface ReportingOptions extends ReporterOptions, ExportOptions {
@@ -84,7 +85,7 @@ export class RunSession {
   private readonly options: ReportingOptions
   private readonly exportTo: ExportTarget | null
   private readonly reporters: Reporters
-  private readonly progressLine = new ProgressLine()
+  private readonly progress = new RunProgress()
   private readonly startTime = Date.now()
   private scenarios: readonly LoadedScenario[] = []
   private unreadable: readonly UnreadableFile[] = []
@@ -116,12 +117,14 @@ export class RunSession {
       if (signal.aborted) break
       const saved = await selectSavedFailures(corpus.saved, loaded.file)
       if (saved.length === 0) continue
-      this.progressLine.show(
+      this.progress.line.show(
         () => `${pluralize(saved.length, 'saved failure')} first: ${loaded.file.name}`,
       )
       const savedOutcomes = await replaySavedFailures(loaded, saved, stall)
       for (const outcome of savedOutcomes) this.printJsonLine({ type: 'saved', ...outcome })
       replayed.push(...savedOutcomes)
+      for (const { scenario, path, property } of savedOutcomes.filter(isUnexpectedFailure))
+        this.progress.announce(scenario, `✗ ${path}: '${property}' still does not hold`)
     }
   }
 
@@ -138,13 +141,19 @@ export class RunSession {
 
   /** Prints a message to standard error immediately, outside the report. */
   warn(text: string): void {
-    this.progressLine.clear()
+    this.progress.line.clear()
     console.error(text)
+  }
+
+  /** Prints a failure to standard error immediately, outside the report. */
+  printFailure(scenario: string, failure: Failure): void {
+    this.progress.skipAnnouncement(scenario)
+    this.warn(formatFailureLine(scenario, failure))
   }
 
   /** Prints report text, to standard error if standard output carries JSON or XML. */
   printReport(text: string): void {
-    this.progressLine.clear()
+    this.progress.end()
     if (this.options.json || this.reporters.junit?.path === null) console.error(text)
     else console.log(text)
   }
@@ -157,33 +166,8 @@ export class RunSession {
   /**
    * Returns a callback that updates the progress line toward a number of runs or a duration in ms.
    */
-  createProgressReporter(
-    goal: { readonly runs: number } | { readonly time: number },
-  ): CampaignOptions['progress'] {
-    const startTime = Date.now()
-    let done = 0
-    let failed = 0
-    let faultCount = 0
-    return (increment, file, isSystematic) => {
-      if (isSystematic) {
-        const elapsed = Math.round((Date.now() - startTime) / 1000)
-        this.progressLine.show(() => `failing each call in turn, ${elapsed} s so far: ${file.name}`)
-        return
-      }
-      done += increment.seeds
-      failed += increment.failed
-      faultCount += sum(Object.values(increment.faults))
-      this.progressLine.show(() => {
-        const elapsedMs = Math.max(1, Date.now() - startTime)
-        const remainingMs =
-          'runs' in goal
-            ? ((goal.runs - done) * elapsedMs) / Math.max(1, done)
-            : goal.time - elapsedMs
-        const rate = (done * 1000) / elapsedMs
-        const left = formatTime(Math.round(Math.max(0, remainingMs) / 1000) * 1_000_000)
-        return `${done}${'runs' in goal ? `/${goal.runs}` : ''} runs, ${rate.toFixed(rate < 1 ? 2 : 0)}/s, ${failed} failed, ${faultCount} faults fired, ${left} left: ${file.name}`
-      })
-    }
+  createProgressReporter(goal: ProgressGoal): CampaignOptions['progress'] {
+    return this.progress.createReporter(goal)
   }
 
   /** Waits for the outcomes, saves new failures, prints the report and returns the exit code. */
@@ -194,7 +178,8 @@ export class RunSession {
     const { options, signal, scenarios, replayed, unreadable } = this
     const scenarioCount = scenarios.length
     const { outcomes, elapsedMs } = await this.collect(pending)
-    const status = new ProgressLine()
+    const status = this.progress.line
+    status.showIfSlow(() => 'repeating and saving the failures')
     if (outcomes.some(({ scenario, batch }) => batch.failed > 0 && hasExternalNodes(scenario)))
       status.show(() => 'repeating the failure with fresh processes')
     const failures = await this.saveAndDescribeFailures(outcomes, until).finally(() =>
@@ -256,7 +241,7 @@ export class RunSession {
         this.warn(describeSlowProperty(outcome.file.name, outcome.slowProperty))
       if (options.json) printJson(outcome, replayed)
     }
-    this.progressLine.clear()
+    this.progress.line.clear()
     return { outcomes, elapsedMs }
   }
 

@@ -4,6 +4,7 @@ import { formatCommand } from '../../../corpus/shell-command.ts'
 import { formatRunName } from '../../../explore/guided/run-name.ts'
 import { parseShard, type Shard } from '../../../explore/shard.ts'
 import { concatFindings, Dispatcher } from '../../../runner/campaign/dispatcher.ts'
+import { formatFailureLine } from '../../../runner/campaign/failure-line.ts'
 import {
   clipRanges,
   countSeeds,
@@ -17,7 +18,6 @@ import {
   ParallelCampaign,
 } from '../../../runner/campaign/parallel-campaign.ts'
 import { computeCodeVersion } from '../../../runner/distributed/code-version.ts'
-import { formatFailureLine } from '../../../runner/distributed/queue-workers.ts'
 import {
   type ShardedRun,
   type Slice,
