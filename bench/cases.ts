@@ -1,4 +1,10 @@
-import { measureDemo, measureShrinking, measureUserRaftSeed } from './cases/first-minute.ts'
+import {
+  measureDemo,
+  measureFirstFailure,
+  measurePass,
+  measureShrinking,
+  measureUserRaftSeed,
+} from './cases/first-minute.ts'
 import { measureTimeToVerdict } from './cases/first-second.ts'
 import { fleetCampaign } from './cases/fleet.ts'
 import { gossipAmong } from './cases/growth.ts'
@@ -24,6 +30,8 @@ export const cases: Readonly<Record<string, (...args: string[]) => number | Prom
   'verify-threads': (name, jobs) => parallelSearch(name!, jobs!),
   verdict: (mode) => measureTimeToVerdict(mode!),
   demo: measureDemo,
+  'first-failure': (...flags) => measureFirstFailure(flags),
+  pass: (...flags) => measurePass(flags),
   shrinking: (operations) => measureShrinking(operations!),
   contest: (work, tool) => measureContest(work!, tool!),
 }

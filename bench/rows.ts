@@ -115,6 +115,21 @@ export const rows: readonly Row[] = [
     figure: 'contest crdt lightcone',
     unit: 'ms',
   },
+  {
+    title: 'Time to the first failure: bare `run` of a Raft that forgets its vote',
+    figure: 'first-failure',
+    unit: 'ms',
+  },
+  {
+    title: 'Time to the first failure: bare `run` / `--seeds 16`',
+    figure: 'first-failure',
+    against: 'first-failure --seeds 16',
+  },
+  {
+    title: 'Seeds that pass: bare `run` / `--seeds 100`',
+    figure: 'pass',
+    against: 'pass --seeds 100',
+  },
   { title: '`lightcone demo`', figure: 'demo', unit: 'ms' },
   {
     title: 'Shrinking a fixed list of 200 operations / 20',

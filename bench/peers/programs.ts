@@ -9,6 +9,8 @@ export interface Program {
   readonly command: readonly string[]
   /** Extracts that number from the output. By default it is on a line of its own. */
   readonly count?: RegExp
+  /** The expected exit code, by default 0. */
+  readonly exitCode?: number
 }
 
 /**
@@ -73,10 +75,11 @@ export const inSpin: Build = ([managers]) => {
  * CPU time of a whole process in seconds.
  * @throws Error unless it reports exactly `expected` units of work.
  */
-export function measureCpuTime({ command, count = /^(\d+)$/m }: Program, expected: number): number {
+export function measureCpuTime(program: Program, expected: number): number {
+  const { command, count = /^(\d+)$/m, exitCode = 0 } = program
   const { status, stdout, stderr } = spawnSync(
     'bash',
-    ['-c', '"$@" && times', 'bash', ...command],
+    ['-c', `"$@"; [ $? = ${exitCode} ] && times`, 'bash', ...command],
     {
       cwd: project,
       encoding: 'utf8',
