@@ -4,13 +4,14 @@ import * as is from '../../simulator/options/checks.ts'
 import { pinParameters } from '../../simulator/simulation/scenario/parameters.ts'
 import { hasRoughRuns } from '../../simulator/simulation/scenario/rough-runs.ts'
 import { isScenario, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { corpusChecks, type ReportOptions, reportChecks } from '../failure-options.ts'
+import { corpusChecks, explanationChecks } from '../failure-options.ts'
 import { plainPalette } from '../palette.ts'
 import { locateScenario } from '../scenario-file.ts'
 import { testScenario } from '../scenario-test.ts'
+import type { ExplainedOptions } from './uphold.ts'
 
 /** The options of {@link testSuite}. */
-export interface TestSuiteOptions extends ReportOptions {
+export interface TestSuiteOptions extends ExplainedOptions {
   /**
    * The number of seeds, which are divided among the tests.
    * @defaultValue the scenario's `seeds`, or else 100
@@ -21,12 +22,17 @@ export interface TestSuiteOptions extends ReportOptions {
    * @defaultValue `corpus` in the project
    */
   readonly corpus?: string | false
+  /**
+   * Whether to save a new failure in the corpus, shrunk.
+   * @defaultValue false
+   */
+  readonly save?: boolean
 }
 
 const checkOptions = is.options<TestSuiteOptions>({
-  ...reportChecks,
+  ...explanationChecks,
+  ...corpusChecks,
   seeds: is.integer(),
-  corpus: corpusChecks.corpus,
 })
 
 /** The number of rough runs per seed, with which they add about a quarter to the time. */
@@ -87,7 +93,7 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
   }
 
   function runCampaign(scenario: Scenario, seedCount: number, firstGuidedRun: number | null) {
-    const location = locateScenario(suite, { test: expect.getState().testPath })
+    const location = locateScenario(suite, { file: options.file, test: expect.getState().testPath })
     return testScenario(
       { scenario, location, isDeclared: true, options },
       { seeds: listSeeds(1, seedCount), failuresMax: 1, firstGuidedRun },
