@@ -63,6 +63,7 @@ export function defineExternalNode(
   return {
     ...definition!,
     isExternal: true,
+    isUserKind: true,
     boot: (state, ctx) =>
       handle(state as State, { event: 'boot', disk: (state as State).disk }, ctx),
     on: new CatchAllHandlers(() => onMessage),

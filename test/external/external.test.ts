@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { maelstrom } from '../../src/entries/maelstrom.ts'
+import { findBase } from '../../src/explore/departures/base.ts'
 import { external } from '../../src/external/external.ts'
 import { at, crash, ms, Simulation, scenario, simulate } from '../../src/lightcone.ts'
 import { Checkpoint } from '../../src/simulator/simulation/checkpoints.ts'
@@ -17,6 +18,10 @@ describe('an external node', { tags: 'posix' }, () => {
     expect(run(counter({ flaw: 'forgets' }), { faults }).violations).toMatchObject([
       { property: 'unique ids' },
     ])
+  })
+
+  it('has no base to depart from, although it has an option named bug', () => {
+    expect(findBase(counter({ bug: 'its own' }))).toBeNull()
   })
 
   it('sets timers, and deletes keys', () => {

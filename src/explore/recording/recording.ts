@@ -29,12 +29,12 @@ export interface RecordedNode {
 
 /** Returns what the viewer needs to know of a node's definition. */
 export function describeKind({ kind, definition }: NodeSpec): Omit<RecordedNode, 'id' | 'comes'> {
-  const { client, lane, isUserKind, isExternal } = definition
+  const { client, lane, isUserKind } = definition
   return {
     kind,
     client,
     ...(lane && { lane }),
-    ...((isUserKind || isExternal) && { isUserKind: true }),
+    ...(isUserKind && { isUserKind: true }),
   }
 }
 
