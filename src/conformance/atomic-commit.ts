@@ -41,6 +41,10 @@ const checkOptions = is.options<AtomicCommitSuiteOptions>({
   nonBlocking: is.boolean(),
 })
 
+/** `checkConformance` has no suite for this problem. */
+const adviceForRealCode =
+  'For async code and programs, use simulated from lightcone/inline, with checks of your own.'
+
 /**
  * The conformance suite for commit protocols such as two-phase commit. The coordinator answers each
  * `CommitRequest` with a `CommitResponse`. Participants output
@@ -57,9 +61,10 @@ export function atomicCommitSuite(
   const { nonBlocking = false } = checkOptions(options, 'atomicCommitSuite()')
   const { coordinator, participant } = checkProtocol(protocol, 'the roles of atomicCommitSuite()')
   const createParticipant = () => participant({ resource: appendResource })
-  getProtocolKind(participant, createParticipant, 'the participant of atomicCommitSuite()')
-  const where = 'the coordinator of atomicCommitSuite()'
-  const kind = getProtocolKind(coordinator, coordinator, where)
+  const getKind = (role: keyof CommitProtocol, create: () => NodeSpec) =>
+    getProtocolKind(protocol[role], create, `the ${role} of atomicCommitSuite()`, adviceForRealCode)
+  getKind('participant', createParticipant)
+  const kind = getKind('coordinator', coordinator)
   return defineSuite(
     {
       title: `${kind} implements atomic commit`,

@@ -256,26 +256,44 @@ function createBounds(nodes: Nodes, tolerates: Tolerance): VerifyBounds {
   }
 }
 
+const adviceForRealCode =
+  'For async code and programs, use checkConformance(problem, adapter) from lightcone/inline.'
+
 /**
  * Validates a protocol given to a suite, and returns its node kind.
  * @param create Calls the protocol's factory as the suite will.
+ * @param advice Says how to test async code and programs instead.
  */
-export function getProtocolKind(protocol: unknown, create: () => unknown, where: string): string {
+export function getProtocolKind(
+  protocol: unknown,
+  create: () => unknown,
+  where: string,
+  advice = adviceForRealCode,
+): string {
+  const refuseRealCode = (value: unknown) =>
+    is.ensure(
+      !isRealCode(value),
+      `Expected ${where} to be made by defineNode, defineProgram or external, got ${typeof value === 'function' ? 'a function' : 'a program'}. ${advice}`,
+    )
+  // An async function would reject, for lack of the node that `sim.node` passes.
+  if (typeof protocol !== 'function' || protocol.constructor.name === 'AsyncFunction')
+    refuseRealCode(protocol)
   is.satisfying(
     'a node definition such as raft, or a function that calls one',
     (value) => typeof value === 'function',
   )(protocol, where)
   const spec = create()
-  const isAsync = typeof spec === 'function' && !('kind' in spec)
-  // `isReal` marks a program.
-  const isProgram = is.isObject(spec) && is.isObject(spec.definition) && spec.definition.isReal
-  is.ensure(
-    !isAsync && !isProgram,
-    `Expected ${where} to return a handler node, got ${isAsync ? 'a function' : 'a program'}. Test async code and programs in vitest, with checkConformance(problem, adapter) from lightcone/inline, which has suites for sync, replicated logs and consensus.`,
-  )
+  refuseRealCode(spec)
   is.ensure(
     is.isObject(spec) && spec.definition !== undefined,
-    `Expected ${where} to return a node, as in (options) => raft({ ...options, batch: 1 }).`,
+    `Expected ${where} to return a node, as in (options) => raft({ ...options, batch: 1 }). ${advice}`,
   )
   return String(spec.kind)
+}
+
+/** Whether a value is a program, or could be the function of an async node. */
+function isRealCode(value: unknown): boolean {
+  return typeof value === 'function'
+    ? !('kind' in value)
+    : is.isObject(value) && is.isObject(value.definition) && value.definition.isReal === true
 }

@@ -4,7 +4,7 @@ import { UsageError } from '../simulator/kernel/errors.ts'
 import { seconds } from '../simulator/kernel/time.ts'
 import * as is from '../simulator/options/checks.ts'
 import { refuseExtraArgument } from '../simulator/options/extra-arguments.ts'
-import type { Parameters } from '../simulator/simulation/scenario/scenario.ts'
+import { isScenario, type Parameters } from '../simulator/simulation/scenario/scenario.ts'
 import { findCallerFile } from '../testing/caller-file.ts'
 import { AssertionCoverage } from './checks/assertion-coverage.ts'
 import { enterOuterProperty } from './generated/outer-property.ts'
@@ -44,6 +44,10 @@ export function simulated<Operation = unknown, Drawn = Parameters>(
   body: (sim: Sim<Operation, Drawn>) => unknown,
 ): Promise<SimulatedResult> {
   refuseExtraArgument('simulated', 2, arguments)
+  is.ensure(
+    !isScenario(options),
+    'Expected the options of simulated(options, body), got a scenario or a suite. To test one, use toUphold or testSuite from lightcone/vitest.',
+  )
   return simulateVariants(options as unknown as SimulatedOptions, body as (sim: Sim) => unknown)
 }
 

@@ -27,9 +27,18 @@ export function selectCheckedVariant(scenario: Scenario): Scenario {
 export function requireBounds({ verify: bounds, title }: Scenario): VerifyBounds {
   if (bounds === null)
     throw new UsageError(
-      `Expected the scenario '${title}' to declare bounds for verification, such as verify: { crashes: 1, timeouts: 2 }, got none.`,
+      `Expected the scenario '${title}' to declare bounds for verification, such as verify: { crashes: 1, timeouts: 2 }, got none. If it cannot have bounds, like the suites for logs and placement, use lightcone run.`,
     )
   return bounds
+}
+
+/** Comes before the check of the bounds, which would be written in vain. */
+function requireModelledNodes({ title, nodes }: Scenario): void {
+  for (const [id, { kind, definition }] of Object.entries(nodes))
+    if (definition.isReal)
+      throw new UsageError(
+        `Expected the nodes of '${title}' to be made by defineNode, defineProgram or external when it is verified, but ${id} (${kind}) is a real ${definition.database ? 'database' : 'program'}, whose memory can't be copied; use lightcone run instead.`,
+      )
 }
 
 /** @throws UsageError if the scenario uses a feature that the model checker cannot explore. */
@@ -42,10 +51,6 @@ function requireSearchable(scenario: Scenario, bounds: VerifyBounds): void {
     if (isLater)
       throw new UsageError(
         `Expected the nodes of '${title}' to be there from the beginning when it is verified, because the model checker cannot add or remove nodes, but ${id} is declared with later(…); leave it out, or declare it without.`,
-      )
-    if (definition.isReal)
-      throw new UsageError(
-        `Expected the nodes of '${title}' to be made by defineNode or defineProgram when it is verified, but ${id} (${kind}) is a real program, whose memory can't be copied; run it over many seeds instead.`,
       )
     if (definition.run !== null && (bounds.symmetry ?? []).length > 0)
       throw new UsageError(
@@ -164,6 +169,7 @@ export function prepareSearch(
   overrides?: VerifyBounds,
 ): SearchSetup & { readonly seed: string } {
   const scenario = selectCheckedVariant(original)
+  requireModelledNodes(scenario)
   const bounds = { ...requireBounds(scenario), ...withoutUndefined(overrides) }
   requireSearchable(scenario, bounds)
   // Draw the clients' operations from the seed. An empty `swarm` keeps the seed from drawing

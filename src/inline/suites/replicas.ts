@@ -2,6 +2,7 @@ import { increment } from '../../simulator/data/collections.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import type { NodeSpec } from '../../simulator/node/definition.ts'
 import { abbreviate } from '../../simulator/trace/abbreviate.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
 import { findCurrentNode } from '../run/incarnation.ts'
@@ -63,12 +64,14 @@ export class Replicas {
       const value = await start!(node, createContext(node))
       if (value === undefined)
         throw refuse('start to return the value that submit and read get', value)
+      refuseModelledNode(problem, value)
       return value
     }
     if (typeof server === 'function')
       sim.node('server', (node) => server(node, createContext(node)))
     else if (server !== undefined) sim.node('server', server)
     const spec = program?.({ nodes })
+    refuseModelledNode(problem, spec)
     for (const name of nodes)
       this.handles.set(name, spec ? sim.node(name, spec) : sim.node(name, startReplica))
   }
@@ -219,5 +222,22 @@ export class Replicas {
 function refuse(expected: string, got: unknown): UsageError {
   return findCurrentNode()!.run.refuse(
     new UsageError(`Expected the adapter's ${expected}, got ${shortJson(got)}.`),
+  )
+}
+
+const alternativesForModelledNodes: Readonly<Record<ProblemName, string>> = {
+  sync: 'scenario from lightcone, with properties of your own',
+  'replicated-log': 'replicatedLogSuite from lightcone/conformance',
+  consensus: 'consensusSuite from lightcone/conformance',
+}
+
+/** An adapter's functions cannot send a message to a handler, generator or external node. */
+function refuseModelledNode(problem: ProblemName, replica: unknown): void {
+  const definition = (replica as Partial<NodeSpec> | null | undefined)?.definition
+  if (!(definition?.on instanceof Map) || definition.isReal) return
+  throw findCurrentNode()!.run.refuse(
+    new UsageError(
+      `Expected the replicas of checkConformance() to be async code or programs, got a node made by defineNode, defineProgram or external. For those, use ${alternativesForModelledNodes[problem]}.`,
+    ),
   )
 }

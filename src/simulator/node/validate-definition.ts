@@ -125,7 +125,9 @@ function validatePersistence(parts: AnyNodeParts | AnyProgramParts, where: strin
  */
 export function checkNodeSpec(value: unknown, where: string): NodeSpec {
   if (is.isObject(value) && value.definition !== undefined) return value as unknown as NodeSpec
+  const mayBeAsyncCode = typeof value === 'function' && !('kind' in value)
+  const advice = mayBeAsyncCode ? ' For async code, use simulated from lightcone/inline.' : ''
   throw invalid(
-    `Expected ${where} to be made by a definition, such as raft({ … }), got ${formatValue(value)}; is a call () missing?`,
+    `Expected ${where} to be made by a definition, such as raft({ … }), got ${formatValue(value)}; is a call () missing?${advice}`,
   )
 }

@@ -183,6 +183,7 @@ it('refuses an adapter that it would misread', async () => {
 it('is suggested by the suites for handler nodes', { tags: 'slow' }, () => {
   expect(() => consensusSuite(() => async () => {})).toThrow(/checkConformance/)
   expect(() => consensusSuite(() => program('./gossip-server.mjs'))).toThrow(/checkConformance/)
+  expect(() => consensusSuite(program('./gossip-server.mjs'))).toThrow(/checkConformance/)
 })
 
 it('refuses replicas that share a store, although they exchange messages', async () => {
