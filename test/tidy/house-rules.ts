@@ -13,6 +13,8 @@ const spyTests = 'test/inline/globals/spies.test.ts'
 const projectTests = [
   'test/tidy.test.ts',
   'test/tidy/',
+  'test/combinations.test.ts',
+  'test/combinations/',
   'test/json-keys.test.ts',
   'test/json-keys/',
   'test/failing-properties.test.ts',
