@@ -1,34 +1,20 @@
 // Lays out the API reference. Each declaration is described once: on the page of its protocol or
 // tool if the root import path does not have it or takes it from there, and else on its group's.
-import { existsSync } from 'node:fs'
 import { formatTable } from '../markdown-table.ts'
 import type { Docstring, Export, Member, Module } from './exports.ts'
 import { FIRST_NAMES, findGroup, GROUPS } from './groups.ts'
+import { findImportPath, type ImportPath, TIERS } from './import-paths.ts'
 import { formatPlantedBugs } from './planted-bugs.ts'
+import { readUsedNames } from './used-names.ts'
 
 export const REFERENCE_FOLDER = 'docs/reference'
 
 const NOTICE = '<!-- Generated from the docstrings: npm run reference -->'
-
-/** The import paths that are not a protocol or a system, with their purposes and manual pages. */
-const TOOLS: Readonly<Record<string, readonly [purpose: string, manual: string]>> = {
-  inline: ['test your async code and npm packages in a vitest test', 'inline'],
-  host: ['run a whole Node program as a node', 'programs'],
-  probe: ['report from inside such a program', 'programs'],
-  databases: ['run real databases as nodes', 'databases'],
-  external: ['run a program in any language as a node', 'external'],
-  maelstrom: ["run programs that speak Maelstrom's protocol", 'maelstrom'],
-  vitest: ['match scenarios with `expect`', 'tests'],
-  'fast-check': ['generate plans with fast-check', 'tests'],
-  'vitest-pool': ['keep threads warm in watch mode', 'tests'],
-  conformance: ['run ready-made suites on your protocol', 'conformance'],
-  course: ['write exercises', 'learning'],
-  core: ['import the most common names with a shorter start-up', 'typescript'],
-}
+const UNUSED_NAMES_TITLE = 'Names that no guide uses'
 
 /**
  * Returns the text of each page by file name.
- * @throws Error if an export has no group or no docstring.
+ * @throws Error if an export has no group or no docstring, or an import path has no tier.
  */
 export function createPages(modules: readonly Module[]): Map<string, string> {
   checkDocstrings(modules)
@@ -68,6 +54,7 @@ class Layout {
   readonly subpaths: readonly Module[]
   private readonly root: Module
   private readonly entries: Entry[] = []
+  private readonly usedNames = readUsedNames()
 
   constructor(modules: readonly Module[]) {
     this.root = modules.find(({ path }) => path === 'lightcone')!
@@ -93,10 +80,6 @@ class Layout {
         return [index === 0 ? subject : '', formatLink(entry), this.formatSummary(entry)]
       }),
     )
-    const tools = Object.entries(TOOLS).filter(([page]) =>
-      this.subpaths.some((module) => getPage(module) === page),
-    )
-    const others = this.subpaths.map(getPage).filter((page) => !(page in TOOLS))
     return [
       '# API reference',
       `These ${firstNames.length} names from \`lightcone\` are enough for most scenarios. Nodes do everything else through [\`ctx\`](context.md). To test existing code, you also need ${formatLink(this.entries.find(({ name }) => name === 'simulated')!)} from \`lightcone/inline\`.`,
@@ -107,19 +90,37 @@ class Layout {
         GROUPS.map(({ page, title }) => [
           `[${title}](${page}.md)`,
           this.entries
-            .filter((entry) => entry.page === page && entry.kind !== 'type')
+            .filter((entry) => entry.page === page && this.isUsedValue(entry))
             .map(formatLink)
             .join(', '),
         ]),
       ),
-      '## Other import paths',
+      ...this.formatImportPaths(),
+      `## ${UNUSED_NAMES_TITLE}`,
+      this.entries
+        .filter((entry) => GROUPS.some(({ page }) => page === entry.page))
+        .filter((entry) => this.isUnusedValue(entry))
+        .map(formatLink)
+        .join(', '),
+    ]
+  }
+
+  private formatImportPaths(): string[] {
+    const formatPath = ({ name, manual }: ImportPath) => {
+      if (name === '') return '[`lightcone`](#by-task)'
+      const hasPage = this.subpaths.some((module) => getPage(module) === name)
+      return `[\`lightcone/${name}\`](${hasPage ? name : `../${manual}`}.md)`
+    }
+    return [
+      '## Import paths',
+      'The tiers are for orientation: every path [keeps working](../development.md#compatibility) in later releases. Most protocols and systems have [planted bugs](planted-bugs.md).',
+      TIERS.map(({ title, description }) => `- **${title}:** ${description}.`).join('\n'),
       formatTable(
-        ['Import path', 'Use it to'],
-        tools.map(([page, [purpose]]) => [`[\`lightcone/${page}\`](${page}.md)`, purpose]),
+        ['Tier', 'Import path', 'Contents'],
+        TIERS.flatMap(({ title, paths }) =>
+          paths.map((path) => [title, formatPath(path), path.purpose]),
+        ),
       ),
-      '## Protocols and systems',
-      'Import each from its own path, such as `lightcone/raft`. Raft, Paxos, the commit protocols and consistent hashing are also exported from `lightcone`. Most have [planted bugs](planted-bugs.md).',
-      others.map((page) => `[${page}](${page}.md)`).join(', '),
     ]
   }
 
@@ -154,15 +155,12 @@ class Layout {
 
   formatModule(module: Module): string[] {
     const page = getPage(module)
-    const manual = [TOOLS[page]?.[1], `protocols/${page}`, `systems/${page}`].find((name) =>
-      existsSync(`docs/${name}.md`),
-    )
     const elsewhere = module.exports
       .map((one) => this.find(one)!)
       .filter((entry) => entry.page !== page)
     return [
       `# ${module.path}`,
-      ...(manual === undefined ? [] : [`See also [the manual](../${manual}.md).`]),
+      `See also [the manual](../${findImportPath(page).manual}.md).`,
       ...(elsewhere.length === 0 ? [] : [`It re-exports ${elsewhere.map(formatLink).join(', ')}.`]),
       ...this.formatEntries(page),
     ]
@@ -179,13 +177,25 @@ class Layout {
     return [
       ...formatSection(
         'Functions, constants and classes',
-        entries.filter(({ kind }) => kind !== 'type'),
+        entries.filter((entry) => this.isUsedValue(entry)),
       ),
       ...formatSection(
         'Types',
         entries.filter(({ kind }) => kind === 'type'),
       ),
+      ...formatSection(
+        UNUSED_NAMES_TITLE,
+        entries.filter((entry) => this.isUnusedValue(entry)),
+      ),
     ]
+  }
+
+  private isUsedValue({ kind, name }: Entry): boolean {
+    return kind !== 'type' && this.usedNames.has(name)
+  }
+
+  private isUnusedValue({ kind, name }: Entry): boolean {
+    return kind !== 'type' && !this.usedNames.has(name)
   }
 
   private add(one: Export, page: string): void {
