@@ -2,6 +2,7 @@ name: CI
 
 on:
   push:
+    branches: ['**']
   pull_request:
   schedule:
     - cron: '17 2 * * *'
@@ -15,7 +16,7 @@ jobs:
     if: github.event_name == 'push' || github.event_name == 'pull_request'
     runs-on: ubuntu-latest
     # .ci/run installs Chromium and Redis from Debian, which needs Debian and root.
-    container: node:20-bookworm
+    container: node:24-bookworm
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v4
@@ -32,6 +33,7 @@ jobs:
         include:
           - { os: windows-latest, node: 22 }
           - { os: macos-latest, node: 24 }
+          - { os: ubuntu-latest, node: 20 }
           - { os: ubuntu-latest, node: latest }
     steps:
       - uses: actions/checkout@v4

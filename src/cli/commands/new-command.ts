@@ -164,7 +164,7 @@ function isCommonJs(project: string): boolean {
 
 /**
  * Returns the commands that install what the test needs. lightcone is packed from the running copy,
- * because the package of that name in the registry is unrelated.
+ * because the registry may not have this version.
  */
 function formatInstallCommands(project: string): string[] {
   const vitest = isInstalled('vitest', project) ? [] : ['vitest']
