@@ -2,7 +2,6 @@ name: CI
 
 on:
   push:
-    branches: ['**']
   pull_request:
   schedule:
     - cron: '17 2 * * *'
