@@ -6,7 +6,7 @@ import { isolateNodes, type Owner } from './isolate-nodes.ts'
 
 type Exports = Record<string, unknown>
 
-/** A student's compiled files. Each call evaluates them anew, and fills `exports`. */
+/** A student's compiled files. Each call evaluates them again, and fills `exports`. */
 export type AnswerModule = (
   exports: Exports,
   importLibrary: (specifier: string) => Exports,
