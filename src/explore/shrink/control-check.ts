@@ -10,7 +10,10 @@ import { mapValues } from '../../simulator/data/collections.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
-import type { Violation } from '../../simulator/simulation/properties/violation.ts'
+import {
+  getInitialMessage,
+  type Violation,
+} from '../../simulator/simulation/properties/violation.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { PinnedNetwork } from '../../simulator/simulation/transport/pinned-network.ts'
@@ -121,8 +124,9 @@ export class ControlCheck {
   }
 
   /** Lists the words of a message, without data and node names. An error is identified by its place. */
-  private listWords({ message, origin }: Violation): string[] {
-    const text = origin === undefined ? message.replace(/"[^"]*"|[{[].*[}\]]/g, '') : ''
+  private listWords(violation: Violation): string[] {
+    if (violation.origin !== undefined) return []
+    const text = getInitialMessage(violation).replace(/"[^"]*"|[{[].*[}\]]/g, '')
     return text.split(/[^\w-]+/).filter((word) => /^\D+$/.test(word) && !this.scenario.nodes[word])
   }
 

@@ -3,6 +3,7 @@ import { explain } from '../../../src/explore/explain/explain.ts'
 import { shrink } from '../../../src/explore/shrink/shrink.ts'
 import { always } from '../../../src/simulator/checkers/always.ts'
 import { eventually } from '../../../src/simulator/checkers/eventually.ts'
+import type { Property } from '../../../src/simulator/checkers/property.ts'
 import { at, crash, restart } from '../../../src/simulator/faults/fault.ts'
 import { ms, seconds } from '../../../src/simulator/kernel/time.ts'
 import { cluster, defineNode, defineProgram } from '../../../src/simulator/node/define-node.ts'
@@ -226,4 +227,23 @@ describe('a shrunk plan passes once the bug is fixed', () => {
     }
     expectFixToPass(create([]), create(['pings']))
   })
+})
+
+it('shrinking does not compute the costly message of any trial', () => {
+  let explanations = 0
+  const isBrief: Property = {
+    name: 'is brief',
+    type: 'history',
+    kinds: [],
+    monitor: () => ({
+      ended: ({ at }) => (at >= ms(20) ? 'too long' : null),
+      explained: () => `too long, explained ${++explanations} times`,
+      exercised: () => 1,
+    }),
+  }
+  const counted = { ...createScenario([]), holds: [isBrief] }
+  const { trials, run } = shrink(counted, planOf(counted, 1), 'is brief')
+  expect(trials).toBeGreaterThan(3)
+  expect(explanations).toBe(0)
+  expect(run.violations[0]!.message).toMatch(/^too long, explained/)
 })

@@ -24,6 +24,9 @@ export interface Violation {
   readonly unknownNode?: string
 }
 
+/** For each violation with a lazy message, the message that its property reported at first. */
+const initialMessages = new WeakMap<Violation, string>()
+
 /** Returns a violation whose message is computed on first access. */
 export function withLazyMessage(violation: Violation, computeMessage: () => string): Violation {
   let cached: string | null = null
@@ -32,8 +35,18 @@ export function withLazyMessage(violation: Violation, computeMessage: () => stri
     return cached
   }
   // Spreading would compute the message that it has, which may be lazy too.
-  return Object.defineProperties({} as Violation, {
+  const lazy = Object.defineProperties({} as Violation, {
     ...Object.getOwnPropertyDescriptors(violation),
     message: { get, enumerable: true, configurable: true },
   })
+  initialMessages.set(lazy, getInitialMessage(violation))
+  return lazy
+}
+
+/**
+ * Returns a violation's message without the details that are computed on first access, which may
+ * take further runs or the minimization of a history.
+ */
+export function getInitialMessage(violation: Violation): string {
+  return initialMessages.get(violation) ?? violation.message
 }

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import {
+  getInitialMessage,
   type Violation,
   withLazyMessage,
 } from '../../../../src/simulator/simulation/properties/violation.ts'
@@ -20,4 +21,13 @@ it('replacing a lazy message does not compute it', () => {
   const outer = withLazyMessage(inner, () => `${inner.message}, and more`)
   expect(times).toBe(0)
   expect({ ...outer }).toEqual({ ...known, message: 'asked 1 times, and more' })
+})
+
+it('the initial message of a violation is read without computing a later one', () => {
+  const known: Violation = { property: 'calm', node: null, at: 5, event: 2, message: 'not calm' }
+  const compute = () => expect.unreachable()
+  expect(getInitialMessage(known)).toBe('not calm')
+  expect(getInitialMessage(withLazyMessage(withLazyMessage(known, compute), compute))).toBe(
+    'not calm',
+  )
 })
