@@ -1,7 +1,13 @@
 import { equal } from '../../simulator/data/equal.ts'
 import type { BestPlan, ShrinkContext } from './best-plan.ts'
 import { FaultAligner } from './fault-alignment.ts'
-import { findShrinks, type Operations } from './generated-operations.ts'
+import {
+  findShrinks,
+  followFirstShrinks,
+  listShrinks,
+  type Operations,
+  type ShrinkGoal,
+} from './generated-operations.ts'
 import {
   allowsWaiting,
   keepStartTimes,
@@ -11,8 +17,8 @@ import {
 import { minimise } from './minimise.ts'
 import { fewEntriesMax } from './plan-size.ts'
 
-/** An arbitrary may have endless shrinks, and those that are skipped use none of the budget. */
-const shrinksMax = 5_000
+/** The most shrinks between two runs. Only runs use the budget, and shrinks may be endless. */
+const strideMax = 128
 
 /** Shrinks the clients' operations, and keeps each fault on the call that it hit. */
 export class OperationShrinker {
@@ -71,20 +77,42 @@ export class OperationShrinker {
   }
 
   /** Follows the shrinks of arbitraries: either those that shorten a list, or the others. */
-  shrinkGenerated(goal: 'length' | 'values'): void {
-    for (const client of Object.keys(this.best.plan.operations))
-      while (this.acceptFirstShrink(client, goal));
+  shrinkGenerated(goal: ShrinkGoal): void {
+    for (const client of Object.keys(this.best.plan.operations)) {
+      let wasFirst = false
+      for (;;) {
+        const index = this.acceptFirstShrink(client, goal)
+        if (index === null) break
+        if (goal === 'values' && index === 0 && wasFirst) this.skipAhead(client)
+        wasFirst = index === 0
+      }
+    }
   }
 
-  private acceptFirstShrink(client: string, goal: 'length' | 'values'): boolean {
-    const current = this.best.plan.operations[client]!
-    let count = 0
-    for (const smaller of findShrinks(current)?.() ?? []) {
-      if (++count > shrinksMax || this.best.isStopped) break
-      const effect = smaller.length < current.length ? 'length' : 'values'
-      if (effect === goal && this.accept(client, smaller)) return true
+  /** Returns the index of the shrink that was accepted. */
+  private acceptFirstShrink(client: string, goal: ShrinkGoal): number | null {
+    let index = 0
+    for (const smaller of listShrinks(this.best.plan.operations[client]!, goal)) {
+      if (this.best.isStopped) break
+      if (this.accept(client, smaller.create())) return index
+      index++
     }
-    return false
+    return null
+  }
+
+  /**
+   * An arbitrary simplifies one value at a time, and most values of a long list do not matter. So
+   * its first shrink is taken 2, 4, 8… times before the next run. No later shrink may be taken
+   * untried, because the arbitrary would conclude that those before it pass.
+   */
+  private skipAhead(client: string): void {
+    const { best } = this
+    for (let stride = 2; !best.stop(); stride = Math.min(2 * stride, strideMax)) {
+      const { plan } = best
+      const smaller = followFirstShrinks(plan.operations[client]!, stride)
+      const candidate = { ...plan, operations: { ...plan.operations, [client]: smaller } }
+      if (equal(candidate, plan) || !best.accept(candidate)) return
+    }
   }
 
   private accept(client: string, operations: Operations): boolean {

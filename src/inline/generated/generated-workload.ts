@@ -12,6 +12,7 @@ import {
   isOperationReference,
   type OperationReference,
   type Operations,
+  type Shrink,
 } from '../../explore/shrink/generated-operations.ts'
 import { clone } from '../../simulator/data/clone.ts'
 import { getOrCreate, mapValues } from '../../simulator/data/collections.ts'
@@ -44,6 +45,11 @@ interface Command {
   readonly index: number
 }
 
+/** A command with the form in which a plan stores it, which all lists that contain it share. */
+interface StoredCommand extends Command {
+  readonly operation: unknown
+}
+
 export class GeneratedWorkload {
   readonly arbitrary: Arbitrary<unknown>
   /** Is given the values of each run, before it starts. */
@@ -58,7 +64,7 @@ export class GeneratedWorkload {
     return drawWorkload(runSeed, client, (seed) => {
       const source = this.generate(seed)
       return hasCommands(source)
-        ? this.storeCommands(source.items.map((_, index) => ({ source, index })))
+        ? this.storeCommands(source.items.map((_, index) => storeCommand({ source, index })))
         : this.storeList(source)
     })
   }
@@ -154,24 +160,33 @@ export class GeneratedWorkload {
     return attachShrinks(operations, () => this.listSmallerLists(source))
   }
 
-  private *listSmallerLists(source: Derived): Generator<Operations> {
+  private *listSmallerLists(source: Derived): Generator<Shrink> {
+    const toShrink = (smaller: Derived) => ({
+      length: smaller.items.length,
+      create: () => this.storeList(smaller),
+    })
     for (const getSmaller of this.shrinkNestedCommands(source)) {
       const smaller = getSmaller()
-      if (smaller !== undefined) yield this.storeList(smaller)
+      if (smaller !== undefined) yield toShrink(smaller)
     }
-    for (const smaller of this.shrink(source)) yield this.storeList(smaller)
+    for (const smaller of this.shrink(source)) yield toShrink(smaller)
   }
 
-  private storeCommands(commands: readonly Command[]): Operations {
-    const operations = commands.map((it) => storeOperation(getCommand(it), it.source, it.index))
+  private storeCommands(commands: readonly StoredCommand[]): Operations {
+    const operations = commands.map(({ operation }) => operation)
     return attachShrinks(operations, () => this.listSmallerCommands(commands))
   }
 
-  private *listSmallerCommands(commands: readonly Command[]): Generator<Operations> {
-    for (const rest of listRemovals(commands)) yield this.storeCommands(rest)
-    for (const [position, command] of commands.entries())
-      for (const source of this.shrinkCommand(command))
-        yield this.storeCommands(commands.with(position, { ...command, source }))
+  private *listSmallerCommands(commands: readonly StoredCommand[]): Generator<Shrink> {
+    for (const rest of listRemovals(commands))
+      yield { length: rest.length, create: () => this.storeCommands(rest) }
+    for (const [position, { source: current, index }] of commands.entries())
+      for (const source of this.shrinkCommand({ source: current, index }))
+        yield {
+          length: commands.length,
+          create: () =>
+            this.storeCommands(commands.with(position, storeCommand({ source, index }))),
+        }
   }
 }
 
@@ -202,6 +217,13 @@ function hasCommands({ items }: Derived): boolean {
 
 function getCommand({ source: { items, path }, index }: Command): unknown {
   return items[path.length === 0 ? index : 0]
+}
+
+function storeCommand(command: Command): StoredCommand {
+  return {
+    ...command,
+    operation: storeOperation(getCommand(command), command.source, command.index),
+  }
 }
 
 function storeOperation(item: unknown, { seed, path }: Derived, index: number): unknown {

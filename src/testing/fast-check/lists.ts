@@ -109,7 +109,12 @@ class OperationsArbitrary extends fc.Arbitrary<Operations> {
     const { value_: list, context } = sample
     // Anything else is refused with the plan.
     if (Array.isArray(list))
-      attachShrinks(list, () => this.shrink(list, context).map(({ value }) => value))
+      attachShrinks(list, () =>
+        this.shrink(list, context).map(({ value }) => ({
+          length: value.length,
+          create: () => value,
+        })),
+      )
     return sample
   }
 }
