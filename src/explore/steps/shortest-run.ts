@@ -1,4 +1,5 @@
-import { sumBy } from '../../simulator/data/collections.ts'
+import { getOrCreate, sumBy } from '../../simulator/data/collections.ts'
+import { serialize } from '../../simulator/data/serialize.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { ms } from '../../simulator/kernel/time.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
@@ -12,7 +13,7 @@ import { ControlCheck } from '../shrink/control-check.ts'
 import { type RecordedSteps, recordSteps } from './record-steps.ts'
 import { allTimings, SteeredRun, type Timing } from './steered-run.ts'
 import { SteeringLimits } from './steering-limits.ts'
-import { dependsOnEnd, type StepList } from './step.ts'
+import { dependsOnEnd, listActiveSteps, type StepList } from './step.ts'
 
 /** The work of all attempts to shorten one failure. */
 export interface StepWork {
@@ -21,6 +22,9 @@ export interface StepWork {
   trials: number
   readonly vitals: Int32Array | undefined
 }
+
+/** The work that it took to reject a list, for each timing that was tried. */
+type Rejections = Map<Timing, Pick<StepWork, 'cost' | 'trials'>>
 
 /**
  * The shortest failing run so far, in one variant of a scenario. A candidate replaces it only as an
@@ -40,6 +44,8 @@ export class ShortestRun {
   private readonly control: ControlCheck
   /** The end of the run, if the property depends on it. */
   private readonly until: number | undefined
+  /** For each run that was current, the rejected trials by `identifyList`. */
+  private readonly rejected = new WeakMap<RecordedSteps, Map<string, Rejections>>()
 
   /** @param workload The plan whose nodes and operations are known to be valid in `scenario`. */
   constructor(
@@ -81,16 +87,35 @@ export class ShortestRun {
   /** Steers by a changed list, and adopts the result if it is smaller. */
   tryList(change: Partial<StepList>, timings = allTimings): boolean {
     const list = { ...this.current, ...change }
-    const disturbed = this.listDisturbable(list)
-    return timings.some((timing) => {
-      const steered = this.steer(list, timing, disturbed)
-      if (steered === null || steered.tracker.taken.length > this.current.steps.length) return false
-      const plan = steered.toPlan()
-      return (
-        this.isSmaller(steered.tracker.taken.length, plan) &&
-        this.tryPlan(plan, ({ steps }) => this.isSmaller(steps.length, plan))
-      )
+    const rejectedLists = getOrCreate(this.rejected, this.current, () => new Map())
+    const rejected = getOrCreate(rejectedLists, this.identifyList(list), () => new Map())
+    // A hurried run differs only in the steps that it does not wait for.
+    const canHurry = listActiveSteps(list.steps).length < list.steps.length
+    const { work } = this
+    return timings.some((wanted) => {
+      const timing = wanted === 'hurried' && !canHurry ? 'earliest' : wanted
+      const earlier = rejected.get(timing)
+      if (earlier !== undefined) {
+        // It is charged again, so that the saving shortens the search instead of extending it.
+        work.cost += earlier.cost
+        work.trials += earlier.trials
+        return false
+      }
+      const { cost, trials } = work
+      if (this.tryTiming(list, timing)) return true
+      rejected.set(timing, { cost: work.cost - cost, trials: work.trials - trials })
+      return false
     })
+  }
+
+  private tryTiming(list: StepList, timing: Timing): boolean {
+    const steered = this.steer(list, timing, this.listDisturbable(list))
+    if (steered === null || steered.tracker.taken.length > this.current.steps.length) return false
+    const plan = steered.toPlan()
+    return (
+      this.isSmaller(steered.tracker.taken.length, plan) &&
+      this.tryPlan(plan, ({ steps }) => this.isSmaller(steps.length, plan))
+    )
   }
 
   tryPlan(plan: Plan, isBetter: (candidate: RecordedSteps) => boolean): boolean {
@@ -132,6 +157,16 @@ export class ShortestRun {
       return { steered, run: steered.execute() }
     })
     return result?.steered ?? null
+  }
+
+  /** Returns a key for a list, which is short for the parts that it shares with the current run. */
+  private identifyList({ plan, steps, losses }: StepList): string {
+    const { current } = this
+    return serialize([
+      plan === current.plan || plan,
+      losses === current.losses || losses,
+      steps.map((step) => (step === current.steps[step.id - 1] ? step.id : step)),
+    ])
   }
 
   private listDisturbable(list: StepList): ReadonlySet<string> | undefined {

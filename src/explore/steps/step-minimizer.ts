@@ -82,7 +82,7 @@ export function minimizeSteps(
     const slice = isPlain
       ? sliceSteps(scenario, recorded, { ...options, budget: sliceBudget })
       : null
-    return (slice ?? recorded.steps).filter(({ kind }) => kind !== 'boot').length
+    return countSteps(slice ?? recorded.steps)
   }
   const length = start.steps.length > readableLength ? measure(start) : 0
   const isLong = length > readableSliceLength
@@ -90,10 +90,14 @@ export function minimizeSteps(
   const minimizer = new StepMinimizer(declared, property, start, isLong, options)
   const retimed = minimizer.retimeOperations()
   const shortest = minimizer.shorten()
+  const lengthMax = remainingFractionMax * length
+  // A slice costs many runs, and is never longer than its run.
+  const isShortEnough = () =>
+    countSteps(shortest.steps) <= lengthMax || measure(shortest) <= lengthMax
   const isWorthwhile =
     countOperations(shortest.plan) < countOperations(plan) ||
     shortest.plan.parameters !== plan.parameters ||
-    (isLong && shortest !== start && measure(shortest) <= remainingFractionMax * length)
+    (isLong && shortest !== start && isShortEnough())
   if (!isWorthwhile && (!isLong || retimed === start)) return null
   if (!isWorthwhile) minimizer.best.current = retimed
   const tidied = minimizer.removePins()
@@ -111,6 +115,10 @@ function pinNetwork(scenario: Scenario, plan: Plan): Plan {
     ...plan,
     network: limits.createNetwork(limits.computeMedianLatency(sent), sent.map(toPin)),
   }
+}
+
+function countSteps(steps: readonly Step[]): number {
+  return steps.filter(({ kind }) => kind !== 'boot').length
 }
 
 function countOperations({ operations }: Plan): number {

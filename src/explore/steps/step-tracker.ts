@@ -107,7 +107,9 @@ export class StepTracker implements Interceptor {
       return original
     }
     // A node may send one object many times.
-    const message = Object.setPrototypeOf({ ...original }, Object.getPrototypeOf(original ?? {}))
+    const message = { ...original }
+    const prototype = Object.getPrototypeOf(original ?? {})
+    if (prototype !== Object.prototype) Object.setPrototypeOf(message, prototype)
     const sent = { from: sender.index, to, message, call }
     const named = this.nameEffect('deliver', sender, node, name)
     this.messages.set(message, Object.assign(named, { sent }))

@@ -109,3 +109,23 @@ it('messages are held back on a reliable link only if it can outlast a timer', (
     start(createRounds({}, { network: { latency: uniform(ms(1), latencyMax) } })).mayAddLosses
   expect([ms(5), ms(50)].map(holdsBack)).toEqual([false, true])
 })
+
+it('a rejected list is charged but not run again, unless its timing or its steps differ', () => {
+  const world = createRounds({}, lossy)
+  // Each run leaves its progress in `vitals`.
+  const work = { cost: 0, trials: 0, vitals: new Int32Array(2) }
+  const best = new ShortestRun(world, recordSteps(world, fixedPlan), fixedPlan, work, true)
+  const [first] = best.current.steps
+  const reject = (step, timing) => {
+    const { cost } = work
+    work.vitals.fill(0)
+    expect(best.tryList({ steps: [step] }, [timing])).toBe(false)
+    return { hasRun: work.vitals.some(Boolean), cost: work.cost - cost }
+  }
+  const { hasRun, cost } = reject(first, 'earliest')
+  expect(hasRun).toBe(true)
+  expect(reject(first, 'earliest')).toEqual({ hasRun: false, cost })
+  expect(reject(first, 'hurried')).toEqual({ hasRun: false, cost })
+  expect(reject(first, 'recorded').hasRun).toBe(true)
+  expect(reject({ ...first, at: 1 }, 'recorded').hasRun).toBe(true)
+})
