@@ -24,6 +24,10 @@ export async function writeReport(
     { ...task, target: resolve(target) },
     { stall, nodes: Object.keys(scenario.nodes) },
   )
+  return describeWrittenReport(target, problem)
+}
+
+export function describeWrittenReport(target: string, problem: ReportResult): string {
   const written = formatReportLink(target)
   return problem === null ? written : `${written}\n${problem} It shows the recording only.`
 }

@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type RenderTask, runAndRenderReport } from '../reports/run-page.ts'
-import { defineScenarioWorker } from '../threads/thread-task.ts'
+import { defineScenarioWorker, type ThreadTask } from '../threads/thread-task.ts'
 
 export interface ReportTask extends RenderTask {
   /** Output path. */
@@ -12,7 +13,10 @@ export interface ReportTask extends RenderTask {
 export type ReportResult = string | null
 
 /** Executes a run and writes its HTML report. `vitals` receives the watchdog's counters. */
-export default defineScenarioWorker<ReportTask, ReportResult>(async (scenario, task) => {
+export async function writeReportFile(
+  scenario: Scenario,
+  task: ReportTask & ThreadTask,
+): Promise<ReportResult> {
   const { target, vitals } = task
   const { html, problem } = await runAndRenderReport(scenario, task, { vitals })
   try {
@@ -23,4 +27,6 @@ export default defineScenarioWorker<ReportTask, ReportResult>(async (scenario, t
     )
   }
   return problem
-})
+}
+
+export default defineScenarioWorker(writeReportFile)

@@ -1,0 +1,56 @@
+// All steps of `lightcone demo` share one thread. Threads cannot share compiled code, so each
+// further one would load, compile and optimize the engine and the protocol again.
+
+import { formatCommand } from '../../corpus/shell-command.ts'
+import type { Explanation } from '../../explore/explain/explain.ts'
+import { sumBy } from '../../simulator/data/collections.ts'
+import { assert } from '../../simulator/kernel/errors.ts'
+import { simulate } from '../../simulator/simulation/simulate.ts'
+import { explainWithinBudget } from '../reports/budgeted-explanation.ts'
+import { defineScenarioWorker, type ScenarioTask } from '../threads/thread-task.ts'
+import { type ReportResult, writeReportFile } from './report-worker.ts'
+
+export interface DemoTask extends ScenarioTask {
+  readonly seeds: number
+  /** The path of the HTML report. */
+  readonly target: string
+}
+
+export type DemoProgress =
+  | {
+      readonly type: 'searched'
+      /** The first seed that fails. */
+      readonly seed: number
+      readonly failing: number
+      readonly events: number
+      readonly seconds: number
+    }
+  | { readonly type: 'shrinking'; readonly trials: number }
+  | { readonly type: 'explained'; readonly explanation: Explanation }
+
+/** Runs seeds, explains the first that fails, and writes its report. */
+export default defineScenarioWorker<DemoTask, ReportResult>((scenario, task) => {
+  const { file, seeds, vitals, port } = task
+  const post = (progress: DemoProgress) => port.postMessage(progress)
+  const startedAt = Date.now()
+  const runs = Array.from({ length: seeds }, (_, index) =>
+    simulate(scenario, { seed: index + 1, vitals }),
+  )
+  const failures = runs.filter(({ verdict }) => verdict === 'violated')
+  const [first] = failures
+  assert(first !== undefined, `no seed of ${file.name} fails`)
+  const seed = runs.indexOf(first) + 1
+  const events = sumBy(runs, (run) => run.events)
+  const seconds = (Date.now() - startedAt) / 1_000
+  post({ type: 'searched', seed, failing: failures.length, events, seconds })
+
+  const explanation = explainWithinBudget(scenario, first.plan, first.violations[0]!.property, {
+    vitals,
+    progress: (_, trials) => post({ type: 'shrinking', trials }),
+  })
+  post({ type: 'explained', explanation })
+
+  const commands = [formatCommand('replay', file.name, '--seed', String(seed))]
+  const { plan } = explanation
+  return writeReportFile(scenario, { ...task, plan, property: null, explanation, commands })
+})
