@@ -1,4 +1,4 @@
-import { closeSync, mkdtempSync, openSync } from 'node:fs'
+import { closeSync, mkdtempSync, openSync, writeSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { type Cleaner, startCleaner } from '../processes/cleaner.ts'
@@ -17,6 +17,8 @@ import {
 
 /** The first response may take this many times longer, since a command may compile its program. */
 const startTimeoutFactor = 12
+/** A process that has not responded after this long gets a hint, or after `--stall` if sooner. */
+const hintDelayMs = 3_000
 /** Beyond this many processes in a thread, the oldest is stopped, and restarted on demand. */
 const childrenMax = 128
 
@@ -35,6 +37,8 @@ interface Supervisor {
 let supervisor: Supervisor | null = null
 const running = new Set<Child>()
 let lastId = 0
+/** The commands for which this thread has printed that hint. */
+const hintedCommands = new Set<string>()
 
 // A timeout may have interrupted an exchange, after which no pipe can be trusted.
 restoreHooks.push(stopSupervisor)
@@ -43,10 +47,12 @@ restoreHooks.push(stopSupervisor)
 export class Child {
   readonly channel: LineChannel
   private readonly id = ++lastId
+  private readonly command: string
   private hasResponded = false
 
   /** @throws UsageError if the command cannot be started. */
   constructor(launch: Launch) {
+    this.command = launch.command.join(' ')
     if (running.size >= childrenMax) running.values().next().value!.stop()
     try {
       this.channel = withoutDeterminismGuard(() => startProcess(this.id, launch))
@@ -69,7 +75,8 @@ export class Child {
   }
 
   exchange(line: string): string | ChannelFailure {
-    const response = this.channel.exchange(line, this.timeoutMs)
+    const onWait = this.hasResponded ? undefined : (waitedMs: number) => this.hintIfDue(waitedMs)
+    const response = this.channel.exchange(line, this.timeoutMs, onWait)
     if (typeof response === 'string') this.hasResponded = true
     return response
   }
@@ -85,6 +92,16 @@ export class Child {
     running.delete(this)
     this.channel.close()
     return exit
+  }
+
+  /** A program that buffers its output cannot be told from one that starts slowly. */
+  private hintIfDue(waitedMs: number): void {
+    const { command, timeoutMs } = this
+    if (waitedMs < Math.min(hintDelayMs, getStallTimeoutMs()) || hintedCommands.has(command)) return
+    hintedCommands.add(command)
+    const hint = `lightcone: '${command}' has not responded to its first event. Does it flush its output after each line? In case it is still starting, it has ${timeoutMs / 1000} s.\n`
+    // Not `process.stderr`, which in a worker needs the event loop that this wait blocks.
+    withoutDeterminismGuard(() => writeSync(2, hint))
   }
 }
 

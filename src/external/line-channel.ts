@@ -31,6 +31,8 @@ export interface PipePaths {
   readonly output: string
 }
 
+type WaitListener = (waitedMs: number) => void
+
 export class LineChannel {
   private readonly writer: number
   private readonly reader: number
@@ -51,9 +53,12 @@ export class LineChannel {
     }
   }
 
-  /** Writes a line and returns the response, which includes any lines that came with it. */
-  exchange(line: string, timeoutMs: number): string | ChannelFailure {
-    return this.write(`${line}\n`, timeoutMs) ?? this.read(timeoutMs)
+  /**
+   * Writes a line and returns the response, which includes any lines that came with it.
+   * @param onWait Called at intervals while there is no response.
+   */
+  exchange(line: string, timeoutMs: number, onWait?: WaitListener): string | ChannelFailure {
+    return this.write(`${line}\n`, timeoutMs) ?? this.read(timeoutMs, onWait)
   }
 
   close(): void {
@@ -85,7 +90,7 @@ export class LineChannel {
     return null
   }
 
-  private read(timeoutMs: number): string | ChannelFailure {
+  private read(timeoutMs: number, onWait?: WaitListener): string | ChannelFailure {
     for (let length = 0, waitedMs = 0; ; ) {
       if (length === buffer.length) buffer = Buffer.concat([buffer], 2 * length)
       const end = length + this.readInto(length)
@@ -97,6 +102,7 @@ export class LineChannel {
       if (waitedMs > timeoutMs) return createFailure('timeout', length)
       // Ticks pile up while a process is idle, so those of one read count as one.
       waitedMs += tickMs
+      onWait?.(waitedMs)
       // The timeout above replaces the watchdog's, which could not name the step.
       reportProgress()
     }

@@ -27,6 +27,20 @@ describe('the command line with an external node', { tags: ['slow', 'posix'] }, 
     })
   })
 
+  it('asks whether a silent program flushes, long before it gives up', async () => {
+    const silent = "external([process.execPath, '--eval', 'process.stdin.resume()'])"
+    project.write(
+      'silent.ts',
+      `import { scenario } from 'lightcone'
+import { external } from 'lightcone/external'
+export default scenario({ title: 'Silent', nodes: { n1: ${silent}() }, until: 1 })`,
+    )
+    const args = ['run', 'silent.ts', '--seeds', '1', '--jobs', '1', '--stall', '200ms']
+    const { out, err } = await project.runInNewProcess(args)
+    expect(err).toMatch(/^lightcone: .* has not responded to its first event\. Does it flush/m)
+    expect(out + err).toContain('printed no line in 2.4 s')
+  })
+
   it('leaves no process behind when it is killed', async () => {
     writeScenario(project, { flaw: 'spawns', file: 'pids.json' })
     const command = new BackgroundCommand(project, 'run ids.ts --seeds 1 --stall 100s')
