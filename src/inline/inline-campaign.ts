@@ -33,7 +33,7 @@ import {
   findScenario,
   type Run,
   rememberScenario,
-  Simulation,
+  runSimulation,
   type SimulationOptions,
 } from '../simulator/simulation/simulation.ts'
 import { printDiagnostics } from '../testing/report-diagnostics.ts'
@@ -282,7 +282,7 @@ export class InlineCampaign {
     const deepHash = options.deepHash === false ? false : 'exact'
     // The determinism check names the call at which two recorded runs differ.
     const recordCalls = runOptions.record === true
-    const simulate = () => new Simulation(scenario, { recordCalls, ...runOptions, deepHash }).run()
+    const simulate = () => runSimulation(scenario, { recordCalls, ...runOptions, deepHash })
     const run = recordCalls ? recordTimerOrigins(simulate) : simulate()
     // `refusal` is a usage error, such as real I/O; `failure` is an error that the test threw.
     const { refusal, failure } = inline.latestRun.state

@@ -16,6 +16,7 @@ import { getContents } from '../simulator/node/envelope.ts'
 import type { NodeInstance } from '../simulator/node/instance/node-instance.ts'
 import { terminationTimer } from '../simulator/node/runtime-fault-kinds.ts'
 import { ignoreAsyncWork } from '../simulator/simulation/isolation/async-work.ts'
+import { defaultContinuations } from '../simulator/simulation/loop/real-code-loops.ts'
 import type { SimulatedEnvironment } from '../simulator/simulation/loop/simulated-environment.ts'
 import { scenario } from '../simulator/simulation/scenario/define-scenario.ts'
 import type {
@@ -135,10 +136,10 @@ export class InlineScenario {
   /** Runs the body to discover its nodes, which may depend on the parameters. */
   private defineVariant(parameters: Parameters): ScenarioParts<Nodes> {
     const parts = this.test.getParts(parameters)
-    const { title, until, holds = [] } = parts
+    const { title, until, continuations = defaultContinuations, holds = [] } = parts
     const variant: Variant = { parameters, parts, discovered: null, scenario: null }
     const nodes: Record<string, NodeSpec> = { [testNodeName]: this.createSpec(true, variant) }
-    const discovery = scenario({ title, nodes: { ...nodes }, until })
+    const discovery = scenario({ title, nodes: { ...nodes }, until, continuations })
     // Boots the test node without handling any event.
     new Simulation(this.addWorkload(discovery), { seed: 1 }).runUntil(-1)
     const { state, declarations } = this.latestRun

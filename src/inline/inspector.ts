@@ -1,4 +1,4 @@
-// The one session with V8's inspector. While its debugger is on, an `await` costs ten times as much.
+// The session with V8's debugger. While that is on, an `await` costs ten times as much.
 // But enabling it reads every loaded script, and a breakpoint on a native function walks the heap.
 // So it stays on from one inline test to the next, until other code has begun to pay for it.
 

@@ -42,6 +42,8 @@ export interface SimulatedOptions<Operation = unknown, Drawn = Parameters>
       | 'versions'
       // The most events that a run may handle.
       | 'events'
+      // The most promise callbacks and ticks that a node may run at one virtual time.
+      | 'continuations'
     > {
   /** The faults, or a function that returns them for the values drawn from `swarm`. */
   readonly faults?: readonly FaultSource[] | ((parameters: Drawn) => readonly FaultSource[])
@@ -157,6 +159,7 @@ export const simulatedShape: is.Shape<SimulatedOptions> = {
   hardware: checkedLater,
   versions: checkedLater,
   events: checkedLater,
+  continuations: checkedLater,
   seeds: checkSeeds,
   for: is.time(),
   shard: is.name(),

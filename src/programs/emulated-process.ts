@@ -14,6 +14,7 @@ import { findDescriber, type ProgramDescriber } from './describe/program-describ
 import { EmulationGaps } from './emulation-gaps.ts'
 import type { LaunchConfig } from './launch.ts'
 import type { SourceFile } from './loader/project-image.ts'
+import { ContinuationCounter } from './loop/continuation-counter.ts'
 import { type JobOwner, Jobs, nextTick } from './loop/jobs.ts'
 import type { EmulatedPromise } from './loop/promise.ts'
 import { type Task, TaskQueue } from './loop/task-queue.ts'
@@ -23,11 +24,11 @@ import { SharedObjectPatches } from './realm/patches.ts'
 import { formatProgramStack, restoreRealPaths } from './realm/stacks.ts'
 import { createCodedError } from './system-error.ts'
 
-/** How a process ended. `refusal` is an error that neither listeners nor a supervisor may handle. */
+/** How a process ended. Neither listeners nor a supervisor may handle a `refusal` or a `loop`. */
 type ExitReason =
   | { readonly by: 'exit'; readonly code: number }
   | { readonly by: 'signal'; readonly signal: string }
-  | { readonly by: 'error' | 'refusal'; readonly error: unknown }
+  | { readonly by: 'error' | 'refusal' | 'loop'; readonly error: unknown }
 
 /** What built-in modules need of a process's module loader, which depends on them. */
 interface LoadedModules {
@@ -111,7 +112,7 @@ export class EmulatedProcess implements JobOwner {
   /** The program's compiled code and options. */
   readonly launch: LaunchConfig
   /** The microtask and `nextTick` queues. */
-  readonly jobs = new Jobs(this)
+  readonly jobs: Jobs
   /** The values declared with `perProcess`, in declaration order. */
   readonly perProcessValues: unknown[] = Array(perProcessValueCount).fill(null)
   /** Output buffers to flush before virtual time advances. */
@@ -154,6 +155,7 @@ export class EmulatedProcess implements JobOwner {
   constructor(host: NodeInstance, launch: LaunchConfig) {
     this.host = host
     this.launch = launch
+    this.jobs = new Jobs(this, new ContinuationCounter(host.environment))
     this.gaps = new EmulationGaps(host, launch.kind)
     this.describer = findDescriber(host)
     this.jobs.tracker = this.describer?.noteProcessStart(launch.image) ?? null
@@ -292,6 +294,10 @@ export class EmulatedProcess implements JobOwner {
     this.end({ by: 'error', error })
   }
 
+  abortLoop(error: Error): void {
+    this.end({ by: 'loop', error })
+  }
+
   unhandled(reason: unknown, promise: object): void {
     const isRefusal = reason instanceof UsageError && reason.code === 'unsupported-feature'
     if (!isRefusal && this.emitter?.emit('unhandledRejection', reason, promise)) return
@@ -369,7 +375,7 @@ export class EmulatedProcess implements JobOwner {
     const exitReason = this.attributeToGap(reason)
     const { onEnd } = this
     this.onEnd = null
-    if (exitReason.by !== 'refusal') onEnd?.()
+    if (exitReason.by !== 'refusal' && exitReason.by !== 'loop') onEnd?.()
     if ('error' in exitReason && exitReason.error instanceof Error && !this.hasExited) {
       const asyncFrames = this.describer?.notes.calls?.getAsyncFrames(exitReason.error)
       restoreRealPaths(this.launch.image, exitReason.error, asyncFrames)

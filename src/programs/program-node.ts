@@ -186,8 +186,7 @@ function cleanUpAfterExit(proc: EmulatedProcess): void {
   output.close()
   getPorts(proc).close()
   const isSupervised = launch.restartAfter !== undefined
-  if (exitReason.by === 'refusal' || (exitReason.by === 'error' && !isSupervised))
-    throw exitReason.error
+  if ('error' in exitReason && (exitReason.by !== 'error' || !isSupervised)) throw exitReason.error
   if (exitReason.by === 'error') output.write(2, `${String(exitReason.error)}\n`)
   const code = exitReason.by === 'exit' ? exitReason.code : 1
   host.ctx.note(

@@ -6,7 +6,7 @@ import { promiseHooks } from 'node:v8'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
-import { getCurrentOwner, getOwner, type Owner } from '../run/ownership.ts'
+import { getCurrentOwner, getOwner, isInLongLoop, type Owner } from '../run/ownership.ts'
 import type { RunState } from '../run/run-state.ts'
 import {
   type CapturedStack,
@@ -60,7 +60,7 @@ export function trackAwaits(): () => void {
   const stop = promiseHooks.createHook({
     init(promise, parent: object | undefined) {
       const owner = getCurrentOwner() as AwaitingNode | null
-      if (owner === null || parent === undefined) return
+      if (owner === null || parent === undefined || isInLongLoop()) return
       const awaits = getOrCreate(awaitsByRun, owner.run, () => new Map())
       awaits.set(promise, {
         owner,

@@ -4,6 +4,7 @@
 
 import { createHook, executionAsyncResource } from 'node:async_hooks'
 import { type CapturedStack, captureStack, findUserFrame, formatFrame } from '../stack-frames.ts'
+import { isInLongLoop } from './ownership.ts'
 
 interface Creation {
   readonly stack: CapturedStack
@@ -23,7 +24,9 @@ const captureCreation = (): Creation => ({
 /** Returns a function that ends the tracking. */
 export function trackAsyncSources(): () => void {
   const hook = createHook({
-    init: (_id, _type, _triggerId, resource) => creations.set(resource, captureCreation()),
+    init(_id, _type, _triggerId, resource) {
+      if (!isInLongLoop()) creations.set(resource, captureCreation())
+    },
   }).enable()
   return () => hook.disable()
 }

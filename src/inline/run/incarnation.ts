@@ -1,4 +1,5 @@
 import { AsyncResource } from 'node:async_hooks'
+import { ContinuationCounter } from '../../programs/loop/continuation-counter.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
@@ -46,6 +47,7 @@ interface PendingTimer {
 export class Incarnation implements Owner {
   readonly run: RunState
   readonly instance: NodeInstance
+  readonly counter: ContinuationCounter
   /** Collects the node's actions while a run is being explained; otherwise `undefined`. */
   readonly describer: NodeDescriber | undefined
   /** The monotonic clock at the start, in µs. */
@@ -87,6 +89,7 @@ export class Incarnation implements Owner {
   constructor(run: RunState, instance: NodeInstance) {
     this.run = run
     this.instance = instance
+    this.counter = new ContinuationCounter(instance.environment)
     this.describer = getDescriber(instance)
     this.describer?.noteStart(this)
     this.crashCount = instance.incarnation
@@ -111,6 +114,7 @@ export class Incarnation implements Owner {
     const key = `${++this.timerCount}`
     const { ctx } = this.instance
     if (this.isAlive) ctx.after(delay, name, key)
+    if (name === 'sim.sleep' && delay === 0) this.counter.addWakeUp()
     this.immediateStreak = name === 'setImmediate' ? this.immediateStreak + 1 : 0
     const origin = this.describer?.captureOrigin(name === 'setInterval') ?? null
     this.describer?.noteTimerSet(key, name, delay, origin)
@@ -132,6 +136,7 @@ export class Incarnation implements Owner {
   wake(callback: () => void, name = wakeUpTimer): void {
     if (!this.isAlive) return
     const key = `${++this.timerCount}`
+    this.counter.addWakeUp()
     this.instance.ctx.after(0, name, key)
     this.wakeUps.set(key, callback)
   }
@@ -167,6 +172,10 @@ export class Incarnation implements Owner {
     if (this.hasExited) return
     if (!run.isWindingDown || isFailedCheck(run, error)) run.fail(error)
     else if (!run.isOver) warnOfLeftoverError(this.name, error)
+  }
+
+  onEndlessLoop(error: Error): void {
+    if (!this.hasExited) this.run.fail(error)
   }
 
   /**

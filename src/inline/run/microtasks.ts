@@ -3,6 +3,8 @@
 // `vm`'s `microtaskMode` covers only code of another context, which a test's imports are not.
 // `process._tickCallback` (DEP0134) does it, except when called from within a microtask.
 
+import type { Session } from 'node:inspector'
+import { promiseHooks } from 'node:v8'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 
 const { _tickCallback: tickCallback } = process as { _tickCallback?: () => void }
@@ -10,9 +12,47 @@ const { _tickCallback: tickCallback } = process as { _tickCallback?: () => void 
 const { nextTick } = process
 const { queueMicrotask } = globalThis
 
+/** Whether the current drain discards its callbacks, because they form an endless loop. */
+export let isDiscarding = false
+let isTerminationPending = false
+let terminator: Session | undefined
+
 /** Runs `process.nextTick` callbacks and microtasks until none is left. */
 export function drainMicrotasks(): void {
-  tickCallback?.()
+  try {
+    tickCallback?.()
+  } finally {
+    isDiscarding = false
+  }
+}
+
+/**
+ * Empties V8's microtask queue, after the callbacks that are already in it. An error cannot end a
+ * loop, which may catch it, and `await null` calls nothing that could be replaced. But if execution
+ * is terminated during a microtask, V8 drops the others, and its inspector then lets the caller of
+ * the queue go on. That happens after a microtask of our own, so no code is interrupted halfway.
+ */
+export function discardMicrotasks(): void {
+  isDiscarding = true
+  if (isTerminationPending) return
+  isTerminationPending = true
+  const last = Promise.resolve().then(() => {})
+  // This hook follows the one with which Node.js leaves the promise's async context.
+  const stop = promiseHooks.onAfter((promise) => {
+    if (promise !== last) return
+    stop()
+    isTerminationPending = false
+    terminator ??= connectInspector()
+    terminator.post('Runtime.terminateExecution')
+    // V8 notices the request only at a call or in a loop.
+    for (;;);
+  })
+}
+
+function connectInspector(): Session {
+  const session = new (process.getBuiltinModule('node:inspector').Session)()
+  session.connect()
+  return session
 }
 
 /** @throws UsageError unless `drainMicrotasks` works here and now. */

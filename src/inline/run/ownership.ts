@@ -6,11 +6,16 @@
 
 import { AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks'
 import { clearImmediate, clearTimeout } from 'node:timers'
+import type { ContinuationCounter } from '../../programs/loop/continuation-counter.ts'
 import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
-import { drainMicrotasks } from './microtasks.ts'
+import { discardMicrotasks, drainMicrotasks, isDiscarding } from './microtasks.ts'
 
 /** The owner of running code: a node between one start and the next crash. */
 export interface Owner {
+  /** Counts the callbacks that run during the owner's events. */
+  readonly counter: ContinuationCounter
+  /** Fails the run, because those callbacks form an endless loop. */
+  onEndlessLoop(error: Error): void
   /** Fails the run with an error that the owner's code threw and did not catch. */
   fail(error: unknown): void
   /** Reports a real timer or real I/O of the owner. `type` is that of its async resource. */
@@ -58,6 +63,8 @@ export const getOwner = (promise: object): Owner | undefined => (promise as Reso
 
 const hook = createHook({
   init(_id, type, _triggerId, resource) {
+    activeOwner?.counter.sampleStack()
+    if (isDiscarding && type === 'TickObject') Object.assign(resource, { callback() {} })
     if (currentOwner === null) return
     ;(resource as Resource)[ownerKey] = currentOwner
     if (synchronousTypes.has(type) || resource instanceof AsyncResource) return
@@ -69,8 +76,10 @@ const hook = createHook({
   },
   before() {
     outerOwners.push(currentOwner)
+    if (activeOwner === null) return
+    countContinuation(activeOwner)
     const owner = getOwner(executionAsyncResource())
-    if (owner === undefined || activeOwner === null) return
+    if (owner === undefined) return
     currentOwner = owner
     if (owner !== activeOwner) owner.onResume(activeOwner)
   },
@@ -78,6 +87,16 @@ const hook = createHook({
     currentOwner = outerOwners.pop() ?? null
   },
 })
+
+function countContinuation(owner: Owner): void {
+  const loopError = owner.counter.add()
+  if (loopError !== null) owner.onEndlessLoop(loopError)
+  // A tick that was already queued may start the loop again.
+  if (loopError !== null || isDiscarding) discardMicrotasks()
+}
+
+/** Whether the running code is in a loop that is too long to capture its stack traces. */
+export const isInLongLoop = (): boolean => activeOwner?.counter.isInLongLoop === true
 
 /** Runs `callback` as `owner`, and then all the promise callbacks that it made ready. */
 export function runAsOwner(owner: Owner, callback: () => void): void {

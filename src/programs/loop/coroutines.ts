@@ -28,7 +28,9 @@ export const asyncBodies = new WeakMap<object, Body>()
 
 /** Wraps a coroutine to record its calls, but only in a replay for a failure report. */
 export function track(coroutine: Coroutine, name: string): Coroutine {
-  return jobs.tracker === null ? coroutine : jobs.tracker.track(coroutine, name)
+  const { counter, tracker } = jobs
+  counter.sampleStack()
+  return tracker === null || counter.isInLongLoop ? coroutine : tracker.track(coroutine, name)
 }
 
 /** Runs a lowered async function and returns its promise. */
@@ -251,7 +253,9 @@ export const coroutines = {
   same: (value: unknown) => value,
   /** Receives each value that the user's code awaits, so that reports can locate the wait. */
   awaited(value: unknown): unknown {
-    jobs.tracker?.noteAwait()
+    const { counter, tracker } = jobs
+    counter.sampleStack()
+    if (tracker !== null && !counter.isInLongLoop) tracker.noteAwait()
     return value
   },
   /** Replaces the lowered method `target[name]` with an async function. */

@@ -1,5 +1,7 @@
 // The `nextTick` and microtask queues of emulated Node.js processes.
 
+import type { ContinuationCounter } from './continuation-counter.ts'
+
 /** The values of all `AsyncLocalStorage` instances for some code. Immutable. */
 export type AsyncContext = ReadonlyMap<object, unknown> | null
 
@@ -19,6 +21,7 @@ class JobQueue {
     argument: Argument,
     context = jobs.context,
   ): void {
+    jobs.counter.sampleStack()
     const job: Job = { run, argument, context, next: null }
     if (this.first === null) this.first = job
     else this.last!.next = job
@@ -38,6 +41,8 @@ export interface AsyncTracker {
 export interface JobOwner {
   readonly hasExited: boolean
   uncaught(error: unknown): void
+  /** Ends the process, which is in an endless loop of jobs. */
+  abortLoop(error: Error): void
   unhandled(reason: unknown, promise: object): void
   abortUnsupported(feature: string, advice: string): never
 }
@@ -54,10 +59,12 @@ export class Jobs {
   /** Rejected promises without a handler, and their reasons. */
   readonly rejections = new Map<object, unknown>()
   readonly owner: JobOwner
+  readonly counter: ContinuationCounter
   context: AsyncContext = null
   tracker: AsyncTracker | null = null
 
-  constructor(owner: JobOwner) {
+  constructor(owner: JobOwner, counter: ContinuationCounter) {
+    this.counter = counter
     this.owner = owner
   }
 
@@ -83,6 +90,11 @@ export class Jobs {
 
   private drain(queue: JobQueue): void {
     for (let job = queue.first; job !== null && !this.owner.hasExited; job = queue.first) {
+      const loopError = this.counter.add()
+      if (loopError !== null) {
+        this.owner.abortLoop(loopError)
+        return
+      }
       const { run, argument, context, next } = job
       queue.first = next
       this.context = context

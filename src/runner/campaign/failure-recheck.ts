@@ -2,7 +2,7 @@ import type { Failure } from '../../explore/batch.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { hasExternalNodes } from '../../simulator/simulation/scenario/event-cost.ts'
 import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
-import { type Run, Simulation } from '../../simulator/simulation/simulation.ts'
+import { type Run, runSimulation } from '../../simulator/simulation/simulation.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { type LoadedScenario, loadFreshScenario } from '../loader/scenario-loader.ts'
 import { runWithTimeout } from '../threads/main-thread.ts'
@@ -67,5 +67,5 @@ async function runFreshCopy(
 ): Promise<RunSummary | null> {
   const copy = await loadFreshScenario(file)
   if (copy === null) return null
-  return runWithTimeout(() => new Simulation(copy, { plan, record: true }).run(), stall)
+  return runWithTimeout(() => runSimulation(copy, { plan, record: true }), stall)
 }

@@ -2,7 +2,8 @@
 // in runs and events, so a busy machine takes longer and gives the same counterexample.
 
 import { performance } from 'node:perf_hooks'
-import { type ExplainOptions, type Explanation, explain } from '../../explore/explain/explain.ts'
+import { explainWithShortLoops } from '../../explore/explain/endless-loops.ts'
+import type { ExplainOptions, Explanation } from '../../explore/explain/explain.ts'
 import { listPrograms } from '../../explore/guided/allowed-faults.ts'
 import { runOverheads } from '../../explore/run-costs.ts'
 import { findOtherFailures } from '../../explore/shrink/other-failures.ts'
@@ -74,7 +75,7 @@ export function explainWithinBudget(
   const isSlicingOver = createLimit(slicing)
   let locator: SourceLocator | undefined
   try {
-    return explain(scenario, plan, property, {
+    return explainWithShortLoops(scenario, plan, property, {
       vitals,
       cache,
       mustNotLengthen: options.mustNotLengthen,

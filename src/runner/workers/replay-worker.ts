@@ -6,7 +6,7 @@ import { classifyReplay, extendFailure, restrictToFailure } from '../../explore/
 import { deserialize, serialize } from '../../simulator/data/serialize.ts'
 import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { Simulation } from '../../simulator/simulation/simulation.ts'
+import { runSimulation, Simulation } from '../../simulator/simulation/simulation.ts'
 import { formatTranscript } from '../../simulator/trace/transcript.ts'
 import { type ExportTarget, writeExport } from '../reports/export-file.ts'
 import { type RunSummary, toRunSummary } from '../threads/run-summary.ts'
@@ -65,22 +65,19 @@ export async function replayRun(
   const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
   const plan = failure?.plan ?? task.explicitPlan ?? planOf(scenario, seed!)
   // The `vitals` option receives the watchdog's progress counters.
-  const simulation = new Simulation(checkedScenario, {
-    plan,
-    record: true,
-    vitals,
-  })
-  if (until !== null) runTo(simulation, until)
+  const options = { plan, record: true, vitals }
+  const simulation = until === null ? null : new Simulation(checkedScenario, options)
+  if (simulation !== null) runTo(simulation, until!)
   // Serializing drops a state's functions, which cannot be posted to another thread.
   const nodes =
-    until === null
+    simulation === null
       ? null
       : simulation.hosts.map(({ id, up, state }) => ({
           id,
           up,
           state: deserialize(serialize(state ?? null)),
         }))
-  const run = until === null ? simulation.run() : simulation.finish()
+  const run = simulation?.finish() ?? runSimulation(checkedScenario, options)
   const { violations, endedAt } = run
   if (task.transcript) {
     let lines: string[] = []

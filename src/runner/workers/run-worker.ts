@@ -14,6 +14,7 @@ import { getOrCreate } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { withDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
+import { runWithinHeap } from '../../simulator/simulation/reruns.ts'
 import { hasExternalNodes } from '../../simulator/simulation/scenario/event-cost.ts'
 import { formatJitterSeed } from '../../simulator/simulation/scenario/jitter.ts'
 import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
@@ -244,10 +245,9 @@ export function* iterateTask(scenario: Scenario, task: RunTask): RunSequence<Wor
 
   function simulateTimed(options: SimulationOptions): Run {
     const startTime = performance.now()
-    const [simulation, run] = withDeterminismGuard(() => {
-      const started = new Simulation(scenario, options)
-      return [started, started.run()] as const
-    })
+    let simulation!: Simulation
+    const start = (...args: [Scenario, SimulationOptions]) => (simulation = new Simulation(...args))
+    const run = withDeterminismGuard(() => runWithinHeap(start, scenario, options))
     slowProperty ??= findSlowProperty(simulation, run, performance.now() - startTime)
     return run
   }

@@ -29,6 +29,8 @@ export const diagnosticCodes = {
   'unanswered-call': 'In `verify`, a generator waited for ever in a call without a timeout.',
   'many-values':
     'A search ran out of states, memory or time, and this part of the state had the most values.',
+  'slowed-run':
+    'A loop of `setImmediate` was slowed down to fit the heap, so the run of this seed depends on the machine.',
 } as const
 
 export type DiagnosticCode = keyof typeof diagnosticCodes
@@ -43,4 +45,5 @@ export const noteCodes: readonly DiagnosticCode[] = [
   'many-values',
   'departures',
   'never-ran',
+  'slowed-run',
 ]

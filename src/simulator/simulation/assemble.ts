@@ -32,7 +32,7 @@ import type { LoopComponents } from './loop/event-loop.ts'
 import { Membership } from './loop/membership.ts'
 import { getEventCapacity } from './loop/message-storm.ts'
 import { NodeEvents } from './loop/node-events.ts'
-import { PollingLoops } from './loop/polling-loops.ts'
+import { RealCodeLoops } from './loop/real-code-loops.ts'
 import { SimulatedEnvironment } from './loop/simulated-environment.ts'
 import { MachineScheduler } from './loop/work-scheduler.ts'
 import { Observer } from './properties/observer.ts'
@@ -59,7 +59,7 @@ import { Transmission } from './transport/transmission.ts'
 
 /** The components of a running simulation. */
 export interface RunComponents extends LoopComponents {
-  readonly loops: PollingLoops
+  readonly loops: RealCodeLoops
   /** Decides each sent message's latency, loss and duplication. */
   readonly transmission: Transmission
   /** Models shared bandwidth; `null` if the scenario sets no limits. */
@@ -142,7 +142,7 @@ export function assembleRun(
     storage: scenario.storage,
     workers: workScheduler,
     timerOverrides,
-    loops: new PollingLoops(plan.throttleLoopsAfter),
+    loops: new RealCodeLoops(plan.throttleLoopsAfter, scenario.continuations),
     seed: plan.seed,
   })
   const views = createClusterViews(nodes, scenario.nodes)

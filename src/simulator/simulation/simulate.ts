@@ -6,6 +6,7 @@ import { selectVariant } from './scenario/swarm.ts'
 import {
   type Run,
   rememberScenario,
+  runSimulation,
   Simulation,
   type SimulationOptions,
   type Trace,
@@ -31,7 +32,7 @@ export function simulate(scenario: Scenario, options: SimulationOptions): Run {
 function runGuarded(scenario: Scenario, options: SimulationOptions): Run {
   // Install the guard once for the whole run, since each installation costs as much as several
   // events.
-  return withDeterminismGuard(() => new Simulation(scenario, options).run())
+  return withDeterminismGuard(() => runSimulation(scenario, options))
 }
 
 /**

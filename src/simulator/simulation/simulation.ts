@@ -18,11 +18,10 @@ import { Checkpoints } from './checkpoints.ts'
 import { withDeterminismGuard } from './determinism-guard.ts'
 import type { FaultCoveragePoint } from './faults/fault-coverage.ts'
 import { IsolationChecks } from './isolation/isolation-checks.ts'
-import { type Rerun, withMutationDiagnosis } from './isolation/message-mutation.ts'
+import { withMutationDiagnosis } from './isolation/message-mutation.ts'
 import { entryKinds } from './loop/event-list.ts'
 import { runEventLoop } from './loop/event-loop.ts'
 import { checkBacklog, eventsPerCheck, getBacklogMax } from './loop/message-storm.ts'
-import { fastIterationsOnRerun } from './loop/polling-loops.ts'
 import { extendForGoal, needsHangConfirmation } from './properties/hang-confirmation.ts'
 import {
   noCrash,
@@ -33,6 +32,7 @@ import {
 import type { Violation } from './properties/violation.ts'
 import { takeCallbackUses } from './recording/callback-uses.ts'
 import type { Statistics } from './recording/statistics.ts'
+import { createMessageRerun, runWithinHeap } from './reruns.ts'
 import { getNodeLocations, type Plan, planOf, validatePlan } from './scenario/plan.ts'
 import { isScenario, type Scenario } from './scenario/scenario.ts'
 import { selectVariant } from './scenario/swarm.ts'
@@ -91,6 +91,8 @@ export interface Run {
   readonly hasConcurrentSockets?: true
   /** @internal The iterations so far of a long `setImmediate` loop that was running at the end. */
   readonly pollingIterations?: number
+  /** @internal Set if a node exceeded the scenario's `continuations`. */
+  readonly hasEndlessLoop?: true
   /** If the scenario has fault triggers or a script: the faults that they injected, in order. */
   readonly triggered?: readonly TimedFault[]
   /**
@@ -128,6 +130,9 @@ export interface Trace {
   readonly injected?: readonly Injected[]
 }
 
+/** The simulation whose code is running, for the notice of a stall. */
+export let activeSimulation: Simulation | null = null
+
 /**
  * A run in progress. `step` handles one event, and `run` all of them. Events are ordered only by
  * time and then by scheduling order.
@@ -142,11 +147,11 @@ export class Simulation {
   readonly checkpoints: Checkpoints<Simulation> | null
   /** @internal */
   readonly components: RunComponents
+  /** @internal */
+  readonly diagnostics = new DiagnosticSet()
   /** `null` in a copy of the run, and in an HTML report. */
   private readonly isolation: IsolationChecks | null
   private readonly until: Micros
-  /** Repeats the run with slower `setImmediate` loops; `null` if tools take part in it. */
-  private readonly runThrottled: (() => Run) | null
   /**
    * If nodes share message objects, the options for a rerun that checks whether a violation was
    * caused by mutating a sent message; otherwise `null`.
@@ -157,7 +162,6 @@ export class Simulation {
   private eventsMax: number
   /** The faults injected through `inject`. */
   private readonly injected: Injected[] = []
-  private readonly diagnostics = new DiagnosticSet()
   private started = false
   /** Whether the last `steps` call found no more events before the end time. */
   private isExhausted = false
@@ -206,11 +210,6 @@ export class Simulation {
       needsHangConfirmation(scenario) && options.fates === undefined
         ? { messages: 'trusted', ...(vitals && { vitals }) }
         : null
-
-    this.runThrottled =
-      options.watch || options.interceptor || options.fates
-        ? null
-        : createThrottledRerun(declared, plan, options)
 
     this.eventsMax = scenario.events
     this.components = this.diagnostics.collect(() =>
@@ -303,9 +302,7 @@ export class Simulation {
   /** Handles all remaining events and returns the result. */
   run(): Run {
     this.runUntil(this.until)
-    const run = this.finish()
-    const isAbandoned = this.components.loops.hasFilledHeap && run.verdict === 'undecided'
-    return isAbandoned && this.injected.length === 0 ? (this.runThrottled?.() ?? run) : run
+    return this.finish()
   }
 
   /**
@@ -403,8 +400,8 @@ export class Simulation {
    */
   finish(): Run {
     if (this.result !== null) return this.result
-    const run = this.diagnostics.collect(() =>
-      withDeterminismGuard(() => runAsActivity(activities.finalChecks, () => this.computeResult())),
+    const run = this.activate(() =>
+      runAsActivity(activities.finalChecks, () => this.computeResult()),
     )
     const diagnostics = this.diagnostics.list()
     this.result = rememberScenario(
@@ -437,9 +434,18 @@ export class Simulation {
 
   private guard<Result>(body: () => Result): Result {
     const { isolation } = this
-    return this.diagnostics.collect(() =>
-      withDeterminismGuard(isolation === null ? body : () => isolation.watch(body)),
-    )
+    return this.activate(isolation === null ? body : () => isolation.watch(body))
+  }
+
+  /** Runs the user's code as part of this simulation. */
+  private activate<Result>(body: () => Result): Result {
+    const outer = activeSimulation
+    activeSimulation = this
+    try {
+      return this.diagnostics.collect(() => withDeterminismGuard(body))
+    } finally {
+      activeSimulation = outer
+    }
   }
 
   private checkIsolation(): void {
@@ -450,13 +456,13 @@ export class Simulation {
     )
     const error = this.isolation?.findError(hasFailed, (messages, afterEvent) => {
       const watch = afterEvent && { watch: () => afterEvent }
-      const run = new Simulation(scenario, {
+      const run = runSimulation(scenario, {
         plan,
         until,
         messages,
         deepHash: 'exact',
         ...watch,
-      }).run()
+      })
       return [run.hash, run.verdict, run.history]
     })
     if (error) throw error
@@ -465,12 +471,19 @@ export class Simulation {
   private confirmHangs(unmetGoals: readonly UnmetGoal[]): void {
     const { checker, observer } = this.components
     const { until: _, ...plan } = this.plan
+    const startUnconfirmed = (scenario: Scenario, options: SimulationOptions) => {
+      const simulation = new Simulation(scenario, options)
+      simulation.confirmationOptions = null
+      return simulation
+    }
     for (const { property, report } of unmetGoals) {
       if (checker.stopped && !checker.isCompletedEarly) break
       const scenario = extendForGoal(this.scenario, property)
-      const longer = new Simulation(scenario, { ...this.confirmationOptions, plan })
-      longer.confirmationOptions = null
-      if (longer.run().verdict !== 'passed') report()
+      const longer = runWithinHeap(startUnconfirmed, scenario, {
+        ...this.confirmationOptions,
+        plan,
+      })
+      if (longer.verdict !== 'passed') report()
     }
     observer.recordViolations()
   }
@@ -528,7 +541,11 @@ export class Simulation {
         : withMutationDiagnosis(
             checker.violations,
             hash,
-            createRerun(scenario, { ...this.rerunOptions, plan, until: this.now }),
+            createMessageRerun(startSimulation, scenario, {
+              ...this.rerunOptions,
+              plan,
+              until: this.now,
+            }),
           )
     const { journal, sent } = recorder
     const calls = this.components.calls?.listCalls()
@@ -563,6 +580,7 @@ export class Simulation {
       ...(calls && { calls }),
       ...(connections.transport.order.hasConcurrentSockets && { hasConcurrentSockets: true }),
       ...(pollingIterations > 0 && { pollingIterations }),
+      ...(this.components.loops.hasEndlessLoop && { hasEndlessLoop: true }),
       ...(callFaults && {
         callFaults: callFaults.effective,
         callFaultsEndedAt: callFaults.stoppedAt ?? undefined,
@@ -582,29 +600,12 @@ export class Simulation {
   }
 }
 
-function createThrottledRerun(
-  scenario: Scenario,
-  plan: Plan,
-  options: SimulationOptions,
-): () => Run {
-  return () => {
-    const { seed: _, ...others } = options
-    const throttled = { ...plan, throttleLoopsAfter: fastIterationsOnRerun }
-    return new Simulation(scenario, { ...others, plan: throttled }).run()
-  }
-}
+const startSimulation = (scenario: Scenario, options: SimulationOptions): Simulation =>
+  new Simulation(scenario, options)
 
-/** Defined outside the class so that the closure does not retain the simulation. */
-function createRerun(scenario: Scenario, options: SimulationOptions): Rerun {
-  return (messages) => {
-    if (messages !== 'frozen') return new Simulation(scenario, { ...options, messages }).run()
-    // Without properties, the run ends only when a handler throws.
-    const unchecked = { ...scenario, holds: [], violates: [], reaches: [] }
-    const rerun = new Simulation(unchecked, { ...options, messages, record: true })
-    const run = rerun.run()
-    const last = [...rerun.journal!].findLast(({ kind }) => kind === 'violation')
-    return { ...run, thrownIn: rerun.journal!.at(last?.cause ?? -1) ?? null }
-  }
+/** Like `Simulation.run`, but a run that fills the heap is repeated with slower loops. */
+export function runSimulation(scenario: Scenario, options: SimulationOptions): Run {
+  return runWithinHeap(startSimulation, scenario, options)
 }
 
 /**

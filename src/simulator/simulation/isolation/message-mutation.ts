@@ -18,7 +18,7 @@ import { type Violation, withLazyMessage } from '../properties/violation.ts'
 export type MessageMode = 'shared' | 'checked' | 'trusted' | 'copied' | 'frozen'
 
 /** The fields of a run that are compared between repetitions. */
-interface RunOutcome {
+export interface RunOutcome {
   readonly hash: string
   readonly violations: readonly Violation[]
 }

@@ -24,7 +24,7 @@ import type { Transmission } from '../transport/transmission.ts'
 import type { DriverControl } from './driver-control.ts'
 import { type EventList, entryKinds, type PendingSync } from './event-list.ts'
 import type { Membership } from './membership.ts'
-import type { PollingLoops } from './polling-loops.ts'
+import type { RealCodeLoops } from './real-code-loops.ts'
 import type { MachineScheduler } from './work-scheduler.ts'
 
 /** Settings shared by all nodes of a run. */
@@ -46,7 +46,7 @@ interface EnvironmentOptions {
   /** The prefix of all random stream labels. */
   readonly seed: string
   readonly hasServiceFaults: boolean
-  readonly loops: PollingLoops
+  readonly loops: RealCodeLoops
 }
 
 /** The simulator's `NodeEnvironment`, which routes the effects of nodes to the run's components. */
@@ -62,7 +62,7 @@ export class SimulatedEnvironment implements NodeEnvironment {
   private locations: readonly Location[] | null
   readonly seed: string
   readonly hasServiceFaults: boolean
-  readonly loops: PollingLoops
+  readonly loops: RealCodeLoops
   private readonly eventList: EventList
   private readonly recorder: RunRecorder
   private messageSender: Pick<MessageSender, 'send'>

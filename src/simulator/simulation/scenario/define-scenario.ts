@@ -136,6 +136,7 @@ function buildScenario<const N extends Nodes>(
     healAt: healAt ?? null,
     until: parts.until,
     events: parts.events ?? Infinity,
+    ...(parts.continuations !== undefined && { continuations: parts.continuations }),
     // Maps node states to an abstract state, for coverage.
     abstract: (parts.abstract as ((states: States) => string) | undefined) ?? null,
     // Properties that must hold, are expected to fail, and must be reached by some run.

@@ -92,6 +92,12 @@ export interface ScenarioParts<N extends Nodes> {
    */
   readonly events?: number
   /**
+   * The most promise callbacks and ticks that a Node.js program or an async node may run at one
+   * virtual time. One more fails the run as an endless loop.
+   * @defaultValue 1,000,000
+   */
+  readonly continuations?: number
+  /**
    * The state abstraction for coverage and for the search that steers faults toward new states:
    * maps the states to one of a small set of strings. The default keeps booleans, short strings,
    * nulls and the relative order of counters.
@@ -159,6 +165,7 @@ export interface Scenario {
   readonly unboundedOutages?: boolean
   readonly until: Micros
   readonly events: number
+  readonly continuations?: number
   readonly abstract: ((states: States) => string) | null
   readonly holds: readonly Property[]
   readonly violates: readonly Property[]

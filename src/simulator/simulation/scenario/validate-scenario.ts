@@ -97,6 +97,7 @@ const fields = {
   until: time,
   // `is.limit` also accepts `Infinity`.
   events: is.limit(is.integer()),
+  continuations: is.limit(is.integer({ min: 1 })),
   abstract: is.callback(),
   holds: properties,
   violates: properties,

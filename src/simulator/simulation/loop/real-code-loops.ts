@@ -1,18 +1,23 @@
 import type { Micros } from '../../kernel/time.ts'
 
-/** How many fast iterations a loop gets when its run is repeated for lack of memory. */
-export const fastIterationsOnRerun = 20_000
+/** The default of a scenario's `continuations`. */
+export const defaultContinuations = 1_000_000
 
-/** What a run knows about the long `setImmediate` loops of its real code. */
-export class PollingLoops {
-  /** After how many iterations a loop slows down. */
+/** What a run knows about the long loops of its real code: of `setImmediate`, and of promises. */
+export class RealCodeLoops {
+  /** After how many iterations a loop of `setImmediate` slows down. */
   readonly throttleAfter: number
-  /** The long loop that ran last, and the time of its next iteration in µs. */
+  /** The most continuations that a node may run at one virtual time. */
+  readonly continuationsMax: number
+  /** Whether a node has exceeded `continuationsMax`. */
+  hasEndlessLoop = false
+  /** The long loop of `setImmediate` that ran last, and the time of its next iteration in µs. */
   latest: { readonly iterations: number; readonly dueAt: Micros } | null = null
   hasFilledHeap = false
   private checker!: { stopped: boolean }
 
-  constructor(throttleAfter = Infinity) {
+  constructor(throttleAfter = Infinity, continuationsMax = defaultContinuations) {
+    this.continuationsMax = continuationsMax
     this.throttleAfter = throttleAfter
   }
 

@@ -1,0 +1,133 @@
+// Detects a loop of promises or ticks that never lets virtual time advance. A continuation is one
+// callback of a promise, of `queueMicrotask` or of `process.nextTick`. Counting them, instead of
+// measuring real time, gives the same verdict on every machine and under a debugger. The stack traces
+// of the last few continuations before the limit locate the loop.
+
+import { captureFrames } from '../../corpus/caller.ts'
+import { formatCount } from '../../simulator/kernel/number-format.ts'
+import { findUserFrames, type StackFrame } from '../../simulator/kernel/stack-frames.ts'
+import type { NodeEnvironment } from '../../simulator/node/node-environment.ts'
+import { defaultContinuations } from '../../simulator/simulation/loop/real-code-loops.ts'
+import type { SimulatedEnvironment } from '../../simulator/simulation/loop/simulated-environment.ts'
+
+/** So many continuations before the limit are sampled, which covers most loops several times. */
+const sampledContinuations = 300
+const sampledFramesMax = 40
+
+/** An event costs as much as many continuations, above all in a recorded run. */
+const continuationsPerWakeUp = 10
+
+/** From this many continuations on, a report does not trace them, which would take minutes. */
+const tracedContinuationsMax = 10_000
+
+/** Counts the continuations that one node runs at the current virtual time. */
+export class ContinuationCounter {
+  private readonly environment: SimulatedEnvironment
+  private readonly samplingStart: number
+  private countedAt = -1
+  private count = 0
+  /** The distinct stack traces, by their positions; `null` until the limit is near. */
+  private samples: Map<string, string> | null = null
+
+  constructor(environment: NodeEnvironment) {
+    this.environment = environment as SimulatedEnvironment
+    this.samplingStart = this.environment.loops.continuationsMax - sampledContinuations
+  }
+
+  /** Whether the running code is in a loop that is too long to capture its stack traces. */
+  get isInLongLoop(): boolean {
+    return this.count > tracedContinuationsMax && this.countedAt === this.environment.now
+  }
+
+  /** Counts a continuation. Returns the error that fails the run if it exceeds the limit. */
+  add(): Error | null {
+    this.resetIfTimeAdvanced()
+    return ++this.count > this.samplingStart ? this.checkLimit() : null
+  }
+
+  /** Counts a wait that ends in another event at the same time, such as `sim.sleep(0)`. */
+  addWakeUp(): void {
+    this.resetIfTimeAdvanced()
+    this.count += continuationsPerWakeUp
+  }
+
+  /** Called where the node's code awaits, or schedules a continuation. */
+  sampleStack(): void {
+    if (this.samples !== null) addSample(this.samples)
+  }
+
+  private checkLimit(): Error | null {
+    const { loops } = this.environment
+    this.samples ??= new Map()
+    const { samples } = this
+    if (this.count <= loops.continuationsMax) return null
+    loops.hasEndlessLoop = true
+    this.reset()
+    return createLoopError(locateLoop([...samples.values()].map(findUserFrames)))
+  }
+
+  private resetIfTimeAdvanced(): void {
+    const { now } = this.environment
+    if (now === this.countedAt) return
+    this.countedAt = now
+    this.reset()
+  }
+
+  private reset(): void {
+    this.count = 0
+    this.samples = null
+  }
+}
+
+function addSample(samples: Map<string, string>): void {
+  const positions = captureFrames(sampledFramesMax, addSample)
+    .map((frame) => frame.getPosition())
+    .join()
+  // Formatting costs far more, because it applies source maps.
+  if (samples.has(positions)) return
+  const { stackTraceLimit } = Error
+  Error.stackTraceLimit = sampledFramesMax
+  samples.set(positions, new Error().stack ?? '')
+  Error.stackTraceLimit = stackTraceLimit
+}
+
+const isOwn = ({ path }: StackFrame) => !path.includes('/node_modules/')
+
+/**
+ * Returns the stack of a loop, given those of its iterations. The loop is in a function that runs,
+ * and that no other running function calls. The user's own code takes precedence over packages.
+ * The result does not depend on where in an iteration the samples begin.
+ */
+function locateLoop(samples: readonly StackFrame[][]): StackFrame[] {
+  const hasOwnCode = samples.flat().some((frame) => isOwn(frame) && !frame.isAsync)
+  const isRunning = (frame: StackFrame) => !frame.isAsync && (isOwn(frame) || !hasOwnCode)
+  const callees = samples.flatMap((frames) => frames.filter(isRunning).slice(0, -1))
+  const isCallee = ({ path, line, functionName }: StackFrame) =>
+    callees.some(
+      (callee) =>
+        callee.path === path &&
+        (callee.line === line || (functionName !== '' && callee.functionName === functionName)),
+    )
+  const stacks = samples
+    .filter((frames) => frames.some(isRunning))
+    .map((frames) => frames.slice(frames.findLastIndex(isRunning)))
+  const outermost = stacks.filter(([frame]) => !isCallee(frame!))
+  // In a recursion, every function is a callee.
+  const candidates = outermost.length > 0 ? outermost : stacks
+  return candidates.sort(([a], [b]) => compareFrames(a!, b!))[0] ?? []
+}
+
+function compareFrames(a: StackFrame, b: StackFrame): number {
+  if (a.path !== b.path) return a.path < b.path ? -1 : 1
+  return a.line - b.line || a.column - b.column
+}
+
+function createLoopError(frames: readonly StackFrame[]): Error {
+  const where = frames.length === 0 ? '' : ` at ${frames[0]!.location}`
+  const error = new Error(
+    `A loop${where} never lets time advance. Make it end, or wait for a timer in it. If its work is finite, raise the option continuations, the limit on promise callbacks and ticks at one instant (by default ${formatCount(defaultContinuations)}).`,
+  )
+  error.name = 'EndlessLoopError'
+  error.stack = [`${error.name}: ${error.message}`, ...frames.map(({ text }) => text)].join('\n')
+  return error
+}
