@@ -6,6 +6,7 @@ import * as is from '../simulator/options/checks.ts'
 import { refuseExtraArgument } from '../simulator/options/extra-arguments.ts'
 import { isScenario, type Parameters } from '../simulator/simulation/scenario/scenario.ts'
 import { findCallerFile } from '../testing/caller-file.ts'
+import { watchForStalls } from '../testing/stall-notice.ts'
 import { AssertionCoverage } from './checks/assertion-coverage.ts'
 import { enterOuterProperty } from './generated/outer-property.ts'
 import { InlineCampaign, type SimulatedResult } from './inline-campaign.ts'
@@ -104,5 +105,6 @@ export function simulateVariants(
       coverage.stop()
     }
   }
+  watchForStalls()
   return runInSlices(runTest(), listRunningTests())
 }

@@ -52,7 +52,7 @@ export class LocalWorkers implements Required<Workers> {
     } finally {
       watchdog.stop()
     }
-    const { runs, message } = watchdog.stall
+    const { runs, message, location } = watchdog.stall
     const seed = seeds.first + runs - 1
     // The results of earlier seeds were lost with the thread. Rerun them, so that the count does
     // not depend on task boundaries.
@@ -60,9 +60,10 @@ export class LocalWorkers implements Required<Workers> {
       { ...workItem, seeds: { first: seeds.first, last: seed - 1 } },
       signal,
     )
+    const sentence = message + location
     return {
       ...earlierResult,
-      runError: earlierResult.runError ?? { type: 'stuck', seed, isGuided, sentence: message },
+      runError: earlierResult.runError ?? { type: 'stuck', seed, isGuided, sentence },
     }
   }
 

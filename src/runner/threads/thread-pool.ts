@@ -3,7 +3,7 @@ import type { Tinypool } from 'tinypool'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { throwOnExit } from '../../simulator/simulation/determinism-guard.ts'
 import { resolveLibraryModule } from '../package-paths.ts'
-import { connectWatchdog, isDebugging } from './watchdog.ts'
+import { connectWatchdog, isDebugging, waitForProbes } from './watchdog.ts'
 
 /**
  * Starts threads that run the default export of `runner/workers/<module>`. A killed thread is
@@ -11,7 +11,13 @@ import { connectWatchdog, isDebugging } from './watchdog.ts'
  */
 export async function createThreadPool(module: string, threads: number): Promise<Tinypool> {
   const { Tinypool } = await import('tinypool')
-  return new Tinypool({
+  class ThreadPool extends Tinypool {
+    override async destroy(): Promise<void> {
+      await waitForProbes()
+      await super.destroy()
+    }
+  }
+  return new ThreadPool({
     filename: resolveLibraryModule(`runner/workers/${module}`),
     minThreads: threads,
     maxThreads: threads,

@@ -121,7 +121,8 @@ export async function runInPool<Task, Progress, Result>(
     return reply.answer
   } catch (error) {
     if (watchdog.stall === undefined) throw error
-    throw new UsageError(`Expected the run to finish, but ${watchdog.stall.message}`)
+    const { message, location } = watchdog.stall
+    throw new UsageError(`Expected the run to finish, but ${message}${location}`)
   } finally {
     signal?.removeEventListener('abort', onStop)
     watchdog.stop()

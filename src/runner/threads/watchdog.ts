@@ -1,24 +1,28 @@
 // Detects hung handlers. A worker thread writes progress counters to shared memory, and the main
 // thread samples them. The worker is stalled if it stays in user code without making progress.
 import inspector from 'node:inspector'
+import { threadId } from 'node:worker_threads'
 import { activities, activityLayout, publishActivity } from '../../simulator/kernel/activity.ts'
+import { callProbe, describeInterruptedCode, registerProbe } from './stalled-code.ts'
 
 /**
  * Indices into the watchdog buffer: the number of events, the index of the current node, the number
- * of runs started, and a stop-request flag. The first two are a simulation's progress counters (its
- * `vitals` option).
+ * of runs started, a stop-request flag, and the id of the task's thread. The first two are a
+ * simulation's progress counters (its `vitals` option).
  */
 export const watchdogLayout = {
   eventsOffset: 0,
   nodeOffset: 1,
   runsOffset: 2,
   stopOffset: 3,
+  threadOffset: 4,
 } as const
-const { eventsOffset, nodeOffset, runsOffset } = watchdogLayout
+const { eventsOffset, nodeOffset, runsOffset, threadOffset } = watchdogLayout
 const activityOffset = Object.keys(watchdogLayout).length
 
 const SAMPLE_INTERVAL_MS = 250
 export const INT32_MAX = 0x7fff_ffff
+const PROBE_TIMEOUT_MS = 10_000
 
 export function createVitals(): Int32Array {
   const length = activityOffset + activityLayout.length
@@ -36,6 +40,8 @@ export function resetVitals(vitals: Int32Array): void {
  */
 export function connectWatchdog(vitals: Int32Array): void {
   publishActivity(vitals.subarray(activityOffset))
+  vitals[threadOffset] = threadId
+  registerProbe(describeInterruptedCode)
 }
 
 /** Whether a debugger can pause this process. A pause looks exactly like an endless loop. */
@@ -48,6 +54,8 @@ interface Stall {
   readonly runs: number
   /** A user-facing description of the hang. */
   readonly message: string
+  /** A sentence with the line that was running, after a space; empty if that is unknown. */
+  readonly location: string
 }
 
 interface Watchdog {
@@ -72,7 +80,10 @@ export function startWatchdog(
 ): Watchdog {
   const vitals = createVitals()
   const controller = new AbortController()
-  const abort = () => controller.abort()
+  const abort = () => {
+    if (pendingProbes.size === 0) controller.abort()
+    else waitForProbes().then(abort)
+  }
   if (kill?.aborted) abort()
   kill?.addEventListener('abort', abort)
   const status = vitals.subarray(activityOffset)
@@ -80,7 +91,8 @@ export function startWatchdog(
   let previous = ''
   // Samples are counted, not timed: the clock also advances while the process is suspended.
   let stalledForMs = 0
-  const timer = setInterval(() => {
+  let isStopped = false
+  const timer = setInterval(async () => {
     const activity = status[activityLayout.activityIndex]!
     const progress = `${vitals[eventsOffset]} ${status[activityLayout.progressIndex]}`
     const isStalled = progress === previous && activity !== activities.internal && !isDebugging()
@@ -88,18 +100,43 @@ export function startWatchdog(
     stalledForMs = isStalled ? stalledForMs + SAMPLE_INTERVAL_MS : 0
     if (stalledForMs <= timeout) return
     clearInterval(timer)
-    watchdog.stall = {
-      runs: vitals[runsOffset]!,
-      message: describeStall(activity, nodes[vitals[nodeOffset]!], timeout),
-    }
+    const runs = vitals[runsOffset]!
+    const message = describeStall(activity, nodes[vitals[nodeOffset]!], timeout)
+    const location = await locateStall(vitals[threadOffset]!)
+    if (isStopped) return
+    watchdog.stall = { runs, message, location }
     abort()
   }, SAMPLE_INTERVAL_MS)
   const stop = () => {
+    isStopped = true
     clearInterval(timer)
     kill?.removeEventListener('abort', abort)
   }
   const watchdog: Watchdog = { vitals, signal: controller.signal, stop }
   return watchdog
+}
+
+const pendingProbes = new Set<Promise<unknown>>()
+
+/** Resolves when threads may be terminated; see `callProbe`. */
+export async function waitForProbes(): Promise<void> {
+  while (pendingProbes.size > 0) await Promise.all(pendingProbes)
+}
+
+/** Returns a sentence with the line that a worker is running, or an empty string. */
+function locateStall(thread: number): Promise<string> {
+  const session = new inspector.Session()
+  session.connect()
+  let timer: NodeJS.Timeout
+  const probe = new Promise<string>((resolve) => {
+    timer = setTimeout(() => resolve(''), PROBE_TIMEOUT_MS)
+    callProbe(session, thread).then((location = '') => resolve(location))
+  }).finally(() => {
+    clearTimeout(timer)
+    pendingProbes.delete(probe)
+  })
+  pendingProbes.add(probe)
+  return probe
 }
 
 function describeStall(activity: number, node: string | undefined, timeout: number): string {

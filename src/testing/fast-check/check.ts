@@ -37,6 +37,7 @@ import { printDiagnostics, reportDiagnostics } from '../report-diagnostics.ts'
 import type { ReplayedPlan } from '../saved-plans.ts'
 import { locateScenario } from '../scenario-file.ts'
 import { printCallCoverage, testSavedFailures } from '../scenario-test.ts'
+import { watchForStalls } from '../stall-notice.ts'
 import {
   announceAssertionFailure,
   explainAssertionFailure,
@@ -76,6 +77,7 @@ import {
 export function check(scenario: Scenario, options: CheckOptions = {}): void {
   is.satisfying('a scenario', isScenario)(scenario, 'the first argument of check()')
   const { assert, file } = checkOptions(options, 'check()')
+  watchForStalls()
   const runs =
     options.runs ??
     checkRuns(fc.readConfigureGlobal().numRuns ?? defaultRuns, 'fc.configureGlobal({ numRuns })')

@@ -138,6 +138,15 @@ describe('the watchdog', () => {
     },
   )
 
+  it.each(['run', 'replay'])('names the line of a loop in %s', { tags: 'slow' }, async (name) => {
+    command.write('loops.ts', ticking('loop()', '', 'const loop = () => { for (;;) block(20) }'))
+    const seed = name === 'run' ? ['--seeds', '1', '--jobs', '1'] : ['--seed', '1']
+    const { out, err } = await command.runInNewProcess([name, 'loops.ts', ...seed, '--stall', '1s'])
+    expect((out + err).replace(/\s+/g, ' ')).toMatch(
+      /It is at (loops.ts:5, from )?loops.ts:6, from/,
+    )
+  })
+
   it.each([
     ['replay', '--seed', '1', '--stall', '500ms'],
     ['run', ...watched],

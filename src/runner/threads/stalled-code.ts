@@ -1,0 +1,66 @@
+// Finds the line at which another thread is stuck in a synchronous loop. Only V8's inspector can
+// run code there: it interrupts the loop, and evaluates an expression on top of its stack. That
+// expression calls a function which the thread has registered in advance.
+
+import type { Session } from 'node:inspector'
+import { findUserFrames } from '../../simulator/kernel/stack-frames.ts'
+
+const stackFramesMax = 100
+const callersMax = 3
+
+/** Lets other threads call `probe` in this one, through `callProbe`. */
+export function registerProbe(probe: () => string | undefined): void {
+  Object.defineProperty(globalThis, Symbol.for('lightcone.probe'), {
+    value: probe,
+    configurable: true,
+  })
+}
+
+/**
+ * Calls the probe of a thread, and resolves with its result; `undefined` if the thread has ended. A
+ * thread in a system call responds only afterwards. It uses nothing from this module, so its source
+ * can be sent to a worker.
+ *
+ * While a probe runs, its thread must not be terminated, because the inspector would swallow that
+ * request. Nor may the session be disconnected, which crashes Node.js 20.
+ * @param session A session with the main thread, which it disconnects at the end.
+ */
+export function callProbe(session: Session, thread: number): Promise<string | undefined> {
+  const expression = "globalThis[Symbol.for('lightcone.probe')]?.()"
+  return new Promise<string | undefined>((resolve) => {
+    if (thread === 0) {
+      session.post('Runtime.evaluate', { expression }, (_, reply) => resolve(reply?.result.value))
+      return
+    }
+    const message = JSON.stringify({ id: 1, method: 'Runtime.evaluate', params: { expression } })
+    let target: string | undefined
+    session.on('NodeWorker.attachedToWorker', ({ params: { sessionId, workerInfo } }) => {
+      // Only the title has the thread's id.
+      if (!workerInfo.title.startsWith(`[worker ${thread}]`)) return
+      target = sessionId
+      session.post('NodeWorker.sendMessageToWorker', { sessionId, message })
+    })
+    session.on('NodeWorker.receivedMessageFromWorker', ({ params }) =>
+      resolve(JSON.parse(params.message).result?.result.value),
+    )
+    session.on('NodeWorker.detachedFromWorker', ({ params }) => {
+      if (params.sessionId === target) resolve(undefined)
+    })
+    session.post('NodeWorker.enable', { waitForDebuggerOnStart: false }, () => {
+      if (target === undefined) resolve(undefined)
+    })
+  }).finally(() => session.disconnect())
+}
+
+/** For a probe: returns a sentence with the line of the interrupted code, or an empty string. */
+export function describeInterruptedCode(): string {
+  const { stackTraceLimit } = Error
+  Error.stackTraceLimit = stackFramesMax
+  const frames = findUserFrames(new Error().stack).filter(({ path }) => path !== '<anonymous>')
+  Error.stackTraceLimit = stackTraceLimit
+  const [innermost] = frames
+  // The innermost function may be one that the loop calls.
+  const callers = frames.slice(1).filter(({ path }) => !path.includes('/node_modules/'))
+  const locations = callers.slice(0, callersMax).map(({ location }) => `, from ${location}`)
+  return innermost === undefined ? '' : ` It is at ${innermost.location}${locations.join('')}.`
+}
