@@ -1,20 +1,40 @@
-import { readFileSync } from 'node:fs'
-import { posix } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { formatLicenceNotices } from '../../src/runner/loader/licence-notices.ts'
+import { listPages, readContents } from '../contents.mjs'
 
-/** One group per section of the manual's index. */
-function readSidebar() {
-  const index = readFileSync(new URL('../source/docs/index.md', import.meta.url), 'utf8')
-  const [, ...sections] = index.split(/^## /m)
-  return sections.map((section, position) => ({
-    text: section.split('\n')[0],
-    collapsed: position >= 5,
-    items: [...section.matchAll(/^- \[(.+?)\]\((.+?)\)/gm)].map(([, text, link]) => ({
-      text,
-      link: posix.join('/docs', link),
-    })),
-  }))
+const parts = readContents(fileURLToPath(new URL('../..', import.meta.url)))
+
+/** How much a match counts in each part of the manual. */
+const SEARCH_WEIGHTS = {
+  Start: 1,
+  Guides: 1,
+  Reference: 0.8,
+  Internals: 0.4,
+  Catalogue: 0.25,
+  Evidence: 0.4,
 }
+
+/** The weight of the pages that the index does not list, such as most of the generated ones. */
+const UNLISTED_WEIGHT = 0.25
+
+/** Returns a page's address on the site, without the base and `.html`. */
+function toLink(path) {
+  return `/${path.replace(/(README)?\.md$/, '')}`
+}
+
+function toSidebarItem({ text, path, items }) {
+  return {
+    text,
+    ...(path !== undefined && { link: toLink(path) }),
+    ...(items !== undefined && { items: items.map(toSidebarItem), collapsed: true }),
+  }
+}
+
+/** The first two parts, the tutorials and the groups of guides, start open. */
+const sidebar = parts.map((part, position) => ({
+  ...toSidebarItem(part),
+  collapsed: position >= 2,
+}))
 
 /** GitHub's rule, so that the same links work in both places. */
 function slugify(heading) {
@@ -24,11 +44,16 @@ function slugify(heading) {
     .replaceAll(' ', '-')
 }
 
-/** Ranks guides first. It is copied to the browser as text, so it can use no outer variable. */
-function boostDocument(url) {
-  if (/\/docs\/(reference|systems)\//.test(url)) return 0.25
-  return /\/docs\/[^/]+\.html/.test(url) ? 1 : 0.5
-}
+const pageWeights = parts.flatMap((part) =>
+  listPages(part).map((path) => [toLink(path), SEARCH_WEIGHTS[part.text]]),
+)
+
+/** VitePress copies this function to the browser as text, so the text must contain the weights. */
+const boostDocument = new Function(
+  'url',
+  `const page = url.replace(/(\\.html)?(#.*)?$/, '')
+  return ${JSON.stringify(pageWeights)}.find(([link]) => page.endsWith(link))?.[1] ?? ${UNLISTED_WEIGHT}`,
+)
 
 const licenceNotices = {
   name: 'licence-notices',
@@ -61,7 +86,7 @@ export default {
   themeConfig: {
     search: { provider: 'local', options: { miniSearch: { searchOptions: { boostDocument } } } },
     outline: [2, 3],
-    sidebar: readSidebar(),
+    sidebar,
     nav: [
       { text: 'Start here', link: '/docs/start' },
       { text: 'API', link: '/docs/reference/' },

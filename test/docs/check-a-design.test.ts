@@ -35,7 +35,7 @@ test("the guide's actions are fair, unless they are offered as unfair", {
 }, async () => {
   const project = new BuiltCommand()
   onTestFinished(() => project.remove())
-  const page = readManual().find(({ path }) => path === 'docs/check-a-design.md')
+  const page = readManual().find(({ path }) => path === 'docs/tla-and-quint.md')
   project.write('actions.ts', extractExamples(page, 'independent')[0].files['actions.ts'])
   project.write(
     'stops.ts',

@@ -67,5 +67,5 @@ test.for(Object.entries(undetectedMistakes))('the manual warns of %s', ([name, m
   expect(simulate(createScenario(mistake, 'handlers', smallest), { seed: 1 }).verdict).toBe(
     'passed',
   )
-  expect(readFileSync('docs/limits.md', 'utf8')).toContain(name)
+  expect(readFileSync('docs/semantics.md', 'utf8')).toContain(name)
 })
