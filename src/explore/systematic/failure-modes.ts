@@ -21,4 +21,12 @@ export const basicModes: readonly RankedMode[] = failureModes.filter(
 
 export const lossModes: readonly RankedMode[] = failureModes.filter(({ kind }) => kind === 'drop')
 
+const delayModes = failureModes.filter(({ kind }) => kind === 'delay')
+const briefDelay = Math.min(...delayModes.map(({ duration }) => duration))
+
+/** These let other calls overtake a request or a reply, within the usual timeouts. */
+export const raceModes: readonly RankedMode[] = delayModes.filter(
+  ({ duration }) => duration === briefDelay,
+)
+
 export const firstModes: readonly RankedMode[] = failureModes.filter(({ rank }) => rank === 1)

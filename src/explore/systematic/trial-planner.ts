@@ -9,6 +9,7 @@ import { type RankedMode, rareRank } from '../../simulator/simulation/calls/serv
 import type { CallFaultModel } from '../../simulator/simulation/calls/service-model.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { Call } from '../../simulator/trace/calls/call.ts'
+import { listOverlappingCalls } from './call-overlaps.ts'
 import {
   formatCall,
   formatSite,
@@ -22,7 +23,7 @@ import {
   listWorkload,
   spreadOverRun,
 } from './call-sites.ts'
-import { basicModes, failureModes, firstModes, lossModes } from './failure-modes.ts'
+import { basicModes, failureModes, firstModes, lossModes, raceModes } from './failure-modes.ts'
 import { TrialQueue } from './trial-queue.ts'
 
 /** Why a call is failed, if it is not the workload's first of a site. `rank` multiplies the mode's. */
@@ -32,6 +33,8 @@ const stages = {
   last: { pool: 'repeats', rank: 1 },
   /** The calls of a site between its first and its last. */
   middle: { pool: 'repeats', rank: 1.5 },
+  /** A later call of a site, during which other calls are in flight than before. */
+  overlap: { pool: 'overlaps', rank: 1 },
   /** A site that only a fault reveals. */
   recovery: { pool: 'pairs', rank: 1.5 },
   /** The first call of a node after its restart. */
@@ -57,8 +60,10 @@ export interface Trial {
   readonly parent: Trial | null
 }
 
-/** Of a site's further middle calls, writes get only a lost reply or request, and reads get no fault. */
+/** A site's further middle calls get few faults or none, unless they overlap others. */
 const middleCallsMax = 2
+
+const lateRequestModes = raceModes.filter(({ phase }) => phase === 'request')
 
 /**
  * Each call to a service may have its own limit on retries, so this many on a link get an early long
@@ -99,6 +104,9 @@ export class TrialPlanner {
     for (const [index, mode] of failureModes.entries())
       for (const call of spreadOverRun(listFirstCalls(otherSites), index))
         this.addTrials('startUp', call, [mode])
+    const overlapping = new Set<Call>()
+    for (const call of listOverlappingCalls([...workloadSites.values()]))
+      if (this.addTrials('overlap', call, raceModes)) overlapping.add(call)
     const sites = sortBy(workloadSites, ([, [first]]) => Number(isRead(first!)))
     for (const [site, [, ...later]] of [...sites, ...otherSites]) {
       this.knownSites.add(site)
@@ -108,8 +116,7 @@ export class TrialPlanner {
     }
     for (const [site, [, ...later]] of sites)
       for (const call of later.slice(middleCallsMax, -1)) {
-        const isPlanned =
-          call.expectsReply && !isRead(call) && this.addTrials('middle', call, lossModes)
+        const isPlanned = this.addRepeatedWrite(call) || overlapping.has(call)
         if (!isPlanned && this.workloadSites.has(site)) this.omittedCount++
       }
   }
@@ -161,6 +168,17 @@ export class TrialPlanner {
             queue.add(rank >= rareRank ? 'rare' : 'links', repeatedKindCost + cost, trial)
           }
         }
+  }
+
+  /**
+   * A write gets a lost reply and a lost request. Where losses are not allowed, as under `races()`,
+   * it is delayed, because a call that follows it soon may then overtake it.
+   */
+  private addRepeatedWrite(call: Call): boolean {
+    if (!call.expectsReply || isRead(call)) return false
+    return (
+      this.addTrials('middle', call, lossModes) || this.addTrials('middle', call, lateRequestModes)
+    )
   }
 
   /** Returns whether any mode applies. */

@@ -14,6 +14,8 @@ const shares = {
   repeats: 3,
   /** The calls before the workload, and those that open and close connections. */
   startUp: 3,
+  /** The later calls of a site that overlap other calls in a new way. */
+  overlaps: 3,
 } as const
 
 export type Pool = keyof typeof shares

@@ -1,4 +1,4 @@
-import { chaos, defineNode, ms, scenario, seconds, serviceFaults, simulate } from 'lightcone'
+import { chaos, defineNode, ms, races, scenario, seconds, serviceFaults, simulate } from 'lightcone'
 import { check } from 'lightcone/fast-check'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
 import { describe, expect, test } from 'vitest'
@@ -23,6 +23,47 @@ const charge = (isIdempotent: boolean) => async (sim: Sim) => {
   await sim.endFaults()
   expect(charges).toBe(1)
 }
+
+describe('with races(), among calls in sequence', () => {
+  /** Runs `race` once, after the first three calls of each kind and before the last. */
+  const runShop = (race: (sim: Sim) => Promise<unknown>) =>
+    catchFailure(
+      run(
+        async (sim) => {
+          let stock = 10
+          sim.node('db', (node) =>
+            node.onMessage<{ value?: number }>(({ value }) => (stock = value ?? stock)),
+          )
+          for (let count = 0; count < 4; count++) await buy(sim)
+          await race(sim)
+          await buy(sim)
+          await sim.endFaults()
+          expect(stock).toBeLessThanOrEqual(3)
+        },
+        { faults: [races()], seeds: 1, budget: 0 },
+      ),
+    )
+  const read = async (sim: Sim) => Number(await sim.call('db', { type: 'GET' }))
+  const buy = async (sim: Sim) => sim.call('db', { type: 'SET', value: (await read(sim)) - 1 })
+
+  test('a write is overtaken by a purchase that begins soon after it', async () => {
+    const error = await runShop((sim) =>
+      Promise.all([buy(sim), sim.sleep(ms(200)).then(() => buy(sim))]),
+    )
+    expect(error.seed).toBe('systematic 1')
+  })
+
+  test('the reply to a read is overtaken by a concurrent purchase', async () => {
+    const error = await runShop(async (sim) => {
+      let shown = 0
+      const refresh = async () => (shown = await read(sim))
+      await Promise.all([refresh(), buy(sim).then(refresh)])
+      expect(shown).toBe(5)
+      await buy(sim)
+    })
+    expect(error.message).toContain('A systematic run with 1 fault fails.')
+  })
+})
 
 describe('with serviceFaults()', () => {
   test('a retry without a key fails at the lost reply, and its seed repeats that', async () => {

@@ -2,7 +2,7 @@ import { serviceFaults } from 'lightcone'
 import { expect, test } from 'vitest'
 import { defineNode, scenario, seconds } from '../../../src/engine.ts'
 import { describeFailedBaseline } from '../../../src/explore/systematic/call-diagnostics.ts'
-import { TrialPlanner } from '../../../src/explore/systematic/trial-planner.ts'
+import { type Trial, TrialPlanner } from '../../../src/explore/systematic/trial-planner.ts'
 import { isServiceFaults } from '../../../src/simulator/faults/service-faults.ts'
 import { ServiceModel } from '../../../src/simulator/simulation/calls/service-model.ts'
 import type { Call } from '../../../src/simulator/trace/calls/call.ts'
@@ -37,11 +37,11 @@ function createCalls(lines: string[], fields: Partial<Call> = {}): Call[] {
   })
 }
 
-function plan(lines: string[], runs: number) {
+function plan(lines: string[], runs: number, calls = createCalls(lines)) {
   const planner = new TrialPlanner(shop, [
     new ServiceModel(shop, shop.faults.find(isServiceFaults)!.service),
   ])
-  planner.addSingleFaults(createCalls(lines))
+  planner.addSingleFaults(calls)
   return { planner, trials: Array.from({ length: runs }, () => planner.queue.take()!) }
 }
 
@@ -75,6 +75,36 @@ test('the operations of one path are distinct, and the omitted calls of a poll a
     'api → db: GET',
   ])
   expect(planner.omittedCount).toBe(6)
+})
+
+/** Makes the call at `index` last until the one at `lastIndex` has ended. */
+function prolong(calls: Call[], index: number, lastIndex: number): void {
+  calls[index]!.reply = { ...calls[index]!.reply!, at: calls[lastIndex]!.reply!.at + 1 }
+}
+
+test('the queries of two concurrent requests are delayed early, unlike those of single ones', () => {
+  const calls = createCalls(Array(10).fill(['user api buy', 'api db GET', 'api db SET']).flat())
+  for (let index = 0; index < calls.length; index += 3) prolong(calls, index, index + 2)
+  prolong(calls, 15, 20)
+  const { planner, trials } = plan([], 50, calls)
+  const isOverlap = ({ stage }: Trial) => stage === 'overlap'
+  const overlaps = [...trials, ...planner.queue.listRemaining()].filter(isOverlap)
+  expect(new Set(overlaps.map(({ fault }) => fault.nth))).toEqual(new Set([16, 19, 20, 21]))
+  expect(trials.filter(isOverlap).map(({ fault }) => fault.name)).toContain('SET')
+})
+
+test('a poll that keeps overlapping the same call is delayed there only twice', () => {
+  const calls = createCalls(['api db GET', 'api pay wait', ...Array(100).fill('api db GET')])
+  prolong(calls, 1, 101)
+  const { planner } = plan([], 0, calls)
+  expect(
+    planner.queue.listRemaining('overlaps').map(({ fault }) => [fault.nth, fault.phase]),
+  ).toEqual([
+    [3, 'request'],
+    [4, 'request'],
+    [3, 'reply'],
+    [4, 'reply'],
+  ])
 })
 
 test('a node is killed again at a call in the instant of its restart', () => {
