@@ -48,6 +48,7 @@ import {
   describeOutdatedOperations,
   restoreShrinks,
 } from './generated/saved-operations.ts'
+import { recordDrawingPackages } from './globals/random-pools.ts'
 import { detectSavedReferences } from './globals/saved-references.ts'
 import { type InlineScenario, terminationName } from './inline-scenario.ts'
 import { DeferredFailures } from './report/deferred-failures.ts'
@@ -283,7 +284,7 @@ export class InlineCampaign {
     // The determinism check names the call at which two recorded runs differ.
     const recordCalls = runOptions.record === true
     const simulate = () => runSimulation(scenario, { recordCalls, ...runOptions, deepHash })
-    const run = recordCalls ? recordTimerOrigins(simulate) : simulate()
+    const run = recordCalls ? recordTimerOrigins(() => recordDrawingPackages(simulate)) : simulate()
     // `refusal` is a usage error, such as real I/O; `failure` is an error that the test threw.
     const { refusal, failure } = inline.latestRun.state
     if (refusal !== null) throw refusal

@@ -4,7 +4,7 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import type { Call } from '../../simulator/trace/calls/call.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
-import { listPackagesWithPools } from '../globals/random-pools.ts'
+import { listDrawingPackages } from '../globals/random-pools.ts'
 import { describeDifferentTimers } from './timer-origins.ts'
 
 const sharedStateAdvice =
@@ -27,7 +27,6 @@ export function requireSameRun(first: Run, second: Run): void {
       ...(describeDifferentReply(first, second) ?? [
         ...describeDivergence(first, second),
         ...describeDifferentTimers(first, second),
-        ...describePools(),
         sharedStateAdvice,
       ]),
     ].join('\n'),
@@ -65,11 +64,11 @@ function showDifference(
   return [`  first run:  ${excerpt(before)}`, `  second run: ${excerpt(after)}`]
 }
 
-function describePools(): string[] {
-  const names = listPackagesWithPools()
+function describeDraws(runs: readonly Run[]): string[] {
+  const names = listDrawingPackages(runs)
   if (names.length === 0) return []
   return [
-    `Random bytes were drawn in bulk by ${names.join(' and ')}, perhaps for a pool that outlives a run. If the difference is such an id, and the code ignores its value, pass deepHash: false.`,
+    `In these runs, ${names.join(' and ')} drew random bytes, perhaps for ids from a counter or a pool that outlives a run. If the difference is such an id, and the code ignores its value, pass deepHash: false.`,
   ]
 }
 
@@ -106,5 +105,6 @@ function describeDivergence(first: Run, second: Run): string[] {
   return [
     'They have the same events, but different data in messages or saved values. If only ids differ, pass deepHash: false.',
     ...example,
+    ...describeDraws([first, second]),
   ]
 }

@@ -2,10 +2,13 @@
 // outlives a run. Nothing outside the module can reset such a pool, but anyone can use it up. So
 // before each run, ids are requested until the package asks for more bytes, and that request fails.
 // Each run then finds the pool empty, as the first one did, and fills it from its own seed.
+// Counters cannot be reset in this way, so the determinism check names the packages that drew bytes.
 
-import { findPackage, libraryRequire } from '../../compiler/files.ts'
+import { join } from 'node:path'
+import { findPackage, isFile, libraryRequire } from '../../compiler/files.ts'
 import { captureFrames, toFilePath } from '../../corpus/caller.ts'
-import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
+import type { Run } from '../../simulator/simulation/simulation.ts'
+import { getCurrentOwner, runOutsideNodes } from '../run/ownership.ts'
 
 type Exports = Readonly<Record<string, (size?: number) => unknown>>
 
@@ -17,8 +20,10 @@ interface PoolKind {
   take(exports: Exports, size: number): unknown
   /** Names a random stream of its own, if the pool's size depends on earlier runs. */
   readonly stream?: string
-  /** Whether the package also creates pools that its exports do not reach. */
-  readonly hasOtherPools?: boolean
+  /** Resets further state of the package, given the file of the pool. */
+  reset?(file: string): void
+  /** Whether the package also has pools or counters that its exports do not reach. */
+  readonly hasOtherState?: boolean
 }
 
 const nanoid = {
@@ -30,11 +35,14 @@ const nanoid = {
 const poolKinds: readonly PoolKind[] = [
   { ...nanoid, filler: 'fillPool' },
   // Since version 6, each `customAlphabet` has a pool.
-  { ...nanoid, filler: 'fillRandom', hasOtherPools: true },
+  { ...nanoid, filler: 'fillRandom', hasOtherState: true },
   {
     file: /[\\/]uuid[^\\/]*[\\/]dist.*[\\/]rng\.js$/,
     filler: 'rng',
     take: (exports) => exports.default!(),
+    reset: resetUuidV7,
+    // Some versions keep a counter for `v1`, and version 10 for `v7`.
+    hasOtherState: true,
   },
 ]
 
@@ -44,18 +52,19 @@ const takenSizes = [64, 1]
 /** More than any known pool needs. */
 const takeCountMax = 10_000
 
-/** More bytes than a key or an id has. */
-const bulkSizeMin = 128
-
 /** The pools that have been filled since they were last emptied, by the file of their module. */
 const filledPools = new Map<string, PoolKind>()
-const packagesWithOtherPools = new Set<string>()
+/** The files whose pools could not be emptied. */
+const unreachablePools = new Set<string>()
+/** The packages that drew bytes in a run, and may keep state that is not reset. */
+const packagesByRun = new WeakMap<Run, ReadonlySet<string>>()
+let drawingPackages: Set<string> | null = null
 const refusedRefill = new Error('The pool stays empty.')
 let isEmptying = false
 let latestStream: string | undefined
 
 /** Must be called directly by the wrapper of a function that draws bytes, also outside nodes. */
-export function observeDraw([sizeOrTarget]: readonly unknown[]): void {
+export function observeDraw(): void {
   if (isEmptying) throw refusedRefill
   latestStream = undefined
   const [, filler, caller] = captureFrames(3, observeDraw)
@@ -68,32 +77,73 @@ export function observeDraw([sizeOrTarget]: readonly unknown[]): void {
   const kind = poolKinds.find((it) => it.filler === fillerName && it.file.test(file))
   if (kind !== undefined) filledPools.set(file, kind)
   latestStream = kind?.stream
-  const size = Object(sizeOrTarget).byteLength ?? sizeOrTarget
-  if (kind === undefined ? size >= bulkSizeMin : kind.hasOtherPools)
-    packagesWithOtherPools.add(name)
+  const isReset = kind !== undefined && !kind.hasOtherState && !unreachablePools.has(file)
+  if (!isReset && getCurrentOwner() !== null) drawingPackages?.add(name)
 }
 
 /** Returns the name of the random stream for the latest draw, unless that is its node's. */
 export const getPoolStream = (): string | undefined => latestStream
 
-/** Lists the packages that may have a pool which cannot be emptied. */
-export const listPackagesWithPools = (): string[] => [...packagesWithOtherPools]
+export function recordDrawingPackages(simulate: () => Run): Run {
+  const packages = new Set<string>()
+  drawingPackages = packages
+  try {
+    const run = simulate()
+    packagesByRun.set(run, packages)
+    return run
+  } finally {
+    drawingPackages = null
+  }
+}
+
+/** Lists the packages that drew bytes in these runs, except those whose whole state is reset. */
+export function listDrawingPackages(runs: readonly Run[]): string[] {
+  return [...new Set(runs.flatMap((run) => [...(packagesByRun.get(run) ?? [])]))]
+}
 
 export function emptyRandomPools(): void {
-  for (const [file, kind] of filledPools) withoutDeterminismGuard(() => emptyPool(file, kind))
+  for (const [file, kind] of filledPools) runOutsideNodes(() => emptyPool(file, kind))
   filledPools.clear()
 }
 
-function emptyPool(file: string, { take }: PoolKind): void {
-  for (const size of takenSizes)
-    try {
-      const exports = libraryRequire(file)
-      isEmptying = true
-      for (let count = 0; count < takeCountMax; count++) take(exports, size)
-    } catch (error) {
-      // An old Node.js cannot require an ES module, for example.
-      if (error !== refusedRefill) packagesWithOtherPools.add(findPackage(file)!.name)
-    } finally {
-      isEmptying = false
-    }
+function emptyPool(file: string, { take, reset }: PoolKind): void {
+  try {
+    const exports = libraryRequire(file)
+    reset?.(file)
+    for (const size of takenSizes) takeUntilRefill(() => take(exports, size))
+  } catch {
+    // An old Node.js cannot require an ES module, for example.
+    unreachablePools.add(file)
+  }
+}
+
+function takeUntilRefill(take: () => unknown): void {
+  isEmptying = true
+  try {
+    for (let count = 0; count < takeCountMax; count++) take()
+  } catch (error) {
+    if (error !== refusedRefill) throw error
+  } finally {
+    isEmptying = false
+  }
+}
+
+/**
+ * `v7` remembers the latest time, and counts on from it until the clock has passed it, but each run
+ * turns the clock back. So it gets a time that is later than any other while it is being stored, and
+ * earlier than any other from then on.
+ */
+function resetUuidV7(poolFile: string): void {
+  const file = join(poolFile, '..', 'v7.js')
+  if (!isFile(file)) return
+  const v7 = libraryRequire(file).default
+  const { now } = Date
+  let time = Infinity
+  Date.now = () => ({ valueOf: () => time }) as number
+  try {
+    v7()
+  } finally {
+    time = -Infinity
+    Date.now = now
+  }
 }

@@ -30,18 +30,18 @@ const wrappers = new WeakSet<object>()
  * Wraps functions of an object, except those that are missing or already wrapped. Calling it again
  * also wraps functions that something else has installed since, such as fake timers.
  * @param prefix The object's path, such as `Math.`, by which the determinism guard knows them.
- * @param observe Gets the arguments of each call, also outside nodes.
+ * @param observe Is called before each call, also outside nodes.
  */
 export function wrapFunctions(
   owner: object,
   prefix: string,
   functions: Readonly<Record<string, VirtualFunction>>,
-  observe?: (args: readonly unknown[]) => void,
+  observe?: () => void,
 ): void {
   for (const [name, virtual] of Object.entries(functions))
     wrap(owner, name, {
       apply(original, self, args) {
-        observe?.(args)
+        observe?.()
         const node = findCurrentNode()
         if (node !== null)
           return virtual(

@@ -26,6 +26,20 @@ it('the pool of nanoid is emptied before and after a run', async () => {
   expect(idsAfterwards[0]).not.toBe(idsAfterwards[1])
 })
 
+// Mermaid depends on it.
+it("uuid's v7 follows the virtual clock in a run, and the real one outside", async () => {
+  const { v7 } = createRequire(import.meta.resolve('mermaid'))('uuid')
+  const readTime = (id: string) => Number.parseInt(id.slice(0, 13).replace('-', ''), 16)
+  const before = v7()
+  await sendId(() => {
+    const ids = [v7(), v7(), v7()]
+    expect(ids.map(readTime)).toEqual(Array(3).fill(Date.now()))
+    expect([...ids].sort()).toEqual(ids)
+    return ids.join()
+  })
+  expect(readTime(v7())).toBeGreaterThanOrEqual(readTime(before))
+})
+
 it('a counter is refused, with the characters that differ', async () => {
   let count = 0
   const { message } = await catchFailure(sendId(() => `id${count++}`))
@@ -39,5 +53,16 @@ it('an unknown pool is refused, with the name of its package', async () => {
       module.exports = () => (pool.length ? pool : (pool = [...require('crypto').randomBytes(256)])).splice(0, 8).join('')`,
   })
   const { message } = await catchFailure(sendId(createRequire(join(root, 'main.js'))('short-id')))
-  expect(message).toMatch(/in bulk by .*short-id.*deepHash: false/)
+  expect(message).toMatch(/In these runs, short-id drew .*deepHash: false/)
+})
+
+it('a package with a counter is named only in a test that uses it', async () => {
+  const root = writeProject({
+    'node_modules/counted-id/index.js': `let count = 0
+      module.exports = () => require('crypto').randomBytes(4).toString('hex') + count++`,
+  })
+  const createId = createRequire(join(root, 'main.js'))('counted-id')
+  expect((await catchFailure(sendId(createId))).message).toContain('In these runs, counted-id drew')
+  let count = 0
+  expect((await catchFailure(sendId(() => `id${count++}`))).message).not.toContain('counted-id')
 })
