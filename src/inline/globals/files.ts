@@ -1,7 +1,8 @@
 // The real file system inside `simulated()`. Nodes may read installed packages, which do not change
-// during a test, and a clean-up hook may also change files. Everything else is refused. An
-// asynchronous call is carried out by its synchronous twin, and takes no virtual time, so a run is
-// the same whether or not a package has cached the result.
+// during a test, and a package may find out which build of its addon fits the machine. A clean-up
+// hook may also change files. Everything else is refused. An asynchronous call is carried out by its
+// synchronous twin, and takes no virtual time, so a run is the same whether or not a package has
+// cached the result.
 
 import fs from 'node:fs'
 import { resolve } from 'node:path'
@@ -10,6 +11,7 @@ import { isInstalled } from '../../compiler/files.ts'
 import { type Incarnation, realWorldAdvice } from '../run/incarnation.ts'
 import { runOutsideNodes } from '../run/ownership.ts'
 import { isInFinishHook } from '../run/run-ending.ts'
+import { captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
 import { isCalledByTooling, listFunctions } from './real-io.ts'
 import { wrapFunctions } from './wrappers.ts'
 
@@ -36,10 +38,17 @@ const withoutTwin = new Set([
   'writev',
 ])
 
+/** These show whether the C library is glibc or musl. A package may load its addon at first use. */
+const libcFiles = new Set(['/proc/self/maps', '/usr/bin/ldd', '/etc/alpine-release'])
+
+function isLibcProbe(file: string): boolean {
+  return libcFiles.has(file) && isInstalled(listUserAndPackageFrames(captureStack())[0] ?? '')
+}
+
 function isPackageRead(name: string, [path, options]: unknown[]): boolean {
   if (!readers.has(name) || ((options as { flag?: unknown })?.flag ?? 'r') !== 'r') return false
   const file = path instanceof URL ? fileURLToPath(path) : path
-  return typeof file === 'string' && isInstalled(resolve(file))
+  return typeof file === 'string' && (isInstalled(resolve(file)) || isLibcProbe(file))
 }
 
 const isAllowed = (name: string, args: unknown[]) => isInFinishHook() || isPackageRead(name, args)
