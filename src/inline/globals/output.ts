@@ -4,13 +4,29 @@
 import { format } from 'node:util'
 import { fromKeys } from '../../simulator/data/collections.ts'
 import { emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
+import { findUserFrames } from '../../simulator/kernel/stack-frames.ts'
 import type { Incarnation } from '../run/incarnation.ts'
 import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
+
+/** A frame of a stack trace, with the line break before it, which in a JSON log is escaped. */
+const framePattern =
+  /(?:\n|\\n)( +at (?:(?!\\n)[^\n"])*?(?::\d+:\d+\)?|\(<anonymous>\)))(?=$|\\n|"| \{)/gm
+
+/** The simulator is below each callback, and the run that is reported has very deep stack traces. */
+function omitInternalFrames(text: string): string {
+  return text.replace(framePattern, (match, frame) =>
+    findUserFrames(frame).length > 0 ? match : '',
+  )
+}
 
 function capture({ run, instance, name }: Incarnation, formatText: () => string): void {
   // Not added to the run's event log, whose indexes must be the same in runs that discard their
   // output.
-  run.output?.push({ at: instance.environment.now, node: name, text: formatText() })
+  run.output?.push({
+    at: instance.environment.now,
+    node: name,
+    text: omitInternalFrames(formatText()),
+  })
 }
 
 const log: VirtualFunction = (node, args: unknown[]) => capture(node, () => format(...args))

@@ -51,6 +51,7 @@ import {
 
 const wholeOutputLinesMax = 500
 const repetitionsMax = 5
+const outputLineLengthMax = 500
 
 /** A failing run, and how to report it. */
 interface FoundFailure {
@@ -163,7 +164,7 @@ function createError(
     unshrunk?.discard()
     return state.refusal
   }
-  printOutput(full ? state.output : omitRepetitions(state.output!))
+  printOutput(full ? state.output : omitRepetitions(state.output!).map(shortenLongLines))
 
   const [stuckAt] = parseFrames(
     listPendingAwaits(state).find(({ node }) => node === testNodeName)?.frame,
@@ -280,6 +281,15 @@ function omitRepetitions(lines: readonly OutputLine[]): readonly OutputLine[] {
   if (shown.length === lines.length) return lines
   const text = `Not shown without { full: true }: ${pluralize(lines.length - shown.length, 'repeated line')}.`
   return [...shown, { at: lines.at(-1)!.at, node: 'lightcone', text }]
+}
+
+/** A logger of JSON puts an error with its stack trace and all its causes on one line. */
+function shortenLongLines(output: OutputLine): OutputLine {
+  const shorten = (line: string) =>
+    line.length > outputLineLengthMax
+      ? `${line.slice(0, outputLineLengthMax)}… (whole with { full: true })`
+      : line
+  return { ...output, text: output.text.split('\n').map(shorten).join('\n') }
 }
 
 /** Prints what the nodes printed in one run, with virtual times. */
