@@ -1,6 +1,6 @@
 // Explains a database's part in a failure. Causes pass through the server's hidden state, where the
-// timeline cannot follow them, so the explanation also lists the server's commands, with the source
-// line that sent each, its locks, and what became of its reply.
+// timeline cannot follow them, so the explanation also lists the server's commands, with their locks
+// and what became of their replies.
 
 import { alignRight, formatRoundedTime } from '../explore/explain/event-text.ts'
 import { getConnectionLogs } from '../programs/describe/connection-log.ts'
@@ -180,10 +180,7 @@ export class DatabaseDescriber {
     ]
       .filter(Boolean)
       .join('; ')
-    return {
-      text: write?.source ? `${text} (${write.source})` : text,
-      isLost,
-    }
+    return { text, isLost }
   }
 }
 

@@ -10,6 +10,7 @@ import { terminationTimer } from '../simulator/node/runtime-fault-kinds.ts'
 import { getModules } from './builtins/module-registry.ts'
 import { getOutput } from './builtins/standard-streams.ts'
 import { getImmediates } from './builtins/timers.ts'
+import { installContentDecoders } from './describe/content-decoders.ts'
 import { createProgramDescriber } from './describe/program-describer.ts'
 import { EmulatedProcess } from './emulated-process.ts'
 import { Volume } from './files/volume.ts'
@@ -43,6 +44,7 @@ export function createProgramNode<State>(
 ): NodeSpec<State> {
   const { kind, client = false, operations, signals = [] } = launch
   const initial = serialize(copyInitialState(launch.state))
+  installContentDecoders()
 
   function start(state: unknown, { instance }: SimulatedContext): void {
     processes.set(instance, new EmulatedProcess(instance, launch))

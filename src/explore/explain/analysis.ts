@@ -1,3 +1,4 @@
+import type { Call } from '../../simulator/trace/calls/call.ts'
 import type { FinalNode } from './causal-trace.ts'
 import type { DescribedCall } from './described-calls.ts'
 import type { Findings } from './timeline/anchors.ts'
@@ -11,6 +12,8 @@ export interface Analysis {
   readonly findings: Findings
   readonly nodes: readonly FinalNode[]
   readonly calls: readonly DescribedCall[]
+  /** The calls of the same run without its faults; none unless that run passes. */
+  readonly baseline: readonly Call[]
   readonly relevance: Relevance
   readonly lines: readonly Line[]
 }
@@ -19,6 +22,7 @@ export function analyze(
   graph: StepGraph,
   findings: Findings,
   { nodes, calls }: Pick<Analysis, 'nodes' | 'calls'>,
+  baseline: readonly Call[],
 ): Analysis {
   const relevance = rankSteps(graph, findings)
   return {
@@ -26,6 +30,7 @@ export function analyze(
     findings,
     nodes,
     calls,
+    baseline,
     relevance,
     lines: listLines(graph, relevance.required, findings),
   }

@@ -1,4 +1,5 @@
 import type { Command, CommandLog } from '../../simulator/node/event-describer.ts'
+import type { DescribedCall } from './described-calls.ts'
 import { formatRepetitions } from './summary/call-rows.ts'
 import type { Selection } from './summary/selection.ts'
 
@@ -21,7 +22,11 @@ const noticesMax = 4
 export function listCommands(
   { node, version, commands }: CommandLog,
   { rows, omitted }: Selection,
+  calls: readonly DescribedCall[],
 ): CommandList {
+  const sources = new Map(calls.flatMap((call) => call.commands.map((it) => [it, call.source])))
+  const format = (command: Command) =>
+    sources.get(command) ? `${command.line} (${sources.get(command)})` : command.line
   const hitWrites = omitted.filter(
     ({ isFault, calls }) => isFault && calls?.[0]?.commands.some(({ isWrite }) => isWrite),
   )
@@ -33,9 +38,9 @@ export function listCommands(
   return {
     node,
     version,
-    lines: commands.map(({ line }) => line),
+    lines: commands.map(format),
     briefLines: commands.flatMap((command) =>
-      remarks.has(command) ? command.line + remarks.get(command) : [],
+      remarks.has(command) ? format(command) + remarks.get(command) : [],
     ),
   }
 }

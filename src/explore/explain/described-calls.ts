@@ -36,14 +36,14 @@ export function describeCalls(
   effects: EffectRecorder,
 ): DescribedCall[] {
   const commandsByCall = matchCommands(calls, logs)
-  return calls
+  const described = calls
     .filter(
       (call) =>
         isExchange(call) &&
         (call.protocol !== 'message' || describers.get(call.from) !== undefined),
     )
     .map((call) => {
-      const { from, to, connection, request, reply } = call
+      const { from, to, request, reply } = call
       const commands = commandsByCall.get(call) ?? []
       // The outcome of several statements grows as they run.
       const outcomes = commands
@@ -67,9 +67,7 @@ export function describeCalls(
         source:
           request.bytes === ''
             ? (effects.findSend(request.message, from, to)?.source ?? null)
-            : parseConnection(connection).initiator === from
-              ? (describers.get(from)?.locateWrite?.(connection, request.offset) ?? null)
-              : null,
+            : null,
         sends: {
           request: effects.findSend(request.message, from, to),
           reply: effects.findSend(reply?.message, to, from),
@@ -77,6 +75,37 @@ export function describeCalls(
         commands,
       }
     })
+  const sources = locateRequests(described, describers)
+  return described.map((call) => ({ ...call, source: sources.get(call) ?? call.source }))
+}
+
+/** Finds the source lines of the requests that clients wrote to their sockets. */
+function locateRequests(
+  calls: readonly Call[],
+  describers: ReadonlyMap<string, EventDescriber | undefined>,
+): Map<Call, string | null> {
+  const written = calls.filter(
+    ({ from, connection, request }) =>
+      request.bytes !== '' && parseConnection(connection).initiator === from,
+  )
+  const sources = new Map<Call, string | null>()
+  for (const [connection, group] of groupBy(written, (call) => call.connection)) {
+    const positions = group.map(({ request: { offset }, reply, isHandshake }) => ({
+      offset,
+      replyEnd: reply && reply.offset + reply.bytes.length,
+      isHandshake,
+    }))
+    const found = describers.get(group[0]!.from)?.locateRequests?.(connection, positions) ?? []
+    for (const [index, call] of group.entries()) sources.set(call, found[index] ?? null)
+  }
+  // A driver sends an unanswered request again, and the reply to that reveals the line.
+  for (const equal of groupBy(written, ({ from, request }) => `${from} ${request.bytes}`).values())
+    for (let index = equal.length - 2; index >= 0; index--) {
+      const call = equal[index]!
+      if (call.expectsReply && (call.reply?.deliveredIn ?? null) === null)
+        sources.set(call, sources.get(call) ?? sources.get(equal[index + 1]!)!)
+    }
+  return sources
 }
 
 /** Whether a call has a reply or uses a socket. */

@@ -165,7 +165,7 @@ export function explain(
   }))
   const times = formatTimeColumn(causalTrace.map(({ event }) => event.at))
   const scriptLines = listScriptLines(variant, shrunk.plan)
-  const commands = annotated.commandLogs.map((log) => listCommands(log, selection))
+  const commands = annotated.commandLogs.map((log) => listCommands(log, selection, analysis.calls))
   return {
     violation,
     overview,

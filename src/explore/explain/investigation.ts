@@ -141,12 +141,13 @@ export function investigate(
     isSliceProved: slice?.isProved === true,
     propertyReads,
   }
-  const analysis = analyze(graph, findings, annotated)
+  const hasBaseline = annotated.calls.length > 0 && !stop()
+  const baseline = hasBaseline ? listCallsWithoutFaults(restricted, run, options) : []
+  const analysis = analyze(graph, findings, annotated, baseline)
   // Only the annotated run knows the `await`s through which a Node.js program's error passed.
   const stack = annotated.run.violations[0]?.stack ?? violation.stack
   const frame = findThrowingFrame(stack)
   const code = (frame && readLine?.(frame.path, frame.line)?.trim()) || null
-  const hasBaseline = annotated.calls.length > 0 && !stop()
   const facts = {
     violation,
     ...describeFailure({ ...violation, ...(stack && { stack }) }, analysis, historyEvidence, code),
@@ -157,7 +158,6 @@ export function investigate(
       describeNeededFaults(variant, plan, analysis, necessity.isComplete) +
       describeUnusualTimers(analysis),
     shorteningLosses: steering?.shorteningLosses ?? 0,
-    baseline: hasBaseline ? listCallsWithoutFaults(restricted, run, options) : [],
   }
   return {
     variant,

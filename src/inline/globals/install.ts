@@ -1,4 +1,5 @@
 import { syncBuiltinESMExports } from 'node:module'
+import { installContentDecoders } from '../../programs/describe/content-decoders.ts'
 import { observeAssertionErrors } from '../checks/hidden-failures.ts'
 import { jestFile, refuseJestSandbox } from '../jest/jest-state.ts'
 import { guardRealSockets } from '../real-sockets/write-guard.ts'
@@ -41,6 +42,7 @@ export function installGlobals(): void {
   guardRealSockets()
   wrapNet()
   wrapHttp()
+  installContentDecoders()
   wrapRealIo()
   wrapFiles()
   wrapSqlite()

@@ -1,5 +1,5 @@
 import { types } from 'node:util'
-import { locateWrite } from '../../programs/describe/connection-log.ts'
+import { locateRequests } from '../../programs/describe/connection-log.ts'
 import type { SocketActivity } from '../../programs/describe/socket-activity.ts'
 import { TimerActivity, type TimerEnding } from '../../programs/describe/timer-activity.ts'
 import { readSourceLine } from '../../runner/loader/source-locations.ts'
@@ -15,6 +15,7 @@ import type {
   EventDescription,
   Handles,
   Notice,
+  RequestPosition,
   Wait,
 } from '../../simulator/node/event-describer.ts'
 import { abbreviate } from '../../simulator/trace/abbreviate.ts'
@@ -243,8 +244,8 @@ export class NodeDescriber implements EventDescriber {
     return formatFrame(findUserFrame(captureStack()))
   }
 
-  locateWrite(connection: string, offset: number): string | null {
-    return this.node && locateWrite(this.node.instance.environment, connection, offset)
+  locateRequests(connection: string, requests: readonly RequestPosition[]): (string | null)[] {
+    return this.node ? locateRequests(this.node.instance.environment, connection, requests) : []
   }
 }
 

@@ -3,47 +3,93 @@
 // resource, so it is on only while a run is explained.
 
 import { createHook, executionAsyncResource } from 'node:async_hooks'
-import { type CapturedStack, captureStack, findUserFrame, formatFrame } from '../stack-frames.ts'
+import { promiseHooks } from 'node:v8'
+import type { CodeSource, SourceTracker } from '../../programs/describe/connection-log.ts'
+import {
+  type CapturedStack,
+  captureStack,
+  findUserFrame,
+  formatFrame,
+  listUserAndPackageFrames,
+} from '../stack-frames.ts'
 import { isInLongLoop } from './ownership.ts'
 
 interface Creation {
+  readonly type: string | undefined
   readonly stack: CapturedStack
   readonly parent: Creation | undefined
+  /** Set if it was created while a packet was handled. */
+  readonly receipt: CodeSource[] | undefined
 }
+
+/** The type of the async resource in which a socket's events are emitted. */
+export const socketResourceType = 'VirtualSocket'
 
 /** A longer chain more likely leads to unrelated code. */
 const chainLengthMax = 40
 
 const creations = new WeakMap<object, Creation>()
 
-const captureCreation = (): Creation => ({
+/** The result of `trackReceipt`, while it runs. */
+let currentReceipt: CodeSource[] | undefined
+
+/** A stream may emit its data in a later tick. */
+function findReceipt(): CodeSource[] | undefined {
+  const running = creations.get(executionAsyncResource())
+  return currentReceipt ?? (running?.type === 'TickObject' ? running.receipt : undefined)
+}
+
+const captureCreation = (type?: string): Creation => ({
+  type,
   stack: captureStack(),
   parent: creations.get(executionAsyncResource()),
+  receipt: findReceipt(),
 })
 
 /** Returns a function that ends the tracking. */
 export function trackAsyncSources(): () => void {
   const hook = createHook({
-    init(_id, _type, _triggerId, resource) {
-      if (!isInLongLoop()) creations.set(resource, captureCreation())
+    init(_id, type, _triggerId, resource) {
+      if (!isInLongLoop()) creations.set(resource, captureCreation(type))
     },
   }).enable()
-  return () => hook.disable()
+  const stop = promiseHooks.onSettled((promise) => {
+    const [receipt, creation] = [findReceipt(), creations.get(promise)]
+    if (receipt === undefined || creation === undefined || creation.receipt === receipt) return
+    if (isInPackage(listUserAndPackageFrames(creation.stack)[0] ?? ''))
+      receipt.push(findSource(creation))
+  })
+  return () => {
+    hook.disable()
+    stop()
+  }
 }
 
-/**
- * Returns a location such as `orders.ts:12`; an empty string if none is known.
- * @param ignored A location that counts only if it is on the current stack.
- */
-export function findAsyncSource(ignored?: string): string {
-  let creation: Creation | undefined = captureCreation()
-  for (let length = 0; creation !== undefined && length < chainLengthMax; length++) {
-    const frame = findUserFrame(creation.stack)
-    if (frame?.includes('node_modules') === false) {
-      const source = formatFrame(frame) ?? ''
-      return length > 0 && source === ignored ? '' : source
+export const asyncSources: SourceTracker = {
+  findSource: () => findSource(captureCreation()),
+  trackReceipt(receive) {
+    currentReceipt = []
+    try {
+      receive()
+      return currentReceipt
+    } finally {
+      currentReceipt = undefined
     }
+  },
+}
+
+const isInPackage = (frame: string) => frame.includes('node_modules')
+
+function findSource(start: Creation): CodeSource {
+  let creation: Creation | undefined = start
+  let link: CodeSource['link'] = 'stack'
+  for (let length = 0; creation !== undefined && length < chainLengthMax; length++) {
+    if (creation.type === socketResourceType) link = 'connection'
+    const frame = findUserFrame(creation.stack)
+    const isOwn = frame !== undefined && !isInPackage(frame)
+    if (link === 'stack' && (!isOwn || frame.includes('at async '))) link = 'callback'
+    if (isOwn) return { location: formatFrame(frame) ?? '', link }
     creation = creation.parent
   }
-  return ''
+  return { location: '', link }
 }

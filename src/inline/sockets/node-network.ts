@@ -7,7 +7,7 @@ import type { Micros } from '../../simulator/kernel/time.ts'
 import type { AnyMessage } from '../../simulator/node/context.ts'
 import { readPacket } from '../../simulator/node/packet.ts'
 import type { RuntimeFaultKind } from '../../simulator/node/runtime-fault-kinds.ts'
-import { findAsyncSource } from '../run/async-sources.ts'
+import { asyncSources } from '../run/async-sources.ts'
 import type { Incarnation } from '../run/incarnation.ts'
 
 const networks = new WeakMap<Incarnation, NodeNetwork>()
@@ -57,7 +57,7 @@ function describeSockets({ name, describer, instance }: Incarnation): SocketActi
     },
     addEffect: ({ text, isTraffic }: Action) => describer!.addEffect(text, isTraffic),
   })
-  describer!.sockets = new SocketActivity(notes, instance, findAsyncSource)
+  describer!.sockets = new SocketActivity(notes, instance, () => asyncSources)
   return describer!.sockets
 }
 

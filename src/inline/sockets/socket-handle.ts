@@ -12,6 +12,7 @@ import type { SocketAddress } from '../../programs/sockets/ports.ts'
 import type { Done } from '../../programs/sockets/socket.ts'
 import { createSocketError } from '../../programs/system-error.ts'
 import { seconds } from '../../simulator/kernel/time.ts'
+import { socketResourceType } from '../run/async-sources.ts'
 import type { Incarnation } from '../run/incarnation.ts'
 import { getNamedType, type MessageNamer } from '../run/messages.ts'
 import { getCurrentOwner } from '../run/ownership.ts'
@@ -93,7 +94,7 @@ export class SocketHandle {
     this.#nameType = this.#node.run.getMessageNamer(findNodeByAddress(instance, remote.address)!)
     endpoint.keepAlive(this.#keepAlive)
     // Events have the `AsyncLocalStorage` values of the code that opened the connection.
-    const scope = new AsyncResource('VirtualSocket')
+    const scope = new AsyncResource(socketResourceType)
     endpoint.listener = {
       connected: () => scope.runInAsyncScope(() => this.#establish()),
       read: (bytes) => scope.runInAsyncScope(() => this.#read(bytes)),

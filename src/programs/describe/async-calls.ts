@@ -2,25 +2,29 @@
 // call is kept in the async context, like a value of `AsyncLocalStorage`, so that I/O which a
 // package starts many callbacks later is still attributed to the user's line that asked for it.
 
-import { captureFrames } from '../../corpus/caller.ts'
+import { findPackage } from '../../compiler/files.ts'
 import { increment, sortBy } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Wait } from '../../simulator/node/event-describer.ts'
 import type { ProjectImage } from '../loader/project-image.ts'
 import type { Coroutine } from '../loop/coroutines.ts'
 import { jobs } from '../loop/jobs.ts'
+import { EmulatedPromise } from '../loop/promise.ts'
 import {
   type CallSite,
   captureCallSites,
-  findCallSite,
+  captureStack,
+  findCallSites,
   formatCallSite,
   readCodeAt,
 } from './call-sites.ts'
+import type { CodeSource, SourceTracker } from './connection-log.ts'
 
 /** One call of an async function. */
 export interface AsyncCall {
   readonly name: string
   readonly caller: AsyncCall | undefined
+  readonly creation: Creation
   /** Its latest `await` and the time of it; `null` before the first, and in a package's code. */
   waiting: { readonly site: CallSite; readonly since: Micros; readonly event: object } | null
   /** Counts the calls of its function from 1; 0 until it awaits. */
@@ -34,6 +38,16 @@ interface CallContext {
   readonly call: AsyncCall | undefined
   /** The line of the user's code that started the current chain of callbacks. */
   readonly site: CallSite | undefined
+  /** Whether the chain began with an event of a connection that the program has opened. */
+  readonly isFromConnection?: boolean
+}
+
+/** The stack and the context in which a call began, or a promise was created. */
+interface Creation {
+  readonly frames: readonly NodeJS.CallSite[]
+  readonly context: CallContext | undefined
+  /** The latest `await` of the context's call, at that time. */
+  readonly awaitSite: CallSite | undefined
 }
 
 /** Where an action of a program comes from. */
@@ -42,28 +56,26 @@ export interface Origin extends CallContext {
   readonly packageSite: CallSite | undefined
 }
 
-/** A suspended call of a package's function. Its `await`s are not instrumented, so its caller locates it. */
-interface PackageWait {
-  readonly callerFrames: readonly NodeJS.CallSite[]
-  readonly since: Micros
-}
-
 /** Enough to reach a function's caller below the runtime's own frames. */
-const callerFramesMax = 6
+const callerFramesMax = 10
 const packageWaitsMax = 2
 
 /**
  * The async calls of one process.
  * @param getNow returns the current time and a reference to the current event
  */
-export class AsyncCalls {
+export class AsyncCalls implements SourceTracker {
   private readonly image: ProjectImage
   private readonly getNow: () => { readonly since: Micros; readonly event: object }
   /** The key of the current call in the async context. */
   private readonly contextKey = {}
   /** The unfinished calls of the user's functions that have awaited. */
   private readonly unfinished = new Set<AsyncCall>()
-  private readonly packageWaits = new Map<AsyncCall, PackageWait>()
+  /** When each call of a package was suspended. Its `await`s are not instrumented. */
+  private readonly packageWaits = new Map<AsyncCall, Micros>()
+  private readonly promises = new WeakMap<object, Creation>()
+  /** While a packet is handled: the new promises, and the earlier ones that have been settled. */
+  private receipt: { readonly created: Set<object>; readonly settled: Creation[] } | null = null
   private readonly countByName = new Map<string, number>()
   /** The `await`s at which each error was rethrown, as stack frames. */
   private readonly asyncFrames = new WeakMap<object, string>()
@@ -77,9 +89,16 @@ export class AsyncCalls {
   }
 
   track(coroutine: Coroutine, name: string): Coroutine {
-    const caller = this.getCallContext()?.call
-    const call: AsyncCall = { name, caller, waiting: null, number: 0, isConcurrent: false }
-    const callerFrames = captureFrames(callerFramesMax, this.track)
+    const creation = this.captureCreation()
+    const caller = creation.context?.call
+    const call: AsyncCall = {
+      name,
+      caller,
+      creation,
+      waiting: null,
+      number: 0,
+      isConcurrent: false,
+    }
     const resume = (method: 'next' | 'throw') => (input: unknown) => {
       const outer = this.getCallContext()
       let isSuspended = false
@@ -88,11 +107,12 @@ export class AsyncCalls {
       try {
         const step = coroutine[method](input)
         isSuspended = !step.done
-        return step
+        // A query builder starts its work in `then`, which must run in the context of this call.
+        const isObject = isSuspended && Object(step.value) === step.value
+        return isObject ? { done: false, value: EmulatedPromise.resolve(step.value) } : step
       } finally {
         if (!isSuspended) this.unfinished.delete(call)
-        if (isSuspended && call.waiting === null)
-          this.packageWaits.set(call, { callerFrames, since: this.getNow().since })
+        if (isSuspended && call.waiting === null) this.packageWaits.set(call, this.getNow().since)
         else this.packageWaits.delete(call)
         this.setCallContext(outer)
       }
@@ -116,18 +136,47 @@ export class AsyncCalls {
   /** Returns the origin of the running code. The callbacks that it schedules inherit it. */
   captureOrigin(): Origin {
     const sites = captureCallSites(this.image)
-    const call = this.getCallContext()?.call
-    const site =
-      sites.find(({ isOwn }) => isOwn) ??
-      this.getCallContext()?.site ??
-      findOwnCall(call)?.waiting?.site
-    this.setCallContext({ call, site })
+    const { call, site: inherited, isFromConnection = false } = this.getCallContext() ?? {}
+    const own = sites.find(({ isOwn }) => isOwn)
+    const site = own ?? inherited ?? findOwnCall(call)?.waiting?.site
+    this.setCallContext({ call, site, isFromConnection: isFromConnection && own === undefined })
     // The first package frames are often those of a wrapper or a driver.
     const packageSites = sites[0]?.isOwn ? [] : sites.filter(({ isOwn }) => !isOwn)
     const packageSite = packageSites.find(
       ({ source }) => !/graceful-fs|better-sqlite3/.test(source.path),
     )
     return { call, site, packageSite }
+  }
+
+  notePromise(promise: object): void {
+    this.promises.set(promise, this.captureCreation())
+    this.receipt?.created.add(promise)
+  }
+
+  noteSettled(promise: object): void {
+    const creation = this.promises.get(promise)
+    this.promises.delete(promise)
+    if (creation !== undefined && !this.receipt?.created.has(promise))
+      this.receipt?.settled.push(creation)
+  }
+
+  findSource(isDatabaseCall: boolean): CodeSource {
+    return this.locate(this.captureCreation(), isDatabaseCall)
+  }
+
+  trackReceipt(receive: () => void, isDatabaseCall: boolean): CodeSource[] {
+    const { call, site } = this.getCallContext() ?? {}
+    const settled: Creation[] = []
+    this.setCallContext({ call, site, isFromConnection: true })
+    this.receipt = { created: new Set(), settled }
+    try {
+      receive()
+    } finally {
+      this.receipt = null
+    }
+    return settled
+      .filter(({ frames }) => findCallSites(this.image, frames)[0]?.isOwn === false)
+      .map((creation) => this.locate(creation, isDatabaseCall))
   }
 
   /** Lists the user's `await`s that have not resumed, the oldest first, and then waits in packages. */
@@ -151,6 +200,30 @@ export class AsyncCalls {
     return this.asyncFrames.get(error) ?? ''
   }
 
+  private captureCreation(): Creation {
+    const context = this.getCallContext()
+    return { frames: captureStack(), context, awaitSite: context?.call?.waiting?.site }
+  }
+
+  /** Follows the calls of packages back to the user's line, or else names a package's line. */
+  private locate(start: Creation, isDatabaseCall: boolean): CodeSource {
+    let link: CodeSource['link'] = 'stack'
+    for (let creation: Creation | undefined = start; creation !== undefined; ) {
+      const { frames, context, awaitSite }: Creation = creation
+      const own = findCallSites(this.image, frames).find(({ isOwn }) => isOwn)
+      if (own !== undefined) return { location: formatCallSite(own), link }
+      if (link !== 'connection') link = context?.isFromConnection ? 'connection' : 'callback'
+      const site = context?.site ?? awaitSite
+      if (site !== undefined) return { location: formatCallSite(site), link }
+      creation = context?.call?.creation
+    }
+    // The line in a database's driver is the same for all commands.
+    const sites = findCallSites(this.image, start.frames)
+    const getPackage = ({ source }: CallSite) => findPackage(source.path)?.name
+    const site = sites.find((it) => !isDatabaseCall || getPackage(it) !== getPackage(sites[0]!))
+    return { location: site ? formatCallSite(site) : '', link: 'callback' }
+  }
+
   /** A wait of less than a tenth of the run more likely belongs to a loop that polls or retries. */
   private isStuck(since: Micros): boolean {
     return since <= 0.9 * this.getNow().since
@@ -161,9 +234,9 @@ export class AsyncCalls {
     const callers = new Set(
       [...this.packageWaits.keys(), ...this.unfinished].map(({ caller }) => caller),
     )
-    const waits = [...this.packageWaits].flatMap(([call, { callerFrames, since }]) => {
+    const waits = [...this.packageWaits].flatMap(([call, since]) => {
       if (callers.has(call) || !this.isStuck(since)) return []
-      const [site] = callerFrames.flatMap((frame) => findCallSite(this.image, frame) ?? [])
+      const [site] = findCallSites(this.image, call.creation.frames.slice(0, callerFramesMax))
       if (site === undefined || site.isOwn) return []
       const callee = call.name === '' ? 'an async function' : `\`${call.name}()\``
       return { text: `${callee} at ${formatCallSite(site)}`, since }

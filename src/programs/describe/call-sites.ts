@@ -21,9 +21,16 @@ const FRAMES_MAX = 50
 
 /** Returns the program's frames of the current stack, innermost first. */
 export function captureCallSites(image: ProjectImage): CallSite[] {
-  return captureFrames(FRAMES_MAX, captureFrames).flatMap(
-    (frame) => findCallSite(image, frame) ?? [],
-  )
+  return findCallSites(image, captureStack())
+}
+
+/** Captures the current stack. Mapping its frames to the source costs more, and can wait. */
+export function captureStack(): NodeJS.CallSite[] {
+  return captureFrames(FRAMES_MAX, captureFrames)
+}
+
+export function findCallSites(image: ProjectImage, frames: readonly NodeJS.CallSite[]): CallSite[] {
+  return frames.flatMap((frame) => findCallSite(image, frame) ?? [])
 }
 
 /** Maps a frame to the program's source; `undefined` if it is not the program's. */

@@ -1,14 +1,43 @@
-// Records the client's side of each TCP connection in a run that is being explained, so that the
-// server's describer can say which line sent a request, and whether its reply arrived.
+// Records the client's side of each TCP connection in a run that is being explained, so that reports
+// can say which line made a request, and whether its reply arrived.
+//
+// A driver often writes a request long after the user's call, or together with others: from a queue,
+// a pool or a batch. The code that writes then leads to the wrong line, or to none. But the driver
+// has given its caller a promise, which it settles as it reads the reply, and that promise was
+// created under the right line.
 
-import { getOrCreate } from '../../simulator/data/collections.ts'
+import { getOrCreate, groupBy, partitionPoint } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Connection } from '../../simulator/node/context.ts'
+import type { RequestPosition } from '../../simulator/node/event-describer.ts'
+
+/** The user's line behind some running code. */
+export interface CodeSource {
+  /** Such as `orders.ts:12`; empty if none is known. */
+  readonly location: string
+  /**
+   * How the code descends from that line: by synchronous calls, through callbacks, or through an
+   * event of a connection that the line has opened.
+   */
+  readonly link: 'stack' | 'callback' | 'connection'
+}
+
+/** What a kind of node knows about its running code. */
+export interface SourceTracker {
+  findSource(isDatabaseCall: boolean): CodeSource
+  /**
+   * Runs `receive`, which handles a packet. Returns the creators of the earlier promises of packages
+   * that it has settled, in that order. The list may grow until the event ends.
+   */
+  trackReceipt(receive: () => void, isDatabaseCall: boolean): CodeSource[]
+}
 
 /** `end` is the position after some bytes in all that went in their direction. */
 export interface ConnectionLog {
-  readonly writes: { readonly end: number; readonly at: Micros; readonly source: string }[]
-  readonly reads: { readonly end: number; readonly at: Micros }[]
+  readonly writes: { readonly end: number; readonly at: Micros; readonly source: CodeSource }[]
+  readonly reads: { readonly end: number; readonly at: Micros; settled: readonly CodeSource[] }[]
+  /** Whether the first request comes from the line that connected, as in a pool. */
+  readonly isOpenedOnDemand: boolean
   isOpen(): boolean
 }
 
@@ -18,12 +47,28 @@ export function getConnectionLogs(environment: object): Map<Connection, Connecti
   return getOrCreate(logsByRun, environment, () => new Map())
 }
 
-/** Returns the location of the client's code that wrote the byte at `offset`. */
-export function locateWrite(
+/** Returns the location of the client's code behind each of a connection's requests. */
+export function locateRequests(
   environment: object,
   connection: Connection,
-  offset: number,
-): string | null {
+  requests: readonly RequestPosition[],
+): (string | null)[] {
   const log = getConnectionLogs(environment).get(connection)
-  return log?.writes.find(({ end }) => end > offset)?.source || null
+  if (log === undefined) return []
+  const findRead = ({ replyEnd }: RequestPosition) =>
+    log.reads[partitionPoint(log.reads, ({ end }) => end < (replyEnd ?? Infinity))]
+  const byRead = groupBy(requests, findRead)
+  const first = requests.find(({ isHandshake }) => !isHandshake)
+  return requests.map((request) => {
+    const writer =
+      log.writes[partitionPoint(log.writes, ({ end }) => end <= request.offset)]?.source
+    const read = findRead(request)
+    const answered = byRead.get(read)!
+    const receiver =
+      read?.settled.length === answered.length ? read.settled[answered.indexOf(request)] : undefined
+    const candidates = writer?.link === 'stack' ? [writer] : [receiver, writer]
+    const isOpener = log.isOpenedOnDemand && (request === first || request.isHandshake)
+    const source = candidates.find((it) => it?.location && (isOpener || it.link !== 'connection'))
+    return source?.location ?? null
+  })
 }

@@ -8,6 +8,7 @@ import type {
   EventDescription,
   Handles,
   Notice,
+  RequestPosition,
   Wait,
 } from '../../simulator/node/event-describer.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
@@ -21,7 +22,7 @@ import {
   type Origin,
 } from './async-calls.ts'
 import { formatCallSite } from './call-sites.ts'
-import { locateWrite } from './connection-log.ts'
+import { locateRequests } from './connection-log.ts'
 import { EventNotes, type EventRef, formatAction } from './event-notes.ts'
 import { FileActivity } from './file-activity.ts'
 import { IdlePolls } from './idle-polls.ts'
@@ -70,7 +71,7 @@ export class ProgramDescriber implements EventDescriber {
     this.files = new FileActivity(this.notes, () =>
       Math.max(instance.busyUntil, instance.environment.now),
     )
-    this.sockets = new SocketActivity(this.notes, instance)
+    this.sockets = new SocketActivity(this.notes, instance, () => this.notes.calls!)
   }
 
   /** Starts to track the async calls of a new process. */
@@ -203,8 +204,8 @@ export class ProgramDescriber implements EventDescriber {
     ]
   }
 
-  locateWrite(connection: string, offset: number): string | null {
-    return locateWrite(this.instance.environment, connection, offset)
+  locateRequests(connection: string, requests: readonly RequestPosition[]): (string | null)[] {
+    return locateRequests(this.instance.environment, connection, requests)
   }
 
   /** Makes the event depend on the previous step of each async call that acted in it. */

@@ -6,12 +6,8 @@ import { gatewayReplies, type Packet } from '../../simulator/node/packet.ts'
 import { formatTcpData } from '../../simulator/trace/packet-text.ts'
 import { findRequestLine, findStatusLine } from '../../simulator/trace/wire/http.ts'
 import type { Origin } from './async-calls.ts'
-import { formatCallSite } from './call-sites.ts'
-import { type ConnectionLog, getConnectionLogs } from './connection-log.ts'
-import { installContentDecoders } from './content-decoders.ts'
+import { type ConnectionLog, getConnectionLogs, type SourceTracker } from './connection-log.ts'
 import type { EventNotes, EventRef } from './event-notes.ts'
-
-installContentDecoders()
 
 const redisPort = 6379
 
@@ -23,11 +19,6 @@ interface ConnectionState {
   isEstablished: boolean
   isHttp: boolean
   isToDatabase?: boolean
-  /**
-   * The line that connected to Redis. A client sends its queued commands in callbacks that descend
-   * from this line, although other lines issued them.
-   */
-  connectSource?: string
   /** Whether this end has sent its FIN. */
   hasEnded?: boolean
   /** Kept only for an outgoing connection. */
@@ -38,30 +29,19 @@ interface ConnectionState {
   readonly requests: string[]
 }
 
-/**
- * Describes a node's network traffic as requests, responses and broken connections.
- * @param findSource Returns the location of the user's code that is running.
- */
+/** Describes a node's network traffic as requests, responses and broken connections. */
 export class SocketActivity {
   private readonly notes: EventNotes
   private readonly instance: NodeInstance
-  private readonly findSource: (ignored?: string) => string
+  private readonly getTracker: () => SourceTracker
   private readonly connectionStates = new Map<Connection, ConnectionState>()
   /** The code that first wrote to each connection since it last sent data. */
   private readonly writers = new Map<Connection, Origin | undefined>()
 
-  constructor(
-    notes: EventNotes,
-    instance: NodeInstance,
-    findSource: (ignored?: string) => string = () => {
-      const origin = notes.captureOrigin()
-      const site = origin?.site ?? origin?.packageSite
-      return site === undefined ? '' : formatCallSite(site)
-    },
-  ) {
+  constructor(notes: EventNotes, instance: NodeInstance, getTracker: () => SourceTracker) {
     this.notes = notes
     this.instance = instance
-    this.findSource = findSource
+    this.getTracker = getTracker
   }
 
   /** Data is sent at the end of the event, when the code that wrote it is no longer running. */
@@ -72,7 +52,7 @@ export class SocketActivity {
     writes?.push({
       end: (writes.at(-1)?.end ?? 0) + length,
       at,
-      source: this.findSource(tracked?.connectSource),
+      source: this.getTracker().findSource(tracked!.isToDatabase === true),
     })
     if (!this.writers.has(connection)) this.writers.set(connection, this.notes.captureOrigin())
   }
@@ -116,7 +96,7 @@ export class SocketActivity {
     const reads = tracked?.log?.reads
     const at = this.instance.environment.now
     if (packet.type === 'DATA')
-      reads?.push({ end: (reads.at(-1)?.end ?? 0) + packet.bytes.length, at })
+      reads?.push({ end: (reads.at(-1)?.end ?? 0) + packet.bytes.length, at, settled: [] })
     if (packet.type === 'SYN') {
       const { name } = this.open(connection, `from ${peer}`, false)
       this.notes.addCause({ text: `gets ${name} on port ${packet.port}` }, false)
@@ -142,6 +122,16 @@ export class SocketActivity {
         isBroken || (tracked.isOutgoing && !tracked.isHttp && !tracked.hasEnded)
       this.notes.dependOn(tracked.lastSend)
       this.notes.addCause({ text }, isBroken || !(isIdleHttp(tracked) || tracked.hasEnded))
+    }
+  }
+
+  /** Runs `receive`, which passes a packet to its socket, and notes who has waited for its data. */
+  trackReceipt(packet: Packet, connection: Connection, receive: () => void): void {
+    const { log, isToDatabase = false } = this.connectionStates.get(connection) ?? {}
+    if (log === undefined) receive()
+    else {
+      const settled = this.getTracker().trackReceipt(receive, isToDatabase)
+      if (packet.type === 'DATA') log.reads.at(-1)!.settled = settled
     }
   }
 
@@ -177,11 +167,12 @@ export class SocketActivity {
   private startLog(connection: Connection, peer: NodeId, port: number | string): void {
     const { environment, incarnation } = this.instance
     const isToDatabase = environment.getDeclaration(peer).definition.database !== undefined
-    const connectSource = isToDatabase && port === redisPort ? this.findSource() : undefined
+    // A Redis client connects when it is created, and queues commands until it is ready.
+    const isOpenedOnDemand = port !== redisPort
     const isOpen = () =>
       this.instance.incarnation === incarnation && this.connectionStates.has(connection)
-    const log = { writes: [], reads: [], isOpen }
-    Object.assign(this.connectionStates.get(connection)!, { log, isToDatabase, connectSource })
+    const log = { writes: [], reads: [], isOpenedOnDemand, isOpen }
+    Object.assign(this.connectionStates.get(connection)!, { log, isToDatabase })
     getConnectionLogs(environment).set(connection, log)
   }
 

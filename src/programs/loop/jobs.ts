@@ -35,6 +35,8 @@ export interface AsyncTracker {
   track(body: Generator<unknown, unknown, unknown>, name: string): typeof body
   /** Called just before the user's own code suspends at an `await`. */
   noteAwait(): void
+  notePromise(promise: object): void
+  noteSettled(promise: object): void
 }
 
 /** The process that owns the queues. */

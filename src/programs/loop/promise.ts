@@ -44,6 +44,7 @@ export class EmulatedPromise {
     if (executor === EXTERNAL_EXECUTOR) return
     if (typeof executor !== 'function')
       throw new TypeError(`Promise resolver ${executor} is not a function`)
+    jobs.tracker?.notePromise(this)
     this.#execute(executor, undefined)
   }
 
@@ -130,6 +131,7 @@ export class EmulatedPromise {
   }
 
   #settle(state: 'fulfilled' | 'rejected', value: unknown): void {
+    jobs.tracker?.noteSettled(this)
     const reactions = this.#reactions
     this.#state = state
     this.#value = value

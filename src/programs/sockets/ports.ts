@@ -116,11 +116,13 @@ export class Ports {
 
   private dispatch(packet: Packet, node: NodeId, connection: Connection): void {
     // The describer exists only in a replay for a failure report, where it logs I/O.
-    this.owner.describer?.sockets.noteReceived(packet, node, connection)
+    const activity = this.owner.describer?.sockets
+    activity?.noteReceived(packet, node, connection)
     const endpoint = this.endpoints.get(connection)
     if (packet.type !== 'SYN' && packet.type !== 'UDP') {
       this.owner.jobs.context = endpoint?.context ?? null
-      endpoint?.receive(packet)
+      if (activity === undefined) endpoint?.receive(packet)
+      else activity.trackReceipt(packet, connection, () => endpoint?.receive(packet))
       return
     }
     const from = {

@@ -28,10 +28,19 @@ export interface EventDescriber {
   listNotices?(): readonly Notice[]
   /** Returns the location of the code that is sending a message. */
   locateSend?(): string | null
-  /** Returns the location of the code that wrote a byte to a connection that the node opened. */
-  locateWrite?(connection: string, offset: number): string | null
+  /** Returns the location of the code behind each request on a connection that the node opened. */
+  locateRequests?(connection: string, requests: readonly RequestPosition[]): (string | null)[]
   /** For a database: lists what it ran. Call it when the run is over. */
   listCommands?(): CommandLog
+}
+
+/** Where a request and its reply are among the bytes of a connection. */
+export interface RequestPosition {
+  /** The position of its first byte in all that the client sent. */
+  readonly offset: number
+  /** The position after its reply in all that the server sent; `null` if there is no reply. */
+  readonly replyEnd: number | null
+  readonly isHandshake: boolean
 }
 
 /** Something that a node is waiting for. */
@@ -76,7 +85,7 @@ export interface Command {
   readonly isWaiting: boolean
   /** Whether another command ran before this one ended, and so may not have seen its writes. */
   readonly isOverlapped: boolean
-  /** Its row in the table of commands. */
+  /** Its row in the table of commands, without its source line. */
   readonly line: string
 }
 

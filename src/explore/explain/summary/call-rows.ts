@@ -14,6 +14,7 @@ import {
   listChangedPaths,
   type Step,
 } from '../timeline/steps.ts'
+import { findChangedCalls } from './baseline.ts'
 import { formatCall, formatHandling, formatReply } from './call-text.ts'
 import type { Row } from './row.ts'
 import { findTransits, type Transit, type Transits } from './transit.ts'
@@ -24,7 +25,7 @@ const repetitionsMin = 4
 const unfoldedCallsMax = 25
 
 /** The greatest distance from the failure of each kind of call. */
-const distances = { hit: 0, suspect: 1.5, write: 3, other: 4.5, handshake: 8 }
+const distances = { hit: 0, exception: 1, suspect: 1.5, write: 3, other: 4.5, handshake: 8 }
 
 /** Returns a row for each call or series of calls, and adds the steps that these replace to `covered`. */
 export function listCallRows(analysis: Analysis, covered: Set<Step>): Row[] {
@@ -55,8 +56,12 @@ export function listCallRows(analysis: Analysis, covered: Set<Step>): Row[] {
       .get(call)!
       .map((transit) => `${transit.isHit} ${transit.arrow.isLost} ${!transit.delivery}`)
   coverSteps(analysis, covered)
-  return foldCalls(analysis, (call) => `${getOutcome(call)} ${classify(call)}`).flatMap(
-    (series): Row | [] => {
+  const changed = findChangedCalls(analysis)
+  const groups = groupCalls(analysis, (call) => `${getOutcome(call)} ${classify(call)}`)
+  const exceptions = new Set(groups.flatMap((group) => findExceptions(group, changed)))
+  return groups
+    .flatMap((group) => foldGroup(group, changed, exceptions))
+    .flatMap((series): Row | [] => {
       const call = series[0]!
       const kind = classify(call)
       // Of handshakes, only a reconnection is informative.
@@ -70,12 +75,15 @@ export function listCallRows(analysis: Analysis, covered: Set<Step>): Row[] {
       )
       return {
         ...createRow(series, own, own),
-        distance: Math.min(distances[kind], nearest + 1),
+        distance: Math.min(
+          distances[kind],
+          exceptions.has(call) ? distances.exception : Infinity,
+          nearest + 1,
+        ),
         shape: `${call.name} ${call.variant} ${call.outcome} ${getOutcome(call)}`,
         isBackground: kind === 'handshake',
       }
-    },
-  )
+    })
 }
 
 /** @param reported The parts whose arrival the row reports. */
@@ -190,7 +198,7 @@ const isStreamEvent = ({ protocol, expectsReply }: DescribedCall) =>
  * Groups the events of a stream, and the calls that differ only in their numbers and ids, if there is
  * no fault or expiry between them.
  */
-function foldCalls(
+function groupCalls(
   { calls, graph, nodes }: Analysis,
   getKind: (call: DescribedCall) => string,
 ): DescribedCall[][] {
@@ -215,10 +223,37 @@ function foldCalls(
       isStreamEvent(call) ? call.connection : isLong ? maskValues(text) : text,
     ].join('\n')
   })
-  return [...groups.values()].flatMap((group) => {
-    if (group.length < repetitionsMin) return group.map((call) => [call])
-    // The last of a series of different values leaves the state that matters.
-    return isUniform(group) ? [group] : [group.slice(0, -1), group.slice(-1)]
+  return [...groups.values()]
+}
+
+/**
+ * Returns the calls of a group that differ from the run without faults, if they are its lesser part.
+ * If most differ, a time, an id or a counter has shifted, which the first and the last show.
+ */
+function findExceptions(
+  group: readonly DescribedCall[],
+  changed: ReadonlySet<DescribedCall>,
+): DescribedCall[] {
+  if (group.length < repetitionsMin || isUniform(group) || group[0]!.isHandshake) return []
+  const exceptions = group.filter((call) => changed.has(call))
+  return exceptions.length <= group.length / 2 ? exceptions : []
+}
+
+/** Divides a group into the series that each take one row. */
+function foldGroup(
+  group: DescribedCall[],
+  changed: ReadonlySet<DescribedCall>,
+  exceptions: ReadonlySet<DescribedCall>,
+): DescribedCall[][] {
+  const parts = isUniform(group) ? [group] : groupBy(group, (call) => changed.has(call)).values()
+  return [...parts].flatMap((part) => {
+    if (part.length >= repetitionsMin && isUniform(part)) return [part]
+    if (part.length < repetitionsMin || exceptions.has(part[0]!)) return part.map((call) => [call])
+    // The last of a series of different values leaves the state that matters, unless it is rejected.
+    const isRejected = part.every(
+      ({ outcome, commands }) => outcome === 'error' && commands.length > 0,
+    )
+    return isRejected ? [part] : [part.slice(0, -1), part.slice(-1)]
   })
 }
 

@@ -13,6 +13,8 @@ import type { Transit, Transits } from './transit.ts'
 
 /** If a request, its handling or its reply takes longer, the row gives the time. */
 const usualDurationMax = ms(50)
+/** The characters of a request that a sentence quotes. */
+export const requestLength = 160
 
 export function formatCall(call: DescribedCall, transits: Transits, context: TextContext): string {
   const [request] = transits

@@ -1,26 +1,23 @@
 // The last lines of a summary: who still waits for what, and what never happened.
 
-import { countBy, groupBy, increment, sortBy } from '../../../simulator/data/collections.ts'
+import { groupBy, sortBy } from '../../../simulator/data/collections.ts'
 import { type Fields, isObject } from '../../../simulator/data/kind.ts'
 import { ms } from '../../../simulator/kernel/time.ts'
 import type { Wait } from '../../../simulator/node/event-describer.ts'
 import { abbreviate } from '../../../simulator/trace/abbreviate.ts'
-import type { Call } from '../../../simulator/trace/calls/call.ts'
 import type { Analysis } from '../analysis.ts'
-import { type DescribedCall, formatPart, formatRequest, isExchange } from '../described-calls.ts'
-import { cutMiddle, formatRoundedTime, truncateLine } from '../event-text.ts'
+import type { DescribedCall } from '../described-calls.ts'
+import { truncateLine } from '../event-text.ts'
 import { formatWait } from '../final-states.ts'
 import { findOutliers } from '../timeline/anchors.ts'
 import { listDifferences } from '../timeline/named-values.ts'
 import { formatReads } from '../timeline/state-text.ts'
-import { isFaultStep } from '../timeline/steps.ts'
+import { requestLength } from './call-text.ts'
 
 /** A wait that began in the last tenth of a run more likely belongs to a loop that polls. */
 const recentShare = 0.1
 const waitsMax = 3
 const nodesListedMax = 7
-/** In characters. */
-const requestLength = 160
 
 /** Describes the nodes of real code that are stuck or idle at the failure, the idle ones first. */
 export function describeWaits(analysis: Analysis, failingNode: string | null): string[] {
@@ -68,80 +65,6 @@ function listUnanswered(calls: readonly DescribedCall[], open: readonly string[]
       text: `${to}'s reply to ${truncateLine(requestText, requestLength)}`,
       since: request.at,
     }))
-}
-
-/**
- * Names the first call that the run makes without its faults, and makes less often with them.
- * @param baseline The calls of the run without faults.
- */
-export function describeMissingCall(
-  { calls, graph }: Analysis,
-  baseline: readonly Call[],
-): string[] {
-  const end = graph.steps.at(-1)!.event.at
-  const getName = ({ to, name, variant }: Call) => `${to} ${name} ${variant}`
-  const isWork = (call: Call) => isExchange(call) && !call.isHandshake && call.outcome !== 'empty'
-  const faultTime = graph.steps.find(isFaultStep)?.event.at ?? 0
-  const made = groupBy(calls, getName)
-  const expected = baseline.filter((call) => isWork(call) && call.request.at < end)
-  const expectedCounts = countBy(expected, getName)
-  const texts = new Set(calls.map(formatRequest))
-  const missing = expected.find(
-    (call) =>
-      call.request.at >= faultTime &&
-      (made.get(getName(call))?.length ?? 0) < expectedCounts.get(getName(call))! &&
-      !texts.has(formatRequest(call)),
-  )
-  if (missing === undefined) return []
-  const last = made.get(getName(missing))?.at(-1)
-  const hasStopped = last !== undefined && last.request.at < faultTime
-  const text = hasStopped ? last.requestText : formatRequest(missing)
-  // Long statements often begin alike.
-  const request =
-    text.length <= requestLength ? text : `${missing.name} (${cutMiddle(text, requestLength)})`
-  const verb = hasStopped
-    ? `makes no further call to ${missing.to} like`
-    : `never sends ${missing.to}`
-  return [`${missing.from} ${verb} ${request}; without faults it does.`]
-}
-
-/**
- * Names the first call that the run repeats only with its faults, or that gets another reply.
- * @param baseline The calls of the run without faults.
- */
-export function describeChangedCall(
-  { calls, graph }: Analysis,
-  baseline: readonly Call[],
-): string[] {
-  const faultTime = graph.steps.find(isFaultStep)?.event.at ?? Infinity
-  // The text of a prepared statement lacks its parameters.
-  const identify = (call: Call) =>
-    `${call.from} ${call.to} ${call.protocol === 'postgres' ? call.request.bytes : formatRequest(call)}`
-  const expected = groupBy(baseline.filter(isExchange), identify)
-  const counts = new Map<string, number>()
-  const quote = (text: string) => truncateLine(text, requestLength)
-  for (const call of calls) {
-    const { from, to, name, request, reply, isHandshake, outcome, commands } = call
-    const equalCalls = expected.get(identify(call))
-    const usual = equalCalls?.[increment(counts, identify(call)) - 1]
-    if (isHandshake || equalCalls === undefined || (reply ?? request).at < faultTime) continue
-    // The time of its row.
-    const arrival = graph.byEvent.get(request.deliveredIn ?? -1)?.event
-    const time = formatRoundedTime((arrival ?? request).at)
-    // A longer run polls more often.
-    const isRead = commands.length > 0 && !commands.some(({ isWrite }) => isWrite)
-    if (usual === undefined && outcome !== 'empty' && !isRead)
-      return [
-        `${from} sends ${to} ${name} again, in the call of ${time}; without faults it does not.`,
-      ]
-    if (!reply || !usual?.reply) continue
-    const [actual, usualReply] = [call, usual].map((each) => quote(formatPart(each, each.reply!)))
-    if (actual !== usualReply)
-      return [
-        `${to} answers ${from}'s ${name} of ${time} with ${actual}; without faults, with ${usualReply}.`,
-      ]
-  }
-  return []
 }
 
 /**

@@ -5,7 +5,6 @@ import { sortBy, sumBy } from '../../../simulator/data/collections.ts'
 import { equal } from '../../../simulator/data/equal.ts'
 import { pluralize } from '../../../simulator/kernel/number-format.ts'
 import type { Violation } from '../../../simulator/simulation/properties/violation.ts'
-import type { Call } from '../../../simulator/trace/calls/call.ts'
 import { hasOwnMessage } from '../../../simulator/trace/violation-text.ts'
 import { type Analysis, hasRealCode } from '../analysis.ts'
 import { formatRanges, truncateLine } from '../event-text.ts'
@@ -13,11 +12,10 @@ import { formatFinalStates } from '../final-states.ts'
 import type { HistoryEvidence } from '../history-evidence.ts'
 import { createTextContext, type Detail } from '../timeline/text-context.ts'
 import { ValuePrinter } from '../timeline/value-text.ts'
+import { describeChangedCall, describeMissingCall } from './baseline.ts'
 import { describeDepartures, formatDepartures, isMarked } from './departure-rows.ts'
 import {
-  describeChangedCall,
   describeComparison,
-  describeMissingCall,
   describePropertyReads,
   describeUnhandledEvent,
   describeWaits,
@@ -37,8 +35,6 @@ export interface FailureFacts extends Pick<FailureSummary, 'headline' | 'message
   readonly neededFaults: string
   /** The number of messages that are lost or held back only to shorten the run. */
   readonly shorteningLosses: number
-  /** The calls of the same run without its faults, if that passes. */
-  readonly baseline: readonly Call[]
 }
 
 export interface SummaryStyle extends SelectionLimits {
@@ -180,7 +176,7 @@ function describeOmissions({ omitted, omittedStepCount, isSlice }: Selection): s
 
 function listEnding(
   analysis: Analysis,
-  { violation, thrown, baseline }: FailureFacts,
+  { violation, thrown }: FailureFacts,
   { rows }: Selection,
 ): string[] {
   const { nodes, findings } = analysis
@@ -195,8 +191,8 @@ function listEnding(
   return [
     ...describeComparison(thrown),
     ...describeUnhandledEvent(thrown),
-    ...describeChangedCall(analysis, baseline),
-    ...describeMissingCall(analysis, baseline),
+    ...describeChangedCall(analysis),
+    ...describeMissingCall(analysis),
     ...describeWaits(analysis, violation.stack === undefined ? null : violation.node),
     ...sortBy(states, ({ id }) => Number(!violation.message.includes(id))).map(
       ({ id, text }) => `${id} ends with ${text}`,

@@ -59,6 +59,9 @@ const outputLength = 100
 const lostLength = 180
 const noteLength = 220
 
+/** A further line of what a program has printed, such as a stack frame or a field of an object. */
+const continuedOutput = /^std(?:out|err): (?: {2}|[\]}]$)/
+
 const lossReasons: Readonly<Record<string, string>> = {
   loss: 'dropped',
   partition: 'partitioned',
@@ -230,9 +233,13 @@ export function listLocalEffects(step: Step, context: TextContext, listsCalls = 
     (text) => shortenPayloads(text, step, context),
   )
   const length = relevance.required.has(step) ? messageLength : outputLength
-  const reports = children.map(({ kind, detail }) =>
+  const isDetail = ({ kind, detail }: TraceEvent) =>
+    kind === 'note' && continuedOutput.test(String(detail)) && !isImportant(String(detail))
+  const shown = description && !listsCalls ? children.filter((it) => !isDetail(it)) : children
+  const reports = shown.map(({ kind, detail }) =>
     formatChild(kind, annotateReadings(detail, step, context), length, context),
   )
+  if (shown.length < children.length) reports.push('…')
   return [
     formatChanges(step, context),
     ...[actions, reports].map((texts) =>

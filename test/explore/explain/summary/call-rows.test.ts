@@ -91,3 +91,56 @@ it('calls that differ only in their ids share a row', async () => {
   })
   expect(text.match(/calls api/g)!.length).toBeLessThan(6)
 })
+
+/** Reads 30 accounts after a request that a fault makes the test repeat, with the given effect. */
+function reportBalances(isAffected: (account: number) => boolean): Promise<string> {
+  const faults = [serviceFaults({ kinds: ['drop'] })]
+  return report(
+    async (sim) => {
+      let deposits = 0
+      serve(sim, ({ url }, response) => {
+        const account = Number(url!.slice(1))
+        if (url === '/deposit') deposits++
+        response.end(`${isAffected(account) ? 500 + deposits : 500}`)
+      })
+      await fetch('http://api/deposit').catch(() => fetch('http://api/deposit'))
+      await sim.endFaults()
+      for (let account = 100; account < 130; account++)
+        await (await fetch(`http://api/${account}`)).text()
+      if (deposits > 1) expect.fail()
+    },
+    { faults },
+  )
+}
+
+const listAccounts = (text: string) =>
+  [...text.matchAll(/calls api: GET \/(\d+)/g)].map(([, account]) => Number(account))
+
+it('calls that differ from the run without faults have rows of their own', {
+  tags: 'slow',
+}, async () => {
+  const affected = [107, 111, 112, 120, 125]
+  const text = await reportBalances((account) => affected.includes(account))
+  expect(listAccounts(text)).toEqual([100, ...affected, 129])
+})
+
+it('if most calls differ from the run without faults, they are folded apart from the others', {
+  tags: 'slow',
+}, async () => {
+  const text = await reportBalances((account) => account >= 110)
+  expect(listAccounts(text)).toEqual([100, 109, 110, 129])
+})
+
+it("a program's row has only the first line of an error that it prints", async () => {
+  const app = inlineProgram(`http.createServer((_, response) => {
+    console.error(Object.assign(new Error('no stock'), { sku: 'shoe' }))
+    response.end()
+  }).listen(80)`)
+  const text = await report(async (sim) => {
+    sim.node('app', app)
+    await sim.sleep(ms(10))
+    await fetch('http://app/')
+    expect.fail()
+  })
+  expect(text).toContain('app: notes "stderr: Error: no stock", …')
+})

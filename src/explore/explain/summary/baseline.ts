@@ -1,0 +1,90 @@
+// Compares the calls of a failing run with those of the same run without its faults.
+
+import { countBy, groupBy, increment } from '../../../simulator/data/collections.ts'
+import type { Call, CallPart } from '../../../simulator/trace/calls/call.ts'
+import type { Analysis } from '../analysis.ts'
+import { type DescribedCall, formatPart, formatRequest, isExchange } from '../described-calls.ts'
+import { cutMiddle, formatRoundedTime, truncateLine } from '../event-text.ts'
+import { isFaultStep } from '../timeline/steps.ts'
+import { requestLength } from './call-text.ts'
+
+/** The text of a PostgreSQL message lacks its parameters and rows. */
+function getContents(call: Call, part: CallPart): string {
+  return call.protocol === 'postgres' ? part.bytes : formatPart(call, part) || call.name
+}
+
+function identify(call: Call): string {
+  return `${call.from} ${call.to} ${getContents(call, call.request)}`
+}
+
+/** Finds the calls that the run without faults makes less often or never, or with another reply. */
+export function findChangedCalls({ calls, baseline }: Analysis): Set<DescribedCall> {
+  const getKey = (call: Call) => `${identify(call)} ${call.reply && getContents(call, call.reply)}`
+  const expectedCounts = countBy(baseline.filter(isExchange), getKey)
+  const counts = new Map<string, number>()
+  return new Set(
+    calls.filter((call) => {
+      const key = getKey(call)
+      return increment(counts, key) > (expectedCounts.get(key) ?? 0)
+    }),
+  )
+}
+
+/** Names the first call that the run makes without its faults, and makes less often with them. */
+export function describeMissingCall({ calls, baseline, graph }: Analysis): string[] {
+  const end = graph.steps.at(-1)!.event.at
+  const getName = ({ to, name, variant }: Call) => `${to} ${name} ${variant}`
+  const isWork = (call: Call) => isExchange(call) && !call.isHandshake && call.outcome !== 'empty'
+  const faultTime = graph.steps.find(isFaultStep)?.event.at ?? 0
+  const made = groupBy(calls, getName)
+  const expected = baseline.filter((call) => isWork(call) && call.request.at < end)
+  const expectedCounts = countBy(expected, getName)
+  const texts = new Set(calls.map(formatRequest))
+  const missing = expected.find(
+    (call) =>
+      call.request.at >= faultTime &&
+      (made.get(getName(call))?.length ?? 0) < expectedCounts.get(getName(call))! &&
+      !texts.has(formatRequest(call)),
+  )
+  if (missing === undefined) return []
+  const last = made.get(getName(missing))?.at(-1)
+  const hasStopped = last !== undefined && last.request.at < faultTime
+  const text = hasStopped ? last.requestText : formatRequest(missing)
+  // Long statements often begin alike.
+  const request =
+    text.length <= requestLength ? text : `${missing.name} (${cutMiddle(text, requestLength)})`
+  const verb = hasStopped
+    ? `makes no further call to ${missing.to} like`
+    : `never sends ${missing.to}`
+  return [`${missing.from} ${verb} ${request}; without faults it does.`]
+}
+
+/** Names the first call that the run repeats only with its faults, or that gets another reply. */
+export function describeChangedCall({ calls, baseline, graph }: Analysis): string[] {
+  const faultTime = graph.steps.find(isFaultStep)?.event.at ?? Infinity
+  const expected = groupBy(baseline.filter(isExchange), identify)
+  const counts = new Map<string, number>()
+  const quote = (text: string) => truncateLine(text, requestLength)
+  for (const call of calls) {
+    const { from, to, name, request, reply, isHandshake, outcome, commands } = call
+    const equalCalls = expected.get(identify(call))
+    const usual = equalCalls?.[increment(counts, identify(call)) - 1]
+    if (isHandshake || equalCalls === undefined || (reply ?? request).at < faultTime) continue
+    // The time of its row.
+    const arrival = graph.byEvent.get(request.deliveredIn ?? -1)?.event
+    const time = formatRoundedTime((arrival ?? request).at)
+    // A longer run polls more often.
+    const isRead = commands.length > 0 && !commands.some(({ isWrite }) => isWrite)
+    if (usual === undefined && outcome !== 'empty' && !isRead)
+      return [
+        `${from} sends ${to} ${name} again, in the call of ${time}; without faults it does not.`,
+      ]
+    if (!reply || !usual?.reply) continue
+    const [actual, usualReply] = [call, usual].map((each) => quote(formatPart(each, each.reply!)))
+    if (actual !== usualReply)
+      return [
+        `${to} answers ${from}'s ${name} of ${time} with ${actual}; without faults, with ${usualReply}.`,
+      ]
+  }
+  return []
+}
