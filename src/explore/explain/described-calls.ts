@@ -9,6 +9,7 @@ import type { Call, CallPart } from '../../simulator/trace/calls/call.ts'
 import { formatMessage } from '../../simulator/trace/message-text.ts'
 import { formatTcpData } from '../../simulator/trace/packet-text.ts'
 import type { EffectRecorder, Send } from './effect-recorder.ts'
+import { findRolledBackWrites } from './transactions.ts'
 
 /** A request with its reply, or a message on a socket. */
 export interface DescribedCall extends Call {
@@ -20,6 +21,8 @@ export interface DescribedCall extends Call {
   readonly sends: Readonly<Record<CallPhase, Send | undefined>>
   /** What a database did for it. */
   readonly commands: readonly Command[]
+  /** Whether it writes in a transaction that is later rolled back. */
+  readonly isRolledBack: boolean
 }
 
 /** The characters of a request or reply. Reports shorten them further. */
@@ -76,7 +79,12 @@ export function describeCalls(
       }
     })
   const sources = locateRequests(described, describers)
-  return described.map((call) => ({ ...call, source: sources.get(call) ?? call.source }))
+  const rolledBack = findRolledBackWrites(described)
+  return described.map((call) => ({
+    ...call,
+    source: sources.get(call) ?? call.source,
+    isRolledBack: rolledBack.has(call),
+  }))
 }
 
 /** Finds the source lines of the requests that clients wrote to their sockets. */

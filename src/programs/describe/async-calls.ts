@@ -2,7 +2,6 @@
 // call is kept in the async context, like a value of `AsyncLocalStorage`, so that I/O which a
 // package starts many callbacks later is still attributed to the user's line that asked for it.
 
-import { findPackage } from '../../compiler/files.ts'
 import { increment, sortBy } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Wait } from '../../simulator/node/event-describer.ts'
@@ -218,9 +217,7 @@ export class AsyncCalls implements SourceTracker {
       creation = context?.call?.creation
     }
     // The line in a database's driver is the same for all commands.
-    const sites = findCallSites(this.image, start.frames)
-    const getPackage = ({ source }: CallSite) => findPackage(source.path)?.name
-    const site = sites.find((it) => !isDatabaseCall || getPackage(it) !== getPackage(sites[0]!))
+    const [site] = isDatabaseCall ? [] : findCallSites(this.image, start.frames)
     return { location: site ? formatCallSite(site) : '', link: 'callback' }
   }
 

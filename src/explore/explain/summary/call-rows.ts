@@ -14,6 +14,7 @@ import {
   listChangedPaths,
   type Step,
 } from '../timeline/steps.ts'
+import { findRacingStatements } from '../transactions.ts'
 import { findChangedCalls } from './baseline.ts'
 import { formatCall, formatHandling, formatReply } from './call-text.ts'
 import type { Row } from './row.ts'
@@ -23,9 +24,19 @@ import { findTransits, type Transit, type Transits } from './transit.ts'
 const repetitionsMin = 4
 /** In a run with no more calls, only equal ones share a row. */
 const unfoldedCallsMax = 25
+/** If the calls of one shape repeat no more values, these are states rather than ids or times. */
+const statesMax = 8
 
 /** The greatest distance from the failure of each kind of call. */
-const distances = { hit: 0, exception: 1, suspect: 1.5, write: 3, other: 4.5, handshake: 8 }
+const distances = {
+  hit: 0,
+  race: 1,
+  exception: 1,
+  suspect: 1.5,
+  write: 3,
+  other: 4.5,
+  handshake: 8,
+}
 
 /** Returns a row for each call or series of calls, and adds the steps that these replace to `covered`. */
 export function listCallRows(analysis: Analysis, covered: Set<Step>): Row[] {
@@ -38,8 +49,10 @@ export function listCallRows(analysis: Analysis, covered: Set<Step>): Row[] {
     isHit(call) || faultTimes.has(call.request.at) || faultTimes.has(call.reply?.at ?? -1)
   const targetNames = new Set(calls.filter(isTarget).map(({ name }) => name))
   const duplicates = findDuplicates(calls)
+  const racing = findRacingStatements(calls)
   const classify = (call: DescribedCall): keyof typeof distances => {
     if (isHit(call)) return 'hit'
+    if (racing.has(call)) return 'race'
     // Clients try optional commands as they connect, and ignore the errors.
     if (call.isHandshake && call.name === 'CLIENT') return 'handshake'
     const isUnanswered = call.expectsReply && transits.get(call)![1]?.delivery === undefined
@@ -49,7 +62,7 @@ export function listCallRows(analysis: Analysis, covered: Set<Step>): Row[] {
     const changes = transits.get(call)!.flatMap(({ delivery }) => delivery?.changes ?? [])
     if (changes.some((change) => involvesAny(change, findings.values))) return 'suspect'
     if (mentionsAny(`${call.requestText} ${call.replyText}`, findings.values)) return 'suspect'
-    return call.commands.some(({ isWrite }) => isWrite) ? 'write' : 'other'
+    return !call.isRolledBack && call.commands.some(({ isWrite }) => isWrite) ? 'write' : 'other'
   }
   const getOutcome = (call: DescribedCall) =>
     transits
@@ -57,7 +70,20 @@ export function listCallRows(analysis: Analysis, covered: Set<Step>): Row[] {
       .map((transit) => `${transit.isHit} ${transit.arrow.isLost} ${!transit.delivery}`)
   coverSteps(analysis, covered)
   const changed = findChangedCalls(analysis)
-  const groups = groupCalls(analysis, (call) => `${getOutcome(call)} ${classify(call)}`)
+  const delayed = calls.filter(
+    (call) => isHit(call) && !call.isHandshake && call.reply?.deliveredIn,
+  )
+  const overlapsDelay = ({ to, request, outcome }: DescribedCall) =>
+    outcome !== 'error' &&
+    delayed.some(
+      (other) =>
+        other.to === to &&
+        other.request.at <= request.at &&
+        (request.deliveredIn ?? Infinity) < other.reply!.deliveredIn!,
+    )
+  const getKind = (call: DescribedCall) =>
+    `${getOutcome(call)} ${classify(call)} ${call.isRolledBack}`
+  const groups = groupCalls(analysis, getKind, overlapsDelay).flatMap(separateStates)
   const exceptions = new Set(groups.flatMap((group) => findExceptions(group, changed)))
   return groups
     .flatMap((group) => foldGroup(group, changed, exceptions))
@@ -150,9 +176,10 @@ export function separateLateReplies(rows: readonly Row[], analysis: Analysis): R
   })
 }
 
+const getText = ({ requestText, replyText }: DescribedCall) => `${requestText} ${replyText}`
+
 /** Finds the few calls that are equal, among many of their kind that differ. */
 function findDuplicates(calls: readonly DescribedCall[]): Set<DescribedCall> {
-  const getText = ({ requestText, replyText }: DescribedCall) => `${requestText} ${replyText}`
   const kinds = groupBy(calls, (call) => generalizePath(getText(call)))
   return new Set(
     [...kinds.values()].flatMap((similar) => {
@@ -197,20 +224,22 @@ const isStreamEvent = ({ protocol, expectsReply }: DescribedCall) =>
 /**
  * Groups the events of a stream, and the calls that differ only in their numbers and ids, if there is
  * no fault or expiry between them.
+ * @param overlapsDelay Whether a call overlaps a delayed one, so that its values may matter.
  */
 function groupCalls(
   { calls, graph, nodes }: Analysis,
   getKind: (call: DescribedCall) => string,
+  overlapsDelay: (call: DescribedCall) => boolean,
 ): DescribedCall[][] {
   const faults = graph.steps.filter(isFaultStep).map(({ event }) => event)
   const serverNotices = nodes.flatMap(({ handles, notices }) => (handles === null ? notices : []))
   const boundaries = sortBy([...faults, ...serverNotices], ({ at }) => at)
   const isLong = calls.filter(({ isHandshake }) => !isHandshake).length > unfoldedCallsMax
   const groups = groupBy(calls, (call) => {
-    const { from, to, request, requestText, replyText } = call
+    const { from, to, request } = call
     const arrival = graph.byEvent.get(request.deliveredIn ?? -1)?.event.at ?? request.at
     const period = partitionPoint(boundaries, ({ at }) => at < arrival)
-    const text = `${requestText} ${replyText}`
+    const text = getText(call)
     const changed = [request, call.reply].flatMap((part) =>
       listChangedPaths(graph.byEvent.get(part?.deliveredIn ?? -1) ?? { changes: [] }),
     )
@@ -220,10 +249,20 @@ function groupCalls(
       to,
       getKind(call),
       changed.map(generalizePath),
-      isStreamEvent(call) ? call.connection : isLong ? maskValues(text) : text,
+      isStreamEvent(call)
+        ? call.connection
+        : isLong && !overlapsDelay(call)
+          ? maskValues(text)
+          : text,
     ].join('\n')
   })
   return [...groups.values()]
+}
+
+/** Reads of one key that return 10 and then 9 have different outcomes, although they have one shape. */
+function separateStates(group: DescribedCall[]): DescribedCall[][] {
+  const equal = [...groupBy(group, getText).values()]
+  return equal.length <= Math.min(statesMax, group.length / 2) ? equal : [group]
 }
 
 /**

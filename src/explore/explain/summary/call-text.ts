@@ -59,6 +59,7 @@ function formatResult(
 ): string {
   const { from, replyText, expectsReply, commands } = call
   let text = replyText ? ` → ${shorten(call, 'reply', context)}` : ''
+  if (call.isRolledBack) text += ' (later rolled back)'
   if (reply === undefined) {
     // A database may finish a command after its client has gone.
     if (commands.at(-1)?.isWaiting === false) return `${text}, but ${from} gets no reply`

@@ -144,3 +144,13 @@ it("a program's row has only the first line of an error that it prints", async (
   })
   expect(text).toContain('app: notes "stderr: Error: no stock", …')
 })
+
+it('calls that return a few different values share a row for each', { tags: 'slow' }, async () => {
+  const text = await report(async (sim) => {
+    let reads = 0
+    serve(sim, (_, response) => response.end(`${10 - Math.floor(reads++ / 10)}`))
+    for (let count = 0; count < 30; count++) await (await fetch('http://api/stock')).text()
+    expect.fail()
+  })
+  expect(text).toMatch(/'10' \(10 times.*'9' \(10 times.*'8' \(10 times/s)
+})

@@ -1,0 +1,30 @@
+import { ms } from 'lightcone'
+import { postgres } from 'lightcone/databases'
+import { simulated } from 'lightcone/inline'
+import { expect, it } from 'vitest'
+import { connect, schema } from './plain-servers.mjs'
+
+const db = await postgres({ setup: schema })
+
+async function deposit(ending: string): Promise<void> {
+  const client = await connect({ connectionString: 'postgres://app@db/app' })
+  await client.query('begin')
+  const { rows } = await client.query('select balance from accounts where id = 1')
+  await new Promise((resolve) => setTimeout(resolve, 500))
+  await client.query(`update accounts set balance = ${rows[0].balance + 20} where id = 1`)
+  await client.query(ending)
+  await client.end()
+}
+
+it('a long report has both reads of a lost update, and marks the writes that are rolled back', async () => {
+  const { message } = await simulated({ seeds: 1, corpus: false }, async (sim) => {
+    sim.node('db', db)
+    await Promise.all([deposit('commit'), sim.sleep(ms(100)).then(() => deposit('commit'))])
+    for (let count = 0; count < 8; count++) await deposit('rollback')
+    expect.fail()
+  }).catch((error) => error)
+  const text = message.replace(/\n {9,}/g, ' ')
+  expect(text.match(/→ 1 row \{balance: 0\}/g)).toHaveLength(2)
+  expect(text.match(/set balance = 20 where id = 1 → UPDATE 1 \(transaction/g)).toHaveLength(2)
+  expect(text).toContain('set balance = 40 where id = 1 → UPDATE 1 (later rolled back) (8 times')
+})
