@@ -235,11 +235,15 @@ function groupCalls(
   const serverNotices = nodes.flatMap(({ handles, notices }) => (handles === null ? notices : []))
   const boundaries = sortBy([...faults, ...serverNotices], ({ at }) => at)
   const isLong = calls.filter(({ isHandshake }) => !isHandshake).length > unfoldedCallsMax
+  /** The latest request on each connection, to which the events of a stream belong. */
+  const requests = new Map<string, string>()
   const groups = groupBy(calls, (call) => {
-    const { from, to, request } = call
+    const { from, to, connection, request } = call
+    if (call.expectsReply) requests.set(connection, `${connection} ${request.offset}`)
     const arrival = graph.byEvent.get(request.deliveredIn ?? -1)?.event.at ?? request.at
     const period = partitionPoint(boundaries, ({ at }) => at < arrival)
     const text = getText(call)
+    const shape = isLong && !overlapsDelay(call) ? maskValues(text) : text
     const changed = [request, call.reply].flatMap((part) =>
       listChangedPaths(graph.byEvent.get(part?.deliveredIn ?? -1) ?? { changes: [] }),
     )
@@ -249,11 +253,7 @@ function groupCalls(
       to,
       getKind(call),
       changed.map(generalizePath),
-      isStreamEvent(call)
-        ? call.connection
-        : isLong && !overlapsDelay(call)
-          ? maskValues(text)
-          : text,
+      isStreamEvent(call) ? requests.get(connection) : shape,
     ].join('\n')
   })
   return [...groups.values()]

@@ -62,10 +62,13 @@ it('the events of a stream share a row, except the last', async () => {
       }
       response.end()
     })
-    await (await fetch('http://api/')).text()
+    for (const path of ['one', 'two']) {
+      await (await fetch(`http://api/${path}`)).text()
+      await sim.sleep(ms(10))
+    }
     expect.fail()
   })
-  expect(text).toMatch(/first.*5 more like it.*last/s)
+  expect(text).toMatch(/(?:first.*5 more like it.*last.*){2}/s)
   expect(text).not.toMatch(/"other"|\\r\\n/)
 })
 
