@@ -44,7 +44,7 @@ export class EmulatedPromise {
     if (executor === EXTERNAL_EXECUTOR) return
     if (typeof executor !== 'function')
       throw new TypeError(`Promise resolver ${executor} is not a function`)
-    jobs.tracker?.notePromise(this)
+    if (jobs.tracker !== null && !jobs.counter.isInLongLoop) jobs.tracker.notePromise(this)
     this.#execute(executor, undefined)
   }
 
