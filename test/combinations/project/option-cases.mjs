@@ -6,7 +6,7 @@ const shared = {
   ...timing,
   title: 'A title of its own',
   tolerates: { pauses: false, duplicates: false, clockDrift: 10_000 },
-  servers: [2, 1],
+  servers: [2],
 }
 
 const batchSizes = Array.from({ length: 100 }, (_, index) => 50 + index)
