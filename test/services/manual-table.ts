@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 
-const manual = readFileSync(new URL('../../docs/programs.md', import.meta.url), 'utf8')
+const manual = readFileSync(new URL('../../docs/program-limits.md', import.meta.url), 'utf8')
 const table = manual.slice(manual.indexOf('| Package | Inline |')).split('\n\n')[0]!
 
 /** What the manual says of each package. A cell starts with "yes", "refused" or "–". */

@@ -6,7 +6,9 @@ import { cells, getSide, nameMode } from './victim-cells.ts'
 import { checkCell } from './victim-check.ts'
 import { victims } from './victims.ts'
 
-const manual = readFileSync(new URL('../../../docs/service-faults.md', import.meta.url), 'utf8')
+const manual = ['service-faults.md', 'internals/systematic-runs.md']
+  .map((page) => readFileSync(new URL(`../../../docs/${page}`, import.meta.url), 'utf8'))
+  .join('\n')
 
 /** Returns the cells of each row of the manual's tables with this heading. */
 function readRows(heading: string): string[][] {
