@@ -71,7 +71,9 @@ function selectChunk(path: string, graph: Rolldown.ChunkingContext): string | nu
   if (isImportedBy('entries/core') && isImportedBy('engine')) return 'engine'
   if (isImportedBy('cli/commands/run/run-command')) {
     if (isImportedBy('engine')) return 'engine'
-    return isCommandCode ? 'run' : file.startsWith('corpus/') ? 'corpus' : 'campaigns'
+    if (isCommandCode) return 'run'
+    // Browsers load `campaigns` too, so whatever needs Node.js must stay out of it.
+    return /^(explore|simulator)\//.test(file) ? 'campaigns' : 'corpus'
   }
   // Separate chunks, so that a worker or an HTML report loads only the protocols and systems that
   // its scenario uses.

@@ -1,9 +1,10 @@
-// Properties of the built package on which its speed depends, and which a refactoring can break
-// without changing any result.
+// Properties of the built package that a refactoring can break without changing any result in
+// Node.js: its speed, and that browsers can load it.
 
 import { execFileSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { isBuiltin } from 'node:module'
+import { basename, dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { builtPackage } from './cli/built-package.ts'
 
@@ -32,3 +33,18 @@ describe('the built package', { tags: 'slow' }, () => {
     expect(readChunk(name).match(/\P{ASCII}/gu)).toBeNull()
   })
 })
+
+// A chunk of the build may mix modules, so the layers of the source do not guarantee this.
+it.each(['engine', 'lightcone', 'course', 'explore/recording/playable-scenario'])(
+  'the built %s imports nothing from Node.js, so that a browser can run it',
+  (entry) => {
+    const files = new Set([join(builtPackage(), 'dist', `${entry}.js`)])
+    const builtins: string[] = []
+    for (const file of files)
+      for (const [, source] of readFileSync(file, 'utf8').matchAll(/^import .*"(.+)";$/gm))
+        if (source.startsWith('.')) files.add(join(dirname(file), source))
+        else if (isBuiltin(source)) builtins.push(`${source} in ${basename(file)}`)
+    expect(files.size).toBeGreaterThan(1)
+    expect(builtins).toEqual([])
+  },
+)
