@@ -41,7 +41,9 @@ it.each(['engine', 'lightcone', 'course', 'explore/recording/playable-scenario']
     const files = new Set([join(builtPackage(), 'dist', `${entry}.js`)])
     const builtins: string[] = []
     for (const file of files)
-      for (const [, source] of readFileSync(file, 'utf8').matchAll(/^import .*"(.+)";$/gm))
+      for (const [, source] of readFileSync(file, 'utf8').matchAll(
+        /^(?:import .*|export .* from )"(.+)";$/gm,
+      ))
         if (source.startsWith('.')) files.add(join(dirname(file), source))
         else if (isBuiltin(source)) builtins.push(`${source} in ${basename(file)}`)
     expect(files.size).toBeGreaterThan(1)
