@@ -211,7 +211,7 @@ describe('lightcone run', () => {
 })
 
 describe('a folder that also contains other files', () => {
-  it('runs the scenarios and lists the skipped files', async () => {
+  it('runs the scenarios and lists the skipped files', { tags: 'slow' }, async () => {
     const { code, err } = await command.run([
       'run',
       'mixed',
@@ -450,7 +450,7 @@ describe('lightcone list', () => {
 })
 
 describe('lightcone check-history', () => {
-  it('exits with 1 for a stale read and identifies it', async () => {
+  it('exits with 1 for a stale read and identifies it', { tags: 'slow' }, async () => {
     const args = [
       'check-history',
       'histories/stale.edn',
@@ -484,7 +484,9 @@ describe('lightcone check-history', () => {
     expect((await check('7')).code).toBe(1)
   })
 
-  it('reads standard input, and exits with 0 for a history that is linearizable', async () => {
+  it('reads standard input, and exits with 0 for a history that is linearizable', {
+    tags: 'slow',
+  }, async () => {
     const input = readFileSync(`${command.folder}/histories/stale.edn`, 'utf8').replace(
       ':read, :value 0',
       ':read, :value 1',

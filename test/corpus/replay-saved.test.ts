@@ -37,7 +37,7 @@ describe('a saved failure', () => {
     expect(hasExpectedOutcome(outcome)).toBe(true)
   })
 
-  it('of a required property has the expected outcome once it passes', () => {
+  it('of a required property has the expected outcome once it passes', { tags: 'slow' }, () => {
     const failing = replaySaved(held, saved)
     expect(failing).toMatchObject({ outcome: 'reproduced', declared: false })
     expect(failing.message).toMatch(/lead in term/)

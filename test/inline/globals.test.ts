@@ -204,7 +204,7 @@ describe('outside async nodes', () => {
   })
 })
 
-it('date formats, marks and events use the virtual clock', () =>
+it('date formats, marks and events use the virtual clock', { tags: 'slow' }, () =>
   runOnce(async () => {
     const format = new Intl.DateTimeFormat('en', { timeZone: 'UTC' })
     expect([format.format(), format.formatToParts().at(-1)!.value]).toEqual(['1/1/2025', '2025'])
@@ -214,7 +214,8 @@ it('date formats, marks and events use the virtual clock', () =>
     expect(performance.measure('b', { start: 'start' }).duration).toBe(5_000)
     expect(performance.getEntriesByName('start')).toHaveLength(1)
     expect(new Event('a').timeStamp).toBe(performance.now())
-  }))
+  }),
+)
 
 it("a write to the console's own stream is captured", async () => {
   const lines: unknown[] = []

@@ -37,7 +37,7 @@ describe('operations', () => {
     expect(named[0]![2]).toBe(named[1]![2])
   })
 
-  it('cannot be changed for later runs', async () => {
+  it('cannot be changed for later runs', { tags: 'slow' }, async () => {
     const [run] = await runOnce((sim) => sim.operations[0].count++, {
       operations: () => [{ count: 0 }],
     })

@@ -105,7 +105,7 @@ describe.for([
   })
 })
 
-it('simulated reports every code, unless it is off', async () => {
+it('simulated reports every code, unless it is off', { tags: 'slow' }, async () => {
   const list = (diagnostics) =>
     listErrors(() => simulated({ seeds: 2, corpus: false, diagnostics }, emitEveryCode))
   expect(await list(everyError)).toEqual(everyCode)

@@ -164,7 +164,7 @@ describe('lightcone verify', () => {
     expect(told.out).toMatch(/; about \d+ % of an estimated [\d,]+ states; /)
   })
 
-  it('prints a liveness counterexample with its cycle', async () => {
+  it('prints a liveness counterexample with its cycle', { tags: 'slow' }, async () => {
     const { code, out } = await command.run(['verify', 'odd/never.ts'])
     expect(code).toBe(1)
     expect(out).toMatch(/✗ odd\/never {2}violated 'one counts to two'/)
@@ -487,7 +487,9 @@ describe('a model with choices and parameters', () => {
       ...flags,
     ])
 
-  it('names the choices of a counterexample, whose token has the parameters', async () => {
+  it('names the choices of a counterexample, whose token has the parameters', {
+    tags: 'slow',
+  }, async () => {
     const { code, out } = await verifyDice('max=3 limit=6')
     expect([code, out]).toEqual([1, expect.stringContaining('timeout n1 throw  [int(0, 3): 3]')])
     const replayed = await command.run(['replay', /lc1_\S+/.exec(out)![0]])

@@ -187,7 +187,9 @@ describe('the report', () => {
     expect(explanationText(explanation)).toMatch(/^◆ .* s crashes/m)
   })
 
-  it('prints every marked step of a slice beyond its limit, and a repeated difference once', () => {
+  it('prints every marked step of a slice beyond its limit, and a repeated difference once', {
+    tags: 'slow',
+  }, () => {
     const server = defineVariant(counter, {
       on: {
         add(_state, _message, ctx, next) {

@@ -229,7 +229,7 @@ describe('a shrunk plan passes once the bug is fixed', () => {
   })
 })
 
-it('shrinking does not compute the costly message of any trial', () => {
+it('shrinking does not compute the costly message of any trial', { tags: 'slow' }, () => {
   let explanations = 0
   const isBrief: Property = {
     name: 'is brief',

@@ -16,7 +16,9 @@ it('operations that only pass the time give way to a longer pause', () => {
   expect(shrinkSeed(world).operations.c).toHaveLength(1)
 })
 
-it('a client does not wait longer if its silence alone violates the property', () => {
+it('a client does not wait longer if its silence alone violates the property', {
+  tags: 'slow',
+}, () => {
   const world = createRequests({
     timeout: {
       expire(state) {

@@ -63,7 +63,7 @@ test('shards have different dense runs', async () => {
   expect(first.filter((seed) => second.includes(seed))).toEqual([])
 })
 
-test('check() has dense runs', () => {
+test('check() has dense runs', { tags: 'slow' }, () => {
   const store = defineNode<object, { type: 'put' }>('store', {
     initial: () => ({}),
     on: { put: (_, message, ctx) => ctx.reply(message) },

@@ -104,7 +104,9 @@ describe('with serviceFaults()', () => {
     expect(failedCalls).toContainEqual(['reserve', 'release'])
   })
 
-  test('with hundreds of calls, it keeps to its budget and names those left out', async () => {
+  test('with hundreds of calls, it keeps to its budget and names those left out', {
+    tags: 'slow',
+  }, async () => {
     const { callCoverage } = await run(async (sim) => {
       sim.node('sink', (node) => node.onMessage(() => {}))
       for (let index = 0; index < 175; index++) sim.send('sink', { type: `event${index}` })

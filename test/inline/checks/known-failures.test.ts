@@ -23,7 +23,7 @@ const run = (
     },
   )
 
-test('keepGoing explains each distinct failure', async () => {
+test('keepGoing explains each distinct failure', { tags: 'slow' }, async () => {
   const { message, errors } = await run(
     ({ mail, pay }) => {
       expect(mail, 'one mail').toBe(1)

@@ -30,7 +30,9 @@ describe.each<[string, Poll, RegExp]>([
   })
 })
 
-it("an unawaited poll of the context's expect fails the test", async ({ expect }) => {
+it("an unawaited poll of the context's expect fails the test", { tags: 'slow' }, async ({
+  expect,
+}) => {
   const body = () => [expect.poll(() => 1, { timeout: 100 }).toBe(2)]
   await expect(runOnce(body, { budget: 0 })).rejects.toThrow(/expected 1 to be 2/)
 })

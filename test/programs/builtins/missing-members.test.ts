@@ -27,7 +27,9 @@ const listMembers = `
     }
   }`
 
-it('every member of a built-in module is emulated, or refused by its name', () => {
+it('every member of a built-in module is emulated, or refused by its name', {
+  tags: 'slow',
+}, () => {
   const file = writeTempFile(listMembers)
   const real = execFileSync(process.execPath, [file, 'real'], { encoding: 'utf8', stdio: 'pipe' })
     .trim()

@@ -71,7 +71,7 @@ describe.each(['inline', 'as a program'])('fetch %s', (mode) => {
     return result
   }
 
-  it('has the outcomes of the table', async () => {
+  it('has the outcomes of the table', { tags: 'slow' }, async () => {
     const selected = names.filter((name) => hasTimeouts || !name.startsWith('silence'))
     const outcomes = await runClient(({ getOutcomes }, ...args) => getOutcomes(...args), selected)
     expect(outcomes).toEqual(listExpected(selected))

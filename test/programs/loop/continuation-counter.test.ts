@@ -35,7 +35,9 @@ describe.for(Object.entries<() => unknown>(loops))('the endless loop %s', ([name
     await new Promise((resolve) => process.nextTick(resolve))
   })
 
-  test('fails a program at its line, wherever in an iteration the limit falls', () => {
+  test('fails a program at its line, wherever in an iteration the limit falls', {
+    tags: 'slow',
+  }, () => {
     const node = program(loopsFile, { env: { LOOP: name }, restartAfter: ms(10) })
     for (const limit of [1_000, 1_001, 1_002]) {
       const { violations } = simulate(createScenario(node, limit), { seed: 1 })
@@ -55,7 +57,7 @@ test.for<[string, (sim: Sim) => Promise<unknown>]>([
   expect(message).toContain('A loop at continuation-counter.test.ts:')
 })
 
-test('the count restarts when time advances', async () => {
+test('the count restarts when time advances', { tags: 'slow' }, async () => {
   const work = async () => {
     for (let round = 0; round < 5; round++) {
       for (let step = 0; step < 900; step++) await null

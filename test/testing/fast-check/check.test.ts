@@ -64,7 +64,9 @@ describe('check', () => {
     )
   })
 
-  it('gives a minimal script and a replay command for an assertion that no property expresses', () => {
+  it('gives a minimal script and a replay command for an assertion that no property expresses', {
+    tags: 'slow',
+  }, () => {
     const assert = ({ stats }: Run) => {
       if ((stats.faults.crash ?? 0) > 2) throw new Error('too many crashes')
     }
@@ -80,7 +82,7 @@ describe('check', () => {
     expect(simulate({ ...persistentLock, holds: [], reaches: [] }, { plan }).hash).toBe(hash)
   })
 
-  it('fails where a run is undecided', () => {
+  it('fails where a run is undecided', { tags: 'slow' }, () => {
     expect(messageOf(() => check({ ...persistentLock, events: 9 }, { seed: 1 }))).toMatch(
       /^✗ The assertion fails: it returned false\./,
     )

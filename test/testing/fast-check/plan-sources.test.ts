@@ -13,7 +13,7 @@ const sizes = fc.integer({ min: 2, max: 5 })
 const sized = (constraints?) =>
   sizes.chain((size) => plans(withParameters(deposits, { size }), constraints))
 
-it('generated values shrink together with the faults', () => {
+it('generated values shrink together with the faults', { tags: 'slow' }, () => {
   const { corpus, readPlans } = createCorpus()
   const plan = plans(deposits, { operations })
   expect(() => check(deposits, { ...saving, corpus, plan })).toThrow('Saved as')
@@ -47,7 +47,7 @@ describe('generated sizes', () => {
     expect(seen).toEqual(new Set([2, 3, 4, 5]))
   })
 
-  it('are saved with a failure, and replayed', () => {
+  it('are saved with a failure, and replayed', { tags: 'slow' }, () => {
     const { corpus, readPlans } = createCorpus()
     const run = () => check(largest, { ...saving, corpus, plan: sized({ operations }) })
     expect(run).toThrow('Saved as')
@@ -73,7 +73,9 @@ describe('generated sizes', () => {
   })
 })
 
-it('the failure of an assert function is saved, and only a test decides it', () => {
+it('the failure of an assert function is saved, and only a test decides it', {
+  tags: 'slow',
+}, () => {
   const { corpus } = createCorpus()
   const unchecked = { ...deposits, holds: [] }
   const options = { ...saving, corpus, assert: ({ states }) => states.n1.excess === 0 }

@@ -28,13 +28,13 @@ describe('a scenario', () => {
     await expect(withoutTokens(failure)).toMatchFileSnapshot('lock-seeds.txt')
   })
 
-  it('is checked against every property of the given name', () => {
+  it('is checked against every property of the given name', { tags: 'slow' }, () => {
     const { name } = mutualExclusion
     const copy = { ...lock, holds: [always(name, client, () => true), mutualExclusion] }
     expect(messageOf(() => expect(copy).toUphold(name, { seeds: 20 }))).toContain(name)
   })
 
-  it('with two bugs has both reported and saved', () => {
+  it('with two bugs has both reported and saved', { tags: 'slow' }, () => {
     const fragile = defineNode('fragile', {
       initial: () => ({}),
       boot(_state, ctx) {
@@ -70,7 +70,7 @@ describe('a scenario', () => {
     )
   })
 
-  it('can be checked against properties that it does not declare', () => {
+  it('can be checked against properties that it does not declare', { tags: 'slow' }, () => {
     const nobody = always('nobody holds', client, (clients) => clients.every(({ holds }) => !holds))
     expect(messageOf(() => expect(persistentLock).toUphold(nobody, { seeds: 1 }))).toMatch(
       /^✗ nobody holds is/,
@@ -112,7 +112,7 @@ describe('a scenario', () => {
     expect(() => expect(quiet).toUphold(undefined as never, {})).toThrow('Expected a property')
   })
 
-  it('whose handler throws does not uphold anything', () => {
+  it('whose handler throws does not uphold anything', { tags: 'slow' }, () => {
     const faulty = defineNode<{ on: boolean }, { type: 'x' }, Record<never, never>, 'wake'>(
       'faulty',
       {
@@ -230,7 +230,7 @@ describe('the corpus', () => {
     return only!.path
   }
 
-  it('saves a new failure, shrunk, on request', () => {
+  it('saves a new failure, shrunk, on request', { tags: 'slow' }, () => {
     expect(
       messageOf(() => expect(lock).toUphold(mutualExclusion, { seeds: 5, corpus, file })),
     ).not.toContain(corpus)
@@ -243,7 +243,7 @@ describe('the corpus', () => {
     expect(readCorpus(corpus).saved[0]!.failure.plan.faults).toHaveLength(1)
   })
 
-  it('is replayed before any seed, and names the file that fails', () => {
+  it('is replayed before any seed, and names the file that fails', { tags: 'slow' }, () => {
     const text = messageOf(() => expect(lock).toUphold(mutualExclusion, { seeds: 1, corpus, file }))
     expect(text).toContain(`It is a failure that was saved before, as ${path()}.`)
     expect(text).not.toContain('Saved as')

@@ -64,7 +64,7 @@ export default scenario({
 })`,
     )
 
-  it('that reaches the limit on events gets a warning', async () => {
+  it('that reaches the limit on events gets a warning', { tags: 'slow' }, async () => {
     write("ctx.after(1, 'spin')")
     const { code, out } = await run('guided.ts --seeds 30 --no-corpus')
     expect(code).toBe(0)

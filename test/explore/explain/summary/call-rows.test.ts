@@ -86,7 +86,7 @@ it.each([
   expect(text).toContain('200 OK {"left":10}')
 })
 
-it('calls that differ only in their ids share a row', async () => {
+it('calls that differ only in their ids share a row', { tags: 'slow' }, async () => {
   const text = await report(async (sim) => {
     serve(sim, (_, response) => response.end())
     for (let count = 0; count < 30; count++) await fetch(`http://api/${crypto.randomUUID()}`)

@@ -55,7 +55,9 @@ const pinger = defineProgram<object, Message>('pinger', {
   },
 })
 
-it('a step says that it postpones or cancels a timer, although that never fires', () => {
+it('a step says that it postpones or cancels a timer, although that never fires', {
+  tags: 'slow',
+}, () => {
   const server = defineNode<object, Message, object, 'beat' | 'idle'>('server', {
     initial: () => ({}),
     boot(_state, ctx) {
@@ -73,7 +75,7 @@ it('a step says that it postpones or cancels a timer, although that never fires'
   expect(texts).toContainEqual(expect.stringMatching(/pong.*: cancels timer idle$/))
 })
 
-it('a periodic timer says that it is set much later than before', () => {
+it('a periodic timer says that it is set much later than before', { tags: 'slow' }, () => {
   const server = defineNode<object, Message, object, 'beat'>('server', {
     initial: () => ({}),
     boot: (_state, ctx) => ctx.after(ms(10), 'beat'),

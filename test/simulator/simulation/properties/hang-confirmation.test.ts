@@ -63,7 +63,9 @@ test('guided runs get the longer run too, and other faults alone do not', () => 
   expect(run({ ...slow, faults: [timed] }).batch.failed).toBeGreaterThan(0)
 })
 
-test('check() reports the hang before any plan, and accepts a slow recovery', () => {
+test('check() reports the hang before any plan, and accepts a slow recovery', {
+  tags: 'slow',
+}, () => {
   expect(() => check(hanging, { corpus: false })).toThrow(
     /systematic run with 1 fault fails.*drop `hello`/s,
   )

@@ -24,7 +24,9 @@ const writeTwice = (secondSocket: number) => async (sim: Sim) => {
   expect(received).toBe('12')
 }
 
-test('two sockets overtake each other without faults, and the seed repeats that', async () => {
+test('two sockets overtake each other without faults, and the seed repeats that', {
+  tags: 'slow',
+}, async () => {
   const { seed, hash, message } = await catchFailure(run(writeTwice(1)))
   expect(seed).toMatch(/^jitter /)
   expect(message).toContain('store: reordered-connections')
