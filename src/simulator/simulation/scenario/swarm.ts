@@ -102,13 +102,25 @@ export function applyParameters(scenario: Scenario, parameters: Parameters | und
   const hasChanges = Object.keys(parameters).some(
     (name) => parameters[name] !== variable!.parameters[name],
   )
-  return hasChanges ? copyOverrides(scenario, buildVariant(variable!, parameters)) : scenario
+  return hasChanges ? copyOverrides(scenario, buildVariant(scenario, parameters)) : scenario
 }
 
-function buildVariant(
-  { parameters: defaults, build, original }: Variable,
-  values: Parameters,
-): Scenario {
+/**
+ * Whether the scenario's own runs never have these values, because a parameter is fixed to another.
+ * A failure that was saved without fixing it may have them.
+ */
+function isOutsideFixedValues(
+  { swarm, guidedSwarm, variable }: Scenario,
+  parameters: Parameters,
+): boolean {
+  return Object.entries(variable!.fixed ?? {}).some(([name, fixed]) => {
+    const own = [fixed, ...(swarm?.[name] ?? []), ...(guidedSwarm?.[name] ?? [])]
+    return !own.includes(parameters[name]!)
+  })
+}
+
+function buildVariant(scenario: Scenario, values: Parameters): Scenario {
+  const { parameters: defaults, build, original } = scenario.variable!
   const parameters = { ...defaults, ...values }
   const key = JSON.stringify(parameters)
   const cache = getOrCreate(caches, build, () => new Map())
@@ -121,6 +133,7 @@ function buildVariant(
     for (const property of variant[list]) {
       const { name } = property
       const listed = original[list].find((other) => other.name === name)!
+      if (listed === undefined && isOutsideFixedValues(scenario, parameters)) continue
       is.ensure(
         listed !== undefined,
         `The scenario '${original.title}' has the property '${name}' in ${list} with the parameters ${key}, but not with its defaults. Choose defaults that have every property.`,

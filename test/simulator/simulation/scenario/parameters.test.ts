@@ -4,7 +4,9 @@ import {
   cluster,
   defineNode,
   type Parameters,
+  planOf,
   scenario,
+  simulate,
   verify,
   withParameters,
 } from '../../../../src/engine.ts'
@@ -120,3 +122,31 @@ it('keeps an added property that differs from a declared one in more than its na
   const added = { ...limits.holds[0], name: 'added', rule: undefined }
   expect(withParameters({ ...limits, holds: [added] }, { limit: 2 }).holds[0]).toBe(added)
 })
+
+const optional = scenario({ hasCheck: true, size: 1 }, ({ hasCheck, size }) => ({
+  title: 'An optional property',
+  nodes: cluster(size, node()),
+  until: 1,
+  swarm: { hasCheck: [true] },
+  holds: hasCheck || size > 1 ? [always('optional', node, () => false)] : [],
+}))
+
+it.each([withParameters, pinParameters])(
+  'replays a plan from before %o fixed a value that omits a property',
+  (fix) => {
+    const { plan, hash } = simulate(optional, { seed: 1 })
+    const replayed = simulate(fix(optional, { hasCheck: false }), { plan })
+    expect(replayed).toMatchObject({ hash, violations: [{ property: 'optional' }] })
+  },
+)
+
+it.each([{ size: [2] }, { hasCheck: [true] }])(
+  'refuses to draw %o, which adds a property to the variant with a fixed value',
+  (swarm) => {
+    const fixed = withParameters(optional, { hasCheck: false })
+    expect(() => planOf({ ...fixed, swarm }, 1)).toThrow('not with its defaults')
+    expect(() => planOf({ ...fixed, guidedSwarm: swarm }, 'game 1')).toThrow(
+      'not with its defaults',
+    )
+  },
+)
