@@ -9,6 +9,7 @@ import type { Micros } from '../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../simulator/node/context.ts'
 import { defineNode } from '../simulator/node/define-node.ts'
 import { ignore } from '../simulator/node/ignore.ts'
+import type { FaultProfile } from './fault-profiles.ts'
 import type { Variant } from './suite.ts'
 
 type Request =
@@ -107,9 +108,10 @@ function listPresentServers({
 /** A minority of all servers that fails for good may be half of a smaller membership. */
 export function listSafeRequests(
   requests: readonly AdminRequestType[],
-  { profile, servers }: Variant,
+  profile: FaultProfile,
+  serverCount: number,
 ): AdminRequestType[] {
-  const mayShrink = servers.length > 1 && profile !== 'minority-down' && profile !== 'liveness'
+  const mayShrink = serverCount > 1 && profile !== 'minority-down' && profile !== 'liveness'
   return requests.filter((type) => mayShrink || type !== 'changeMembership')
 }
 

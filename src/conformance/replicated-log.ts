@@ -110,6 +110,7 @@ export function replicatedLogSuite<const Drawn extends object = Record<never, ne
 ): Scenario {
   const {
     ordered = false,
+    admin = [],
     swarm = {},
     local = [],
     tolerates,
@@ -145,6 +146,8 @@ export function replicatedLogSuite<const Drawn extends object = Record<never, ne
       swarm,
       local: fromKeys(local, (name) => swarm[name]!),
       roughWorkFactor: 4,
+      hasAllProperties: (profile, serverCount) =>
+        listSafeRequests(admin, profile, serverCount).length === admin.length,
       build(variant, drawn, localOptions) {
         const servers = createLocalCluster(
           variant.servers.length,
@@ -166,7 +169,7 @@ function buildVariant(
   options: Omit<ReplicatedLogSuiteOptions, 'swarm' | 'local'>,
 ): Setup {
   const { queries = true, admin = [], indexGaps = false, catchUp, snapshots, endsEarly } = options
-  const requests = listSafeRequests(admin, variant)
+  const requests = listSafeRequests(admin, variant.profile, variant.servers.length)
   return {
     nodes: {
       ...servers,

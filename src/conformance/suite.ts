@@ -107,7 +107,9 @@ export interface Problem {
   readonly local?: Swarm
   /** By how much the added work of a rough run extends the deadline. @defaultValue 1 */
   readonly roughWorkFactor?: number
-  /** Builds the nodes, including clients, and the properties, whose names must not vary. */
+  /** Whether a variant has all of the problem's properties. @defaultValue every variant has */
+  hasAllProperties?(profile: FaultProfile, serverCount: number): boolean
+  /** Builds the nodes, including clients, and the properties. */
   build(variant: Variant, drawn: Parameters, localOptions: string): Setup
   /**
    * Builds a variant small enough for the model checker (`verify`): few requests, and only safety
@@ -148,8 +150,7 @@ export function defineSuite(problem: Problem, options: SuiteOptions): Scenario {
   ]
   const latencyMin = Math.round(timeout / 300)
   const defaults = {
-    faults: profiles.at(-1) as string,
-    servers: sizes[0]!,
+    ...chooseDefaultVariant(problem, profiles, sizes),
     ...mapValues(problem.swarm ?? {}, ([first]) => first!),
   }
   const boundedParameters = { faults: 'bounded', servers: Math.min(...(options.servers ?? [2])) }
@@ -232,6 +233,19 @@ export function defineSuite(problem: Problem, options: SuiteOptions): Scenario {
   return defineRoughScenario(defaults, roughSettings, ({ rough, localOptions, ...parameters }) =>
     define(parameters, { rough, localOptions }),
   )
+}
+
+/** Reports list the properties of the default variant, so it must have those of all others. */
+function chooseDefaultVariant(
+  { hasAllProperties = () => true }: Problem,
+  profiles: readonly FaultProfile[],
+  sizes: readonly number[],
+): { faults: string; servers: number } {
+  for (const servers of sizes) {
+    const faults = profiles.findLast((profile) => hasAllProperties(profile, servers))
+    if (faults !== undefined) return { faults, servers }
+  }
+  return { faults: profiles.at(-1)!, servers: sizes[0]! }
 }
 
 export function nameServers(count: number): NodeId[] {

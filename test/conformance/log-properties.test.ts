@@ -85,6 +85,25 @@ it('a server that ignores the administrator reaches neither goal', () => {
   ])
 })
 
+const noFaults = {
+  loss: false,
+  duplicates: false,
+  delays: false,
+  partitions: false,
+  crashes: false,
+  pauses: false,
+  clockDrift: false,
+}
+
+it.each([
+  ['a cluster of one server is listed first', { servers: [1, 3] }],
+  ['the only fault is a minority that stays down', { tolerates: noFaults }],
+])('a membership change is a goal if %s', (_, options) => {
+  const suite = replicatedLogSuite(server, { admin, ...options })
+  expect(suite.reaches.map(({ name }) => name)).toContain('a membership change is accepted')
+  for (let seed = 1; seed <= 10; seed++) expect(() => planOf(suite, seed)).not.toThrow()
+})
+
 it('the administrator repeats requests, and sends none after the faults', () => {
   const suite = withParameters(replicatedLogSuite(server, { admin }), withoutFaults)
   const operations = planOf(suite, 1).operations.admin
