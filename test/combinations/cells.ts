@@ -71,9 +71,11 @@ function listFrontEnds(suite: string): string[] {
 function listOptionCells(suite: string): Cell[] {
   const kinds = listAccepted(kindsBySuite[suite] ?? {})
   const frontEnds = listFrontEnds(suite)
+  const length = Math.max(kinds.length, frontEnds.length)
   return Object.keys(optionCases[suite]).flatMap((optionCase, row) =>
-    frontEnds.map((frontEnd, column) => {
-      const kind = kinds[(row + column) % Math.max(kinds.length, frontEnds.length)] ?? kinds[0]
+    Array.from({ length }, (_, column) => {
+      const frontEnd = frontEnds[column] ?? frontEnds[0]!
+      const kind = kinds[(row + column) % length] ?? kinds[0]
       return { frontEnd, suite, kind, optionCase, alternative: null }
     }),
   )
