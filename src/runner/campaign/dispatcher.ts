@@ -37,6 +37,13 @@ export interface RangeFindings extends Findings {
 /** Number of seeds in the first task, before any timing is known. */
 const INITIAL_TASK_SIZE = 5
 
+interface Thrown {
+  readonly error: unknown
+}
+
+/** `null` if the task was aborted. */
+type TaskResult = RangeFindings | Thrown | null
+
 /** Splits ranges into tasks and dispatches them in order as workers become free. */
 export class Dispatcher {
   readonly workers: Workers
@@ -79,8 +86,7 @@ export class Dispatcher {
     const findEnd = (seed: number) => (endsAtFailure ? findBlockEnd(seed) : Infinity)
     const results: RangeFindings[] = []
     let collected = Promise.resolve()
-    /** The error of the earliest block that has one. */
-    let thrown: { readonly error: unknown; readonly blockEnd: number } | undefined
+    let thrown: Thrown | undefined
     let lastCounted = Infinity
     let last = signal.aborted ? -1 : workItem.seeds.last
     const stopAfter = (seed: number) => {
@@ -88,7 +94,7 @@ export class Dispatcher {
       for (const [first, controller] of controllers) if (first > last) controller.abort()
     }
     const abortAll = () => stopAfter(-1)
-    const runTask = async (seeds: SeedRange): Promise<RangeFindings | null> => {
+    const runTask = async (seeds: SeedRange): Promise<TaskResult> => {
       const blockEnd = findEnd(seeds.first)
       const controller = new AbortController()
       controllers.set(seeds.first, controller)
@@ -114,23 +120,25 @@ export class Dispatcher {
         return { ...findings, done }
       } catch (error) {
         if (controller.signal.aborted) return null
-        if (thrown === undefined || blockEnd < thrown.blockEnd) thrown = { error, blockEnd }
-        // An earlier block may still fail, in which case one worker would never have got here.
-        stopAfter(endsAtFailure ? seeds.first : -1)
-        return null
+        // An earlier task may still end the range, in which case one worker would never have got here.
+        stopAfter(seeds.first)
+        return { error }
       } finally {
         controllers.delete(seeds.first)
         this.inFlight--
         this.onWorkerFree?.()
       }
     }
-    const collect = (seeds: SeedRange, task: Promise<RangeFindings | null>) => {
+    const collect = (seeds: SeedRange, task: Promise<TaskResult>) => {
       collected = collected.then(async () => {
-        const findings = await task
-        if (findings === null || seeds.first > lastCounted) return
-        if (findings.runError !== null) lastCounted = seeds.last
-        results.push(findings)
-        progress(findings.batch)
+        const result = await task
+        if (result === null || seeds.first > lastCounted) return
+        if ('error' in result || result.runError !== null) lastCounted = seeds.last
+        if ('error' in result) thrown = result
+        else {
+          results.push(result)
+          progress(result.batch)
+        }
       })
     }
     signal.addEventListener('abort', abortAll)
@@ -147,7 +155,7 @@ export class Dispatcher {
     await this.dispatchQueue
     await collected
     signal.removeEventListener('abort', abortAll)
-    if (thrown !== undefined && thrown.blockEnd <= findEnd(lastCounted)) throw thrown.error
+    if (thrown !== undefined) throw thrown.error
     return concatFindings(scenario, results)
   }
 

@@ -32,7 +32,7 @@ describe.each([1, 2, 8])('a range that ends at a failure, with %i workers', (job
       targetTaskMs: 7,
       maxGenerationsAhead: 2,
       async run({ seeds: { first, last } }) {
-        await setTimeout(first <= 32 ? 5 : 0)
+        await setTimeout(first <= 17 ? 8 : first <= 32 ? 4 : 0)
         const find = (event: string) =>
           Object.keys(events)
             .map(Number)
@@ -73,5 +73,10 @@ describe.each([1, 2, 8])('a range that ends at a failure, with %i workers', (job
   it('keeps an error of the same block', async () => {
     expect(await run({ 17: 'fails', 30: 'hangs' })).toEqual([29, 1, 30])
     await expect(run({ 17: 'fails', 30: 'throws', 33: 'throws' })).rejects.toThrow('Seed 30')
+  })
+
+  it('ends at the lowest seed that hangs or throws, even if a later task throws sooner', async () => {
+    expect(await run({ 17: 'hangs', 32: 'throws' })).toEqual([16, 0, 17])
+    await expect(run({ 17: 'throws', 32: 'throws' })).rejects.toThrow('Seed 17')
   })
 })
