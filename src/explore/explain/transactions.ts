@@ -1,5 +1,6 @@
 // Finds the explicit transactions among the calls to PostgreSQL.
 
+import { partitionPoint } from '../../simulator/data/collections.ts'
 import type { Command } from '../../simulator/node/event-describer.ts'
 import type { Call } from '../../simulator/trace/calls/call.ts'
 
@@ -22,16 +23,21 @@ function listTransactions(calls: readonly Statement[]): Transaction[] {
     const { protocol, connection, name, commands } = call
     if (protocol !== 'postgres' || commands.length === 0) continue
     const statements = open.get(connection)
-    // `ROLLBACK TO` ends only a savepoint.
-    const isEnd = endings.includes(name) && !/\bto\b/i.test(commands[0]!.request)
-    if (beginnings.includes(name)) open.set(connection, [])
-    else if (!isEnd) statements?.push(call)
-    else if (statements !== undefined) {
+    if (isEnd(call)) {
       open.delete(connection)
-      transactions.push({ statements, writes: statements.filter(isWrite), end: call })
-    }
+      if (statements !== undefined)
+        transactions.push({ statements, writes: statements.filter(isWrite), end: call })
+    } else if (beginnings.includes(name)) open.set(connection, [])
+    else statements?.push(call)
   }
   return transactions
+}
+
+function isEnd(call: Statement): boolean {
+  // A call may have several statements, and is named after one of them.
+  if (hasOutcome(call, 'COMMIT')) return true
+  // `ROLLBACK TO` ends only a savepoint.
+  return endings.includes(call.name) && !/\bto\b/i.test(call.commands[0]!.request)
 }
 
 function isWrite({ outcome, commands }: Statement): boolean {
@@ -39,26 +45,29 @@ function isWrite({ outcome, commands }: Statement): boolean {
 }
 
 /** A `COMMIT` after an error is answered with `ROLLBACK`. */
-function hasEnded({ end }: Transaction, outcome: 'COMMIT' | 'ROLLBACK'): boolean {
-  return end.commands.at(-1)!.outcome === outcome
+function hasOutcome({ commands }: Statement, outcome: 'COMMIT' | 'ROLLBACK'): boolean {
+  return commands.at(-1)!.outcome.split('; ').at(-1) === outcome
 }
 
 export function findRolledBackWrites(calls: readonly Statement[]): Set<Call> {
-  const rolledBack = listTransactions(calls).filter((it) => hasEnded(it, 'ROLLBACK'))
+  const rolledBack = listTransactions(calls).filter(({ end }) => hasOutcome(end, 'ROLLBACK'))
   return new Set(rolledBack.flatMap(({ writes }) => writes))
 }
 
 /** Returns the statements of the first two committed transactions that overlap, with a like write. */
 export function findRacingStatements(calls: readonly Statement[]): Set<Call> {
   const committed = listTransactions(calls).filter(
-    (it) => hasEnded(it, 'COMMIT') && it.writes.length > 0,
+    ({ end, writes }) => hasOutcome(end, 'COMMIT') && writes.length > 0,
   )
   // They are in the order of their ends.
   for (const [index, later] of committed.entries()) {
-    const earlier = committed[index - 1]
-    if (earlier === undefined || earlier.end.request.at <= later.statements[0]!.request.at) continue
-    if (earlier.writes.some(({ name }) => later.writes.some((write) => write.name === name)))
-      return new Set([...earlier.statements, ...later.statements])
+    const start = later.statements[0]!.request.at
+    const firstOverlapping = partitionPoint(committed, ({ end }) => end.request.at <= start)
+    const names = new Set(later.writes.map(({ name }) => name))
+    const earlier = committed
+      .slice(firstOverlapping, index)
+      .find(({ writes }) => writes.some(({ name }) => names.has(name)))
+    if (earlier !== undefined) return new Set([...earlier.statements, ...later.statements])
   }
   return new Set()
 }
