@@ -100,8 +100,12 @@ export class Child {
     if (waitedMs < Math.min(hintDelayMs, getStallTimeoutMs()) || hintedCommands.has(command)) return
     hintedCommands.add(command)
     const hint = `lightcone: '${command}' has not responded to its first event. Does it flush its output after each line? In case it is still starting, it has ${timeoutMs / 1000} s.\n`
-    // Not `process.stderr`, which in a worker needs the event loop that this wait blocks.
-    withoutDeterminismGuard(() => writeSync(2, hint))
+    try {
+      // Not `process.stderr`, which in a worker needs the event loop that this wait blocks.
+      withoutDeterminismGuard(() => writeSync(2, hint))
+    } catch {
+      // A closed or full pipe must not fail the node's run.
+    }
   }
 }
 

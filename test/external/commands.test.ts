@@ -41,6 +41,19 @@ export default scenario({ title: 'Silent', nodes: { n1: ${silent}() }, until: 1 
     expect(out + err).toContain('printed no line in 2.4 s')
   })
 
+  it('passes with a program that starts slowly, even if nobody reads that question', async () => {
+    writeScenario(project, {})
+    const delayed = ['sh', '-c', 'sleep 4; exec "$0" programs/counter.mjs', process.execPath]
+    project.write(
+      'slow.ts',
+      `import { external } from 'lightcone/external'
+import { createCounting } from './counting.ts'
+export default createCounting(external(${JSON.stringify(delayed)})())`,
+    )
+    const args = ['run', 'slow.ts', '--seeds', '1', '--jobs', '1']
+    expect(await project.runInNewProcess(args, { closesStderr: true })).toMatchObject({ code: 0 })
+  })
+
   it('leaves no process behind when it is killed', async () => {
     writeScenario(project, { flaw: 'spawns', file: 'pids.json' })
     const command = new BackgroundCommand(project, 'run ids.ts --seeds 1 --stall 100s')
