@@ -90,6 +90,13 @@ describe('a queue', { timeout: 300_000 }, () => {
     for (const key of await redis.keys('*')) expect(await redis.ttl(key)).not.toBe(-1)
   })
 
+  it('runs all seeds after a failure, even without --seeds', async () => {
+    command.write('scenarios/early.ts', restarts(1))
+    worker()
+    const { code, out } = await queued('run early --no-corpus --budget 0s').ended
+    expect([code, out]).toEqual([1, expect.stringContaining('Runs: 100 seeds')])
+  })
+
   it('gives the systematic runs of one machine, and shrinks their failure', async () => {
     command.write('scenarios/once.ts', charges())
     command.write('scenarios/twice.ts', chargesTwice)

@@ -63,6 +63,21 @@ describe('a course with a lab', { tags: 'slow' }, () => {
     })
   })
 
+  it('shows its progress in a pipe', async () => {
+    // The command's clock advances by minutes whenever it is read.
+    command.write(
+      'fast-clock.cjs',
+      "let time = Date.now()\nif (process.argv.includes('grade')) Date.now = () => (time += 300_000)",
+    )
+    command.write('piped/count.ts', solution)
+    const { code, out, err } = await command.runInNewProcess(
+      ['grade', 'piped', ...course, '--only', 'count'],
+      { env: { NODE_OPTIONS: '--require ./fast-clock.cjs' }, keepsProgress: true },
+    )
+    expect(err).toMatch(/^lightcone: 0 of 1 answers graded \[\d+ s\]$/m)
+    expect([code, out]).toEqual([0, expect.not.stringContaining('lightcone: ')])
+  })
+
   it('stops without grades if the sandbox cannot start', async () => {
     command.write('missing-node.cjs', "process.execPath = 'missing-node'")
     const { code, err } = await command.runInNewProcess(

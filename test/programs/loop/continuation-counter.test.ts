@@ -98,3 +98,38 @@ test('shrinking keeps a finite loop above the limit', { tags: 'slow' }, () => {
   const replayed = simulate(finite, { plan: explanation.plan })
   expect(replayed).toMatchObject({ verdict: 'violated', hash: explanation.hash })
 })
+
+test.for(['an async node', 'a program'])(
+  'the report of a long loop in %s does not capture a stack for each iteration',
+  { tags: 'slow' },
+  async (kind) => {
+    const work = async (iterations: number) => {
+      const step = async () => await new Promise((resolve) => resolve(0))
+      for (let count = 0; count < iterations; count++) await step()
+    }
+    const countCaptures = async (iterations: number) => {
+      const node =
+        kind === 'a program' ? inlineProgram(`(${work})(${iterations})`) : () => work(iterations)
+      const { captureStackTrace } = Error
+      let count = 0
+      Error.captureStackTrace = (target, callee) => {
+        count++
+        captureStackTrace(target, callee)
+      }
+      try {
+        const test = simulated({ seed: 1, corpus: false }, async (sim) => {
+          sim.node('worker', node)
+          await sim.sleep(ms(10))
+          throw new Error('Done')
+        })
+        await expect(test).rejects.toThrow('Done')
+      } finally {
+        Error.captureStackTrace = captureStackTrace
+      }
+      return count
+    }
+    const [shorter, longer] = [await countCaptures(6_000), await countCaptures(8_000)]
+    expect(shorter).toBeGreaterThan(1_000)
+    expect(longer - shorter).toBeLessThan(1_000)
+  },
+)

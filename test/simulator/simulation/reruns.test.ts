@@ -38,3 +38,7 @@ test('a simulation returns its own run', () => {
   const simulation = new Simulation(polling, { seed: 1 })
   expect(simulation.run()).toBe(simulation.finish())
 })
+
+test('a run that a tool watches is not repeated, because the tool would see both runs', () => {
+  expect(simulate(polling, { seed: 1, watch: () => () => {} }).verdict).toBe('undecided')
+})

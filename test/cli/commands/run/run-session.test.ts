@@ -64,6 +64,19 @@ describe('a bare run', () => {
     expect((await run('many.ts --no-corpus')).out).toMatch(/ 16 seeds .* add --seeds 2500\n/)
   })
 
+  it('of a program, whose blocks alternate with guided runs, ends with the first block too', {
+    tags: 'slow',
+  }, async () => {
+    command.write('coin.js', "if (Math.random() < 0.5) throw new Error('Tails')")
+    command.write(
+      'coin.ts',
+      `import { scenario } from 'lightcone'
+import { program } from 'lightcone/host'
+export default scenario({ title: 'A coin', nodes: { a: program('./coin.js') }, until: 1000 })`,
+    )
+    expect(countSeeds(await run('coin.ts --no-corpus --jobs 1'))).toBe(16)
+  })
+
   it('does not judge what needs all seeds', async () => {
     const late = "sometimes('late', die, ([{ roll }]) => roll === 21)"
     const low = "mean('low', 'roll', { below: 2 })"
@@ -79,6 +92,16 @@ describe('a bare run', () => {
     expect(out).toMatch(/16 seeds +violated 'not 19' \(1 run\); to run all seeds/)
     expect(out).not.toMatch(/\blate|\blow|never/)
     expect(code).toBe(1)
+  })
+
+  it('does not say that a handler never ran, if only a skipped seed reaches it', async () => {
+    const source = dice('holds: [never(4)]', "if (state.roll === 14) ctx.after(0, 'late')")
+    command.write('skips.ts', source.replace('boot(', 'timeout: { late() {} }, boot('))
+    await run('skips.ts --corpus skipped')
+    // The saved failure ends this run after a block in which no seed fails.
+    const result = await run('skips.ts --corpus skipped --verbose')
+    expect(countSeeds(result)).toBe(16)
+    expect(result.out).not.toMatch(/\blate\b/)
   })
 
   it('runs only the first block while a saved failure fails, and all seeds after the fix', async () => {

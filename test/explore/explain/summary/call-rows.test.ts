@@ -1,7 +1,7 @@
 import { createServer, get, type RequestListener } from 'node:http'
 import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib'
 import { expect, it } from 'vitest'
-import { ms, serviceFaults } from '../../../../src/engine.ts'
+import { ms, races, serviceFaults } from '../../../../src/engine.ts'
 import { type Sim, type SimulatedOptions, simulated } from '../../../../src/entries/inline.ts'
 import { inlineProgram } from '../../../programs/inline-programs.ts'
 
@@ -156,4 +156,21 @@ it('calls that return a few different values share a row for each', { tags: 'slo
     expect.fail()
   })
   expect(text).toMatch(/'10' \(10 times.*'9' \(10 times.*'8' \(10 times/s)
+})
+
+it('calls that overlap a delayed call are not folded', { tags: 'slow' }, async () => {
+  const text = await report(
+    async (sim) => {
+      sim.node('db', (node) => node.onMessage(() => 'ok'))
+      let key = 100
+      const overtaken = sim.call('db', { type: 'LOAD' }).then(() => key)
+      for (; key < 130; key++) {
+        await sim.call('db', { type: 'GET', key })
+        await sim.sleep(ms(50))
+      }
+      if ((await overtaken) >= 105) expect.fail()
+    },
+    { faults: [races()] },
+  )
+  expect(text).toMatch(/key: 101.*key: 102.*key: 103.*key: 104.*more like it/s)
 })
