@@ -9,6 +9,7 @@ import { findCallerFile } from '../testing/caller-file.ts'
 import { watchForStalls } from '../testing/stall-notice.ts'
 import { AssertionCoverage } from './checks/assertion-coverage.ts'
 import { enterOuterProperty } from './generated/outer-property.ts'
+import { wrapStackFormatter } from './globals/stack-formatter.ts'
 import { InlineCampaign, type SimulatedResult } from './inline-campaign.ts'
 import { type InlineParts, InlineScenario } from './inline-scenario.ts'
 import { jestFile } from './jest/jest-state.ts'
@@ -105,6 +106,8 @@ export function simulateVariants(
       coverage.stop()
     }
   }
+  // The notice calls the formatter in the middle of a node's code.
+  wrapStackFormatter()
   watchForStalls()
   return runInSlices(runTest(), listRunningTests())
 }

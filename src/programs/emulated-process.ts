@@ -5,6 +5,7 @@
 
 import type { EventEmitter } from 'node:events'
 import { UsageError } from '../simulator/kernel/errors.ts'
+import { programStacks } from '../simulator/kernel/stack-frames.ts'
 import type { Micros } from '../simulator/kernel/time.ts'
 import type { NodeInstance } from '../simulator/node/instance/node-instance.ts'
 import type { RuntimeFaultKind } from '../simulator/node/runtime-fault-kinds.ts'
@@ -199,6 +200,7 @@ export class EmulatedProcess implements JobOwner {
     Error.prepareStackTrace = formatStack
     Function.prototype.constructor = ProgramFunction
     running = this
+    programStacks.formatter = formatStack
     // Reapplies this program's changes to objects that all processes share, such as prototypes.
     this.patches.apply()
     this.jobs.enter()
@@ -215,6 +217,7 @@ export class EmulatedProcess implements JobOwner {
 
   leaveTurn(): void {
     this.patches.revert()
+    programStacks.formatter = null
     running = null
     Function.prototype.constructor = Function
     Error.prepareStackTrace = savedGlobals.prepareStackTrace

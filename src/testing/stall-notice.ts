@@ -1,8 +1,7 @@
 // A test's endless synchronous loop blocks the thread of its test runner, whose timeouts then never
-// fire. A second thread notices that, and makes the blocked one print its run and its line. It ends
-// nothing, so no verdict depends on real time.
+// fire. A second thread notices that, asks the blocked one for its run and its line, and prints
+// them. It ends nothing, so no verdict depends on real time.
 
-import { writeSync } from 'node:fs'
 import { threadId, Worker } from 'node:worker_threads'
 import { formatRunName } from '../explore/guided/run-name.ts'
 import {
@@ -18,13 +17,14 @@ import { activeSimulation } from '../simulator/simulation/simulation.ts'
 /** A run is probed at this interval, and reported if two probes find it in the same event. */
 const intervalMs = 3_000
 
-/** Unaffected by a spy or a guard that is installed later. */
-const write = writeSync
+/** The test runner's formatter of stack traces, as opposed to one that a run installs. */
+let formatter = Error.prepareStackTrace
 
 let isWatching = false
 
 /** From now on, reports on stderr when a run of this thread stays in one event. */
 export function watchForStalls(): void {
+  formatter = Error.prepareStackTrace
   if (isWatching) return
   isWatching = true
   const status = new Int32Array(
@@ -33,7 +33,7 @@ export function watchForStalls(): void {
   publishActivity(status)
   registerProbe(createProbe(status))
   const workerData = { status, intervalMs, thread: threadId, ...activityLayout, ...activities }
-  const source = `(${sampleProgress})(require('node:worker_threads').workerData, require('node:inspector'), ${callProbe})`
+  const source = `(${sampleProgress})(require('node:worker_threads').workerData, require('node:inspector'), require('node:fs'), ${callProbe})`
   try {
     // A preloaded module must not run in it. Without it, a test only lacks this notice.
     new Worker(source, { eval: true, workerData, execArgv: [], env: {} })
@@ -57,6 +57,7 @@ interface SamplerData {
 function sampleProgress(
   { status, intervalMs, thread, activityIndex, progressIndex, internal }: SamplerData,
   { Session }: typeof import('node:inspector'),
+  { writeSync }: typeof import('node:fs'),
   probe: typeof callProbe,
 ): void {
   let previous: number | undefined
@@ -69,27 +70,29 @@ function sampleProgress(
       const session = new Session()
       session.connectToMainThread()
       isProbing = true
-      await probe(session, thread)
+      const notice = await probe(session, thread)
+      if (notice) writeSync(2, notice)
       isProbing = false
     }
     previous = progress
   }, intervalMs)
 }
 
+/** The probe returns the notice, once for each stall, and otherwise an empty string. */
 function createProbe(status: Int32Array): () => string {
+  const getPosition = () => `${status[activityLayout.progressIndex]} ${activeSimulation?.events}`
   let previous = ''
   let reported = ''
   return () => {
-    const position = `${status[activityLayout.progressIndex]} ${activeSimulation?.events}`
+    const position = getPosition()
     const isStalled = position === previous && position !== reported && !isDebugging()
     previous = position
-    if (isStalled) {
-      reported = position
-      const advice = 'If it is in an endless loop, end the process.'
-      const stall = `has made no progress for over ${intervalMs / 1000} s of real time`
-      write(2, `lightcone: ${describeRun()} ${stall}.${describeInterruptedCode()} ${advice}\n`)
-    }
-    return ''
+    if (!isStalled) return ''
+    const location = describeInterruptedCode(formatter)
+    // Finding the line has counted as progress.
+    reported = getPosition()
+    const stall = `has made no progress for over ${intervalMs / 1000} s of real time`
+    return `lightcone: ${describeRun()} ${stall}.${location} If it is in an endless loop, end the process.\n`
   }
 }
 

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { beforeAll, describe, expect, inject, it } from 'vitest'
+import { runSlowTest, slowWork } from '../testing/slow-event.ts'
 import { Consumer } from './consumer.ts'
 
 const manual = readFileSync('docs/test-runners.md', 'utf8')
@@ -87,6 +88,18 @@ describe.each([
   it('runs databases under the setup file', () => {
     const options = ['--preset=lightcone', '--setupFiles=lightcone/hermetic']
     expect(runNode(0, ...modules, ...options)).toContain('1 passed')
+  })
+
+  it('passes a slow event under the setup file, with a notice', async () => {
+    consumer.write(
+      'slow.spec.js',
+      `const { simulated } = require('lightcone/inline')
+test('slow', () => simulated({ seed: 7 }, async () => { ${slowWork} }), 600_000)`,
+    )
+    const args = [jest, 'slow.spec', '--preset=lightcone', '--setupFiles=lightcone/hermetic']
+    const { code, output } = await runSlowTest(consumer.folder, args)
+    expect(code, output).toBe(0)
+    expect(output).toContain('It is at slow.spec.js:2')
   })
 
   it('frees the memory of each test file', () => {

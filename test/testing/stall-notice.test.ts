@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
+import { join, resolve } from 'node:path'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import { beforeAll, expect, onTestFinished, test } from 'vitest'
 import { builtPackage } from '../cli/built-package.ts'
 import { writeProject } from '../programs/inline-programs.ts'
+import { runSlowTest, slowWork } from './slow-event.ts'
 
 /** Uses no processor time. */
 const loop = 'for (;;) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20)'
@@ -35,7 +36,7 @@ await simulated({ title: 'Spins', seed: 7, corpus: false }, async (sim) => {
   const folder = writeProject({
     'async.mjs': createTest('spin'),
     'program.mjs': createTest("program('./worker.js')"),
-    'worker.js': `\nsetTimeout(() => { ${loop} }, 5)`,
+    'worker.js': `Error.prepareStackTrace = () => process.exit(1)\nsetTimeout(() => { ${loop} }, 5)`,
     'thread.mjs': "import { Worker } from 'node:worker_threads'\nnew Worker('./async.mjs')",
   })
   const notice = (line: string) =>
@@ -46,4 +47,33 @@ await simulated({ title: 'Spins', seed: 7, corpus: false }, async (sim) => {
     notice('worker.js:2'),
     notice('async.mjs:3'),
   ])
+})
+
+test('a slow event passes under the setup file, with one notice', { tags: 'slow' }, async () => {
+  const hermetic = `${entries}/../inline/hermetic.js`
+  const inline = `import { simulated } from '${entries}/inline.js'
+test('slow', () => simulated({ seed: 7, corpus: false }, async () => { ${slowWork} }))`
+  const handler = `import { defineNode, noCrash, scenario } from '${entries}/../lightcone.js'
+const n1 = defineNode('slow', { initial: () => ({}), boot() { ${slowWork} }, on: {} })()
+test('slow', () => expect(scenario({ title: 'slow', nodes: { n1 }, holds: [noCrash], until: 1 })).toUphold({ seeds: 1, corpus: false }))
+import '${entries}/../testing/vitest.js'`
+  const run = (source: string, ...args: string[]) => {
+    const config = { globals: true, setupFiles: [fileURLToPath(hermetic)], testTimeout: 0 }
+    const folder = writeProject({
+      'slow.test.mjs': source,
+      'vitest.config.mjs': `export default { test: ${JSON.stringify(config)} }`,
+    })
+    return runSlowTest(folder, args)
+  }
+  const vitest = [resolve('node_modules/vitest/vitest.mjs'), 'run']
+  const results = await Promise.all([
+    run(inline, ...vitest, '--pool=forks'),
+    run(inline, ...vitest, '--pool=threads'),
+    run(handler, ...vitest),
+    run(`${inline}\nimport { test } from 'node:test'`, '--import', hermetic, '--test'),
+  ])
+  for (const { code, output } of results) {
+    expect(code, output).toBe(0)
+    expect(output.match(/no progress .* It is at slow\.test\.mjs:2\b/g), output).toHaveLength(1)
+  }
 })

@@ -1,9 +1,14 @@
 // Finds the line at which another thread is stuck in a synchronous loop. Only V8's inspector can
 // run code there: it interrupts the loop, and evaluates an expression on top of its stack. That
-// expression calls a function which the thread has registered in advance.
+// expression calls a function which the thread has registered in advance: the probe.
+//
+// The interrupted code may be slow but finite, and its run must not depend on real time. So a probe
+// performs no I/O, calls no function that a run has installed, and restores what it changes.
 
 import type { Session } from 'node:inspector'
-import { findUserFrames } from '../../simulator/kernel/stack-frames.ts'
+import { findUserFrames, programStacks } from '../../simulator/kernel/stack-frames.ts'
+import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
+import { preserveLastMatch } from './last-match.ts'
 
 const stackFramesMax = 100
 const callersMax = 3
@@ -11,7 +16,7 @@ const callersMax = 3
 /** Lets other threads call `probe` in this one, through `callProbe`. */
 export function registerProbe(probe: () => string | undefined): void {
   Object.defineProperty(globalThis, Symbol.for('lightcone.probe'), {
-    value: probe,
+    value: () => preserveLastMatch(probe),
     configurable: true,
   })
 }
@@ -52,15 +57,30 @@ export function callProbe(session: Session, thread: number): Promise<string | un
   }).finally(() => session.disconnect())
 }
 
-/** For a probe: returns a sentence with the line of the interrupted code, or an empty string. */
-export function describeInterruptedCode(): string {
-  const { stackTraceLimit } = Error
-  Error.stackTraceLimit = stackFramesMax
-  const frames = findUserFrames(new Error().stack).filter(({ path }) => path !== '<anonymous>')
-  Error.stackTraceLimit = stackTraceLimit
+/**
+ * For a probe: returns a sentence with the line of the interrupted code, or an empty string.
+ * @param formatter Applies the source maps of all code but programs.
+ */
+export function describeInterruptedCode(formatter = Error.prepareStackTrace): string {
+  // A formatter may sort its source maps with `Math.random`.
+  const stack = withoutDeterminismGuard(() => formatStack(programStacks.formatter ?? formatter))
+  const frames = findUserFrames(stack).filter(({ path }) => path !== '<anonymous>')
   const [innermost] = frames
   // The innermost function may be one that the loop calls.
   const callers = frames.slice(1).filter(({ path }) => !path.includes('/node_modules/'))
   const locations = callers.slice(0, callersMax).map(({ location }) => `, from ${location}`)
   return innermost === undefined ? '' : ` It is at ${innermost.location}${locations.join('')}.`
+}
+
+function formatStack(formatter: unknown): string {
+  const { prepareStackTrace, stackTraceLimit } = Error
+  try {
+    Object.assign(Error, { prepareStackTrace: formatter, stackTraceLimit: stackFramesMax })
+    return String(new Error().stack)
+  } catch {
+    // The stall is still worth reporting without its line.
+    return ''
+  } finally {
+    Object.assign(Error, { prepareStackTrace, stackTraceLimit })
+  }
 }

@@ -18,6 +18,11 @@ export interface StackFrame {
   readonly location: string
 }
 
+/** While a program runs, the formatter that maps its frames, whatever the program has installed. */
+export const programStacks: { formatter: ((error: Error, sites: never) => string) | null } = {
+  formatter: null,
+}
+
 /** `at name (place)`, `at place` or `name@place`. A place is `path:1:2`, and may contain spaces. */
 const framePattern =
   /^(?:[ \t]*at (async )?(?:(.*?) \((.+:\d+:\d+)\)|(.+:\d+:\d+))|([^@\s]*)@(.+:\d+:\d+))$/gm

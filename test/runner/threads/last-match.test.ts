@@ -1,0 +1,14 @@
+import { expect, test } from 'vitest'
+import { preserveLastMatch } from '../../../src/runner/threads/last-match.ts'
+
+const readLastMatch = () =>
+  ['input', 'leftContext', 'lastMatch', 'rightContext', '$1', '$2', '$3'].map((name) =>
+    Reflect.get(RegExp, name),
+  )
+
+test.for([/b/, /(\d+)-(x)?(\d+)/, /(?<=(a))b(?=\n(1))/, /$/])('%s is restored', (pattern) => {
+  pattern.test('ab\n12-34 c')
+  const before = readLastMatch()
+  preserveLastMatch(() => /(o)(t)(h)/.test('another'))
+  expect(readLastMatch()).toEqual(before)
+})
