@@ -12,7 +12,8 @@ import type { SimulatedEnvironment } from '../../simulator/simulation/loop/simul
 
 /** So many continuations before the limit are sampled, which covers most loops several times. */
 const sampledContinuations = 300
-const sampledFramesMax = 40
+/** In an async node, the awaiting callers follow all of the engine's frames. */
+const sampledFramesMax = 100
 
 /** An event costs as much as many continuations, above all in a recorded run. */
 const continuationsPerWakeUp = 10
@@ -27,7 +28,7 @@ export class ContinuationCounter {
   private countedAt = -1
   private count = 0
   /** The distinct stack traces, by their positions; `null` until the limit is near. */
-  private samples: Map<string, string> | null = null
+  private samples: Map<string, StackFrame[]> | null = null
 
   constructor(environment: NodeEnvironment) {
     this.environment = environment as SimulatedEnvironment
@@ -63,7 +64,7 @@ export class ContinuationCounter {
     if (this.count <= loops.continuationsMax) return null
     loops.hasEndlessLoop = true
     this.reset()
-    return createLoopError(locateLoop([...samples.values()].map(findUserFrames)))
+    return createLoopError(locateLoop([...samples.values()]))
   }
 
   private resetIfTimeAdvanced(): void {
@@ -79,16 +80,28 @@ export class ContinuationCounter {
   }
 }
 
-function addSample(samples: Map<string, string>): void {
-  const positions = captureFrames(sampledFramesMax, addSample)
-    .map((frame) => frame.getPosition())
-    .join()
+function addSample(samples: Map<string, StackFrame[]>): void {
+  const sites = captureFrames(sampledFramesMax, addSample)
+  const positions = sites.map((site) => site.getPosition()).join()
   // Formatting costs far more, because it applies source maps.
   if (samples.has(positions)) return
+  // The formatter of vitest omits `async`, so the running frames are counted. They come first.
+  const runningCount = captureUserFrames(sites.filter((site) => !site.isAsync()).length).length
+  const frames = captureUserFrames(sites.length)
+  samples.set(
+    positions,
+    frames.map((frame, index) => ({ ...frame, isAsync: index >= runningCount })),
+  )
+}
+
+/** Returns the user's frames among the first `limit` callers of `addSample`. */
+function captureUserFrames(limit: number): StackFrame[] {
   const { stackTraceLimit } = Error
-  Error.stackTraceLimit = sampledFramesMax
-  samples.set(positions, new Error().stack ?? '')
+  const error = new Error()
+  Error.stackTraceLimit = limit
+  Error.captureStackTrace(error, addSample)
   Error.stackTraceLimit = stackTraceLimit
+  return findUserFrames(error.stack)
 }
 
 const isOwn = ({ path }: StackFrame) => !path.includes('/node_modules/')
@@ -114,7 +127,7 @@ function locateLoop(samples: readonly StackFrame[][]): StackFrame[] {
   const outermost = stacks.filter(([frame]) => !isCallee(frame!))
   // In a recursion, every function is a callee.
   const candidates = outermost.length > 0 ? outermost : stacks
-  return candidates.sort(([a], [b]) => compareFrames(a!, b!))[0] ?? []
+  return candidates.sort((a, b) => compareFrames(a[0]!, b[0]!) || b.length - a.length)[0] ?? []
 }
 
 function compareFrames(a: StackFrame, b: StackFrame): number {
@@ -122,8 +135,16 @@ function compareFrames(a: StackFrame, b: StackFrame): number {
   return a.line - b.line || a.column - b.column
 }
 
+/** If a package runs the loop, or calls its function, adds the user's line that awaits the package. */
+function formatLoopLocation(frames: readonly StackFrame[]): string {
+  const [loop, ...callers] = frames
+  if (loop === undefined) return ''
+  const caller = frames.slice(0, 2).every(isOwn) ? undefined : callers.find(isOwn)
+  return ` at ${loop.location}${caller === undefined ? '' : `, called from ${caller.location},`}`
+}
+
 function createLoopError(frames: readonly StackFrame[]): Error {
-  const where = frames.length === 0 ? '' : ` at ${frames[0]!.location}`
+  const where = formatLoopLocation(frames)
   const error = new Error(
     `A loop${where} never lets time advance. Make it end, or wait for a timer in it. If its work is finite, raise the option continuations, the limit on promise callbacks and ticks at one instant (by default ${formatCount(defaultContinuations)}).`,
   )

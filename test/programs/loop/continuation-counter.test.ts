@@ -1,12 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
+import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { ms, scenario, seconds, serviceFaults, simulate } from 'lightcone'
 import { program } from 'lightcone/host'
 import { type Sim, simulated } from 'lightcone/inline'
 import { describe, expect, test } from 'vitest'
 import { explainWithinBudget } from '../../../src/runner/reports/budgeted-explanation.ts'
-import { emptyFolder, inlineProgram } from '../inline-programs.ts'
+import { emptyFolder, inlineProgram, writeProject } from '../inline-programs.ts'
 import * as loops from './endless-loops.mjs'
 
 const loopsFile = join(import.meta.dirname, 'endless-loops.mjs')
@@ -55,6 +56,26 @@ test.for<[string, (sim: Sim) => Promise<unknown>]>([
     for (let iteration = 0; iteration < 200; iteration++) await wait(sim)
   })
   expect(message).toContain('A loop at continuation-counter.test.ts:')
+})
+
+test.for([
+  ['() => null', 'retry/index.js:1'],
+  ['async () => { await null }', 'main.js:1'],
+])('a loop in a package that calls %s names the awaiting line', async ([attempt, line]) => {
+  const folder = writeProject({
+    'node_modules/retry/index.js': 'module.exports = async (call) => { for (;;) await call() }',
+    'main.js': `const attempt = ${attempt}\nmodule.exports = async () => { await require('retry')(attempt) }`,
+  })
+  const start = createRequire(import.meta.url)(join(folder, 'main.js'))
+  const message = await runInline(start)
+  expect(message).toContain(`A loop at ${line}, called from main.js:2, never`)
+})
+
+test('a caller that awaits a loop is not taken for the loop', async () => {
+  const message = await runInline(async () => {
+    await loops.awaitedValue()
+  })
+  expect(message).toContain(`A loop at ${findLoop('awaitedValue')} never`)
 })
 
 test('the count restarts when time advances', { tags: 'slow' }, async () => {
