@@ -1,6 +1,8 @@
+import { createHash } from 'node:crypto'
 import { closeSync, mkdtempSync, openSync, writeSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
 import { type Cleaner, startCleaner } from '../processes/cleaner.ts'
 import { getStallTimeoutMs } from '../simulator/kernel/activity.ts'
 import { getErrorMessage, UsageError } from '../simulator/kernel/errors.ts'
@@ -37,8 +39,17 @@ interface Supervisor {
 let supervisor: Supervisor | null = null
 const running = new Set<Child>()
 let lastId = 0
-/** The commands for which this thread has printed that hint. */
-const hintedCommands = new Set<string>()
+
+/**
+ * Flags the commands that have had their hint, by two bytes of their hash. The main thread loads a
+ * scenario before it starts workers, which inherit this memory.
+ */
+const hintsKey = 'lightcone.hintedCommands'
+const hintedCommands = new Uint8Array(
+  (getEnvironmentData(hintsKey) as SharedArrayBuffer | undefined) ??
+    new SharedArrayBuffer(0x1_0000),
+)
+setEnvironmentData(hintsKey, hintedCommands.buffer)
 
 // A timeout may have interrupted an exchange, after which no pipe can be trusted.
 restoreHooks.push(stopSupervisor)
@@ -97,8 +108,9 @@ export class Child {
   /** A program that buffers its output cannot be told from one that starts slowly. */
   private hintIfDue(waitedMs: number): void {
     const { command, timeoutMs } = this
-    if (waitedMs < Math.min(hintDelayMs, getStallTimeoutMs()) || hintedCommands.has(command)) return
-    hintedCommands.add(command)
+    if (waitedMs < Math.min(hintDelayMs, getStallTimeoutMs())) return
+    const index = createHash('sha256').update(command).digest().readUInt16BE()
+    if (Atomics.exchange(hintedCommands, index, 1) === 1) return
     const hint = `lightcone: '${command}' has not responded to its first event. Does it flush its output after each line? In case it is still starting, it has ${timeoutMs / 1000} s.\n`
     try {
       // Not `process.stderr`, which in a worker needs the event loop that this wait blocks.

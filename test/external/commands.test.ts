@@ -37,6 +37,8 @@ export default scenario({ title: 'Silent', nodes: { n1: ${silent}() }, until: 1 
     )
     const args = ['run', 'silent.ts', '--seeds', '1', '--jobs', '1', '--stall', '200ms']
     const { out, err } = await project.runInNewProcess(args)
+    // The main thread gives up after 1 s, and a worker repeats its run.
+    expect(err.match(/has not responded/g)).toHaveLength(1)
     expect(err).toMatch(/^lightcone: .* has not responded to its first event\. Does it flush/m)
     expect(out + err).toContain('printed no line in 2.4 s')
   })
