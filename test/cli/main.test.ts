@@ -32,7 +32,10 @@ beforeAll(() => {
     ),
     'odd/too-few-events.ts': ticking('', 'holds: [few(100)], events: 10'),
     'odd/leaks.ts': ticking("if (total % 7 === 0) ctx.send('n1', { type: 'tick' })"),
-    'odd/loops.ts': ticking('for (;;);'),
+    'odd/loops.ts': ticking(
+      'for (;;);',
+      'holds: [few(100)], faults: [crashes({ nodes: ["n1"], every: seconds(1000), downFor: [ms(1), ms(2)] })]',
+    ),
     'odd/loops-loudly.ts': `import { writeSync } from 'node:fs'\n${ticking("writeSync(2, 'Here it loops.'); for (;;);")}`,
     'odd/ticks-long.ts': ticking('').replace('seconds(1)', 'seconds(1000)'),
     'odd/stands-still.ts': ticking("ctx.after(0, 'tick')"),
@@ -183,6 +186,8 @@ describe('lightcone run', () => {
     ])
     expect(code).toBe(1)
     expect(out).toMatch(/odd\/loops .*seed 1: n1 has been busy with one event for 0.5 s/)
+    expect(out).toMatch(/seed 1 did not finish\n.* replay odd\/loops --seed 1\n/)
+    expect(out).not.toContain('not exercised')
   })
 
   it('names scenario, seed and node of a run whose virtual time does not advance', {

@@ -14,12 +14,13 @@ import {
 } from '../../simulator/kernel/diagnostics.ts'
 
 export function listDiagnostics(outcome: ScenarioOutcome): ReportedDiagnostic[] {
-  const { scenario, batch, skippedSeeds } = outcome
+  const { scenario, batch, complete, runError } = outcome
+  const isPartial = !complete || runError !== null
   // A systematic run may fail before any seed could exercise anything.
   const found =
     batch.seeds === 0 && batch.failed > 0
       ? listCheckDiagnostics(batch)
-      : (skippedSeeds ? listPartialBatchDiagnostics : listBatchDiagnostics)(scenario, batch)
+      : (isPartial ? listPartialBatchDiagnostics : listBatchDiagnostics)(scenario, batch)
   return applyLevels(found, scenario.diagnostics)
 }
 

@@ -221,6 +221,16 @@ export function formatFailureReport(
   })
 }
 
+/** Gives the command that repeats a seed which did not finish. The table has the reason. */
+export function formatStuckSeed({ file, runError }: ScenarioOutcome): string[] {
+  if (runError?.type !== 'stuck' || typeof runError.seed !== 'number') return []
+  return [
+    '',
+    `${formatMark('failed')} ${file.name}, ${formatRunName(runError.seed)} did not finish`,
+    `  ${formatCommand('replay', ...getSeedArgs(file, `${runError.seed}`))}`,
+  ]
+}
+
 /** Gives the command for each failure of a guided run that has no saved file to name. */
 export function formatUnsavedHint({ file, batch }: ScenarioOutcome): string[] {
   return firstFailures(batch)

@@ -41,7 +41,11 @@ import {
   listTestResults,
   type RunReport,
 } from '../../output/run-report.ts'
-import { formatFailureReport, formatUnsavedHint } from '../../output/verdict-table.ts'
+import {
+  formatFailureReport,
+  formatStuckSeed,
+  formatUnsavedHint,
+} from '../../output/verdict-table.ts'
 import { requireReportName, writeReport } from '../../pages/html-report.ts'
 import { formatAnnotations } from '../../reporters/github-actions.ts'
 import { formatJunit } from '../../reporters/junit.ts'
@@ -274,7 +278,11 @@ export class RunSession {
           : describeCause(scenario, plan, failure)
         return [cause, ...describeFaultRate(scenario, plan)].join('\n')
       }
-      return [...formatFailureReport(outcome, warning, describe), ...saved]
+      return [
+        ...formatFailureReport(outcome, warning, describe),
+        ...saved,
+        ...formatStuckSeed(outcome),
+      ]
     })
   }
 
