@@ -16,14 +16,19 @@ import {
 import { optionCases } from './combinations/project/option-cases.mjs'
 import { isInline, type Outcome, type Stage, UserProject } from './combinations/user-project.ts'
 
-const sample = [
+const quickSample = [
   'run, generators',
   'verify, handlers',
+  'verify, replicatedLogSuite, handlers',
+  'run, atomicCommitSuite, programs',
+]
+
+/** The further cells start vitest once per stage, which takes seconds. */
+const sample = [
+  ...quickSample,
   'testSuite, consensusSuite, handlers',
   'simulated, async code',
   'toUphold, async code',
-  'verify, replicatedLogSuite, handlers',
-  'run, atomicCommitSuite, programs',
   'simulated, placementSuite',
   "checkConformance, checkConformance('sync'), handlers",
 ]
@@ -108,8 +113,15 @@ it('a server that refuses a request of the administrator fails', { tags: 'slow' 
   expect(text).not.toContain('a leadership transfer is accepted')
 })
 
-describe('a combination', () => {
-  const cells = listCells().filter(isSelected)
+for (const isQuick of [true, false]) {
+  const cells = listCells()
+    .filter(isSelected)
+    .filter((cell) => quickSample.includes(nameCell(cell)) === isQuick)
+  const tags = isQuick ? [] : ['slow']
+  if (cells.length > 0) describe('a combination', { tags }, () => testCells(cells))
+}
+
+function testCells(cells: readonly Cell[]): void {
   const accepted = cells.filter(({ alternative }) => alternative === null)
   let project: UserProject
   let first: Map<Cell, StageResult>
@@ -150,4 +162,4 @@ describe('a combination', () => {
     expect(code, text).toBe(['run', 'explain', 'verify'].includes(cell.frontEnd) ? 64 : 1)
     expect(text.split(/\n +at /)[0]).toMatch(new RegExp(`[Uu]se ${cell.alternative}\\b`))
   }
-})
+}
