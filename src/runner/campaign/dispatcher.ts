@@ -113,7 +113,9 @@ export class Dispatcher {
         if (runError !== null) stopAfter(runError.seed)
         if (batch.failed > 0) {
           lastCounted = Math.min(lastCounted, blockEnd)
-          stopAfter(blockEnd)
+          // Later tasks are short, and finish. Aborting one would terminate its thread, which is slow
+          // to replace, and crashes Node.js 20 if it is in the middle of requiring an ES module.
+          last = Math.min(last, blockEnd)
         }
         const done =
           batch[kind] === 0 ? [] : [{ first: seeds.first, last: seeds.first + batch[kind] - 1 }]

@@ -26,12 +26,16 @@ it('keeps one diagnostic of each code and subject, however the runs were divided
 
 describe.each([1, 2, 8])('a range that ends at a failure, with %i workers', (jobs) => {
   /** Runs seeds 1 to 100 on workers that ignore an abort, and are the faster the later the seed. */
-  async function run(events: Readonly<Record<number, 'fails' | 'hangs' | 'throws'>>) {
+  async function run(
+    events: Readonly<Record<number, 'fails' | 'hangs' | 'throws'>>,
+    onAbort = () => {},
+  ) {
     const dispatcher = new Dispatcher({
       jobs,
       targetTaskMs: 7,
       maxGenerationsAhead: 2,
-      async run({ seeds: { first, last } }) {
+      async run({ seeds: { first, last } }, signal) {
+        signal.addEventListener('abort', onAbort)
         await setTimeout(first <= 17 ? 8 : first <= 32 ? 4 : 0)
         const find = (event: string) =>
           Object.keys(events)
@@ -68,6 +72,12 @@ describe.each([1, 2, 8])('a range that ends at a failure, with %i workers', (job
 
   it.each(['fails', 'hangs', 'throws'] as const)('drops a later block that %s', async (event) => {
     expect(await run({ 30: 'fails', 33: event })).toEqual([32, 1, undefined])
+  })
+
+  it('lets the tasks of later blocks finish', async () => {
+    let abortCount = 0
+    for (const seed of [3, 16]) await run({ [seed]: 'fails' }, () => abortCount++)
+    expect(abortCount).toBe(0)
   })
 
   it('keeps an error of the same block', async () => {
