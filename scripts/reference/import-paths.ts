@@ -19,7 +19,11 @@ export interface Tier {
 type Row = readonly [name: string, purpose: string, manual: string]
 
 const CORE: readonly Row[] = [
-  ['', 'nodes, scenarios, faults, properties, model checking and the protocols below', 'modelling'],
+  [
+    '',
+    'the simulator and the model checker; also Raft, Paxos, commit and consistent hashing',
+    'modelling',
+  ],
   ['core', 'the most common of those names, with a shorter start-up', 'typescript'],
   ['inline', 'your async code and npm packages as the nodes of a test', 'inline'],
   ['vitest', 'matchers and test suites for scenarios', 'tests'],
