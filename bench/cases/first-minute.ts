@@ -16,10 +16,12 @@ export function measureShrinking(operations: string): number {
   return runScript('fixed-list.mjs', operations)
 }
 
-/** CPU nanoseconds per seed of `lightcone run` on a user's Raft, start-up included. */
+/** CPU nanoseconds per seed of `lightcone run` on a user's Raft, with start-up but no further runs. */
 export function measureUserRaftSeed(seeds: string): number {
   const count = Number(seeds)
-  return (1e9 * measureCpuTime(inCommandLine('user-raft')([seeds]), count)) / count
+  const program = inCommandLine('user-raft')([seeds])
+  const command = [...program.command, '--strategy', 'random']
+  return (1e9 * measureCpuTime({ ...program, command }, count)) / count
 }
 
 /** CPU nanoseconds of `lightcone run` until it has reported a frequent bug, start-up included. */
