@@ -230,7 +230,7 @@ describe('the corpus', () => {
     return only!.path
   }
 
-  it('saves a new failure, shrunk, on request', { tags: 'slow' }, () => {
+  it('saves a new failure, shrunk, on request', () => {
     expect(
       messageOf(() => expect(lock).toUphold(mutualExclusion, { seeds: 5, corpus, file })),
     ).not.toContain(corpus)
@@ -243,7 +243,7 @@ describe('the corpus', () => {
     expect(readCorpus(corpus).saved[0]!.failure.plan.faults).toHaveLength(1)
   })
 
-  it('is replayed before any seed, and names the file that fails', { tags: 'slow' }, () => {
+  it('is replayed before any seed, and names the file that fails', () => {
     const text = messageOf(() => expect(lock).toUphold(mutualExclusion, { seeds: 1, corpus, file }))
     expect(text).toContain(`It is a failure that was saved before, as ${path()}.`)
     expect(text).not.toContain('Saved as')
