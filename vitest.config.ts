@@ -57,10 +57,8 @@ const withSources = (mode: string) => ({
     // Commands that fail on purpose must not print annotations when the tests run in CI.
     env: { GITHUB_ACTIONS: 'false', TMPDIR: temporary, TEMP: temporary },
     setupFiles: ['test/fast-check.ts'],
+    // The tests of the guard for real servers block connections on purpose.
     execArgv: [
-      // Runs create many short-lived objects, and a larger young generation collects them less often.
-      '--max-semi-space-size=64',
-      // The tests of the guard for real servers block connections on purpose.
       '--disable-warning=LIGHTCONE_BLOCKED_CONNECTION',
       '--disable-warning=LIGHTCONE_HERMETIC',
     ],
