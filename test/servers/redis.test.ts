@@ -190,15 +190,16 @@ it('explains arguments that are empty, have spaces or end within a character', a
   )
 })
 
-it('does not attribute a queued command to the line that created its client', async () => {
+it('attributes a queued command to its own line, not to the one that created its client', async () => {
   const body = async (_, open) => {
     const client = open()
     await client.get('queued')
     expect(await client.get('direct')).toBe('1')
   }
-  await expect(run(body)).rejects.toThrow(
-    /GET queued → null\n.*GET direct → null \(redis\.test\.ts:\d+\)/,
-  )
+  const { message } = await run(body).catch((error) => error)
+  const getLine = (key) =>
+    Number(new RegExp(`GET ${key} → null \\(redis\\.test\\.ts:(\\d+)\\)`).exec(message)[1])
+  expect(getLine('queued')).toBe(getLine('direct') - 1)
 })
 
 it('refuses a write in query()', async () => {
