@@ -13,8 +13,8 @@ const JIT_SPEEDUP = 3
 export class SearchAbandonedError extends Error {}
 
 /**
- * Returns a clock, in ms, that stands still while the process waits for a core. Otherwise a busy
- * machine would abandon, and repeat, a search that an idle one finishes.
+ * Returns a clock, in ms, that does not advance while the process waits for a core. Otherwise a
+ * busy machine would abandon, and repeat, a search that an idle one finishes.
  */
 export function startWorkClock(): () => number {
   const [startTime, startUsage] = [Date.now(), process.cpuUsage()]
