@@ -1,12 +1,11 @@
-// Tries the cells of docs/combinations.md as a user would: a sample, or in the exhaustive mode all.
-// LIGHTCONE_CELLS selects cells by a regular expression, such as '^testSuite.*admin'.
+// Tries a sample of the cells of docs/combinations.md. test/exhaustive/combinations tries all.
 
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import * as conformance from '../src/entries/conformance.ts'
 import { simulatedShape } from '../src/inline/simulated-options.ts'
 import { checkOptions, problemNames } from '../src/inline/suites/adapter.ts'
+import { testCells } from './combinations/cell-tests.ts'
 import {
-  type Cell,
   frontEndsBySuite,
   kindsBySuite,
   listCells,
@@ -14,7 +13,7 @@ import {
   optionsBySuite,
 } from './combinations/cells.ts'
 import { optionCases } from './combinations/project/option-cases.mjs'
-import { isInline, type Outcome, type Stage, UserProject } from './combinations/user-project.ts'
+import { UserProject } from './combinations/user-project.ts'
 
 const quickSample = [
   'run, generators',
@@ -24,39 +23,13 @@ const quickSample = [
 ]
 
 /** The further cells start vitest once per stage, which takes seconds. */
-const sample = [
-  ...quickSample,
+const slowSample = [
   'testSuite, consensusSuite, handlers',
   'simulated, async code',
   'toUphold, async code',
   'simulated, placementSuite',
   "checkConformance, checkConformance('sync'), handlers",
 ]
-
-/** How front ends report a failure that comes from the corpus. */
-const savedBefore = /still does not hold|saved before|saved failure .* still fails/
-
-function isSelected(cell: Cell): boolean {
-  const { LIGHTCONE_CELLS: pattern, MODE } = process.env
-  if (pattern !== undefined) return new RegExp(pattern).test(nameCell(cell))
-  return MODE === 'exhaustive' || sample.includes(nameCell(cell))
-}
-
-/** What a cell's front end, and the replay of its first saved failure, did in one stage. */
-interface StageResult extends Outcome {
-  readonly saved: readonly string[]
-  readonly replayed: Outcome | undefined
-}
-
-async function runStage(project: UserProject, cells: readonly Cell[], stage: Stage) {
-  const stages = new Map<Cell, StageResult>()
-  for (const [cell, outcome] of await project.run(cells, stage)) {
-    const saved = project.listSavedFailures(cell)
-    const replayed = saved[0] && !isInline(cell) ? await project.replay(saved[0]) : undefined
-    stages.set(cell, { ...outcome, saved, replayed })
-  }
-  return stages
-}
 
 /** Reads the options of a function from its error for an unknown one. */
 function listValidOptions(call: (options: object) => unknown): string[] {
@@ -72,7 +45,9 @@ describe('the manual', () => {
   const suites = Object.entries(conformance)
 
   it('has the cells of the sample', () => {
-    expect(listCells().map(nameCell)).toEqual(expect.arrayContaining(sample))
+    expect(listCells().map(nameCell)).toEqual(
+      expect.arrayContaining([...quickSample, ...slowSample]),
+    )
   })
 
   it('has a row for each suite', () => {
@@ -113,53 +88,8 @@ it('a server that refuses a request of the administrator fails', { tags: 'slow' 
   expect(text).not.toContain('a leadership transfer is accepted')
 })
 
-for (const isQuick of [true, false]) {
-  const cells = listCells()
-    .filter(isSelected)
-    .filter((cell) => quickSample.includes(nameCell(cell)) === isQuick)
-  const tags = isQuick ? [] : ['slow']
-  if (cells.length > 0) describe('a combination', { tags }, () => testCells(cells))
-}
+const findCells = (names: readonly string[]) =>
+  listCells().filter((cell) => names.includes(nameCell(cell)))
 
-function testCells(cells: readonly Cell[]): void {
-  const accepted = cells.filter(({ alternative }) => alternative === null)
-  let project: UserProject
-  let first: Map<Cell, StageResult>
-  let second: Map<Cell, Outcome>
-  let fixed: Map<Cell, StageResult>
-
-  beforeAll(async () => {
-    project = new UserProject()
-    first = await runStage(project, cells, 'find')
-    second = await project.run(
-      accepted.filter(({ frontEnd }) => frontEnd !== 'verify'),
-      'replay',
-    )
-    fixed = await runStage(project, accepted, 'fix')
-  }, 0)
-
-  afterAll(() => project.remove())
-
-  for (const cell of cells)
-    if (cell.alternative === null) it(`works: ${nameCell(cell)}`, () => expectCycle(cell))
-    else it(`is refused: ${nameCell(cell)}`, () => expectRefusal(cell))
-
-  function expectCycle(cell: Cell): void {
-    const [found, again, passed] = [first.get(cell)!, second.get(cell), fixed.get(cell)!]
-    expect(found.code, found.text).toBe(1)
-    expect(found.saved, found.text).not.toEqual([])
-    // `verify` reads no saved failures, and `explain` is given the file.
-    if (again !== undefined) expect(again.code, again.text).toBe(1)
-    if (again !== undefined && cell.frontEnd !== 'explain') expect(again.text).toMatch(savedBefore)
-    expect(passed.code, passed.text).toBe(0)
-    if (isInline(cell)) return
-    expect(found.replayed!.code, found.replayed!.text).toBe(1)
-    expect(passed.replayed!.code, passed.replayed!.text).toBe(0)
-  }
-
-  function expectRefusal(cell: Cell): void {
-    const { code, text } = first.get(cell)!
-    expect(code, text).toBe(['run', 'explain', 'verify'].includes(cell.frontEnd) ? 64 : 1)
-    expect(text.split(/\n +at /)[0]).toMatch(new RegExp(`[Uu]se ${cell.alternative}\\b`))
-  }
-}
+describe('a combination', () => testCells(findCells(quickSample)))
+describe('a combination in vitest', { tags: 'slow' }, () => testCells(findCells(slowSample)))

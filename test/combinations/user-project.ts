@@ -51,6 +51,10 @@ testSuite(subject, { seeds, ...options })`,
   checkConformance: `it('holds', () => checkLibrary(cell, options))`,
 }
 
+export function isCommand({ frontEnd }: Cell): boolean {
+  return !(frontEnd in tests)
+}
+
 export function isInline({ frontEnd }: Cell): boolean {
   return frontEnd === 'simulated' || frontEnd === 'checkConformance'
 }
@@ -117,7 +121,7 @@ export class UserProject {
     for (const cell of cells)
       this.command.write(`${getFolder(cell)}/subject.mjs`, createSubjectFile(cell, stage !== 'fix'))
     const outcomes = this.runTests(
-      cells.filter(({ frontEnd }) => frontEnd in tests),
+      cells.filter((cell) => !isCommand(cell)),
       stage,
     )
     for (const cell of cells)
