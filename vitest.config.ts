@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, realpathSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { fileURLToPath } from 'node:url'
+import { normalizePath } from 'vite'
 import { configDefaults, defineConfig } from 'vitest/config'
 
 const sources = fileURLToPath(new URL('src/', import.meta.url))
@@ -8,6 +9,14 @@ const sources = fileURLToPath(new URL('src/', import.meta.url))
 const temporary = realpathSync.native(tmpdir())
 
 const built = fileURLToPath(new URL('dist/', import.meta.url))
+
+/**
+ * The sources that Node imports itself: all but the pages, which need Vite. vitest would turn each
+ * use of an import into the call of a getter, which slows every simulation.
+ */
+const nativeSources = new RegExp(
+  `^${normalizePath(sources).replace(/\W/g, '\\$&')}(?!viewer/|learn/browser/)`,
+)
 
 /** Tests with real servers run over the built package, because a thread cannot load the sources. */
 const withServers = (include: string) => ({
@@ -54,11 +63,24 @@ const withSources = (mode: string) => ({
       },
       { name: 'linux', description: 'Needs /dev/full.', skip: process.platform !== 'linux' },
     ],
-    // Commands that fail on purpose must not print annotations when the tests run in CI.
-    env: { GITHUB_ACTIONS: 'false', TMPDIR: temporary, TEMP: temporary },
+    env: {
+      // Commands that fail on purpose must not print annotations when the tests run in CI.
+      GITHUB_ACTIONS: 'false',
+      TMPDIR: temporary,
+      TEMP: temporary,
+      // Node 20 parses these certificates at each start, and only installations need them.
+      ...(mode !== 'installed' && { NODE_EXTRA_CA_CERTS: '' }),
+    },
     setupFiles: ['test/fast-check.ts'],
-    // The tests of the guard for real servers block connections on purpose.
+    // Coverage is measured only in modules that vitest runs.
+    server: { deps: { external: mode === 'coverage' ? [] : [nativeSources] } },
+    // vitest does not know what those modules import.
+    forceRerunTriggers: [...configDefaults.forceRerunTriggers, '**/src/**'],
     execArgv: [
+      `--import=${new URL('config/register-source-hooks.mjs', import.meta.url)}`,
+      // In short tests, V8's optimizing compiler spends more time on inlining than it saves.
+      ...(mode === 'test' ? ['--no-turbo-inlining'] : []),
+      // The tests of the guard for real servers block connections on purpose.
       '--disable-warning=LIGHTCONE_BLOCKED_CONNECTION',
       '--disable-warning=LIGHTCONE_HERMETIC',
     ],

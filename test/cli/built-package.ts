@@ -23,12 +23,16 @@ const configFiles = [
     .map(({ name }) => join('config', name)),
 ]
 
+/** Computed once in each process, because it reads every source file. */
+let sourcesHash: string | undefined
+
 /**
  * Returns the folder of the built package. It is built once for all test files, and again when the
  * sources change.
  */
 export function builtPackage(): string {
-  const built = join(cacheFolder, hashSources())
+  sourcesHash ??= hashSources()
+  const built = join(cacheFolder, sourcesHash)
   const unfinished = `${built}.unfinished`
   while (!existsSync(built)) {
     if (tryAcquireBuildLock(unfinished)) {

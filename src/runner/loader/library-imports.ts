@@ -19,7 +19,7 @@ const sources: Record<string, Exports> | null = resolveLibraryModule('engine').e
 // Import sequentially: vitest returns partially loaded modules to concurrent imports.
 if (typeof IS_BUILT === 'undefined' && sources !== null)
   for (const name of ['engine', ...Object.values(publicModules)])
-    sources[name] = await import(/* @vite-ignore */ resolveLibraryModule(name))
+    sources[name] = await import(/* @vite-ignore */ pathToFileURL(resolveLibraryModule(name)).href)
 
 /**
  * Imports the entry points that some code names, so that `require` finds them loaded. Under Yarn
