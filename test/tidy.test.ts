@@ -21,7 +21,7 @@ const paths = folders.flatMap((folder) =>
     .filter((entry) => entry.isFile() && !entry.parentPath.includes('node_modules'))
     .map((entry) => `${entry.parentPath}/${entry.name}`.replaceAll('\\', '/')),
 )
-describe('this project', () => {
+describe('this project', { tags: 'slow' }, () => {
   let sources: Source[]
   beforeAll(() => {
     const typeScript = paths.filter((path) => /\.tsx?$/.test(path))

@@ -38,7 +38,7 @@ it.each([
     {},
     /5 of 100 seeds/,
   ],
-])('after a failure, toUphold %s', (_, fields, options, message) => {
+])('after a failure, toUphold %s', { tags: 'slow' }, (_, fields, options, message) => {
   expect(() => expect(dice(fields)).toUphold({ corpus: false, ...options })).toThrow(message)
 })
 

@@ -46,7 +46,9 @@ describe('with races(), among calls in sequence', () => {
   const read = async (sim: Sim) => Number(await sim.call('db', { type: 'GET' }))
   const buy = async (sim: Sim) => sim.call('db', { type: 'SET', value: (await read(sim)) - 1 })
 
-  test('a write is overtaken by a purchase that begins soon after it', async () => {
+  test('a write is overtaken by a purchase that begins soon after it', {
+    tags: 'slow',
+  }, async () => {
     const error = await runShop((sim) =>
       Promise.all([buy(sim), sim.sleep(ms(200)).then(() => buy(sim))]),
     )

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest'
 import { runOnce } from '../run-once.ts'
 
-test('a refusal for module state names the line whose timer differs', async () => {
+test('a refusal for module state names the line whose timer differs', {
+  tags: 'slow',
+}, async () => {
   const cache: { timer?: unknown } = {}
   const cached = runOnce(async (sim) => {
     await sim.sleep(1)

@@ -33,20 +33,25 @@ it.each([
     (it) => it[0],
     [expect.stringMatching(/^\[add\((1000\), add\(1|1\), add\(1000)\)\]$/)],
   ],
-])('commands in %s shrink, print and replay', async (_, wrap, select, expected) => {
-  const { corpus, readPlans } = createCorpus()
-  const run = (limit, max?) => {
-    const operations = wrap(createCommands(max))
-    return simulated({ operations, seeds: 5, title: 'add', corpus, diagnostics: 'error' }, (sim) =>
-      fc.modelRun(() => ({ model: { limit }, real: {} }), select(sim.operations)),
-    )
-  }
-  await expect(run(1_000)).rejects.toThrow(/operation#.*add\(1000\)/)
-  expect(readPlans()[0].operations.test.map((it) => it.generatedAs ?? it)).toEqual(expected)
-  await expect(run(1_000)).rejects.toThrow('still fails')
-  await run(Infinity)
-  await expect(run(1_000, 9)).rejects.toThrow('is stale')
-})
+])(
+  'commands in %s shrink, print and replay',
+  { tags: 'slow' },
+  async (_, wrap, select, expected) => {
+    const { corpus, readPlans } = createCorpus()
+    const run = (limit, max?) => {
+      const operations = wrap(createCommands(max))
+      return simulated(
+        { operations, seeds: 5, title: 'add', corpus, diagnostics: 'error' },
+        (sim) => fc.modelRun(() => ({ model: { limit }, real: {} }), select(sim.operations)),
+      )
+    }
+    await expect(run(1_000)).rejects.toThrow(/operation#.*add\(1000\)/)
+    expect(readPlans()[0].operations.test.map((it) => it.generatedAs ?? it)).toEqual(expected)
+    await expect(run(1_000)).rejects.toThrow('still fails')
+    await run(Infinity)
+    await expect(run(1_000, 9)).rejects.toThrow('is stale')
+  },
+)
 
 it('a record with commands is restored as earlier releases stored it', () => {
   const workload = new GeneratedWorkload(fc.tuple(fc.record({ commands: createCommands(), size })))

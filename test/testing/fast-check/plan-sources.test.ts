@@ -23,19 +23,23 @@ it('generated values shrink together with the faults', { tags: 'slow' }, () => {
 it.each([
   ['a property', undefined],
   ['an assert function', ({ plan }) => plan.operations.client.every((it) => it < 100)],
-])('the saved failure of %s says if its operations are no longer generated', (_, assert) => {
-  const { corpus } = createCorpus()
-  const run = (client) => () =>
-    check(deposits, {
-      ...saving,
-      corpus,
-      assert,
-      plan: plans(deposits, { operations: { client } }),
-    })
-  expect(run(operations.client)).toThrow('Saved as')
-  expect(run(operations.client)).toThrow(/saved before, as \S+\n/)
-  expect(run(fc.array(fc.nat(99)))).toThrow(/client no longer generates .* delete \S+json/)
-})
+])(
+  'the saved failure of %s says if its operations are no longer generated',
+  { tags: 'slow' },
+  (_, assert) => {
+    const { corpus } = createCorpus()
+    const run = (client) => () =>
+      check(deposits, {
+        ...saving,
+        corpus,
+        assert,
+        plan: plans(deposits, { operations: { client } }),
+      })
+    expect(run(operations.client)).toThrow('Saved as')
+    expect(run(operations.client)).toThrow(/saved before, as \S+\n/)
+    expect(run(fc.array(fc.nat(99)))).toThrow(/client no longer generates .* delete \S+json/)
+  },
+)
 
 describe('generated sizes', () => {
   const largest = withParameters(deposits, { size: 5 })
@@ -57,7 +61,7 @@ describe('generated sizes', () => {
     expect(run).toThrow('saved before')
   })
 
-  it('shrink to the smallest that is generated and fails', () => {
+  it('shrink to the smallest that is generated and fails', { tags: 'slow' }, () => {
     const plan = fc
       .integer({ min: 1, max: 6 })
       .chain((half) => plans(withParameters(deposits, { size: 2 * half + 1 })))
@@ -97,7 +101,7 @@ describe('guided runs', () => {
   }
   const options = { seed: 1, runs: 10, corpus: false }
 
-  it("follow the plans, with operations from the plans' arbitraries", () => {
+  it("follow the plans, with operations from the plans' arbitraries", { tags: 'slow' }, () => {
     let count = 0
     // Only the lists after those of the plans can fail.
     const client = fc.constant(null).map(() => Array(20).fill(++count > 15 ? 500 : 1))

@@ -46,7 +46,7 @@ function* list(ctx) {
 
 const joinKeys = (record) => Object.keys(record).join()
 
-describe('the order of keys in the inputs of a generator', () => {
+describe('the order of keys in the inputs of a generator', { tags: 'slow' }, () => {
   it.each([
     ['ignores them', () => {}],
     [

@@ -99,27 +99,31 @@ describe('eventuallyAlways in a bounded search', () => {
   it.for([
     [1, 1_000],
     [3, 1_200],
-  ])('stops early if the states grow with every step (%i goals)', ([length, runsMax]) => {
-    const logger = defineNode('logger', {
-      initial: () => ({ log: [] }),
-      boot: (_state, ctx) => ctx.after(ms(1), 'tick'),
-      timeout: {
-        tick({ log }, ctx) {
-          log.push({ term: 1, index: log.length })
-          ctx.after(ms(1), 'tick')
+  ])(
+    'stops early if the states grow with every step (%i goals)',
+    { tags: 'slow' },
+    ([length, runsMax]) => {
+      const logger = defineNode('logger', {
+        initial: () => ({ log: [] }),
+        boot: (_state, ctx) => ctx.after(ms(1), 'tick'),
+        timeout: {
+          tick({ log }, ctx) {
+            log.push({ term: 1, index: log.length })
+            ctx.after(ms(1), 'tick')
+          },
         },
-      },
-    })
-    const holds = Array.from({ length }, (_, i) =>
-      eventuallyAlways(`logs ${i}`, logger, ([{ log }]) => log.length > 0),
-    )
-    const nodes = { n1: logger() }
-    const { verdict, handlerRuns } = verify(
-      scenario({ title: 'Log', nodes, until: seconds(1), holds, verify: { timeouts: 2 } }),
-    )
-    expect(verdict).toBe('verified')
-    expect(handlerRuns).toBeLessThan(runsMax)
-  })
+      })
+      const holds = Array.from({ length }, (_, i) =>
+        eventuallyAlways(`logs ${i}`, logger, ([{ log }]) => log.length > 0),
+      )
+      const nodes = { n1: logger() }
+      const { verdict, handlerRuns } = verify(
+        scenario({ title: 'Log', nodes, until: seconds(1), holds, verify: { timeouts: 2 } }),
+      )
+      expect(verdict).toBe('verified')
+      expect(handlerRuns).toBeLessThan(runsMax)
+    },
+  )
 
   it('checks no other property beyond the bounds', { tags: 'slow' }, () => {
     const counts = new Set()

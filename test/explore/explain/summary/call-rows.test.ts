@@ -37,7 +37,9 @@ it('a reply that is cut has one outcome, and the timeout that closed its socket 
   expect(text.match(/never gets \w+ \w+|held back/g)).toEqual(['never gets the end'])
 })
 
-it("a program's socket timeout is printed, unless it ends an idle HTTP connection", async () => {
+it("a program's socket timeout is printed, unless it ends an idle HTTP connection", {
+  tags: 'slow',
+}, async () => {
   const code = `http.createServer((_, response) => response.end()).listen(80)
     const socket = net.connect(80, 'api').setTimeout(700, () => socket.destroy())`
   const app = inlineProgram(code)
@@ -52,7 +54,7 @@ it("a program's socket timeout is printed, unless it ends an idle HTTP connectio
   expect(text.match(/its timeout of \d+ \w+/g)).toEqual(['its timeout of 700 ms'])
 })
 
-it('the events of a stream share a row, except the last', async () => {
+it('the events of a stream share a row, except the last', { tags: 'slow' }, async () => {
   const text = await report(async (sim) => {
     serve(sim, async (_, response) => {
       response.writeHead(200, { 'content-type': 'text/event-stream' })

@@ -149,7 +149,9 @@ it.for([
   expect(runSeeds(replicate(variant))).toEqual(['shared-object:replica'])
 })
 
-it("a user's Raft whose followers push the entries that they receive gets no warning", () => {
+it("a user's Raft whose followers push the entries that they receive gets no warning", {
+  tags: 'slow',
+}, () => {
   expect(runSeeds(userRaft, { seeds: [1, 2] })).toEqual([])
 })
 
