@@ -1,9 +1,7 @@
 import { expect, test } from 'vitest'
 import { runOnce } from '../run-once.ts'
 
-test('a refusal for module state names the line whose timer differs', {
-  tags: 'slow',
-}, async () => {
+test('a refusal for module state names the line whose timer differs', async () => {
   const cache: { timer?: unknown } = {}
   const cached = runOnce(async (sim) => {
     await sim.sleep(1)

@@ -120,7 +120,6 @@ describe.each([
 
   test.each(['is silent', 'hangs up'] as const)(
     'sends nothing that it queued for a server that %s',
-    { tags: 'slow' },
     async (behavior) => {
       const server = await startServer(behavior)
       const client = new Client(server).open()
@@ -151,9 +150,7 @@ describe.each([
   })
 })
 
-test('a reconnecting client that the test leaves alone sends its own queue', {
-  tags: 'slow',
-}, async () => {
+test('a reconnecting client that the test leaves alone sends its own queue', async () => {
   const server = await startServer('hangs up')
   new EmitterClient(server).send('a')
   await runOnce((sim) => sim.sleep(1))
@@ -172,7 +169,7 @@ test('a client that becomes busy between two slices sends nothing that a later o
   await server.expectNoWrites()
 })
 
-test('a socket whose server never speaks keeps working', { tags: 'slow' }, async () => {
+test('a socket whose server never speaks keeps working', async () => {
   const server = await startServer('is silent')
   const socket = server.connect()
   await runOnce((sim) => sim.sleep(1))
@@ -243,9 +240,7 @@ test('a discarded write fails, without an uncaught error, and so does its retry'
   await server.expectNoWrites()
 })
 
-test('a client that is upgrading its connection to TLS sends nothing that it queued', {
-  tags: 'slow',
-}, async () => {
+test('a client that is upgrading its connection to TLS sends nothing that it queued', async () => {
   const psk = Buffer.alloc(32, 1)
   const ciphers = 'TLS_AES_128_GCM_SHA256'
   const secureServer = tls.createServer({ ciphers, pskCallback: () => psk })
