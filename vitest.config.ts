@@ -71,11 +71,11 @@ const withSources = (mode: string) => ({
       // Node 20 parses these certificates at each start, and only installations need them.
       ...(mode !== 'installed' && { NODE_EXTRA_CA_CERTS: '' }),
     },
-    setupFiles: ['test/fast-check.ts'],
+    setupFiles: ['test/setup.ts'],
     // Coverage is measured only in modules that vitest runs.
     server: { deps: { external: mode === 'coverage' ? [] : [nativeSources] } },
-    // vitest does not know what those modules import.
-    forceRerunTriggers: [...configDefaults.forceRerunTriggers, '**/src/**'],
+    // vitest does not know what the native sources import.
+    forceRerunTriggers: [...configDefaults.forceRerunTriggers, `${normalizePath(sources)}**`],
     execArgv: [
       `--import=${new URL('config/register-source-hooks.mjs', import.meta.url)}`,
       // In short tests, V8's optimizing compiler spends more time on inlining than it saves.

@@ -24,13 +24,16 @@ async function runStage(project: UserProject, cells: readonly Cell[], stage: Sta
   return stages
 }
 
-/** Tests the cells of each suite in a project of their own, so that results arrive in between. */
+/** Tests the cells of each suite in a project of their own, and reports them before the next. */
 export function testCellsBySuite(cells: readonly Cell[]): void {
   for (const [name, group] of groupBy(cells, ({ suite }) => suite ?? 'a scenario'))
     describe(name, () => testCells(group))
 }
 
-/** Defines a test for each cell. One hook runs those that `-t` selects, to start vitest less often. */
+/**
+ * Fills an empty `describe` with a test for each cell. One hook runs all that `-t` selects, to start
+ * vitest less often.
+ */
 export function testCells(cells: readonly Cell[]): void {
   const tests = TestRunner.getCurrentSuite().tasks
   let project: UserProject

@@ -14,6 +14,7 @@ const projectTests = [
   'test/tidy.test.ts',
   'test/tidy/',
   'test/combinations.test.ts',
+  'test/stack-traces.test.ts',
   'test/combinations/',
   'test/json-keys.test.ts',
   'test/json-keys/',
@@ -44,7 +45,7 @@ const projectTests = [
   'test/docs/',
   'test/simulator/data/modes.test.ts',
   'test/cases.ts',
-  'test/fast-check.ts',
+  'test/setup.ts',
 ]
 
 const testFunctions = new Set(['describe', 'suite', 'test', 'it', 'bench'])

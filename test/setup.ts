@@ -1,3 +1,6 @@
+// vitest evaluates this file before each test file, but its imports only once in each process.
+
+import '../config/source-positions.ts'
 import fc from 'fast-check'
 import { cases } from './cases.ts'
 
