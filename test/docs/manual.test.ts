@@ -83,6 +83,19 @@ describe.each(
   })
 })
 
+describe('sweeps of shipped scenarios', { tags: 'slow' }, () => {
+  const sweeps = pages.flatMap(
+    ({ text }) =>
+      text.replaceAll('\\\n', '').match(/(?<=npx lightcone )sweep [\w-]+\/[^`#\n]*/g) ?? [],
+  )
+
+  it.each(sweeps)('%s', async (line) => {
+    const args = line.match(/'.*?'|".*?"|\S+/g)!.map((word) => word.replace(/^['"]|['"]$/g, ''))
+    const { code, err } = await newFolder().run([...args, '--seeds', '1'])
+    expect(code, err).toBe(0)
+  })
+})
+
 describe('links', () => {
   const links = pages.flatMap(({ path, text }) =>
     // Strip code, which may contain text that looks like a link.
