@@ -417,12 +417,16 @@ class Annotator implements Interceptor {
         continue
       }
       let after: unknown = this.simulation.states[node]
-      // An external node reports its fields anew when it restarts, which then shows what it has lost.
+      // An external node reports its fields again when it restarts, which shows what it has lost.
       if (spec.definition.isExternal && this.events[index]!.kind === 'crash')
         after = { ...(before as object), ...(after as object) }
       this.snapshots.set(node, after)
       this.effects.recordCancellations(this.instances.get(node)!, index, before !== undefined)
-      if (before !== undefined) this.changes.set(index, listStateChanges(before, after))
+      if (before === undefined) continue
+      // A field that it has not yet reported again is unknown, not lost.
+      const isKnown = ({ path }: Change) => Object.hasOwn(after as object, path[0] as string)
+      const changes = listStateChanges(before, after)
+      this.changes.set(index, spec.definition.isExternal ? changes.filter(isKnown) : changes)
     }
   }
 }
