@@ -91,7 +91,8 @@ function expectCompleteOverview(
   wanted: readonly TraceEvent[],
 ): void {
   const { steps, ending, conflict = [] } = overview
-  expect(steps.length).toBeLessThanOrEqual(90)
+  // Departures from the base do not count towards the limit (docs/report-notation.md).
+  expect(steps.filter(({ departure }) => departure === undefined).length).toBeLessThanOrEqual(90)
 
   const invocations = new Set(wanted.filter(({ kind }) => kind === 'invoke'))
   const [, earlier = 1] = /^… (\d+) earlier operations/.exec(conflict[0] ?? '') ?? []
