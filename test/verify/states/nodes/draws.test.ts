@@ -443,6 +443,8 @@ describe('choices with clocks, disks, connections and generators', { tags: 'slow
 
   it.each(Object.keys(features).flatMap((name) => Object.keys(kinds).map((kind) => [name, kind])))(
     'reach what all scripts together reach, by traces that replay: %s, %s',
+    // The exhaustive mode makes 720 searches for each, which with broken connections take minutes.
+    { timeout: 1_200_000 },
     (name, kind) => {
       const { bounds, actions } = features[name]
       const node = kinds[kind]
