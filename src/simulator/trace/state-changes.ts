@@ -113,8 +113,11 @@ function listChanges(before: unknown, after: unknown, field: Field): Change[] {
   if (isRecord(before) && isRecord(after) && depth < depthMax) {
     const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])]
     return keys.flatMap((key) =>
-      depth === 0 && key === 'parts' && isNestedProtocolState(after[key])
-        ? listNestedChanges(before[key] as ParentState['parts'], after[key], field)
+      depth === 0 &&
+      key === 'parts' &&
+      isNestedProtocolState(before[key]) &&
+      isNestedProtocolState(after[key])
+        ? listNestedChanges(before[key], after[key], field)
         : listChanges(before[key], after[key], descend(field, key)),
     )
   }

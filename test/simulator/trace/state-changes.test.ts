@@ -25,6 +25,10 @@ it.each([
     { parts: { log: { '': { state: { term: 2 } } }, ranges: { b: { state: { term: 1 } } } } },
     ['log.term: 1 → 2', 'ranges a: {term: 1} → undefined', 'ranges b: undefined → {term: 1}'],
   ],
+  // A user's own field may have this name.
+  [{}, { parts: { a: {} } }, ['parts: undefined → {a: {}}']],
+  [{ parts: null }, { parts: { a: {} } }, ['parts: null → {a: {}}']],
+  [{ parts: { a: 1 } }, { parts: {} }, ['parts.a: 1 → undefined']],
 ])('from %j to %j is %j', (before, after, changes) => {
   expect(describeStateChanges(before, after)).toEqual(changes)
 })
