@@ -423,8 +423,9 @@ class Annotator implements Interceptor {
       this.snapshots.set(node, after)
       this.effects.recordCancellations(this.instances.get(node)!, index, before !== undefined)
       if (before === undefined) continue
-      // A field that it has not yet reported again is unknown, not lost.
-      const isKnown = ({ path }: Change) => Object.hasOwn(after as object, path[0] as string)
+      // A field that an external node has not yet reported again is unknown, not lost.
+      const isKnown = (change: Change) =>
+        change.kind !== 'set' || change.path.length > 1 || change.after !== undefined
       const changes = listStateChanges(before, after)
       this.changes.set(index, spec.definition.isExternal ? changes.filter(isKnown) : changes)
     }
