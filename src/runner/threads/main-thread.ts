@@ -2,6 +2,7 @@ import { setImmediate } from 'node:timers/promises'
 import { type Context, createContext, runInContext } from 'node:vm'
 import { MessageChannel } from 'node:worker_threads'
 import { isRunSequence, type RunSequence } from '../../explore/run-sequence.ts'
+import { activities, runAsActivity } from '../../simulator/kernel/activity.ts'
 import { restoreGlobals } from '../../simulator/simulation/determinism-guard.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { loadScenario } from '../loader/scenario-loader.ts'
@@ -41,7 +42,10 @@ export function runWithTimeout<Result>(work: () => Result, stall: number): Resul
   const timeout = Math.min(INT32_MAX, Math.max(TIMEOUT_MIN_MS, Math.ceil(stall / 2)))
   const options = { timeout, displayErrors: false }
   try {
-    return runInContext('work()', timeoutContext, options)
+    // This also ends the activities that a timeout interrupts.
+    return runAsActivity(activities.internal, () =>
+      runInContext('work()', timeoutContext!, options),
+    )
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error
     // The timeout skipped `finally` blocks, so the simulator's traps are still on the globals.
