@@ -23,4 +23,5 @@ export function median(values: readonly number[]): number {
 
 export function showProgress(text: string): void {
   if (process.stderr.isTTY) process.stderr.write(`\r\x1b[2K${text}`)
+  else if (text !== '') console.error(text)
 }
