@@ -90,7 +90,7 @@ describe('sweeps of shipped scenarios', { tags: 'slow' }, () => {
   )
 
   it.each(sweeps)('%s', async (line) => {
-    const args = line.match(/'.*?'|".*?"|\S+/g)!.map((word) => word.replace(/^['"]|['"]$/g, ''))
+    const args = line.trim().split(/\s+/)
     const { code, err } = await newFolder().run([...args, '--seeds', '1'])
     expect(code, err).toBe(0)
   })

@@ -19,7 +19,7 @@ const sources: Record<string, Exports> | null = resolveLibraryModule('engine').e
 // Import sequentially: vitest returns partially loaded modules to concurrent imports.
 if (typeof IS_BUILT === 'undefined' && sources !== null)
   for (const name of ['engine', ...Object.values(publicModules)])
-    sources[name] = await import(/* @vite-ignore */ pathToFileURL(resolveLibraryModule(name)).href)
+    sources[name] = await importLibraryModule(name)
 
 /**
  * Imports the entry points that some code names, so that `require` finds them loaded. Under Yarn
@@ -28,7 +28,7 @@ if (typeof IS_BUILT === 'undefined' && sources !== null)
 export async function preloadEntryPoints(code: string): Promise<void> {
   const specifiers = Object.keys(publicModules).filter((name) => code.includes(name))
   for (const name of ['entries/core', 'engine', ...specifiers.map((name) => publicModules[name]!)])
-    await import(/* @vite-ignore */ pathToFileURL(resolveLibraryModule(name)).href)
+    await importLibraryModule(name)
 }
 
 /**
@@ -50,6 +50,10 @@ export function importLightcone(
       if (names.every((name) => name in exports)) return { ...exports }
     }
   return { ...loadLibraryModule(publicModules[specifier]!) }
+}
+
+function importLibraryModule(name: string): Promise<Exports> {
+  return import(/* @vite-ignore */ pathToFileURL(resolveLibraryModule(name)).href)
 }
 
 function loadLibraryModule(name: string): Exports {
