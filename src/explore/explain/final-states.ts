@@ -1,6 +1,7 @@
 import { sortBy } from '../../simulator/data/collections.ts'
 import type { Wait } from '../../simulator/node/event-describer.ts'
 import { abbreviate } from '../../simulator/trace/abbreviate.ts'
+import { holdsNestedProtocols } from '../../simulator/trace/state-changes.ts'
 import type { FinalNode } from './causal-trace.ts'
 import { formatRoundedTime } from './event-text.ts'
 import type { Reads } from './read-tracker.ts'
@@ -107,12 +108,10 @@ function formatState(
 /** Lists a state's fields as `name: value`, with those of nested protocols as `raft.term: 2`. */
 function listFields(state: object, prefix: string, length = fieldLength): string[] {
   return Object.entries(state).flatMap(([name, value]) => {
-    // `parts` holds the nested protocols, by kind and id.
-    if (name !== 'parts' || Array.isArray(value))
-      return `${prefix}${name}: ${abbreviate(value, length)}`
-    return Object.entries(value ?? {}).flatMap(([kind, instances]) =>
-      Object.entries(instances ?? {}).flatMap(([id, instance]) =>
-        listFields(instance?.state ?? {}, `${prefix}${`${kind} ${id}`.trimEnd()}.`, length),
+    if (!holdsNestedProtocols(name, value)) return `${prefix}${name}: ${abbreviate(value, length)}`
+    return Object.entries(value).flatMap(([kind, instances]) =>
+      Object.entries(instances).flatMap(([id, instance]) =>
+        listFields(instance.state, `${prefix}${`${kind} ${id}`.trimEnd()}.`, length),
       ),
     )
   })

@@ -2,7 +2,7 @@ import { getOrCreate } from '../../simulator/data/collections.ts'
 import { classify, isObject } from '../../simulator/data/kind.ts'
 import { createTrackedProxy } from '../../simulator/data/tracked-proxy.ts'
 import { abbreviate } from '../../simulator/trace/abbreviate.ts'
-import { formatFieldName } from '../../simulator/trace/state-changes.ts'
+import { formatFieldName, holdsNestedProtocols } from '../../simulator/trace/state-changes.ts'
 
 export interface Read {
   /** If it is an object, it may have changed since. */
@@ -51,17 +51,18 @@ export class ReadTracker {
         // `JSON.stringify` looks for `toJSON` in every object.
         if (typeof name === 'symbol' || typeof value === 'function' || name === 'toJSON')
           return value
-        const isArray = Array.isArray(target)
-        if (isArray && name === 'length') return value
-        const position = descend(this.positions.get(target)!, name, isArray)
+        if (Array.isArray(target) && name === 'length') return value
+        const position = this.locate(target, name, value)
         // A record counts as read only where its fields are.
         if (!isContainer(value) || Array.isArray(value) || Object.isFrozen(value))
           this.add(position, value)
         return Object.isFrozen(target) ? value : this.wrap(value, position)
       },
       has: (target, name) => {
-        if (typeof name === 'string' && !Array.isArray(target))
-          this.add(descend(this.positions.get(target)!, name, false), Reflect.get(target, name))
+        if (typeof name === 'string' && !Array.isArray(target)) {
+          const value: unknown = Reflect.get(target, name)
+          this.add(this.locate(target, name, value), value)
+        }
         return Reflect.has(target, name)
       },
       ownKeys: (target) => {
@@ -69,7 +70,7 @@ export class ReadTracker {
         return Reflect.ownKeys(target)
       },
       set: (target, name, value) => {
-        const { path } = descend(this.positions.get(target)!, String(name), Array.isArray(target))
+        const { path } = this.locate(target, String(name), value)
         this.writtenPaths.add(path)
         return Reflect.set(target, name, this.targets.get(value) ?? value)
       },
@@ -92,6 +93,14 @@ export class ReadTracker {
     }
   }
 
+  private locate(target: object, name: string, value: unknown): Position {
+    const parent = this.positions.get(target)!
+    return parent.partNames === null &&
+      this.withoutRecording(() => holdsNestedProtocols(name, value))
+      ? { ...parent, partNames: [] }
+      : descend(parent, name, Array.isArray(target))
+  }
+
   private wrap(value: unknown, position: Position): unknown {
     if (!isContainer(value)) return value
     const target = this.targets.get(value) ?? value
@@ -111,10 +120,16 @@ export class ReadTracker {
     const reads = getOrCreate(all, node, () => new Map())
     if (reads.has(path) || reads.size >= readsMax) return
     if (listEnclosingPaths(path).some((outer) => this.writtenPaths.has(outer))) return
-    // Formatting may pass through proxies that were stored in the state.
+    reads.set(path, { value, text: this.withoutRecording(() => abbreviate(value, valueLength)) })
+  }
+
+  /** Inspecting a value may pass through proxies that were stored in the state. */
+  private withoutRecording<Result>(inspect: () => Result): Result {
+    const reads = this.currentReads
     this.currentReads = null
-    reads.set(path, { value, text: abbreviate(value, valueLength) })
-    this.currentReads = all
+    const result = inspect()
+    this.currentReads = reads
+    return result
   }
 }
 
@@ -122,10 +137,9 @@ function isContainer(value: unknown): value is object {
   return isObject(value) && (Array.isArray(value) || classify(value) === 'record')
 }
 
-/** Returns the position of a field or element. `state.parts` holds a node's nested protocols. */
+/** Returns the position of a field or element. */
 function descend({ node, path, partNames }: Position, name: string, isIndex: boolean): Position {
   const join = (child: string) => `${path}${path === '' ? '' : '.'}${formatFieldName(child)}`
-  if (partNames === null && name === 'parts' && !isIndex) return { node, path, partNames: [] }
   if (partNames === null)
     return { node, path: isIndex ? `${path}[${name}]` : join(name), partNames }
   // `state.parts[kind][id].state` is named `kind id`.

@@ -114,9 +114,9 @@ function listChanges(before: unknown, after: unknown, field: Field): Change[] {
     const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])]
     return keys.flatMap((key) =>
       depth === 0 &&
-      key === 'parts' &&
-      isNestedProtocolState(before[key]) &&
-      isNestedProtocolState(after[key])
+      holdsNestedProtocols(key, before[key]) &&
+      holdsNestedProtocols(key, after[key]) &&
+      equal(Object.keys(before[key]), Object.keys(after[key]))
         ? listNestedChanges(before[key], after[key], field)
         : listChanges(before[key], after[key], descend(field, key)),
     )
@@ -176,7 +176,7 @@ function listNestedChanges(
   parent: Field,
 ): Change[] {
   return Object.entries(after).flatMap(([kind, instances]) => {
-    const earlier = before[kind] ?? {}
+    const earlier = before[kind]!
     const ids = new Set([...Object.keys(earlier), ...Object.keys(instances)])
     return [...ids].flatMap((id) => {
       const field = { ...descend(parent, id === '' ? kind : `${kind} ${id}`), depth: 0 }
@@ -185,9 +185,12 @@ function listNestedChanges(
   })
 }
 
-function isNestedProtocolState(value: unknown): value is ParentState['parts'] {
+/** Whether a state's field holds nested protocols. A node without any may use the same name. */
+export function holdsNestedProtocols(name: string, value: unknown): value is ParentState['parts'] {
   return (
+    name === 'parts' &&
     isRecord(value) &&
+    Object.keys(value).length > 0 &&
     Object.values(value).every(
       (instances) => isRecord(instances) && Object.values(instances).every(isPartInstance),
     )

@@ -21,3 +21,20 @@ it('a key with a dot or a quotation mark is one part of a path', () => {
   const [path] = reads.get('n1').keys()
   expect(listEnclosingPaths(path)).toEqual(['files."a\\".txt".size', 'files."a\\".txt"', 'files'])
 })
+
+it.each([
+  [{ parts: 2 }, (state) => state.parts, 'parts'],
+  [{ parts: {} }, (state) => 'a' in state.parts, 'parts.a'],
+  [{ parts: { a: { b: { state: 1 } } } }, (state) => state.parts.a.b.state, 'parts.a.b.state'],
+  [{ upload: { parts: [1] } }, (state) => state.upload.parts.length, 'upload.parts'],
+  [
+    { parts: { log: { a: { state: { term: 1 } } } } },
+    (state) => state.parts.log.a.state.term,
+    'log a.term',
+  ],
+])("tells nested protocols from a user's own field named parts: %j", (initial, read, path) => {
+  const tracker = new ReadTracker()
+  const reads = new Map()
+  tracker.record(reads, () => read(tracker.watch('n1', initial)))
+  expect([...reads.get('n1').keys()]).toEqual([path])
+})

@@ -51,3 +51,21 @@ it('an explanation shows the states instead of repeating the name', () => {
   expect(explanationText(explanation, { full: true })).toContain('n40  {holds: true, …}')
   expect(explanationText(explanation)).not.toContain('does not hold')
 })
+
+it.each([
+  [2, '2'],
+  [null, 'null'],
+  [{}, '{}'],
+  [{ a: 1 }, '{a: 1}'],
+])("the final state includes a user's own field named parts: %j", (parts, text) => {
+  const upload = defineNode('upload', {
+    initial: () => ({ parts: structuredClone(parts), done: false }),
+    boot(state) {
+      state.done = true
+    },
+  })
+  const holds = [always('open', upload, ([state]) => !state.done)]
+  const world = scenario({ title: 'Upload', nodes: { n1: upload() }, until: ms(1), holds })
+  const explanation = explain(world, simulate(world, { seed: 1 }).plan, 'open')
+  expect(explanationText(explanation, { full: true })).toContain(`{parts: ${text}, done: true}`)
+})

@@ -29,6 +29,8 @@ it.each([
   [{}, { parts: { a: {} } }, ['parts: undefined → {a: {}}']],
   [{ parts: null }, { parts: { a: {} } }, ['parts: null → {a: {}}']],
   [{ parts: { a: 1 } }, { parts: {} }, ['parts.a: 1 → undefined']],
+  [{ parts: { a: {} } }, { parts: {} }, ['parts.a: {} → undefined']],
+  [{ parts: { a: {} } }, { parts: { a: {}, b: {} } }, ['parts.b: undefined → {}']],
 ])('from %j to %j is %j', (before, after, changes) => {
   expect(describeStateChanges(before, after)).toEqual(changes)
 })
