@@ -42,7 +42,7 @@ export function runWithTimeout<Result>(work: () => Result, stall: number): Resul
   const timeout = Math.min(INT32_MAX, Math.max(TIMEOUT_MIN_MS, Math.ceil(stall / 2)))
   const options = { timeout, displayErrors: false }
   try {
-    // This also ends the activities that a timeout interrupts.
+    // A timeout skips the `finally` blocks inside `work`, so restore the activity from outside.
     return runAsActivity(activities.internal, () =>
       runInContext('work()', timeoutContext!, options),
     )

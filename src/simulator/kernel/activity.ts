@@ -27,9 +27,11 @@ const { activityIndex, progressIndex } = activityLayout
 
 let published: Int32Array = new Int32Array(activityLayout.length)
 
-/** From now on, writes this thread's activity into `target`. */
-export function publishActivity(target: Int32Array): void {
+/** From now on, writes this thread's activity into `target`. Returns the previous target. */
+export function publishActivity(target: Int32Array): Int32Array {
+  const previous = published
   published = target
+  return previous
 }
 
 /** Runs `body` as the given activity, and then returns to the previous one. */

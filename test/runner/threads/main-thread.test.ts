@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { runInSlices, runWithTimeout } from '../../../src/runner/threads/main-thread.ts'
 import {
   activities,
@@ -35,7 +35,8 @@ it('an endless run times out and restores the real clock, timers and Math.random
 
 it('after a timeout, the thread no longer reports that it runs user code', { tags: 'slow' }, () => {
   const status = new Int32Array(activityLayout.length)
-  publishActivity(status)
+  const previous = publishActivity(status)
+  onTestFinished(() => void publishActivity(previous))
   expect(runWithTimeout(() => withDeterminismGuard(loopForever), 0)).toBeNull()
   expect(status[activityLayout.activityIndex]).toBe(activities.internal)
 })
