@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { median } from '../figures.ts'
 import { installed } from '../project.ts'
@@ -29,7 +29,7 @@ interface Mode {
 
 const vitest: Mode = {
   command: 'node node_modules/vitest/vitest.mjs --watch',
-  verdict: /Tests .*\d failed/,
+  verdict: /mutual exclusion[\s\S]*Tests .*\d failed/,
   saved: 'lock.ts',
   watches: true,
 }
@@ -56,7 +56,7 @@ export async function measureTimeToVerdict(name: string): Promise<number> {
   // Node.js 20 reads these certificates at startup, which can take twice as long as the startup
   // itself.
   const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined }
-  const start = () => spawn(`exec ${command}`, { cwd, env, shell: true })
+  const start = () => spawn(`exec ${command} 2>&1`, { cwd, env, shell: true })
   let child = start()
   try {
     await waitForOutput(child, verdict)
@@ -90,17 +90,17 @@ function createProject(): string {
   for (const part of ['package.json', 'dist'])
     cpSync(join(installed, part), join(copy, part), { recursive: true })
   symlinkSync(join(installed, 'node_modules'), join(copy, 'node_modules'))
+  // The tests must use the copy of vitest to which the measured build adds its matchers.
   for (const name of ['typescript', 'vitest'])
-    symlinkSync(resolve('node_modules', name), join(folder, 'node_modules', name))
+    symlinkSync(join(installed, 'node_modules', name), join(folder, 'node_modules', name))
   return folder
 }
 
 async function waitForOutput(
-  { stdout, stderr }: ChildProcessWithoutNullStreams,
+  { stdout }: ChildProcessWithoutNullStreams,
   verdict: RegExp,
 ): Promise<void> {
   let text = ''
-  stderr.resume()
   for await (const [chunk] of on(stdout.setEncoding('utf8'), 'data', {
     close: ['end'],
     signal: AbortSignal.timeout(60_000),
