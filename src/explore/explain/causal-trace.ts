@@ -6,6 +6,7 @@ import { indexById } from '../../problems/node-lists.ts'
 import type { Change } from '../../simulator/data/change.ts'
 import { cloneGraph } from '../../simulator/data/clone.ts'
 import type { AnyMessage } from '../../simulator/node/context.ts'
+import type { NodeDefinition } from '../../simulator/node/definition.ts'
 import type {
   CommandLog,
   EventDescriber,
@@ -84,6 +85,7 @@ export interface RecordedEvent extends AnnotatedEvent, Effects {
 export interface FinalNode {
   readonly id: string
   readonly status: 'up' | 'down' | 'paused' | 'absent'
+  readonly definition: NodeDefinition
   readonly state: object
   /** The time that each pending timer has left, in µs. */
   readonly timers: ReadonlyMap<string, number>
@@ -359,6 +361,7 @@ class Annotator implements Interceptor {
     return {
       id,
       status: !isMember ? 'absent' : !up ? 'down' : paused ? 'paused' : 'up',
+      definition: instance.spec.definition,
       state: instance.spec.definition.database === undefined ? state : {},
       timers: listPendingTimers(instance),
       clockOrigin: getMonotonicOrigin(instance.environment.locate(instance, id).machine),

@@ -63,7 +63,7 @@ export function findHandlerReads(
       if (!isTracked(spec)) return proceed()
       const reads: Reads = new Map()
       found.set(simulation.journal!.length - 1, reads)
-      instance.state = tracker.watch(id, state)
+      instance.state = tracker.watch(id, state, spec.definition)
       try {
         tracker.record(new Map([[id, reads]]), proceed)
       } finally {
@@ -121,9 +121,11 @@ export function findPropertyReads(
   const { rule } = property
   const isStateless = rule?.type === 'state' || rule?.type === 'progress'
   const monitor: Property['monitor'] = (nodes) => {
-    watchedNodes = nodes.map((node) =>
-      Object.create(node, { state: { get: () => tracker.watch(node.id, node.state) } }),
-    )
+    watchedNodes = nodes.map((node) => {
+      const { definition } = scenario.nodes[node.id]!
+      const get = () => tracker.watch(node.id, node.state, definition)
+      return Object.create(node, { state: { get } })
+    })
     // A predicate on one state is evaluated once, at the end.
     if (isStateless) return property.monitor(nodes)
     const inner: TraceMonitor = property.monitor(watchedNodes)

@@ -1,7 +1,7 @@
 import { sortBy } from '../../simulator/data/collections.ts'
+import type { NodeDefinition } from '../../simulator/node/definition.ts'
 import type { Wait } from '../../simulator/node/event-describer.ts'
 import { abbreviate } from '../../simulator/trace/abbreviate.ts'
-import { holdsNestedProtocols } from '../../simulator/trace/state-changes.ts'
 import type { FinalNode } from './causal-trace.ts'
 import { formatRoundedTime } from './event-text.ts'
 import type { Reads } from './read-tracker.ts'
@@ -43,15 +43,22 @@ export function formatWait({ text, since }: Wait): string {
 }
 
 function formatFinalState(
-  { id, status, state, timers, pending, pendingCall }: FinalNode,
+  finalNode: FinalNode,
   shown: StepGraph['steps'],
   { propertyReads, isLiveness }: Findings,
 ): string {
-  const fields = listFields(state, '')
+  const { id, status, definition, state, timers, pending, pendingCall } = finalNode
+  const fields = listFields(state, definition, '')
   const ownSteps = shown.filter(({ event }) => event.node === id)
   // The fields that the property read whose values stand out among similar fields.
   const outliers = findOutliers(propertyReads).filter(({ node }) => node === id)
-  const stateText = formatState(state, ownSteps, propertyReads.last.get(id), outliers, isLiveness)
+  const stateText = formatState(
+    finalNode,
+    ownSteps,
+    propertyReads.last.get(id),
+    outliers,
+    isLiveness,
+  )
   if (stateText === null) return ''
   const timerTexts = [...timers]
     .sort(([, a], [, b]) => a - b)
@@ -79,13 +86,13 @@ function formatFinalState(
  * steps used; `null` if the state has no bearing on the violation.
  */
 function formatState(
-  state: object,
+  { state, definition }: FinalNode,
   steps: StepGraph['steps'],
   reads: Reads | undefined,
   outliers: readonly FieldRead[],
   isLiveness: boolean,
 ): string | null {
-  const whole = `{${listFields(state, '', stateLength).join(', ')}}`
+  const whole = `{${listFields(state, definition, '', stateLength).join(', ')}}`
   if (whole.length <= stateLength && !whole.includes('…')) return whole
   if (reads === undefined && !isLiveness) return null
   const allRead = formatReads(reads ?? new Map())
@@ -94,7 +101,7 @@ function formatState(
   const read = [...new Set([...unusual, ...allRead.slice(-fieldsReadMax)])]
   const used = steps.flatMap((step) => [...listChangedPaths(step), ...(step.reads?.keys() ?? [])])
   const getName = (field: string) => field.slice(0, field.indexOf(':'))
-  const others = listFields(state, '').filter(
+  const others = listFields(state, definition, '').filter(
     (field) => !read.some((each) => getName(each) === getName(field)),
   )
   const score = (field: string) =>
@@ -106,13 +113,22 @@ function formatState(
 }
 
 /** Lists a state's fields as `name: value`, with those of nested protocols as `raft.term: 2`. */
-function listFields(state: object, prefix: string, length = fieldLength): string[] {
+function listFields(
+  state: object,
+  definition: NodeDefinition | undefined,
+  prefix: string,
+  length = fieldLength,
+): string[] {
+  const kinds = definition?.holding?.kinds
   return Object.entries(state).flatMap(([name, value]) => {
-    if (!holdsNestedProtocols(name, value)) return `${prefix}${name}: ${abbreviate(value, length)}`
-    return Object.entries(value).flatMap(([kind, instances]) =>
-      Object.entries(instances).flatMap(([id, instance]) =>
-        listFields(instance.state, `${prefix}${`${kind} ${id}`.trimEnd()}.`, length),
-      ),
-    )
+    // `parts` holds the nested protocols, by kind and id.
+    if (name !== 'parts' || kinds === undefined)
+      return `${prefix}${name}: ${abbreviate(value, length)}`
+    return Object.entries(value ?? {}).flatMap(([kind, instances]) => {
+      const nested = kinds.find((each) => each.name === kind)?.definition
+      return Object.entries(instances ?? {}).flatMap(([id, instance]) =>
+        listFields(instance?.state ?? {}, nested, `${prefix}${`${kind} ${id}`.trimEnd()}.`, length),
+      )
+    })
   })
 }

@@ -1,8 +1,9 @@
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { classify, isObject } from '../../simulator/data/kind.ts'
 import { createTrackedProxy } from '../../simulator/data/tracked-proxy.ts'
+import type { NodeDefinition, PartDescriptor } from '../../simulator/node/definition.ts'
 import { abbreviate } from '../../simulator/trace/abbreviate.ts'
-import { formatFieldName, holdsNestedProtocols } from '../../simulator/trace/state-changes.ts'
+import { formatFieldName } from '../../simulator/trace/state-changes.ts'
 
 export interface Read {
   /** If it is an object, it may have changed since. */
@@ -28,6 +29,8 @@ interface Position {
    * protocol's name, then its instance id. `null` at any other position.
    */
   readonly partNames: readonly string[] | null
+  /** The nested protocols of the state that is at this position, or whose `parts` it is in. */
+  readonly partKinds?: readonly PartDescriptor[] | undefined
 }
 
 /**
@@ -51,18 +54,17 @@ export class ReadTracker {
         // `JSON.stringify` looks for `toJSON` in every object.
         if (typeof name === 'symbol' || typeof value === 'function' || name === 'toJSON')
           return value
-        if (Array.isArray(target) && name === 'length') return value
-        const position = this.locate(target, name, value)
+        const isArray = Array.isArray(target)
+        if (isArray && name === 'length') return value
+        const position = descend(this.positions.get(target)!, name, isArray)
         // A record counts as read only where its fields are.
         if (!isContainer(value) || Array.isArray(value) || Object.isFrozen(value))
           this.add(position, value)
         return Object.isFrozen(target) ? value : this.wrap(value, position)
       },
       has: (target, name) => {
-        if (typeof name === 'string' && !Array.isArray(target)) {
-          const value: unknown = Reflect.get(target, name)
-          this.add(this.locate(target, name, value), value)
-        }
+        if (typeof name === 'string' && !Array.isArray(target))
+          this.add(descend(this.positions.get(target)!, name, false), Reflect.get(target, name))
         return Reflect.has(target, name)
       },
       ownKeys: (target) => {
@@ -70,7 +72,7 @@ export class ReadTracker {
         return Reflect.ownKeys(target)
       },
       set: (target, name, value) => {
-        const { path } = this.locate(target, String(name), value)
+        const { path } = descend(this.positions.get(target)!, String(name), Array.isArray(target))
         this.writtenPaths.add(path)
         return Reflect.set(target, name, this.targets.get(value) ?? value)
       },
@@ -78,8 +80,8 @@ export class ReadTracker {
   }
 
   /** Returns a proxy of a node's state. */
-  watch<State>(node: string, state: State): State {
-    return this.wrap(state, { node, path: '', partNames: null }) as State
+  watch<State>(node: string, state: State, { holding }: NodeDefinition): State {
+    return this.wrap(state, { node, path: '', partNames: null, partKinds: holding?.kinds }) as State
   }
 
   /** Runs `body`, and adds what it reads to `reads`, by node. */
@@ -91,14 +93,6 @@ export class ReadTracker {
     } finally {
       this.currentReads = null
     }
-  }
-
-  private locate(target: object, name: string, value: unknown): Position {
-    const parent = this.positions.get(target)!
-    return parent.partNames === null &&
-      this.withoutRecording(() => holdsNestedProtocols(name, value))
-      ? { ...parent, partNames: [] }
-      : descend(parent, name, Array.isArray(target))
   }
 
   private wrap(value: unknown, position: Position): unknown {
@@ -120,16 +114,10 @@ export class ReadTracker {
     const reads = getOrCreate(all, node, () => new Map())
     if (reads.has(path) || reads.size >= readsMax) return
     if (listEnclosingPaths(path).some((outer) => this.writtenPaths.has(outer))) return
-    reads.set(path, { value, text: this.withoutRecording(() => abbreviate(value, valueLength)) })
-  }
-
-  /** Inspecting a value may pass through proxies that were stored in the state. */
-  private withoutRecording<Result>(inspect: () => Result): Result {
-    const reads = this.currentReads
+    // Formatting may pass through proxies that were stored in the state.
     this.currentReads = null
-    const result = inspect()
-    this.currentReads = reads
-    return result
+    reads.set(path, { value, text: abbreviate(value, valueLength) })
+    this.currentReads = all
   }
 }
 
@@ -137,15 +125,24 @@ function isContainer(value: unknown): value is object {
   return isObject(value) && (Array.isArray(value) || classify(value) === 'record')
 }
 
-/** Returns the position of a field or element. */
-function descend({ node, path, partNames }: Position, name: string, isIndex: boolean): Position {
+/** Returns the position of a field or element. `state.parts` holds a node's nested protocols. */
+function descend(parent: Position, name: string, isIndex: boolean): Position {
+  const { node, path, partNames, partKinds } = parent
   const join = (child: string) => `${path}${path === '' ? '' : '.'}${formatFieldName(child)}`
+  if (partNames === null && name === 'parts' && partKinds !== undefined)
+    return { node, path, partNames: [], partKinds }
   if (partNames === null)
     return { node, path: isIndex ? `${path}[${name}]` : join(name), partNames }
   // `state.parts[kind][id].state` is named `kind id`.
   if (partNames.length < 2 || name !== 'state')
-    return { node, path, partNames: [...partNames, name] }
-  return { node, path: join(partNames.join(' ').trimEnd()), partNames: null }
+    return { node, path, partNames: [...partNames, name], partKinds }
+  const nested = partKinds?.find((kind) => kind.name === partNames[0])?.definition
+  return {
+    node,
+    path: join(partNames.join(' ').trimEnd()),
+    partNames: null,
+    partKinds: nested?.holding?.kinds,
+  }
 }
 
 /** Returns a path and those of the objects that contain it: `a.b[0]`, `a.b`, `a`. */

@@ -114,9 +114,9 @@ function listChanges(before: unknown, after: unknown, field: Field): Change[] {
     const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])]
     return keys.flatMap((key) =>
       depth === 0 &&
-      holdsNestedProtocols(key, before[key]) &&
-      holdsNestedProtocols(key, after[key]) &&
-      equal(Object.keys(before[key]), Object.keys(after[key]))
+      key === 'parts' &&
+      isNestedProtocolState(before[key]) &&
+      isNestedProtocolState(after[key])
         ? listNestedChanges(before[key], after[key], field)
         : listChanges(before[key], after[key], descend(field, key)),
     )
@@ -175,9 +175,13 @@ function listNestedChanges(
   after: ParentState['parts'],
   parent: Field,
 ): Change[] {
-  return Object.entries(after).flatMap(([kind, instances]) => {
-    const earlier = before[kind]!
+  return Object.keys({ ...after, ...before }).flatMap((kind) => {
+    const earlier = before[kind] ?? {}
+    const instances = after[kind] ?? {}
     const ids = new Set([...Object.keys(earlier), ...Object.keys(instances)])
+    // An empty record may also belong to a user's own field named `parts`.
+    if (ids.size === 0)
+      return listChanges(before[kind], after[kind], descend(descend(parent, 'parts'), kind))
     return [...ids].flatMap((id) => {
       const field = { ...descend(parent, id === '' ? kind : `${kind} ${id}`), depth: 0 }
       return listChanges(earlier[id]?.state, instances[id]?.state, field)
@@ -185,12 +189,9 @@ function listNestedChanges(
   })
 }
 
-/** Whether a state's field holds nested protocols. A node without any may use the same name. */
-export function holdsNestedProtocols(name: string, value: unknown): value is ParentState['parts'] {
+function isNestedProtocolState(value: unknown): value is ParentState['parts'] {
   return (
-    name === 'parts' &&
     isRecord(value) &&
-    Object.keys(value).length > 0 &&
     Object.values(value).every(
       (instances) => isRecord(instances) && Object.values(instances).every(isPartInstance),
     )

@@ -56,6 +56,7 @@ it.each([
   [2, '2'],
   [null, 'null'],
   [{}, '{}'],
+  [{ a: {} }, '{a: {}}'],
   [{ a: 1 }, '{a: 1}'],
 ])("the final state includes a user's own field named parts: %j", (parts, text) => {
   const upload = defineNode('upload', {
