@@ -56,6 +56,7 @@ export async function measureTimeToVerdict(name: string): Promise<number> {
   // Node.js 20 reads these certificates at startup, which can take twice as long as the startup
   // itself.
   const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined }
+  // vitest prints the failure on stderr, and its summary on stdout.
   const start = () => spawn(`exec ${command} 2>&1`, { cwd, env, shell: true })
   let child = start()
   try {

@@ -36,7 +36,9 @@ it('an endless run times out and restores the real clock, timers and Math.random
 it('after a timeout, the thread no longer reports that it runs user code', { tags: 'slow' }, () => {
   const status = new Int32Array(activityLayout.length)
   const previous = publishActivity(status)
-  onTestFinished(() => void publishActivity(previous))
+  onTestFinished(() => {
+    publishActivity(previous)
+  })
   expect(runWithTimeout(() => withDeterminismGuard(loopForever), 0)).toBeNull()
   expect(status[activityLayout.activityIndex]).toBe(activities.internal)
 })
