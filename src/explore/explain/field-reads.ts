@@ -100,6 +100,9 @@ export function findPropertyReads(
   const events: number[] = []
   let last = new Map<string, Reads>()
   let watchedNodes: WatchedNodes = []
+  // An upgrade replaces a node's spec, but a monitor may read states before the rerun exists.
+  let hosts: Simulation['hosts'] = []
+  const getSpec = ({ id, index }: NodeView) => hosts[index]?.spec ?? scenario.nodes[id]!
   const record = <Result>(evaluate: () => Result): Result => {
     const reads = new Map<string, Reads>()
     const result = tracker.record(reads, evaluate)
@@ -122,8 +125,7 @@ export function findPropertyReads(
   const isStateless = rule?.type === 'state' || rule?.type === 'progress'
   const monitor: Property['monitor'] = (nodes) => {
     watchedNodes = nodes.map((node) => {
-      const { definition } = scenario.nodes[node.id]!
-      const get = () => tracker.watch(node.id, node.state, definition)
+      const get = () => tracker.watch(node.id, node.state, getSpec(node).definition)
       return Object.create(node, { state: { get } })
     })
     // A predicate on one state is evaluated once, at the end.
@@ -147,6 +149,7 @@ export function findPropertyReads(
   }
   const probed = { ...scenario, holds: [{ ...property, monitor }] }
   const simulation = createRerun(probed, run, options, { record: property.readsTrace === true })
+  hosts = simulation.hosts
   if (!isReproduced(simulation, run, options)) return none
   try {
     if (isStateless) record(() => rule.begin(watchedNodes)())

@@ -1,4 +1,15 @@
-import { always, defineNode, explain, explanationText, ms, scenario, simulate } from 'lightcone'
+import {
+  always,
+  at,
+  defineNode,
+  explain,
+  explanationText,
+  ms,
+  part,
+  scenario,
+  simulate,
+  upgrade,
+} from 'lightcone'
 import { expect, it } from 'vitest'
 import { describeCause } from '../../../src/explore/explain/states-read.ts'
 
@@ -69,4 +80,20 @@ it.each([
   const world = scenario({ title: 'Upload', nodes: { n1: upload() }, until: ms(1), holds })
   const explanation = explain(world, simulate(world, { seed: 1 }).plan, 'open')
   expect(explanationText(explanation, { full: true })).toContain(`{parts: ${text}, done: true}`)
+})
+
+it('names a nested protocol that an upgrade has added', () => {
+  const log = part('log', defineNode('log', { initial: () => ({ term: 2 }) }))
+  const oldServer = defineNode('server', { initial: () => ({}) })
+  const newServer = defineNode('server', { parts: [log], initial: () => ({}) })
+  const world = scenario({
+    title: 'Upgrade',
+    nodes: { n1: oldServer() },
+    versions: { v2: newServer() },
+    faults: [at(ms(1), upgrade('n1', 'v2', { lasts: ms(1) }))],
+    until: ms(5),
+    holds: [always('first term', oldServer, ([state]) => state?.parts?.log[''].state.term !== 2)],
+  })
+  const explanation = explain(world, simulate(world, { seed: 1 }).plan, 'first term')
+  expect(explanationText(explanation)).toContain('The property read n1 {log.term: 2}')
 })
