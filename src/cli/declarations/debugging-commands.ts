@@ -97,7 +97,7 @@ export function addDebugCommands(program: Command): void {
     )
     .option(
       '--jobs <threads>',
-      'threads for a breadth-first search (default: one per core, if that is faster)',
+      'threads for a breadth-first search (default: one per core, for long searches)',
     )
     .option(
       '--without <reduction>',
