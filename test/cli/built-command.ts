@@ -50,7 +50,7 @@ export class BuiltCommand {
   /** The file that Node runs. */
   readonly main = join(builtPackage(), 'dist/cli/main.js')
   /** With this, lightcone counts as installed globally and prints `npx lightcone` commands. */
-  private readonly installation = { npm_config_prefix: join(this.main, '../../..') }
+  readonly installation = { npm_config_prefix: join(this.main, '../../..') }
 
   write(path: string, text: string): void {
     const file = join(this.folder, path)

@@ -11,8 +11,11 @@ export class BackgroundCommand {
   err = ''
   private readonly process: ChildProcessWithoutNullStreams
 
-  constructor({ main, folder }: BuiltCommand, line: string, from = '.') {
-    this.process = spawn(process.execPath, [main, ...line.split(' ')], { cwd: join(folder, from) })
+  constructor({ main, folder, installation }: BuiltCommand, line: string, from = '.') {
+    this.process = spawn(process.execPath, [main, ...line.split(' ')], {
+      cwd: join(folder, from),
+      env: { ...process.env, ...installation },
+    })
     for (const name of ['out', 'err'] as const)
       this.process[`std${name}`].setEncoding('utf8').on('data', (text: string) => {
         this[name] += text

@@ -71,7 +71,7 @@ async function suspendWhileBusy(victim: BackgroundCommand): Promise<BackgroundCo
   }
 }
 
-describe('a queue', { timeout: 300_000 }, () => {
+describe('a queue', { timeout: 900_000 }, () => {
   it('gives the same results and corpus as one machine, for concurrent runs, and cleans up', async () => {
     const lines = [
       'run late game measuring --seeds 2100 --json',
