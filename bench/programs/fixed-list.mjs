@@ -2,7 +2,7 @@
 // request, among generated operations of which none may be removed.
 import 'lightcone/hermetic'
 import { createServer } from 'node:http'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { serviceFaults } from 'lightcone'
 import { simulated } from 'lightcone/inline'
 

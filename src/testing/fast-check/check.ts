@@ -50,6 +50,7 @@ import {
   InvalidAssertion,
   type PlanResults,
   ReturnedFalse,
+  requireVerdict,
   runPlans,
   toPredicate,
 } from './plan-runs.ts'
@@ -107,6 +108,7 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
   context.campaign.countDepartures()
   replayCorpus(context, varied)
   const results = runStages(context)
+  requireVerdict(results)
   if (!results.failed) {
     if (typeof assert !== 'function' && !results.interrupted) concludePassing(context)
     const scriptRuns = Array.from(listSeeds(1, Math.min(runs, scriptRunsMax)), (seed) => ({ seed }))
@@ -117,10 +119,9 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
     return
   }
   printDiagnostics(scenario, context.campaign.batch.diagnostics)
-  if (results.counterexample === null) throw new Error(fc.defaultReportMessage(results))
   if (results.errorInstance instanceof InvalidAssertion) throw results.errorInstance
   const found = describeFailingPlan(results, context.options)
-  const announcement = announce(context, results.counterexample[0], found, results.errorInstance)
+  const announcement = announce(context, results.counterexample![0], found, results.errorInstance)
   // Only fast-check can shrink what the user has built around `plans`, such as a cluster's size.
   const shrunk = findPlanSource(given) ? undefined : shrinkPlan(context, results)
   const { counterexample, errorInstance } = shrunk ?? results

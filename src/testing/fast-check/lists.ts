@@ -1,5 +1,6 @@
 import * as fc from 'fast-check'
 import { attachShrinks, type Operations } from '../../explore/shrink/generated-operations.ts'
+import { toStream } from './compatibility.ts'
 
 /** The constraints on generated lists, and how their items shrink. */
 interface ListRules<Item> {
@@ -58,13 +59,12 @@ class ListArbitrary<Item> extends fc.Arbitrary<Item[]> {
   }
 
   override shrink(list: Item[]): fc.Stream<fc.Value<Item[]>> {
-    return fc
-      .stream(this.candidates(list))
+    return toStream(this.candidates(list))
       .filter(this.rules.accepts)
       .map((value) => new fc.Value(value, undefined))
   }
 
-  private *candidates(list: readonly Item[]): IterableIterator<Item[]> {
+  private *candidates(list: readonly Item[]): Generator<Item[]> {
     const { simplify, sort } = this.rules
     if (list.length > 1) yield []
     for (let size = Math.max(1, list.length >> 1); size >= 1 && list.length > 0; size >>= 1)

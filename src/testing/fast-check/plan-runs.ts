@@ -10,6 +10,7 @@ import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import type { ScenarioTest } from '../scenario-test.ts'
 import type { CheckOptions } from './check-options.ts'
+import { checkSynchronously } from './compatibility.ts'
 
 export interface CheckContext extends ScenarioTest {
   readonly plans: fc.Arbitrary<Plan>
@@ -30,11 +31,23 @@ export function runPlans(
   execute = (plan: Plan): Run | null => campaign.run(plan),
 ): PlanResults {
   const { runs, seed } = options
-  const property = fc.property(plans, (generated) => {
+  const predicate = (generated: Plan) => {
     const run = execute(generated)
     if (run !== null && !passes(run)) throw new ReturnedFalse()
-  })
-  return fc.check(property, { numRuns: runs, ...(seed !== undefined && { seed }), ...parameters })
+  }
+  const defaults = { numRuns: runs, ...(seed !== undefined && { seed }) }
+  return checkSynchronously(plans, predicate, { ...defaults, ...parameters })
+}
+
+/** @throws Error if fast-check gave up without a counterexample, or before any plan passed. */
+export function requireVerdict(results: PlanResults): void {
+  const { failed, interrupted, counterexample, numRuns, numSkips, seed } = results
+  if (counterexample !== null || !(failed || (interrupted && numRuns === 0))) return
+  const advice =
+    numSkips > 0
+      ? `It had too many pre-condition failures (${numSkips}); constrain the plans, instead of rejecting them with fc.pre.`
+      : 'It was interrupted; raise its time limit.'
+  throw new Error(`fast-check gave up after ${numRuns} passing plans (seed ${seed}). ${advice}`)
 }
 
 export class ReturnedFalse extends Error {
@@ -56,7 +69,7 @@ export function toPredicate(assert: (run: Run) => unknown): (run: Run) => boolea
       // Suppress the unhandled rejection, so that only the error below is reported.
       Promise.resolve(result).catch(() => undefined)
       throw new InvalidAssertion(
-        'Expected check({ assert }) to be synchronous, got a promise. Remove async, or use fc.assert(fc.asyncProperty(plans(scenario), …)).',
+        'Expected check({ assert }) to be synchronous, got a promise. Remove async, or use await fc.assert(fc.asyncProperty(plans(scenario), …)).',
       )
     }
     // `(run) => expect(…).toBe(…)` returns a Chai assertion, which would have thrown had it failed.

@@ -9,6 +9,7 @@ import { createDefaultLimit } from '../../runner/reports/budgeted-explanation.ts
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
+import { interruptProperty } from './compatibility.ts'
 import { type CheckContext, type PlanResults, runPlans } from './plan-runs.ts'
 import { findPlanScenario } from './plans.ts'
 
@@ -59,15 +60,15 @@ function hasSmallerParameters(plan: Plan, other: Plan, names: string[]): boolean
 function createSearch(context: CheckContext, budget: Micros | undefined): Search {
   const { scenario } = context
   const start = performance.now()
-  const isOver = budget === undefined ? createDefaultLimit(scenario) : () => false
+  const isOver =
+    budget === undefined
+      ? createDefaultLimit(scenario)
+      : () => performance.now() - start >= budget / 1000
   let events = 0
   return (parameters, isCandidate = () => true) => {
-    const timeLimit = budget !== undefined && {
-      interruptAfterTimeLimit: budget / 1000 - (performance.now() - start),
-    }
-    const results = runPlans(context, { ...parameters, ...timeLimit }, (plan) => {
-      // fast-check has no limit on work, so pass the plans that come after it has been spent.
-      if (!isCandidate(plan) || isOver(events)) return null
+    const results = runPlans(context, parameters, (plan) => {
+      if (!isCandidate(plan)) return null
+      if (isOver(events)) interruptProperty()
       const run = simulate(scenario, { plan })
       events = run.events
       return run

@@ -2,13 +2,14 @@
 // `plans` made them. An arbitrary that the user has mapped, filtered or chained is opaque, but each
 // of its plans is still recognized.
 
-import * as fc from 'fast-check'
+import type * as fc from 'fast-check'
 import { equal } from '../../simulator/data/equal.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario, Swarm } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { findPlanScenario, findPlanSource } from './plans.ts'
+import { drawSample } from './sampling.ts'
 
 const sampleCount = 30
 
@@ -16,7 +17,9 @@ const sampleCount = 30
 export function findVariedParameters(scenario: Scenario, arbitrary: fc.Arbitrary<Plan>): Swarm {
   const fixed = Object.keys(scenario.variable?.fixed ?? {})
   if (fixed.length === 0 || findPlanSource(arbitrary) !== undefined) return {}
-  const sources = fc.sample(arbitrary, { seed: 1, numRuns: sampleCount }).map(findPlanScenario)
+  const sources = Array.from({ length: sampleCount }, (_, index) =>
+    findPlanScenario(drawSample<Plan>(arbitrary, `${index}`).value),
+  )
   const entries = fixed.map((name) => {
     const values = sources.flatMap((source) => source?.variable?.parameters[name] ?? [])
     return [name, [...new Set(values)]] as const

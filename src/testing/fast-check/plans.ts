@@ -68,7 +68,8 @@ export function findPlanScenario(plan: Plan): Scenario | undefined {
  *
  * @example
  * ```ts
- * fc.assert(fc.property(plans(lock), (plan) => simulate(lock, { plan }).verdict === 'passed'))
+ * const passes = (plan: Plan) => simulate(lock, { plan }).verdict === 'passed'
+ * await fc.assert(fc.property(plans(lock), passes))
  * ```
  */
 export function plans(scenario: Scenario, constraints: PlanConstraints = {}): fc.Arbitrary<Plan> {
