@@ -2,9 +2,11 @@ import { describe, expect, it } from 'vitest'
 import { explain } from '../../../src/explore/explain/explain.ts'
 import { shrink } from '../../../src/explore/shrink/shrink.ts'
 import { always } from '../../../src/simulator/checkers/always.ts'
+import { alwaysStep } from '../../../src/simulator/checkers/always-step.ts'
 import { eventually } from '../../../src/simulator/checkers/eventually.ts'
 import type { Property } from '../../../src/simulator/checkers/property.ts'
 import { at, crash, restart } from '../../../src/simulator/faults/fault.ts'
+import { UsageError } from '../../../src/simulator/kernel/errors.ts'
 import { ms, seconds } from '../../../src/simulator/kernel/time.ts'
 import { cluster, defineNode, defineProgram } from '../../../src/simulator/node/define-node.ts'
 import { scenario } from '../../../src/simulator/simulation/scenario/define-scenario.ts'
@@ -88,6 +90,21 @@ it('keeps a node without which the property fails from the start', () => {
   const { plan } = shrink(lost, planOf(lost, 1), somebodyHolds.name)
   expect(plan.nodes).toContain('n1')
   expect(plan.faults.map(({ fault }) => 'node' in fault && fault.node)).toEqual(['n1'])
+})
+
+it('keeps a node without which a view of the initial states throws', () => {
+  const holds = [
+    alwaysStep(
+      'no ping is counted',
+      { server, client },
+      (all) => all.server[0].pings + all.client[0].served,
+      (before, after) => after === before,
+    ),
+  ]
+  const counted = { ...createScenario([]), holds }
+  const plan = planOf(counted, 1)
+  expect(shrink(counted, plan, 'no ping is counted').plan.nodes).toEqual(['server', 'client'])
+  expect(() => simulate(counted, { plan: { ...plan, nodes: ['client'] } })).toThrow(UsageError)
 })
 
 it('check keeps the operations that a liveness property needs', () => {

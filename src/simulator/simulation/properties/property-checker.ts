@@ -116,7 +116,8 @@ export class PropertyChecker {
     this.views = nodes
     this.isLastOutput = scenario.endCondition?.(nodes)
     const track = (property: Property, expected: boolean): TrackedProperty => {
-      const monitor = property.monitor(nodes)
+      // A monitor may evaluate a view of the initial states.
+      const monitor = callMonitor({ property }, () => property.monitor(nodes))
       const { reads: readMask = allDirty } = property
       const exercisedPerSkip = property.unread === 'nothing at risk' ? 0 : 1
       // `isAttentive` reports whether the monitor still needs state changes.
@@ -355,7 +356,7 @@ export class PropertyChecker {
   /** @param events Number of events handled; each one exercises `no-crash`. */
   report(events: number): PropertyReport[] {
     return this.properties.map(({ property, monitor, skipped, violated }) => {
-      const measured = monitor.measured?.()
+      const measured = callMonitor({ property }, () => monitor.measured?.())
       return {
         name: property.name,
         type: property.type,
@@ -437,7 +438,10 @@ function notifyMonitor(view: InstanceView, tracked: TrackedProperty, now: Micros
 }
 
 /** @throws UsageError naming the property, if its monitor throws. */
-function callMonitor<Result>(tracked: TrackedProperty, call: () => Result): Result {
+function callMonitor<Result>(
+  tracked: Pick<TrackedProperty, 'property'>,
+  call: () => Result,
+): Result {
   try {
     return call()
   } catch (error) {
@@ -445,7 +449,10 @@ function callMonitor<Result>(tracked: TrackedProperty, call: () => Result): Resu
   }
 }
 
-function toPropertyError({ property }: TrackedProperty, error: unknown): UsageError {
+function toPropertyError(
+  { property }: Pick<TrackedProperty, 'property'>,
+  error: unknown,
+): UsageError {
   if (error instanceof UsageError) return error
   return new UsageError(
     `Expected the property '${property.name}' to return a result for every state, but it threw ${String(error)}; states can be anything a handler leaves, and nodes that are down count with what a restart would begin with.`,
