@@ -23,7 +23,7 @@ import { Simulation } from '../../simulator/simulation/simulation.ts'
 import type { TraceEvent } from '../../simulator/trace/journal.ts'
 import { listPrograms } from '../guided/allowed-faults.ts'
 import { objectsPerEvent } from '../run-costs.ts'
-import { minimise } from '../shrink/minimise.ts'
+import { minimize } from '../shrink/minimize.ts'
 import { failsBySilence } from '../shrink/silence.ts'
 import { recordSteps } from '../steps/record-steps.ts'
 import { omitHistoryPositions, type SliceOptions, sliceSteps } from '../steps/slice.ts'
@@ -98,16 +98,16 @@ export function computeCausalSlice(
     )
   }
   if (!failsWith(candidates, 'copied')) return undefined
-  const minimiseWith = (messages: 'trusted' | 'copied') =>
-    minimise(
+  const minimizeWith = (messages: 'trusted' | 'copied') =>
+    minimize(
       candidates,
       (candidateSubset) => failsWith(candidateSubset, messages),
       () => workSpent > workBudget || stop(),
     )
   // Passing messages by reference (`trusted`) is faster, but only copying isolates node states, so
   // verify the result with copies.
-  const found = minimiseWith('trusted')
-  const needed = failsWith(found, 'copied') ? found : minimiseWith('copied')
+  const found = minimizeWith('trusted')
+  const needed = failsWith(found, 'copied') ? found : minimizeWith('copied')
   return { events: new Set(needed.map(({ index }) => index)), isProved: false }
 }
 

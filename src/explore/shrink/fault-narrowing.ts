@@ -9,7 +9,7 @@ import type { Micros } from '../../simulator/kernel/time.ts'
 import { Simulation } from '../../simulator/simulation/simulation.ts'
 import { filterByFault, type NamedSend } from '../regression/named-sends.ts'
 import type { BestPlan, ShrinkContext } from './best-plan.ts'
-import { minimise } from './minimise.ts'
+import { minimize } from './minimize.ts'
 import { fewEntriesMax } from './plan-size.ts'
 
 interface Transit extends NamedSend {
@@ -65,7 +65,7 @@ export class FaultNarrower {
       return named.length > 0 && best.stillFails(toPlan(named))
     }
     if (candidates.length > candidatesMax || !fails(candidates)) return false
-    const needed = minimise(candidates, fails, () => trialCount >= trialsMax || best.stop())
+    const needed = minimize(candidates, fails, () => trialCount >= trialsMax || best.stop())
     return needed.length <= namedFaultsMax && best.accept(toPlan(needed))
   }
 

@@ -14,7 +14,7 @@ import {
   type TimedOperation,
   timeOperations,
 } from './idle-operations.ts'
-import { minimise } from './minimise.ts'
+import { minimize } from './minimize.ts'
 import { fewEntriesMax } from './plan-size.ts'
 
 /** The most shrinks between two runs. Only runs use the budget, and shrinks may be endless. */
@@ -44,7 +44,7 @@ export class OperationShrinker {
     const stop = () => !this.aligner.canAlign(best.plan) || best.stop()
     for (const [client, operations] of Object.entries(plan.operations))
       if (operations.length > 0 && findShrinks(operations) === undefined && !stop())
-        minimise(operations, (subset) => this.accept(client, subset), stop)
+        minimize(operations, (subset) => this.accept(client, subset), stop)
     return best.plan !== plan
   }
 
@@ -71,7 +71,7 @@ export class OperationShrinker {
         return rejections === 0
       }
       if (timed !== null)
-        minimise(timed, accept, () => rejections > 2 * fewEntriesMax || best.stop())
+        minimize(timed, accept, () => rejections > 2 * fewEntriesMax || best.stop())
       busyCounts.set(client, best.plan.operations[client]!.length)
     }
   }

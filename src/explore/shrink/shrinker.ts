@@ -26,7 +26,7 @@ import {
   listOperationCuts,
   pinGroupings,
 } from './likely-cuts.ts'
-import { minimise } from './minimise.ts'
+import { minimize } from './minimize.ts'
 import { OperationShrinker } from './operation-shrinker.ts'
 import { fewEntriesMax, measurePlan } from './plan-size.ts'
 import { getFirstFaultTime, listEarlierVariants, listSimplerTimes } from './simplifications.ts'
@@ -37,7 +37,7 @@ export class Shrinker {
   /** Faults are moved again only once some have been removed. */
   private faultCountWhenMoved = 0
   /** The kinds of entries that delta debugging has been through once. */
-  private readonly minimised = new Set<string>()
+  private readonly minimized = new Set<string>()
   private readonly context: ShrinkContext
   private readonly best: BestPlan
   private readonly operations: OperationShrinker
@@ -233,7 +233,7 @@ export class Shrinker {
     const groupings = faultGroupings.map(
       (getGroup) => (part: Part) => ('fault' in part ? getGroup(part.fault) : 'conditional'),
     )
-    this.minimiseEntries<Part>('faults', [...timed, ...conditional], withFaults, groupings)
+    this.minimizeEntries<Part>('faults', [...timed, ...conditional], withFaults, groupings)
   }
 
   /** Earlier faults give shorter traces. */
@@ -264,7 +264,7 @@ export class Shrinker {
       ...plan,
       operations: { ...plan.operations, ...groupOperations(clients, parts) },
     })
-    this.minimiseEntries('operations', all, withOperations, [({ node }) => node])
+    this.minimizeEntries('operations', all, withOperations, [({ node }) => node])
   }
 
   private removeNodes(): void {
@@ -282,7 +282,7 @@ export class Shrinker {
       return { ...plan, nodes: nodes.filter((id) => isNeeded(id) || kept.has(id)) }
     }
     const others = nodes.filter((id) => !isNeeded(id))
-    this.minimiseEntries('nodes', others, withNodes)
+    this.minimizeEntries('nodes', others, withNodes)
   }
 
   /**
@@ -309,21 +309,21 @@ export class Shrinker {
     const { network } = plan
     if (!network) return
     const withPins = (pins: readonly Pin[]) => ({ ...plan, network: { ...network, pins } })
-    this.minimiseEntries('pins', network.pins, withPins, pinGroupings)
+    this.minimizeEntries('pins', network.pins, withPins, pinGroupings)
   }
 
   private removeTimerPins(): void {
     const plan = this.best.plan
     if (plan.timers === undefined) return
     const { timers: all, ...rest } = plan
-    this.minimiseEntries('timers', all, (timers) =>
+    this.minimizeEntries('timers', all, (timers) =>
       timers.length === 0 ? rest : { ...rest, timers },
     )
   }
 
   private removePinnedDraws(): void {
     const { draws = {}, ...rest } = this.best.plan
-    this.minimiseEntries('draws', Object.entries(draws), (kept) =>
+    this.minimizeEntries('draws', Object.entries(draws), (kept) =>
       kept.length === 0 ? rest : { ...rest, draws: Object.fromEntries(kept) },
     )
   }
@@ -332,15 +332,15 @@ export class Shrinker {
    * Removes whole groups of entries, and then any by delta debugging. Entries that have survived
    * that once are unlikely to go in large chunks.
    */
-  private minimiseEntries<Part>(
+  private minimizeEntries<Part>(
     kind: string,
     parts: readonly Part[],
     toPlan: (parts: readonly Part[]) => Plan,
     groupings: readonly ((part: Part) => unknown)[] = [],
   ): void {
     if (parts.length === 0 || this.best.accept(toPlan([]))) return
-    const isFirst = !this.minimised.has(kind)
-    this.minimised.add(kind)
+    const isFirst = !this.minimized.has(kind)
+    this.minimized.add(kind)
     let kept = parts
     for (const getGroup of isFirst ? groupings : [])
       for (const group of new Set(kept.map(getGroup))) {
@@ -349,7 +349,7 @@ export class Shrinker {
           kept = rest
       }
     const fails = (subset: readonly Part[]) => subset.length > 0 && this.best.accept(toPlan(subset))
-    minimise(kept, fails, () => this.best.stop(), isFirst ? undefined : 1)
+    minimize(kept, fails, () => this.best.stop(), isFirst ? undefined : 1)
   }
 }
 

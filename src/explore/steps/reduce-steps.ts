@@ -8,7 +8,7 @@ export interface Reduction {
 }
 
 /**
- * One round of delta debugging, from the last step to the first. Unlike `minimise`, it reads the
+ * One round of delta debugging, from the last step to the first. Unlike `minimize`, it reads the
  * list again after each removal, which may take other steps along or bring new ones.
  */
 export function removeChunks({ list, tryWithout, stop }: Reduction, sizeMax = Infinity): void {

@@ -12,7 +12,7 @@ import { type Pin, toPin } from '../../simulator/simulation/transport/pinned-net
 import { getSteeredEventCost } from '../run-costs.ts'
 import { findShrinks } from '../shrink/generated-operations.ts'
 import { allowsWaiting } from '../shrink/idle-operations.ts'
-import { minimise } from '../shrink/minimise.ts'
+import { minimize } from '../shrink/minimize.ts'
 import { ScenarioLimits } from '../shrink/scenario-limits.ts'
 import { restrictToProperty } from '../shrink/trial-runner.ts'
 import { findNeededEntries } from './needed-entries.ts'
@@ -210,7 +210,7 @@ class StepMinimizer {
     const { draws, ...undrawn } = best.current.plan
     if (draws !== undefined) accept(undrawn)
     const { timers = [], ...untimed } = best.current.plan
-    minimise(
+    minimize(
       timers,
       (kept) => accept(kept.length > 0 ? { ...untimed, timers: kept } : untimed),
       stop,
@@ -223,13 +223,13 @@ class StepMinimizer {
     const { pins } = plan.network!
     // Without a loss there is usually another step, so the other pins are tried first.
     const fixed = pins.filter((pin) => best.limits.isDisturbance(pin))
-    minimise(
+    minimize(
       pins.filter((pin) => !fixed.includes(pin)),
       (kept) => accept(withPins(pins.filter((pin) => fixed.includes(pin) || kept.includes(pin)))),
       stop,
     )
     if (length <= readableLength)
-      minimise(best.current.plan.network!.pins, (kept) => accept(withPins(kept)), stop, 1)
+      minimize(best.current.plan.network!.pins, (kept) => accept(withPins(kept)), stop, 1)
     return best.current.plan
   }
 

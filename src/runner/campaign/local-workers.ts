@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises'
 import type { Tinypool } from 'tinypool'
 import { loadScenario } from '../loader/scenario-loader.ts'
 import { SHORT_RUN_EVENTS } from '../threads/late-optimization.ts'
-import { runInSlices } from '../threads/main-thread.ts'
+import { runSequenceWithTimeout } from '../threads/main-thread.ts'
 import { shouldUseWorkerThreads } from '../threads/thread-policy.ts'
 import { createThreadPool, restoreUsageError } from '../threads/thread-pool.ts'
 import { isDebugging, resetVitals, startWatchdog } from '../threads/watchdog.ts'
@@ -100,7 +100,7 @@ export class LocalWorkers implements Required<Workers> {
     // Yield between tasks so that Ctrl-C, and the result of the last task, are handled.
     await setImmediate(undefined, { signal })
     if (!this.useMainThread) return null
-    const result = await runInSlices(iterateTask(await loadScenario(task.file), task), {
+    const result = await runSequenceWithTimeout(iterateTask(await loadScenario(task.file), task), {
       stall: task.stall,
       isShort: this.mainThreadEvents < SHORT_RUN_EVENTS,
       signal,

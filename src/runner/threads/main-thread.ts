@@ -67,7 +67,7 @@ interface SliceOptions {
  * Rejects once the signal is aborted.
  * @returns the sequence's result, or `null` on timeout
  */
-export async function runInSlices<Result>(
+export async function runSequenceWithTimeout<Result>(
   sequence: RunSequence<Result>,
   { stall, isShort, signal }: SliceOptions,
 ): Promise<Result | null> {
@@ -125,7 +125,7 @@ export async function tryRunInline<Task extends ScenarioTask, Progress, Result>(
     const start = () => work(scenario, { ...task, vitals: createVitals(), port: port2 })
     const started = runWithTimeout(start, stall)
     const result = await (isRunSequence<Result>(started)
-      ? runInSlices(started, { stall, isShort: true })
+      ? runSequenceWithTimeout(started, { stall, isShort: true })
       : started)
     // Yield to the event loop so that a pending Ctrl-C is handled.
     if (result === null) return await setImmediate(null)

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { runInSlices, runWithTimeout } from '../../../src/runner/threads/main-thread.ts'
+import { runSequenceWithTimeout, runWithTimeout } from '../../../src/runner/threads/main-thread.ts'
 import {
   activities,
   activityLayout,
@@ -48,5 +48,5 @@ it('a long sequence lets timers through between its runs, and ends at an abort',
     for (;;) yield
   }
   const options = { stall: 10_000, isShort: false, signal: AbortSignal.timeout(1) }
-  await expect(runInSlices(endless(), options)).rejects.toThrow('aborted')
+  await expect(runSequenceWithTimeout(endless(), options)).rejects.toThrow('aborted')
 })

@@ -1,10 +1,10 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { minimise } from '../../../src/explore/shrink/minimise.ts'
+import { minimize } from '../../../src/explore/shrink/minimize.ts'
 
 const never = () => false
 
-describe('minimise', () => {
+describe('minimize', () => {
   it('keeps exactly the necessary items, at any position', () => {
     const items = fc.integer({ min: 1, max: 60 }).chain((length) => {
       const all = Array.from({ length }, (_, index) => index)
@@ -13,7 +13,7 @@ describe('minimise', () => {
     fc.assert(
       fc.property(items, ([all, needed]) => {
         const fails = (subset: readonly number[]) => needed.every((item) => subset.includes(item))
-        expect(minimise(all, fails, never)).toEqual(needed)
+        expect(minimize(all, fails, never)).toEqual(needed)
       }),
     )
   })
@@ -26,7 +26,7 @@ describe('minimise', () => {
           const fails = (subset: readonly number[]) =>
             subset.reduce((sum, item) => sum + item, 0) % 3 === 1
           if (!fails(items)) return
-          const kept = minimise(items, fails, never)
+          const kept = minimize(items, fails, never)
           expect(fails(kept)).toBe(true)
           for (const index of kept.keys()) expect(fails(kept.toSpliced(index, 1))).toBe(false)
         },
@@ -40,7 +40,7 @@ describe('minimise', () => {
       calls++
       return subset.includes(700) && subset.includes(123)
     }
-    minimise(
+    minimize(
       Array.from({ length: 1_000 }, (_, index) => index),
       fails,
       never,
@@ -50,7 +50,7 @@ describe('minimise', () => {
 
   it('returns the best result so far when stopped', () => {
     let left = 5
-    const kept = minimise(
+    const kept = minimize(
       [1, 2, 3, 4, 5, 6, 7, 8],
       (subset) => subset.includes(8),
       () => left-- <= 0,

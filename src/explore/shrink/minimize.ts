@@ -4,7 +4,7 @@
  * never called with the full list. If `stop` returns true, the best result so far is returned.
  * @param chunkSize The number of items to remove at first.
  */
-export function minimise<Item>(
+export function minimize<Item>(
   items: readonly Item[],
   fails: (subset: readonly Item[]) => boolean,
   stop: () => boolean,
