@@ -86,8 +86,7 @@ export class Search implements SuccessorVisitor {
     this.system = this.model.system
     // The liveness properties.
     const { goals } = this.model
-    this.graph =
-      goals.length > 0 ? new StepGraph(this.system, goals, bounds.synchronous ?? false) : null
+    this.graph = goals.length > 0 ? new StepGraph(this.system, goals, bounds) : null
     this.scenario = scenario
     this.unreachedTargets = [...this.model.reachTargets]
     this.unreachedLabels = new Set(this.model.labels)

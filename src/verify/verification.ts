@@ -14,7 +14,9 @@ import { listCopyWarnings } from '../simulator/simulation/scenario/validate-scen
 import type { Gap } from './audit/calls.ts'
 import type { Counterexample, Witness } from './counterexample.ts'
 import { describeDrawnWorkload } from './drawn-workload.ts'
+import { describeAssumption } from './liveness/assumptions.ts'
 import type { BlockingBound } from './liveness/fair-components.ts'
+import type { LivenessLimits } from './liveness/liveness-counterexamples.ts'
 import type { VerifyProgress } from './progress.ts'
 import { deadlock } from './states/checked-model.ts'
 import { observesBacklogs } from './states/nodes/model-connections.ts'
@@ -85,7 +87,11 @@ export interface Verification extends VerifyProgress {
   readonly diagnostics?: readonly ReportedDiagnostic[]
   /** The messages of `diagnostics` other than notes, if the search has passed. */
   readonly warnings?: readonly string[]
-  /** @deprecated Always absent: a verdict rests on no assumptions. */
+  /**
+   * What the verified liveness properties need besides weak fairness, and a run does not guarantee:
+   * `'redelivery'`, `'strong fairness'` or `'timer expiry'`. Absent if they need nothing. For each,
+   * a note in `diagnostics` gives its meaning and the properties.
+   */
   readonly assumptions?: readonly string[]
 }
 
@@ -112,7 +118,7 @@ export function createVerification(
   violations: readonly Counterexample[],
   witnesses: readonly Witness[],
   seed: string,
-  unsettled: Verification['unsettled'] = {},
+  { unsettled, assumed }: LivenessLimits = { unsettled: {}, assumed: new Map() },
 ): Verification {
   const { progress, ends, handlerRuns } = outcome
   const searchBound =
@@ -163,7 +169,12 @@ export function createVerification(
     )
   if (!hasUnexpected && verdict !== 'undecided')
     found.push(...describeDrawnWorkload(scenario, seed))
-  const diagnostics = applyLevels(found, scenario.diagnostics)
+  const assumptionNotes = [...assumed].flatMap(([assumption, names]) => {
+    const decided = [...names].filter((name) => !violated.has(name) && decide(name) !== 'undecided')
+    return decided.length > 0 ? describeAssumption(assumption, decided) : []
+  })
+  const assumptions = assumptionNotes.map(({ subject }) => subject).sort()
+  const diagnostics = applyLevels([...found, ...assumptionNotes], scenario.diagnostics)
   const warnings = diagnostics.filter(({ level }) => level !== 'note').map(({ message }) => message)
   return {
     ...progress,
@@ -181,6 +192,7 @@ export function createVerification(
     handlerRuns,
     collision: (states * states) / 2 / 4_294_967_296 / 4_294_967_296,
     seed,
+    ...(assumptions.length > 0 && { assumptions }),
     ...(diagnostics.length > 0 && { diagnostics }),
     ...(warnings.length > 0 && hasPassed && { warnings }),
   }

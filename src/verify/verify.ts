@@ -45,7 +45,7 @@ const statesPerHandlerRun = 32
  * Model-checks a scenario: explores every order of deliveries, timeouts, losses, duplications,
  * crashes and restarts within its `verify` bounds. The real handlers run, once for each pair of
  * node state and input. Liveness properties are checked under weak fairness: every step that stays
- * enabled, except a fault, is eventually taken.
+ * enabled, except a fault, is eventually taken. A timer that is set again and again need not fire.
  *
  * @throws UsageError if the scenario has no bounds or uses a feature that cannot be model-checked.
  * @example
@@ -210,7 +210,7 @@ function verifyInOrder(order: OrderName, original: Scenario, options: SearchOpti
   const violations = search.violations.map((finding) =>
     createCounterexample(setup, search.model, finding, search.traceToFinding(finding)),
   )
-  const { counterexamples: livenessViolations, unsettled } = diagnostics.collect(() =>
+  const { counterexamples: livenessViolations, ...limits } = diagnostics.collect(() =>
     findLivenessViolations(setup, search, () => signalProgress(options)),
   )
   const witnesses = search.reached.map((finding) =>
@@ -226,7 +226,7 @@ function verifyInOrder(order: OrderName, original: Scenario, options: SearchOpti
     [...violations, ...livenessViolations],
     witnesses,
     seed,
-    unsettled,
+    limits,
   )
   return confirmVerdict(verification, gaps, scenario, options)
 }

@@ -53,12 +53,14 @@ export function formatVerification(
   scenario: Scenario,
   { verification, explanation, took }: VerifyResult,
 ): string[] {
-  const { verdict, violations, diagnostics = [], seed } = verification
+  const { verdict, violations, diagnostics = [], seed, assumptions } = verification
   const scope = diagnostics.some(isDrawnWorkloadNote)
     ? `, for the workload of seed ${seed} only`
     : ''
+  const condition =
+    verdict === 'verified' && assumptions ? `, assuming ${assumptions.join(' and ')}` : ''
   const lines = [
-    `${formatMark(STATUS_BY_VERDICT[verdict])} ${file.name}  ${formatVerdict(scenario, verification)}${scope}`,
+    `${formatMark(STATUS_BY_VERDICT[verdict])} ${file.name}  ${formatVerdict(scenario, verification)}${scope}${condition}`,
     ...formatPropertyVerdicts(verification),
     colorize('dim', `  ${formatSearchStats(scenario, verification, took)}`),
     colorize('dim', `  ${formatReductionsHint(verification)}`),
@@ -178,6 +180,7 @@ function formatBounds({ verify, nodes }: Scenario): string {
     breaks,
     timeouts,
     mayFire,
+    stronglyFair = [],
     synchronous,
     clock,
     initial = [],
@@ -196,6 +199,7 @@ function formatBounds({ verify, nodes }: Scenario): string {
     parts.push('no timeouts at other nodes')
   if (synchronous) parts.push('synchronous')
   if (mayFire !== undefined) parts.push(`timers that fire: ${mayFire.join(' and ') || 'none'}`)
+  if (stronglyFair.length > 0) parts.push(`strongly fair: ${stronglyFair.join(' and ')}`)
   if (clock !== undefined)
     parts.push(`clock: ${formatTime(clock.until)} in ticks of ${formatTime(clock.tick)}`)
   for (const node of Object.keys(receives)) parts.push(`guarded receives of ${node}`)

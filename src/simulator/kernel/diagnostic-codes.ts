@@ -26,6 +26,7 @@ export const diagnosticCodes = {
   'never-ran': 'Handlers or timers of your own nodes were called in no run.',
   'not-explored':
     'A result covers less than the scenario describes: `verify` searched one drawn workload, or runs did not start in the states of `verify.initial`.',
+  assumed: 'A liveness verdict of `verify` needs more than weak fairness, so a run may still fail.',
   'unanswered-call': 'In `verify`, a generator waited for ever in a call without a timeout.',
   'many-values':
     'A search ran out of states, memory or time, and this part of the state had the most values.',
@@ -41,6 +42,7 @@ export type DiagnosticCode = keyof typeof diagnosticCodes
  */
 export const noteCodes: readonly DiagnosticCode[] = [
   'not-explored',
+  'assumed',
   'unanswered-call',
   'many-values',
   'departures',

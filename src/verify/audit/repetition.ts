@@ -32,6 +32,8 @@ export function isSameOutcome(
     !local.rules.targets?.some(
       ({ name }) => effects.notes.includes(name) !== expected.notes.includes(name),
     ) &&
+    (!local.rules.observesPostponement ||
+      equal(effects.settings.toSorted(), expected.settings.toSorted())) &&
     equal(listPropertyNames(violations), listPropertyNames(expected.violations)) &&
     equal(listCounts(effects.draws), listCounts(expected.draws))
   )

@@ -1,3 +1,5 @@
+import { BitSet } from '../order/bit-set.ts'
+import type { Fairness } from './fairness.ts'
 import type { StemPaths } from './stem-paths.ts'
 import { blockedBy, type StepGraph } from './step-graph.ts'
 
@@ -9,9 +11,9 @@ export type BlockingBound = keyof typeof blockedBy
 
 /**
  * Finds the strongly connected components (Tarjan 1972) of the states in which a run can avoid the
- * goal, and decides which are fair. Under weak fairness (justice: Lehmann, Pnueli & Stavi 1981), a
- * run can stay in a component forever exactly if each fair action is disabled in one of its states
- * or taken by one of its steps; a tour of the whole component is then fair.
+ * goal, and decides in which a tour of all steps is fair. If a tour neglects an action that only
+ * some steps require, as under strong fairness, a fair run may still avoid those steps. They are
+ * then excluded, and the rest of the component is split into components again.
  */
 export class FairComponents {
   /** The component of each state; -1 for states that were not considered. */
@@ -28,50 +30,60 @@ export class FairComponents {
 
   private readonly graph: StepGraph
   /** The shortest paths to the states in which a cycle that avoids the goal can begin. */
-  readonly stems: StemPaths
+  private readonly stems: StemPaths
+  readonly fairness: Fairness
   private readonly heartbeat: () => void
-  /**
-   * Per action, for the current component: in how many states it is enabled, whether it is
-   * unblocked anywhere, and whether an internal step takes it.
-   */
-  private readonly enabledCounts: Int32Array
-  private readonly isUnblocked: Uint8Array
-  private readonly isTaken: Uint8Array
-  /** Per action, the `blockedBy` code in some state of the current component; 0 if none. */
-  private readonly blockedCodes: Int8Array
+  /** The steps that no fair run repeats for ever while it avoids the goal. */
+  private readonly excludedSteps = new BitSet()
+  /** The states that have yet to be split into components. */
+  private pending: number[]
+  private componentCount = 0
 
   /** @param heartbeat called periodically, to tell the watchdog that the search is alive */
-  constructor(graph: StepGraph, stems: StemPaths, heartbeat: () => void) {
+  constructor(graph: StepGraph, stems: StemPaths, fairness: Fairness, heartbeat: () => void) {
     this.graph = graph
     this.stems = stems
+    this.fairness = fairness
     this.heartbeat = heartbeat
-    const { size, actionsById } = graph
-    this.componentByState = new Int32Array(size).fill(-1)
-    this.enabledCounts = new Int32Array(actionsById.length)
-    this.isUnblocked = new Uint8Array(actionsById.length)
-    this.isTaken = new Uint8Array(actionsById.length)
-    this.blockedCodes = new Int8Array(actionsById.length)
-    this.findComponents()
+    this.componentByState = new Int32Array(graph.size).fill(-1)
+    this.pending = stems.states.concat(stems.stableStates)
+    while (this.pending.length > 0) this.splitPending()
   }
 
   /** Whether a step stays in its component. */
   staysInside(step: number, component: number): boolean {
     return (
-      this.stems.canBeInCycle(step) &&
+      this.canBeInCycle(step) &&
       this.componentByState[this.graph.targets.items[step]!] === component
     )
   }
 
+  /** Lists the steps from some states that stay in their components. */
+  listInnerSteps(states: Iterable<number>): number[] {
+    const { graph, componentByState } = this
+    const steps: number[] = []
+    for (const state of states)
+      for (let step = graph.getFirstStep(state); step < graph.getStepsEnd(state); step++)
+        if (this.staysInside(step, componentByState[state]!)) steps.push(step)
+    return steps
+  }
+
+  private canBeInCycle(step: number): boolean {
+    return this.stems.canBeInCycle(step) && !this.excludedSteps.has(step)
+  }
+
   /** Tarjan's algorithm, with an explicit stack. */
-  private findComponents(): void {
-    const { graph, stems, componentByState } = this
-    const discoveryIndices = new Int32Array(graph.size).fill(-1)
+  private splitPending(): void {
+    const { graph, componentByState, pending } = this
+    this.pending = []
+    for (const state of pending) componentByState[state] = -1
+    // A state that keeps its component counts as discovered, and its index is never read.
+    const discoveryIndices = componentByState.slice()
     const lowLinks = new Int32Array(graph.size)
     const nextStep = new Int32Array(graph.size)
     const path: number[] = []
     const stack: number[] = []
     let index = 0
-    let components = 0
     const enter = (state: number) => {
       if ((index & 0xffff) === 0) this.heartbeat()
       discoveryIndices[state] = index
@@ -80,7 +92,7 @@ export class FairComponents {
       path.push(state)
       stack.push(state)
     }
-    for (const start of stems.states.concat(stems.stableStates)) {
+    for (const start of pending) {
       if (discoveryIndices[start]! >= 0) continue
       enter(start)
       while (path.length > 0) {
@@ -88,7 +100,7 @@ export class FairComponents {
         const step = nextStep[state]!
         if (step < graph.getStepsEnd(state)) {
           nextStep[state] = step + 1
-          if (!stems.canBeInCycle(step)) continue
+          if (!this.canBeInCycle(step)) continue
           const target = graph.targets.items[step]!
           if (discoveryIndices[target]! < 0) enter(target)
           else if (componentByState[target]! < 0)
@@ -103,48 +115,64 @@ export class FairComponents {
         let member: number
         do {
           member = stack.pop()!
-          componentByState[member] = components
+          componentByState[member] = this.componentCount
           members.push(member)
         } while (member !== state)
-        this.checkFairness(components++, members)
+        this.checkFairness(this.componentCount++, members)
       }
     }
   }
 
   /** Decides whether a component is fair, and whether only a bound prevents leaving it. */
   private checkFairness(component: number, members: readonly number[]): void {
-    const { graph, stems, enabledCounts, isUnblocked, isTaken, blockedCodes } = this
-    const { targets, actions } = graph
+    const { graph, stems, fairness } = this
     // An unexpanded state has unknown steps; the bound that cut it off is reported separately.
     if (members.some((state) => graph.getFirstStep(state) < 0)) return
-    const enabledActions: number[] = []
-    for (const state of members)
-      for (let step = graph.getFirstStep(state); step < graph.getStepsEnd(state); step++) {
-        const action = actions.items[step]!
-        if (!stems.isFair(action)) continue
-        const target = targets.items[step]!
-        // The outcomes of an action are adjacent, and it is enabled once.
-        const isRepeated = step > graph.getFirstStep(state) && actions.items[step - 1] === action
-        if (!isRepeated && enabledCounts[action]!++ === 0) enabledActions.push(action)
-        if (target >= 0) isUnblocked[action] = 1
-        else blockedCodes[action] = target
-        if (this.staysInside(step, component)) isTaken[action] = 1
-      }
-    // The actions that are enabled throughout the component but never taken inside it.
-    const starved = enabledActions.filter(
-      (action) => enabledCounts[action] === members.length && isTaken[action] === 0,
-    )
-    const canLeave = starved.some((action) => isUnblocked[action] === 1)
+    const steps = this.listInnerSteps(members)
+    const { unavoidable, avoidable } = fairness.findNeglected(members, steps)
+    const isUnblocked = (action: number) => this.hasStep(members, action, (target) => target >= 0)
+    if (unavoidable.some(isUnblocked)) return
+    const exits = avoidable.filter(isUnblocked)
+    if (exits.length > 0) {
+      this.splitWithout(exits, members, steps)
+      return
+    }
     // The user's state constraint (`within`), the timeout limit, or a timer that is not yet due.
     const bound = (['within', 'timeouts', 'synchronous'] as const).find((name) =>
-      starved.some((action) => blockedCodes[action] === blockedBy[name]),
+      [...unavoidable, ...avoidable].some((action) =>
+        this.hasStep(members, action, (target) => target === blockedBy[name]),
+      ),
     )
-    for (const action of enabledActions)
-      enabledCounts[action] = isUnblocked[action] = isTaken[action] = blockedCodes[action] = 0
-    if (canLeave) return
     if (!members.some((state) => stems.fails(state))) {
       if (bound && bound !== 'synchronous') this.cutOffStates[bound].push(members[0]!)
-    } else if (bound) this.blockingBound ??= bound
-    else this.fair.add(component)
+    } else if (bound) {
+      this.blockingBound ??= bound
+      // A run that never needs the blocked actions is a counterexample, whatever the bound.
+      if (unavoidable.length === 0) this.splitWithout(avoidable, members, steps)
+    } else this.fair.add(component)
+  }
+
+  /** Queues a component to be split again, without the steps that require one of the actions. */
+  private splitWithout(
+    actions: readonly number[],
+    members: readonly number[],
+    steps: readonly number[],
+  ): void {
+    for (const step of steps)
+      if (this.fairness.requires(step, actions)) this.excludedSteps.add(step)
+    for (const state of members) this.pending.push(state)
+  }
+
+  /** Whether an action leads from one of the states to a matching state or `blockedBy` code. */
+  private hasStep(
+    states: readonly number[],
+    action: number,
+    isMatch: (target: number) => boolean,
+  ): boolean {
+    const { graph } = this
+    for (const state of states)
+      for (let step = graph.getFirstStep(state); step < graph.getStepsEnd(state); step++)
+        if (graph.actions.items[step] === action && isMatch(graph.targets.items[step]!)) return true
+    return false
   }
 }

@@ -44,7 +44,7 @@ export function findShortestLasso(
 }
 
 /**
- * Greedily builds a weakly fair cycle through a strongly connected component, starting and ending
+ * Greedily builds a fair cycle through a strongly connected component, starting and ending
  * at the state `entry`. States, steps (edges) and actions (edge labels) are integer ids.
  */
 function buildFairCycle(
@@ -55,25 +55,45 @@ function buildFairCycle(
   const { targets, actions } = graph
   const cycle: number[] = []
   let current = entry
-  // `stems`, the paths that lead to cycles, also defines which actions fairness applies to.
-  const { stems } = components
-  /** The fair actions that have been enabled in every state so far and not yet taken. */
-  const starved = stems.listFairActions(entry)
+  const { fairness, componentByState } = components
+  const component = componentByState[entry]!
+  const members = [...componentByState.keys()].filter(
+    (state) => componentByState[state] === component,
+  )
+  const freshSteps = new Set(fairness.omitStale(components.listInnerSteps(members)))
 
-  while (starved.size > 0) {
-    const [action] = starved
-    walkUntil(
-      (step) =>
-        actions.items[step] === action || !stems.listFairActions(targets.items[step]!).has(action!),
-    )
+  // The way back to `entry` may enable further strongly fair actions.
+  for (;;) {
+    const [action] = fairness.listNeglectedByCycle(entry, cycle)
+    if (action !== undefined) satisfy(action)
+    else if (current !== entry) walkUntil((step) => targets.items[step] === entry)
+    else return cycle
   }
-  // Close the cycle.
-  if (current !== entry) walkUntil((step) => targets.items[step] === entry)
-  return cycle
+
+  /** Extends the cycle until it is fair to an action. */
+  function satisfy(action: number): void {
+    const takesOrDisables = (step: number) =>
+      actions.items[step] === action ||
+      (!fairness.isStrong(action) && !graph.isEnabled(targets.items[step]!, action))
+    const postpones = (step: number) =>
+      freshSteps.has(step) && fairness.listPostponed(step).includes(action)
+    walkUntil((step) => takesOrDisables(step) || postpones(step))
+    if (!takesOrDisables(cycle.at(-1)!)) addSenders()
+  }
+
+  /** Extends the cycle until its last step is not stale. */
+  function addSenders(): void {
+    const sent = new Set<number>()
+    while (fairness.needsSender(cycle.at(-1)!)) {
+      const delivery = actions.items[cycle.at(-1)!]!
+      if (sent.has(delivery)) return
+      sent.add(delivery)
+      walkUntil((step) => freshSteps.has(step) && graph.listSent(step).includes(delivery))
+    }
+  }
 
   /** Follows a shortest path within the component that ends with a step matching `isLast`. */
   function walkUntil(isLast: (step: number) => boolean): void {
-    const component = components.componentByState[entry]!
     const parents = new Map<number, { readonly state: number; readonly step: number } | null>([
       [current, null],
     ])
@@ -85,19 +105,12 @@ function buildFairCycle(
           const path = [step]
           for (let last = parents.get(state); last; last = parents.get(last.state))
             path.push(last.step)
-          for (const pathStep of path.reverse()) take(pathStep)
+          for (const pathStep of path.reverse()) cycle.push(pathStep)
+          current = target
           return
         }
         if (!parents.has(target)) parents.set(target, { state, step })
       }
     throw new Error('a strongly connected component has a path between any two of its states')
-  }
-
-  function take(step: number): void {
-    cycle.push(step)
-    current = targets.items[step]!
-    starved.delete(actions.items[step]!)
-    const enabled = stems.listFairActions(current)
-    for (const action of starved) if (!enabled.has(action)) starved.delete(action)
   }
 }

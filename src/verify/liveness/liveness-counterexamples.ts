@@ -1,38 +1,46 @@
 import { warnOfAssumption } from '../../simulator/checkers/assumption-warnings.ts'
 import { listOriginals } from '../../simulator/checkers/parts/part-properties.ts'
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import { type Counterexample, planViolates } from '../counterexample.ts'
 import { type LassoPath, reconstructLasso } from '../path.ts'
 import { createPlanForPath, type PathSetup } from '../path-plan.ts'
 import type { Search } from '../search.ts'
 import type { ExhaustedBound } from '../termination.ts'
+import type { Assumption } from './assumptions.ts'
 import type { BlockingBound } from './fair-components.ts'
 import { checkLiveness } from './liveness.ts'
+import type { StepGraph } from './step-graph.ts'
 
-/**
- * Returns the liveness counterexamples of a finished search, and the properties left undecided
- * (`unsettled`), each with the limit that caused that. `heartbeat` is called periodically.
- */
+/** What qualifies the verdicts on liveness properties that have no counterexample. */
+export interface LivenessLimits {
+  /** The properties left undecided, each with the limit that caused that. */
+  readonly unsettled: Record<string, ExhaustedBound | BlockingBound>
+  /** The properties that need each assumption. */
+  readonly assumed: ReadonlyMap<Assumption, ReadonlySet<string>>
+}
+
+/** Returns the liveness counterexamples of a finished search. `heartbeat` is called periodically. */
 export function findLivenessViolations(
   setup: PathSetup,
   search: Search,
   heartbeat: () => void,
-): {
-  counterexamples: Counterexample[]
-  unsettled: Record<string, ExhaustedBound | BlockingBound>
-} {
+): LivenessLimits & { counterexamples: Counterexample[] } {
   const { scenario } = setup
   const { graph, exhausted, isComplete, model } = search
   const counterexamples: Counterexample[] = []
   const unsettled: Record<string, ExhaustedBound | BlockingBound> = {}
-  if (graph === null) return { counterexamples, unsettled }
+  const assumed = new Map<Assumption, Set<string>>()
+  if (graph === null) return { counterexamples, unsettled, assumed }
   // Liveness is not checked if the search was cut short for another reason, such as a violation.
   const isBounded = exhausted === 'depth' || exhausted === 'states' || exhausted === 'walks'
-  for (const { property, type, check, lasso, blockingBound, canRelapse } of isComplete || isBounded
-    ? checkLiveness(graph, (scenario.healAt ?? 0) > 0, heartbeat)
-    : []) {
+  const results =
+    isComplete || isBounded ? checkLiveness(graph, (scenario.healAt ?? 0) > 0, heartbeat) : []
+  for (const { property, type, check, lasso, blockingBound, canRelapse, assumptions } of results) {
     if (counterexamples.some((found) => found.property === property.name)) continue
     if (lasso === null) {
       if (blockingBound !== null) unsettled[property.name] = blockingBound
+      for (const assumption of assumptions)
+        getOrCreate(assumed, assumption, () => new Set()).add(property.name)
       const declared = scenario.holds.find(({ name }) => name === property.name)
       if (canRelapse && declared)
         warnOfAssumption(
@@ -63,19 +71,36 @@ export function findLivenessViolations(
         : hasHeld || type === 'progress'
           ? 'never true again'
           : 'never true'
-    counterexamples.push(createLassoCounterexample(setup, property.name, { summary, reason }, path))
+    const postponed = listPostponedTimers(graph, lasso.cycle)
+    counterexamples.push(
+      createLassoCounterexample(setup, property.name, { summary, reason, postponed }, path),
+    )
   }
   const violated = new Set(counterexamples.map(({ property }) => property))
   if (exhausted !== null)
     for (const { property } of graph.goals)
       if (!violated.has(property.name)) unsettled[property.name] ??= exhausted
-  return { counterexamples, unsettled }
+  return { counterexamples, unsettled, assumed }
+}
+
+/** Names the timers that are set throughout a cycle, but never fire. */
+function listPostponedTimers(graph: StepGraph, cycle: readonly number[]): string[] {
+  const { ids, timers } = graph.system.local
+  const timeouts = new Set(cycle.flatMap((step) => graph.listTimersSet(step)))
+  for (const step of cycle) timeouts.delete(graph.actions.items[step]!)
+  const isAlwaysSet = (timeout: number) =>
+    cycle.every((step) => graph.isEnabled(graph.targets.items[step]!, timeout))
+  const names = [...timeouts].filter(isAlwaysSet).map((timeout) => {
+    const { node, detail } = graph.actionsById[timeout]!
+    return `the timer '${timers.getName(detail)}' of ${ids[node]}`
+  })
+  return [...new Set(names)]
 }
 
 function createLassoCounterexample(
   setup: PathSetup,
   property: string,
-  { summary, reason }: { readonly summary: string; readonly reason: string },
+  { summary, reason, postponed }: { summary: string; reason: string; postponed: readonly string[] },
   { steps, cycle }: LassoPath,
 ): Counterexample {
   const cycleSteps = cycle === null ? [] : steps.slice(cycle)
@@ -90,9 +115,10 @@ function createLassoCounterexample(
       ? 'the last step can be repeated'
       : `the last ${cycleSteps.length} steps can be repeated`
   const ending = cycle === null ? 'no further step is required' : `${repetition} for ever`
+  const cause = postponed.length > 0 ? `, postponing ${postponed.join(' and ')} each time` : ''
   return {
     property,
-    message: `${summary}, as ${ending}${reason && `: ${reason}`}`,
+    message: `${summary}, as ${ending}${cause}${reason && `: ${reason}`}`,
     depth,
     steps,
     cycle,

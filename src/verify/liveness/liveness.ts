@@ -4,8 +4,10 @@ import { BitSet } from '../order/bit-set.ts'
 import type { Goal } from '../states/properties/state-properties.ts'
 import { StateViews } from '../states/properties/state-views.ts'
 import { callPredicate } from '../states/user-callback.ts'
+import { type Assumption, listAssumptions, minimizeAssumptions } from './assumptions.ts'
 import { failsBeyondBounds } from './beyond-bounds.ts'
 import { type BlockingBound, FairComponents } from './fair-components.ts'
+import { Fairness } from './fairness.ts'
 import { findShortestLasso, type Lasso } from './lasso.ts'
 import { type LivenessRequirement, type StateSet, StemPaths } from './stem-paths.ts'
 import type { StepGraph } from './step-graph.ts'
@@ -18,13 +20,13 @@ interface LivenessResult extends Goal {
   readonly blockingBound: BlockingBound | null
   /** Whether the goal holds initially and a fair run can lose it for ever, perhaps after recovering. */
   readonly canRelapse: boolean
+  /** If the goal holds, the assumptions without which it would not. */
+  readonly assumptions: readonly Assumption[]
 }
 
 /**
- * Checks liveness properties on every weakly fair execution: a message in flight is delivered, a
- * timer fires, an fsync completes and a crashed node restarts, unless that stops being possible. A
- * timer that is reset counts as continuously enabled, in a synchronous system even while it has to
- * wait. Losses, duplicates and crashes need not happen. A counterexample is a lasso: a path to a
+ * Checks liveness properties on every fair execution (see `fairness.ts`). In a synchronous system,
+ * a timer counts as enabled even while it has to wait. A counterexample is a lasso: a path to a
  * fair cycle that avoids the goal.
  *
  * A search has no clock to place `healAt` (the time at which all faults end), so it could be any
@@ -42,6 +44,7 @@ export function checkLiveness(
     progress: 'progress',
   } as const
   const { bytes } = graph.system
+  const granted = listAssumptions(graph.bounds)
   return graph.goals.flatMap(({ property, type, holds, check, beginGroups }) => {
     const obligations: Obligation[] =
       beginGroups === undefined
@@ -49,7 +52,11 @@ export function checkLiveness(
         : splitByGroup(graph, property.name, beginGroups, requirements[type], heartbeat)
     return obligations.map(({ requirement, holds, starts, check }) => {
       const stems = new StemPaths(graph, holds, requirement, starts)
-      const components = new FairComponents(graph, stems, heartbeat)
+      const findComponents = (paths: StemPaths, assumed: readonly Assumption[]) => {
+        const fairness = new Fairness(graph, assumed, requirement !== 'progress')
+        return new FairComponents(graph, paths, fairness, heartbeat)
+      }
+      const components = findComponents(stems, granted)
       const lasso = findShortestLasso(graph, stems, components, heartbeat)
       let { blockingBound } = components
       for (const bound of ['within', 'timeouts'] as const)
@@ -63,8 +70,13 @@ export function checkLiveness(
         requirement === 'once' &&
         !starts &&
         holds.has(0) &&
-        new FairComponents(graph, new StemPaths(graph, holds, 'recurring'), heartbeat).fair.size > 0
-      return { property, type, check, lasso, blockingBound, canRelapse }
+        findComponents(new StemPaths(graph, holds, 'recurring'), granted).fair.size > 0
+      const holdsUnder = (subset: readonly Assumption[]) => {
+        const relaxed = findComponents(stems, subset)
+        return relaxed.fair.size === 0 && relaxed.blockingBound === null
+      }
+      const assumptions = lasso || blockingBound ? [] : minimizeAssumptions(granted, holdsUnder)
+      return { property, type, check, lasso, blockingBound, canRelapse, assumptions }
     })
   })
 }

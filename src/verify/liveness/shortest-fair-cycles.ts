@@ -1,31 +1,39 @@
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { FairComponents } from './fair-components.ts'
 import type { StepGraph } from './step-graph.ts'
 
 /** The total budget, about one second. After that, the best cycle so far is used. */
 const edgeVisitsMax = 1_000_000
 
-/**
- * A state, the path to it, and the starved actions: the fair actions that were always enabled on
- * that path but not taken, as a bit set.
- */
-interface SearchNode {
-  readonly state: number
+/** What fairness still requires of a path. Each field is a bit set of actions. */
+interface Obligations {
+  /** The fair actions that were always enabled, but neither taken nor postponed. */
   readonly starved: bigint
+  /** The strongly fair actions that were enabled but not taken. */
+  readonly strongPending: bigint
+  readonly strongTaken: bigint
+}
+
+/** A state, and the path to it. */
+interface SearchNode extends Obligations {
+  readonly state: number
   readonly step: number
   readonly parent: SearchNode | null
 }
 
 /**
- * Finds the shortest fair cycle through a state, by breadth-first search over (state, starved
- * actions) pairs. The starved set only shrinks, so a pair is pruned if its state was already
- * reached with a subset. (No efficient algorithm is known in general: Clarke, Grumberg, McMillan &
- * Zhao 1995.)
+ * Finds the shortest fair cycle through a state, by breadth-first search over (state, obligations)
+ * pairs. A pair is pruned if its state was already reached with no more obligations. (No efficient
+ * algorithm is known in general: Clarke, Grumberg, McMillan & Zhao 1995.) Whether a message is
+ * stale is known only once a cycle is closed, so a cycle that is rejected then may hide another.
  */
 export function createFairCycleFinder(
   graph: StepGraph,
   components: FairComponents,
   heartbeat: () => void,
 ): (state: number, lengthMax: number) => readonly number[] | null {
+  const { fairness } = components
+  const strong = toBits([...graph.actionsById.keys()].filter((action) => fairness.isStrong(action)))
   /** The enabled fair actions of each state, as a bit set. */
   const enabledByState = new Map<number, bigint>()
   let edgeVisits = 0
@@ -37,9 +45,16 @@ export function createFairCycleFinder(
   function findCycle(state: number, lengthMax: number): readonly number[] | null {
     if (lengthMax < 0) return null
     const component = components.componentByState[state]!
-    const root: SearchNode = { state, starved: getEnabled(state), step: -1, parent: null }
+    const root: SearchNode = {
+      state,
+      starved: getEnabled(state),
+      strongPending: 0n,
+      strongTaken: 0n,
+      step: -1,
+      parent: null,
+    }
     if (root.starved === 0n) return []
-    const seen = new Map<number, bigint[]>()
+    const seen = new Map<number, Obligations[]>()
     let frontier = [root]
     for (let length = 1; length <= lengthMax && frontier.length > 0; length++) {
       const next: SearchNode[] = []
@@ -52,11 +67,11 @@ export function createFairCycleFinder(
           if (edgeVisits >= edgeVisitsMax) return null
           if ((++edgeVisits & 0xffff) === 0) heartbeat()
           if (!components.staysInside(step, component)) continue
-          const target = graph.targets.items[step]!
-          const taken = 1n << BigInt(graph.actions.items[step]!)
-          const starved = node.starved & getEnabled(target) & ~taken
-          const child: SearchNode = { state: target, starved, step, parent: node }
-          if (starved === 0n && target === state) return traceSteps(child)
+          const child = extend(node, step)
+          if (child.state === state && (child.starved | child.strongPending) === 0n) {
+            const cycle = traceSteps(child)
+            if (fairness.listNeglectedByCycle(state, cycle).length === 0) return cycle
+          }
           if (addIfUndominated(seen, child)) next.push(child)
         }
       frontier = next
@@ -64,28 +79,39 @@ export function createFairCycleFinder(
     return null
   }
 
+  function extend(parent: SearchNode, step: number): SearchNode {
+    const state = graph.targets.items[step]!
+    const enabled = getEnabled(state)
+    const taken = 1n << BigInt(graph.actions.items[step]!)
+    const starved = parent.starved & enabled & ~taken & ~toBits(fairness.listPostponed(step))
+    const strongTaken = parent.strongTaken | (taken & strong)
+    const strongPending = (parent.strongPending | (enabled & strong)) & ~strongTaken
+    return { state, starved, strongPending, strongTaken, step, parent }
+  }
+
   function getEnabled(state: number): bigint {
-    let enabled = enabledByState.get(state)
-    if (enabled === undefined) {
-      enabled = 0n
-      for (const action of components.stems.listFairActions(state)) enabled |= 1n << BigInt(action)
-      enabledByState.set(state, enabled)
-    }
-    return enabled
+    return getOrCreate(enabledByState, state, () => toBits(fairness.listEnabled(state)))
   }
 
   return findCycle
 }
 
-/**
- * Records a pair and returns true, unless its state was already reached with a subset of its
- * starved actions.
- */
-function addIfUndominated(seen: Map<number, bigint[]>, { state, starved }: SearchNode): boolean {
-  const known = seen.get(state)
-  if (known === undefined) seen.set(state, [starved])
-  else if (known.some((subset) => (subset & starved) === subset)) return false
-  else known.push(starved)
+function toBits(actions: Iterable<number>): bigint {
+  let bits = 0n
+  for (const action of actions) bits |= 1n << BigInt(action)
+  return bits
+}
+
+/** Records a pair and returns true, unless its state was reached with no more obligations. */
+function addIfUndominated(seen: Map<number, Obligations[]>, node: SearchNode): boolean {
+  const isSubset = (part: bigint, whole: bigint) => (part & whole) === part
+  const dominates = ({ starved, strongPending, strongTaken }: Obligations) =>
+    isSubset(starved, node.starved) &&
+    isSubset(strongPending, node.strongPending) &&
+    isSubset(node.strongTaken, strongTaken)
+  const known = getOrCreate(seen, node.state, () => [])
+  if (known.some(dominates)) return false
+  known.push(node)
   return true
 }
 

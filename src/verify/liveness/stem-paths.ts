@@ -1,4 +1,3 @@
-import { actions as kinds } from '../states/action.ts'
 import type { StepGraph } from './step-graph.ts'
 
 /**
@@ -73,24 +72,6 @@ export class StemPaths {
     for (let vertex = state; this.parentStep[vertex]! >= 0; vertex = this.parentVertex[vertex]!)
       steps.push(this.parentStep[vertex]!)
     return steps.reverse()
-  }
-
-  /** Whether an action must be taken if it stays enabled. */
-  isFair(action: number): boolean {
-    const type = this.graph.getActionType(action)
-    if (type === kinds.restart) return this.requirement !== 'progress'
-    return type === kinds.deliver || type === kinds.timeout || this.graph.isFsync(action)
-  }
-
-  /** Returns the fair actions that are enabled in a state, including those blocked by a bound. */
-  listFairActions(state: number): Set<number> {
-    const { graph } = this
-    const fair = new Set<number>()
-    for (let step = graph.getFirstStep(state); step < graph.getStepsEnd(state); step++) {
-      const action = graph.actions.items[step]!
-      if (this.isFair(action)) fair.add(action)
-    }
-    return fair
   }
 
   /** Whether a step can be part of a counterexample's cycle. */

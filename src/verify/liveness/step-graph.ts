@@ -1,7 +1,9 @@
 import { fsyncTimer } from '../../simulator/simulation/scenario/timer-pins.ts'
+import type { VerifyBounds } from '../../simulator/simulation/scenario/verify-bounds.ts'
 import { BitSet } from '../order/bit-set.ts'
 import { GrowingInts, sumBytes } from '../order/growing-ints.ts'
 import { type Action, actions, type Move } from '../states/action.ts'
+import { none } from '../states/configurations.ts'
 import { PairTable } from '../states/pair-table.ts'
 import type { Goal } from '../states/properties/state-properties.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
@@ -23,8 +25,11 @@ export class StepGraph {
   /** Per step: its target state or `blockedBy` code, and the id of its action. */
   readonly targets = new GrowingInts()
   readonly actions = new GrowingInts()
+  /** Per step: the transition of its node, or `none`. */
+  private readonly transitions = new GrowingInts()
   readonly actionsById: Action[] = []
   private readonly actionIds = new PairTable()
+  private readonly stronglyFairActions = new Set<number>()
   /** Per state, the range of its steps; both -1 until it has been expanded. */
   private readonly stepStarts = new GrowingInts()
   private readonly stepEnds = new GrowingInts()
@@ -34,10 +39,10 @@ export class StepGraph {
   /** The nodes' entries of each state; kept only for goals of nested protocols or that must last. */
   private readonly vectors = new GrowingInts()
   private readonly nodeCount: number
-  private readonly isSynchronous: boolean
+  readonly bounds: VerifyBounds
 
-  constructor(system: TransitionSystem, goals: readonly Goal[], isSynchronous: boolean) {
-    this.isSynchronous = isSynchronous
+  constructor(system: TransitionSystem, goals: readonly Goal[], bounds: VerifyBounds) {
+    this.bounds = bounds
     this.system = system
     this.nodeCount = system.local.ids.length
     this.goals = goals.map((goal) => ({ ...goal, holds: new BitSet() }))
@@ -50,7 +55,14 @@ export class StepGraph {
 
   /** Memory use in bytes. */
   get bytes(): number {
-    return sumBytes([this.targets, this.actions, this.stepStarts, this.stepEnds, this.vectors])
+    return sumBytes([
+      this.targets,
+      this.actions,
+      this.transitions,
+      this.stepStarts,
+      this.stepEnds,
+      this.vectors,
+    ])
   }
 
   /** Adds a state, encoded as a vector of integers, and records which goals hold in it. */
@@ -76,7 +88,7 @@ export class StepGraph {
   /** Adds the step that was just found. */
   addStep(target: number): void {
     const { type, node, detail } = this.system.action
-    this.appendStep(target, type, node, detail)
+    this.appendStep(target, type, node, detail, this.system.transition)
   }
 
   /** Finishes a state by adding a blocked step for each timer that is set but may not fire. */
@@ -94,7 +106,7 @@ export class StepGraph {
         if (!isAllowed || !budgets.mayFire(timer))
           this.appendStep(blockedBy.timeouts, actions.timeout, node, timer)
         else if (
-          this.isSynchronous &&
+          this.bounds.synchronous &&
           !this.hasTimeoutStep(this.stepStarts.items[state]!, node, timer)
         )
           this.appendStep(blockedBy.synchronous, actions.timeout, node, timer)
@@ -118,6 +130,13 @@ export class StepGraph {
     return { ...this.actionsById[action]!, outcome }
   }
 
+  /** Whether an action is enabled in a state, even if a bound blocks it. */
+  isEnabled(state: number, action: number): boolean {
+    for (let step = this.getFirstStep(state); step < this.getStepsEnd(state); step++)
+      if (this.actions.items[step] === action) return true
+    return false
+  }
+
   getActionType(action: number): number {
     return this.actionsById[action]!.type
   }
@@ -126,6 +145,33 @@ export class StepGraph {
   isFsync(action: number): boolean {
     const { type, detail } = this.actionsById[action]!
     return type === actions.disk && this.system.local.timers.values[detail]!.startsWith(fsyncTimer)
+  }
+
+  /** Whether an action is the timeout of a timer in the bound `stronglyFair`. */
+  isStronglyFair(action: number): boolean {
+    return this.stronglyFairActions.has(action)
+  }
+
+  /** Whether an action is a delivery that leaves its message in the network. */
+  isRedeliverable(action: number): boolean {
+    const { type, detail } = this.actionsById[action]!
+    const { consumes, local } = this.system
+    return type === actions.deliver && !consumes && !local.envelopes.isLoopback(detail)
+  }
+
+  /** Lists the timeouts whose timers a step sets, as actions. */
+  listTimersSet(step: number): number[] {
+    const { timers, transitionEffects } = this.system.local
+    const { node } = this.actionsById[this.actions.items[step]!]!
+    const labels = transitionEffects[this.transitions.items[step]!]?.settings ?? []
+    return labels.map((label) => this.internAction(actions.timeout, node, timers.intern(label)))
+  }
+
+  /** Lists the deliveries of the messages that a step sends, as actions. */
+  listSent(step: number): number[] {
+    const { envelopes, transitionEffects } = this.system.local
+    const sent = transitionEffects[this.transitions.items[step]!]?.sent ?? []
+    return sent.map((id) => this.internAction(actions.deliver, envelopes.receivers.items[id]!, id))
   }
 
   /** Whether the timer fires in one of the steps from `begin` on. */
@@ -138,14 +184,27 @@ export class StepGraph {
     return false
   }
 
-  private appendStep(target: number, type: number, node: number, detail: number): void {
-    const key = type * this.nodeCount + node
-    let id = this.actionIds.get(key, detail)
-    if (id < 0) {
-      id = this.actionsById.push({ type, node, detail }) - 1
-      this.actionIds.add(key, detail, id)
-    }
+  private appendStep(
+    target: number,
+    type: number,
+    node: number,
+    detail: number,
+    transition: number = none,
+  ): void {
     this.targets.push(target)
-    this.actions.push(id)
+    this.actions.push(this.internAction(type, node, detail))
+    this.transitions.push(transition)
+  }
+
+  private internAction(type: number, node: number, detail: number): number {
+    const key = type * this.nodeCount + node
+    const known = this.actionIds.get(key, detail)
+    if (known >= 0) return known
+    const id = this.actionsById.push({ type, node, detail }) - 1
+    this.actionIds.add(key, detail, id)
+    const { timers } = this.system.local
+    if (type === actions.timeout && this.bounds.stronglyFair?.includes(timers.getName(detail)))
+      this.stronglyFairActions.add(id)
+    return id
   }
 }

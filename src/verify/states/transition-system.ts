@@ -6,7 +6,7 @@ import { resolveLocations } from '../../simulator/node/machine.ts'
 import { HandlerCoverage } from '../../simulator/node/own-handlers.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import type { VerifyBounds } from '../../simulator/simulation/scenario/verify-bounds.ts'
+import { redelivers, type VerifyBounds } from '../../simulator/simulation/scenario/verify-bounds.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import { type Action, actions, isFault } from './action.ts'
 import { Budgets } from './budgets.ts'
@@ -152,13 +152,15 @@ export class TransitionSystem {
   ) {
     const { synchronous = false, network = 'unordered', receives, clock } = bounds
     const dropsUnhandled = reductions.unheard ?? true
-    this.consumes = network === 'unordered' || network === 'ordered'
+    this.consumes = !redelivers(bounds)
     const isOrdered = network === 'ordered'
     const isSet = !this.consumes
     const hasConnections = bounds.breaks !== undefined
+    const hasLiveness = properties.some(({ type }) => type === 'eventually')
     this.local = new LocalStates(scenario.nodes, operations, properties, {
       dropsUnhandled,
       keepsDurations: synchronous,
+      observesPostponement: hasLiveness,
       isSet,
       isOrdered,
       mayDuplicate: isSet || (bounds.duplicates ?? 0) > 0,
@@ -191,8 +193,7 @@ export class TransitionSystem {
     // The idle reduction needs an unordered network: in a queue a delivery unblocks the next
     // message, and in a set nothing is removed anyway. Liveness and deadlocks may depend on an
     // early message being consumed, and synchronous timers wait for its delivery.
-    const needsEveryDelivery =
-      synchronous || bounds.mayEnd || properties.some(({ type }) => type === 'eventually')
+    const needsEveryDelivery = synchronous || bounds.mayEnd || hasLiveness
     const keepsIdleMessagesInFlight =
       network === 'unordered' && !hasConnections && !needsEveryDelivery && (reductions.idle ?? true)
     this.reductions = [

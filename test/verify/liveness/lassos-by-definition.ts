@@ -14,6 +14,8 @@ interface GraphState {
 interface Choice {
   readonly name: string
   readonly isFair: boolean
+  /** The names of the timeouts whose timers it sets. */
+  readonly postponed: readonly string[]
   readonly state: GraphState
 }
 
@@ -56,7 +58,12 @@ export function findShortestLassoByDefinition(
         if (type !== 'stay' && truth.includes(true, begin)) continue
         const cycleSteps = path.slice(begin)
         const isTreatedFairly = (name: string) =>
-          cycleSteps.some((one) => one.taken.name === name || !one.possible.has(name))
+          cycleSteps.some(
+            (one) =>
+              one.taken.name === name ||
+              one.taken.postponed.includes(name) ||
+              !one.possible.has(name),
+          )
         if ([...possible].every(isTreatedFairly)) cycle = Math.min(cycle, cycleSteps.length)
       }
       return
@@ -105,7 +112,11 @@ class StateGraph implements SuccessorVisitor {
     const { type, node, detail } = this.system.action
     const isRestart = type === actions.restart
     const isFailure = !isRestart && type !== actions.deliver && type !== actions.timeout
+    const { local, transition } = this.system
+    // The tested protocols send finitely often, so any delivery in a cycle is of a stale message.
+    const settings = type === actions.timeout ? local.transitionEffects[transition]!.settings : []
     this.choices.push({
+      postponed: settings.map((label) => `${type} ${node} ${local.timers.intern(label)}`),
       name: `${type} ${node} ${detail}`,
       isFair: !isFailure && !(isRestart && this.areCrashesPermanent),
       state: { vector: vector.slice(0, length), high, low },

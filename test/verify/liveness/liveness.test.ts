@@ -422,7 +422,7 @@ describe('a liveness property', () => {
         if (cycle !== null) cycles++
         const walk = new Stepper(model)
         let isInitialStretch = true
-        const along: { fair: Set<string>; taken: string; state: string }[] = []
+        const along: { fair: Set<string>; served: string[]; state: string }[] = []
         for (const [index, step] of steps.entries()) {
           if (step.type === 'begin') continue
           isInitialStretch &&= isReached(walk, sum)
@@ -430,7 +430,7 @@ describe('a liveness property', () => {
           if (heals ? index >= (cycle ?? steps.length) : !isInitialStretch)
             expect(isReached(walk, sum)).toBe(false)
           if (cycle !== null && index >= cycle!)
-            along.push({ ...glance(walk), taken: formatStep(step) })
+            along.push({ ...glance(walk), served: listServed(step) })
           const choice = walk.choices.findIndex((one) => formatStep(one) === formatStep(step))
           expect(walk.take(choice)).toBe(true)
         }
@@ -441,7 +441,7 @@ describe('a liveness property', () => {
           expect(last.state).toBe(along[0]!.state)
           for (const name of last.fair)
             expect(
-              along.some(({ fair, taken }) => taken === name || !fair.has(name)),
+              along.some(({ fair, served }) => served.includes(name) || !fair.has(name)),
               `${name} is done justice`,
             ).toBe(true)
         }
@@ -673,6 +673,12 @@ interface Named {
 
 function formatStep({ type, node, from, message, timer }: Named): string {
   return JSON.stringify([type, node, from, message, timer])
+}
+
+/** Names a step, and the timeouts that it postpones. */
+function listServed(step: Counterexample['steps'][number]): string[] {
+  const postponed = step.settings.map((timer) => ({ type: 'timeout', node: step.node, timer }))
+  return [step, ...postponed].map(formatStep)
 }
 
 function glance(walk: Stepper) {

@@ -89,6 +89,13 @@ export interface VerifyBounds<Id extends string = string, S = States> {
    */
   readonly mayFire?: readonly string[]
   /**
+   * The names of the timers that are strongly fair, as in `mayFire`. If such a timer is set again
+   * and again, it eventually fires, however often it is cancelled or postponed. This holds for each
+   * node and key separately. Runs do not guarantee it, so a verdict that needs it says so.
+   * @defaultValue none
+   */
+  readonly stronglyFair?: readonly string[]
+  /**
    * Assume a synchronous system: no timer fires while a message is in flight, or while a timer with
    * a shorter delay is set on any node. Otherwise any timer may fire at any time. If a liveness
    * property needs a timer that is blocked forever, there is no verdict.
@@ -148,6 +155,11 @@ export interface VerifyBounds<Id extends string = string, S = States> {
   readonly memory?: number
 }
 
+/** Whether a message stays in the network when it is delivered. */
+export function redelivers({ network }: Pick<VerifyBounds, 'network'>): boolean {
+  return network === 'set' || network === 'duplicating'
+}
+
 /** @throws UsageError for bounds that are unknown, out of range or in conflict. */
 export function validateVerifyBounds(
   bounds: VerifyBounds,
@@ -169,6 +181,7 @@ export function validateVerifyBounds(
     breaks: count,
     timeouts: is.either(is.isObject, is.record(count, node), count),
     mayFire: is.list(is.string()),
+    stronglyFair: is.list(is.string()),
     synchronous: is.boolean(),
     clock: is.options<VerifyClock>({ tick: is.time(), until: is.time() }, ['tick', 'until']),
     receives: is.record(is.callback(), node),
@@ -195,8 +208,7 @@ function validateCombination(
     clock,
     symmetry = [],
   } = bounds
-  const redelivers = network === 'set' || network === 'duplicating'
-  if (synchronous && redelivers)
+  if (synchronous && redelivers(bounds))
     throw invalid(
       `Expected no ${formatPath('synchronous')} in a network '${network}', where messages stay in flight for ever and no timer would fire; write network: 'unordered' or 'ordered'.`,
     )
@@ -214,7 +226,7 @@ function validateCombination(
     throw invalid(
       `Expected no ${formatPath('drops')} in a network that is a set, as a message that is never delivered is as good as lost there; leave drops out, or write network: 'duplicating'.`,
     )
-  if (redelivers && duplicates > 0)
+  if (redelivers(bounds) && duplicates > 0)
     throw invalid(
       `Expected no ${formatPath('duplicates')} in a network '${network}', where everything may be delivered again anyway; leave duplicates out, or write network: 'unordered'.`,
     )

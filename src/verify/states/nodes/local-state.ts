@@ -79,6 +79,8 @@ export interface LocalRules {
   readonly dropsUnhandled: boolean
   /** Keep the durations of timers. */
   readonly keepsDurations?: boolean
+  /** Setting a timer again is an effect, as a liveness property may need the timer to fire. */
+  readonly observesPostponement?: boolean
   /** The network is a set: sending a message twice is the same as sending it once. */
   readonly isSet?: boolean
   /** The messages of each link arrive in the order in which they were sent. */

@@ -203,12 +203,13 @@ export class LocalStates {
   /** Whether a transition changes nothing, sends nothing, violates nothing and notes no target. */
   isIdle(local: number, transition: number): boolean {
     const { transitions } = this
-    const { violations, notes } = this.transitionEffects[transition]!
+    const { violations, notes, settings } = this.transitionEffects[transition]!
     return (
       transitions.next(transition) === local &&
       transitions.sendsFrom(transition) === transitions.sendsEnd(transition) &&
       transitions.history(transition) === 0 &&
-      violations.length + notes.length === 0
+      violations.length + notes.length === 0 &&
+      !(this.rules.observesPostponement && settings.length > 0)
     )
   }
 
