@@ -24,7 +24,8 @@ import type { TraceEvent } from '../../simulator/trace/journal.ts'
 import { listPrograms } from '../guided/allowed-faults.ts'
 import { objectsPerEvent } from '../run-costs.ts'
 import { minimize } from '../shrink/minimize.ts'
-import { failsBySilence } from '../shrink/silence.ts'
+import { SilenceTest } from '../shrink/silence.ts'
+import { attemptTrial } from '../shrink/trial-runner.ts'
 import { recordSteps } from '../steps/record-steps.ts'
 import { omitHistoryPositions, type SliceOptions, sliceSteps } from '../steps/slice.ts'
 import { supportsSteps } from '../steps/step.ts'
@@ -69,7 +70,8 @@ export function computeCausalSlice(
   if (listPrograms(scenario).length > 0) return undefined
   const stepSlice = computeStepSlice(scenario, plan, events, { vitals, stop, readFields })
   if (stepSlice !== undefined) return { events: stepSlice, isProved: true }
-  if (failsBySilence(scenario, plan, violation, { stop, vitals })) return undefined
+  if (!new SilenceTest(scenario, plan, violation, { stop, vitals }).allowsSlicing())
+    return undefined
   const candidates = listSuppressibleEvents(scenario, events)
   assert(
     new Set(candidates.map(({ name }) => name)).size === candidates.length,
@@ -229,11 +231,12 @@ export function runWithSuppression(
   } as const
   const simulation = new Simulation(scenario, options)
   const getWork = () => simulation.events + objectsCopied / objectsPerEvent
-  let isAbandoned = false
-  while (!isAbandoned && simulation.steps(eventsPerCheck) === eventsPerCheck)
-    isAbandoned = simulation.events > eventsMax || getWork() > workBudget / 2
-  const violationFound = isAbandoned ? undefined : simulation.run().violations[0]
-  return { violationFound, work: getWork() }
+  const run = attemptTrial(() => {
+    while (simulation.steps(eventsPerCheck) === eventsPerCheck)
+      if (simulation.events > eventsMax || getWork() > workBudget / 2) return null
+    return simulation.run()
+  })
+  return { violationFound: run?.violations[0], work: getWork() }
 }
 
 /** Makes event names unique by appending an occurrence count. */

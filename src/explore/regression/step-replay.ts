@@ -6,8 +6,8 @@ import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
-import { ControlCheck } from '../shrink/control-check.ts'
 import { ScenarioLimits } from '../shrink/scenario-limits.ts'
+import { SilenceTest } from '../shrink/silence.ts'
 import { recordSteps } from '../steps/record-steps.ts'
 import { sliceSteps } from '../steps/slice.ts'
 import { SteeredRun, type SteeringOptions } from '../steps/steered-run.ts'
@@ -145,15 +145,9 @@ export class StepReplay {
       this.progress = { count: Infinity, isConclusive: false, reason }
       return null
     }
-    const control = new ControlCheck(
-      scenario,
-      plan,
-      run.violations[0]!,
-      plan.network!,
-      eventsMax,
-      vitals,
-    )
-    return hasAddedLosses && control.failsByOmission() ? null : run
+    const options = { eventLimit: eventsMax, vitals }
+    const silence = new SilenceTest(scenario, plan, run.violations[0]!, options)
+    return hasAddedLosses && silence.failsBySilence() ? null : run
   }
 
   private get eventsMax(): number {

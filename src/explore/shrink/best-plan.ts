@@ -117,7 +117,7 @@ export class BestPlan {
   mustEndFaults(): boolean {
     return this.context.control.isLiveness
       ? this.context.scenario.healAt === null
-      : this.context.control.failsByOmission()
+      : this.context.control.silence.failsBySilence()
   }
 
   /**

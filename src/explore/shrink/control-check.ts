@@ -4,11 +4,10 @@
 //
 // As in a controlled experiment, a candidate is also run without faults, and that run must pass. If
 // the bug needs no fault, there is no such control. What may be removed then depends on whether the
-// property can be violated by omission, that is, by nodes that merely stay silent.
+// property can be violated by nodes that merely stay silent (`silence.ts`).
 
 import { mapValues } from '../../simulator/data/collections.ts'
 import { equal } from '../../simulator/data/equal.ts'
-import type { Fault } from '../../simulator/faults/fault.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import {
   getInitialMessage,
@@ -17,6 +16,7 @@ import {
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { PinnedNetwork } from '../../simulator/simulation/transport/pinned-network.ts'
+import { isolate, type SilenceOptions, SilenceTest } from './silence.ts'
 import { restrictToProperty, TrialRunner } from './trial-runner.ts'
 
 /** A plan, and the time of its violation in µs. */
@@ -25,61 +25,36 @@ export interface FailingPlan {
   readonly at: Micros
 }
 
+interface ControlOptions extends SilenceOptions {
+  readonly network: PinnedNetwork
+  readonly eventLimit: number
+  /** The test of an earlier plan with this failure, so that it is not repeated. */
+  readonly silence?: SilenceTest | undefined
+}
+
 /** The check for shrinking `original`, the plan in which `violation` occurred. */
 export class ControlCheck {
   private readonly scenario: Scenario
   private readonly original: Plan
-  private readonly violation: Violation
   private readonly fixedNetwork: PinnedNetwork
   readonly isLiveness: boolean
   private readonly originalWords: string[]
   /** Whether the property checks consistency, which no prefix of a correct history violates. */
   private readonly isPrefixClosed: boolean
   private readonly controls: TrialRunner
-  /** Runs the scenario with faults that never heal. */
-  private readonly probes: TrialRunner
+  readonly silence: SilenceTest
 
-  constructor(
-    scenario: Scenario,
-    original: Plan,
-    violation: Violation,
-    /** The network to use if a plan does not fix one. */
-    fixedNetwork: PinnedNetwork,
-    /** The most events in one run. */
-    eventLimit: number,
-    vitals: Int32Array | undefined,
-  ) {
+  constructor(scenario: Scenario, original: Plan, violation: Violation, options: ControlOptions) {
+    const { network, eventLimit, vitals } = options
     this.scenario = scenario
     this.original = original
-    this.violation = violation
-    this.fixedNetwork = fixedNetwork
+    this.fixedNetwork = network
     const { holds } = restrictToProperty(scenario, violation.property)
     this.isLiveness = holds.some(({ type }) => type === 'eventually')
     this.originalWords = this.listWords(violation)
     this.isPrefixClosed = holds.some(({ depict }) => depict !== undefined)
     this.controls = new TrialRunner(scenario, violation, vitals, eventLimit)
-    this.probes = new TrialRunner({ ...scenario, healAt: null }, violation, vitals, eventLimit)
-  }
-
-  /**
-   * Whether the same failure occurs when all messages are lost, or all servers are down, from the
-   * start or from halfway. Removing a server, or the end of a fault, may then cause it by itself.
-   */
-  failsByOmission(): boolean {
-    if (this.isLiveness) return true
-    const isolation = this.isolateAll(this.original)
-    const outage = this.listServers(this.original).map((node): Fault => ({ type: 'crash', node }))
-    const control = this.withoutFaults(this.original, this.original)
-    const failsAt = (faults: readonly Fault[], start: Micros) =>
-      this.probes.failsAt({ ...control, faults: faults.map((fault) => ({ at: start, fault })) })
-    // A bug that needs no fault may be past its cause by halfway, and then recurs unchanged.
-    const isNew = (time: Micros | null) => time !== null && time !== this.controls.failsAt(control)
-    const halfway = Math.floor(this.violation.at / 2)
-    return (
-      failsAt(isolation, 0) !== null ||
-      isNew(failsAt(isolation, halfway)) ||
-      isNew(failsAt(outage, halfway))
-    )
+    this.silence = options.silence ?? new SilenceTest(scenario, original, violation, options)
   }
 
   /**
@@ -98,7 +73,7 @@ export class ControlCheck {
     // A property may presuppose a fault that the scenario prescribes, such as a member's departure.
     const removesPremise = () =>
       this.countScripted(plan) < this.countScripted(current.plan) &&
-      this.failsByOmission() &&
+      this.silence.failsBySilence() &&
       this.controls.fails(this.withoutFaults(this.original, plan))
     const removesServer = this.listServers(plan).length < this.listServers(current.plan).length
     if (removesPremise() || (removesServer && this.namesRemovedNode(plan))) return false
@@ -115,12 +90,12 @@ export class ControlCheck {
     const isShorter = isCutShort && at < current.at && !this.isPrefixClosed
     if (!isShorter && this.hasSameWorkload(plan, current.plan)) return true
     const isCheckedAtEnd = at === (plan.until ?? this.scenario.until)
-    return !(isCheckedAtEnd || this.failsByOmission()) || !this.failsWithoutClients(plan)
+    return !(isCheckedAtEnd || this.silence.failsBySilence()) || !this.failsWithoutClients(plan)
   }
 
   /** The cost of all runs so far, in events. */
   getCost(): number {
-    return this.controls.cost + this.probes.cost
+    return this.controls.cost + this.silence.probes.cost
   }
 
   /** Lists the words of a message, without data and node names. An error is identified by its place. */
@@ -133,8 +108,8 @@ export class ControlCheck {
   /** Corrected code gets further, and may then turn to a node that the failing run never needed. */
   private namesRemovedNode(plan: Plan): boolean {
     const { until: _, ...control } = this.withoutFaults(plan, plan)
-    const faults = this.isolateAll(plan).map((fault) => ({ at: 0, fault }))
-    return this.probes.namesRemovedNode({ ...control, faults })
+    const faults = this.listNodes(plan).map((id) => ({ at: 0, fault: isolate(id) }))
+    return this.silence.probes.namesRemovedNode({ ...control, faults })
   }
 
   /** A thrown error is identified by its place, so its values may change. */
@@ -145,13 +120,6 @@ export class ControlCheck {
 
   private countScripted({ faults }: Plan): number {
     return faults.filter((timed) => this.scenario.faults.some((each) => equal(each, timed))).length
-  }
-
-  private isolateAll(plan: Plan): Fault[] {
-    return this.listNodes(plan).map((node) => ({
-      type: 'partition',
-      cut: { shape: 'isolate', node },
-    }))
   }
 
   private failsWithoutClients(plan: Plan): boolean {

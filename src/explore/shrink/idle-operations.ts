@@ -6,12 +6,8 @@ import { getClientName, type History } from '../../simulator/checkers/history.ts
 import { equal } from '../../simulator/data/equal.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
-import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import type { Run } from '../../simulator/simulation/simulation.ts'
-import { dependsOnEnd, supportsSteps } from '../steps/step.ts'
 import type { Operations } from './generated-operations.ts'
 import { getThinkTime } from './scenario-limits.ts'
-import { failsBySilence } from './silence.ts'
 
 /** An operation of a plan, and the period that the client spent on it, its pause included. */
 export interface TimedOperation {
@@ -47,21 +43,4 @@ export function keepStartTimes(kept: readonly TimedOperation[]): Operations {
     ...operation,
     after: getThinkTime(operation)! + start - (kept[index - 1]?.end ?? 0),
   }))
-}
-
-/**
- * Whether a client may pause for longer than its workload does. It is then silent, and the property
- * may presuppose that it is not: that it renews a lease, or finishes by the end of the run.
- */
-export function allowsWaiting(
-  scenario: Scenario,
-  { plan, violations }: Run,
-  vitals: Int32Array | undefined,
-): boolean {
-  const violation = violations[0]!
-  return (
-    supportsSteps(scenario) &&
-    !dependsOnEnd(scenario, violation) &&
-    !failsBySilence(scenario, plan, violation, { vitals })
-  )
 }

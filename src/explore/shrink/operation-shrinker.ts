@@ -8,12 +8,7 @@ import {
   type Operations,
   type ShrinkGoal,
 } from './generated-operations.ts'
-import {
-  allowsWaiting,
-  keepStartTimes,
-  type TimedOperation,
-  timeOperations,
-} from './idle-operations.ts'
+import { keepStartTimes, type TimedOperation, timeOperations } from './idle-operations.ts'
 import { minimize } from './minimize.ts'
 import { fewEntriesMax } from './plan-size.ts'
 
@@ -51,7 +46,7 @@ export class OperationShrinker {
   /** Removes the many operations that only pass the time, and lets their client wait instead. */
   removeIdle(): void {
     const { best, busyCounts } = this
-    const { scenario, trialLog, trials } = this.context
+    const { control, trialLog, trials } = this.context
     for (const [client, all] of Object.entries(best.plan.operations)) {
       const isNew = all.length <= (busyCounts.get(client) ?? Infinity) / 2
       if (!isNew || all.length <= fewEntriesMax || findShrinks(all) || best.stop()) continue
@@ -59,9 +54,7 @@ export class OperationShrinker {
       const timed = trialLog.replayOrCompute(() => {
         const run = trials.run(plan)
         const found = run && timeOperations(all, client, run.history)
-        return found?.length && allowsWaiting(scenario, run!, trials.watchdogOptions.vitals)
-          ? found
-          : null
+        return found?.length && control.silence.allowsWaiting() ? found : null
       })
       // Idle operations come in long stretches, so a series of rejections ends the search.
       let rejections = 0

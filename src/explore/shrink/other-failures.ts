@@ -10,7 +10,7 @@ import { GuidedSearch } from '../guided/guided-search.ts'
 import { getOriginalSeed, parseGuidedRunNumber } from '../guided/run-name.ts'
 import { runOverheads } from '../run-costs.ts'
 import type { ShrinkOptions } from './shrink-session.ts'
-import { restrictToProperty } from './trial-runner.ts'
+import { attemptTrial, restrictToProperty } from './trial-runner.ts'
 
 /** The search stops after finding this many failures. */
 const failuresMax = 4
@@ -39,13 +39,15 @@ export function findOtherFailures(
   const found: Plan[] = []
   let next = (guidedNumber ?? roughNumber ?? (Number.parseInt(original, 10) || 0)) + 1
   for (let cost = 0; cost < costMax && found.length < failuresMax && !stop(); next++) {
-    const guided = search?.run(next, options)
+    const guided = attemptTrial(() => search?.run(next, options))
     const run =
       guided === undefined
         ? // `trusted` skips copying messages and checking them for mutation.
-          simulate(restricted, { seed: formatSeed(next), messages: 'trusted', ...options })
-        : guided.failingRun
-    cost += getEventCost(scenario) * (runOverheads.trial + (guided ?? run)!.events)
+          attemptTrial(() =>
+            simulate(restricted, { seed: formatSeed(next), messages: 'trusted', ...options }),
+          )
+        : guided?.failingRun
+    cost += getEventCost(scenario) * (runOverheads.trial + ((guided ?? run)?.events ?? 0))
     if (run?.violations.some((violation) => violation.property === property)) found.push(run.plan)
   }
   return found

@@ -81,7 +81,7 @@ export class ShrinkSession {
 
   /** @throws UsageError when the plan does not violate the property. */
   constructor(declared: Scenario, plan: Plan, property: string, options: ShrinkOptions) {
-    const { vitals, cache } = options
+    const { stop, vitals, cache } = options
     // Rebuild the scenario with the parameter values that the plan (the run's inputs) records.
     const scenario = selectVariant(declared, plan)
     const initialRun = new TrialRunner(scenario, property, vitals)
@@ -110,7 +110,7 @@ export class ShrinkSession {
       eventsMax: options.mustNotLengthen ? violation.event : Infinity,
       fixedLatencies,
       trials: new TrialRunner(scenario, violation, vitals).useCache(cache),
-      control: new ControlCheck(scenario, plan, violation, network, eventLimit, vitals),
+      control: new ControlCheck(scenario, plan, violation, { network, eventLimit, stop, vitals }),
       trialLog: new TrialLog(),
       onImproved: (better) => options.progress?.(this.measure(better), this.trialCount),
     }

@@ -274,7 +274,7 @@ export class Shrinker {
     if (nodes.some((id) => this.context.scenario.nodes[id]!.definition.isDriver)) return
     const keepsServers =
       !this.best.stop() &&
-      this.context.trialLog.replayOrCompute(() => this.context.control.failsByOmission())
+      this.context.trialLog.replayOrCompute(() => this.context.control.silence.failsBySilence())
     const isNeeded = (id: string) =>
       keepsServers && !this.context.scenario.nodes[id]!.definition.client
     const withNodes = (subset: readonly string[]) => {

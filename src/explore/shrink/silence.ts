@@ -1,66 +1,205 @@
 // Finds out whether a property presupposes that messages arrive, as those of failure detectors, leases
-// and three-phase commit do. The plan is run without its faults, and then with nodes cut off for good.
-// That is a sample of all silences, so it can miss one that only several nodes together cause.
+// and three-phase commit do. Shrinking could then replace the bug by a silence, in which correct code
+// fails too. The plan is run without its faults, and then with nodes cut off for good. That is a sample
+// of all silences, so it can miss one that only several nodes together cause.
+//
+// Cutting off one node may also trigger the bug itself. That is taken to be so if the failure needs a
+// fault, and a partition as short as those that the scenario generates suffices: correct code has to
+// tolerate that one.
 
+import { getOrCreate, groupBy } from '../../simulator/data/collections.ts'
+import type { Fault } from '../../simulator/faults/fault.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { dependsOnEnd } from '../steps/step.ts'
-import { TrialRunner } from './trial-runner.ts'
+import type { PinnedNetwork } from '../../simulator/simulation/transport/pinned-network.ts'
+import { AllowedFaults } from '../guided/allowed-faults.ts'
+import { dependsOnEnd, supportsSteps } from '../steps/step.ts'
+import { restrictToProperty, TrialRunner } from './trial-runner.ts'
 
-interface SilenceOptions {
-  /** Returning true ends the test, whose result is then true as well. */
+export interface SilenceOptions {
+  /** The network to use if the plan does not fix one. */
+  readonly network?: PinnedNetwork
+  /** The most events in one run. */
+  readonly eventLimit?: number
+  /** Returning true ends the test, which then assumes that silence causes the failure. */
   readonly stop?: (() => boolean) | undefined
   readonly vitals?: Int32Array | undefined
 }
 
+/** Who is silent: all nodes, one client, one server, or all until the end of the whole run. */
+type Silence = 'network' | 'client' | 'server' | 'outage'
+
 /** The most times from which all nodes are cut off. Three-phase commit needs one of its first five. */
 const startsMax = 16
+/** The most nodes of one kind that are cut off singly. */
+const nodesMax = 16
 
-/**
- * Whether silence alone causes a failure, or brings it about sooner. All nodes fall silent at a time
- * at which a message is sent, or a single node does from the start or from halfway.
- * @param scenario The variant for the plan, restricted to the violated property.
- * @param plan The plan in which `violation` occurred.
- */
-export function failsBySilence(
-  scenario: Scenario,
-  plan: Plan,
-  violation: Violation,
-  { stop, vitals }: SilenceOptions = {},
-): boolean {
-  const { pins: _pins, network, ...rest } = plan
-  const createProbe = (start: Micros, silent: readonly NodeId[]): Plan => ({
-    ...rest,
-    faults: silent.map((node) => ({
-      at: start,
-      fault: { type: 'partition', cut: { shape: 'isolate', node } },
-    })),
-    conditions: [],
-    ...(network && { network: { ...network, pins: [] } }),
-    // No timeout that the failure waits for is longer than its run.
-    ...(!dependsOnEnd(scenario, violation) && {
-      until: Math.min(scenario.until, start + violation.at),
-    }),
-  })
-  const probes = new TrialRunner({ ...scenario, healAt: null }, violation, vitals)
-  const control = createProbe(violation.at, [])
-  const controlAt = probes.failsAt(control) ?? Infinity
-  const failsFrom = (start: Micros, silent: readonly NodeId[]) => {
-    if (stop?.()) return true
-    const time = probes.failsAt(createProbe(start, silent))
-    // A bug that needs no fault also recurs beside a silence, unless no message at all arrives.
-    return time !== null && (time < controlAt || (start === 0 && silent === nodes))
+/** The test for one failure. Each probe runs at most once, when it is first needed. */
+export class SilenceTest {
+  /** Runs the scenario with faults that never heal. */
+  readonly probes: TrialRunner
+  private readonly scenario: Scenario
+  private readonly faultless: Plan
+  private readonly violation: Violation
+  private readonly nodes: readonly NodeId[]
+  private readonly stop: () => boolean
+  private readonly results = new Map<Silence, boolean>()
+
+  /**
+   * @param scenario The variant for the plan.
+   * @param plan The plan in which `violation` occurred.
+   */
+  constructor(scenario: Scenario, plan: Plan, violation: Violation, options: SilenceOptions = {}) {
+    const { eventLimit, stop = () => false, vitals } = options
+    const { pins: _pins, network = options.network, ...rest } = plan
+    this.scenario = restrictToProperty(scenario, violation.property)
+    this.faultless = {
+      ...rest,
+      faults: [],
+      conditions: [],
+      ...(network && { network: { ...network, pins: [] } }),
+    }
+    this.violation = violation
+    this.nodes = plan.nodes ?? Object.keys(scenario.nodes)
+    this.stop = stop
+    this.probes = new TrialRunner({ ...scenario, healAt: null }, violation, vitals, eventLimit)
   }
-  const nodes = plan.nodes ?? Object.keys(scenario.nodes)
-  const { sent = [] } = probes.simulate(control, { recordSent: true }) ?? {}
-  const times = sent.map((message) => message.at).filter((time) => time < violation.at)
-  const starts = [...new Set([0, ...times])]
-  const stride = Math.ceil(starts.length / startsMax)
-  return (
-    starts.some((start, index) => index % stride === 0 && failsFrom(start, nodes)) ||
-    [0, Math.floor(violation.at / 2)].some((start) => nodes.some((id) => failsFrom(start, [id])))
-  )
+
+  /**
+   * Whether silence alone causes the failure, or brings it about sooner. A further loss, or the
+   * removal of a server or of the end of a fault, may then cause it by itself.
+   */
+  failsBySilence(): boolean {
+    const isLiveness = this.scenario.holds.some(({ type }) => type === 'eventually')
+    return isLiveness || this.failsByAny('outage', 'network', 'client', 'server')
+  }
+
+  /** Whether a slice may omit deliveries. It neither takes a node down nor outlasts its run. */
+  allowsSlicing(): boolean {
+    return !this.failsByAny('network', 'client', 'server')
+  }
+
+  /**
+   * Whether a client may pause for longer than its workload does. It is then silent, and the property
+   * may presuppose that it is not: that it renews a lease, or finishes by the end of the run.
+   */
+  allowsWaiting(): boolean {
+    const { scenario, violation } = this
+    return (
+      supportsSteps(scenario) &&
+      !dependsOnEnd(scenario, violation) &&
+      !this.failsByAny('network', 'client')
+    )
+  }
+
+  private failsByAny(...silences: Silence[]): boolean {
+    return silences.some((silence) => getOrCreate(this.results, silence, () => this.probe(silence)))
+  }
+
+  private probe(silence: Silence): boolean {
+    if (this.stop()) return true
+    const hasWorkload = (id: NodeId) => this.isClient(id) || id in this.faultless.operations
+    switch (silence) {
+      case 'network':
+        return this.failsWithoutNetwork()
+      case 'client':
+        return this.failsWithoutOneOf(this.nodes.filter(hasWorkload))
+      case 'server':
+        return this.failsWithoutOneOf(this.nodes.filter((id) => !hasWorkload(id)))
+      case 'outage':
+        return this.failsInOutage()
+      default:
+        return silence satisfies never
+    }
+  }
+
+  /** All nodes fall silent at a time at which a message is sent. */
+  private failsWithoutNetwork(): boolean {
+    const { probes, violation } = this
+    const isolation = this.nodes.map((id) => isolate(id))
+    if (probes.fails(this.createProbe(0, isolation))) return true
+    const { sent = [] } = probes.simulate(this.createProbe(0, []), { recordSent: true }) ?? {}
+    const times = sent.map(({ at }) => at).filter((time) => time < violation.at)
+    const starts = sampleEvenly([...new Set([0, ...times])], startsMax)
+    return starts.some((start) => this.stop() || this.failsSooner(start, isolation))
+  }
+
+  /** One node falls silent, from the start or from halfway. */
+  private failsWithoutOneOf(nodes: readonly NodeId[]): boolean {
+    const kinds = groupBy(nodes, (id) => this.scenario.nodes[id]!.kind)
+    let allowed: AllowedFaults | undefined
+    let fails = false
+    for (const id of [...kinds.values()].flatMap((peers) => sampleEvenly(peers, nodesMax)))
+      for (const start of [0, this.halfway]) {
+        if (this.stop()) return true
+        if (!this.failsSooner(start, [isolate(id)])) continue
+        fails = true
+        allowed ??= new AllowedFaults(this.scenario)
+        const lasts = allowed.listTemplates('partition', id)[0]?.limits.outage.durationMax
+        if (lasts === undefined || this.findControlTime() < Infinity) return true
+        if (this.failsSooner(start, [isolate(id, lasts)])) return false
+      }
+    return fails
+  }
+
+  /** All messages are lost, or all servers are down, for as long as the plan runs. */
+  private failsInOutage(): boolean {
+    const { nodes, halfway } = this
+    const isolation = nodes.map((id) => isolate(id))
+    const servers = nodes.filter((id) => !this.isClient(id))
+    const crashes = servers.map((node): Fault => ({ type: 'crash', node }))
+    const failsAt = (start: Micros, faults: readonly Fault[]) =>
+      this.probes.failsAt(this.addFaults(start, faults))
+    // A bug that needs no fault may be past its cause by halfway, and then recurs unchanged.
+    const isNew = (time: Micros | null) => time !== null && time !== failsAt(0, [])
+    return (
+      failsAt(0, isolation) !== null ||
+      isNew(failsAt(halfway, isolation)) ||
+      isNew(failsAt(halfway, crashes))
+    )
+  }
+
+  /** A bug that needs no fault also recurs beside a silence, so only an earlier failure counts. */
+  private failsSooner(start: Micros, faults: readonly Fault[]): boolean {
+    const time = this.probes.failsAt(this.createProbe(start, faults))
+    return time !== null && time < this.findControlTime()
+  }
+
+  /** When the plan fails without any fault; infinity if it does not. */
+  private findControlTime(): Micros {
+    return this.probes.failsAt(this.createProbe(this.violation.at, [])) ?? Infinity
+  }
+
+  private createProbe(start: Micros, faults: readonly Fault[]): Plan {
+    const { scenario, violation } = this
+    const plan = this.addFaults(start, faults)
+    // No timeout that the failure waits for is longer than its run.
+    const until = Math.min(scenario.until, start + violation.at)
+    return dependsOnEnd(scenario, violation) ? plan : { ...plan, until }
+  }
+
+  private addFaults(at: Micros, faults: readonly Fault[]): Plan {
+    return { ...this.faultless, faults: faults.map((fault) => ({ at, fault })) }
+  }
+
+  private isClient(id: NodeId): boolean {
+    return this.scenario.nodes[id]!.definition.client
+  }
+
+  private get halfway(): Micros {
+    return Math.floor(this.violation.at / 2)
+  }
+}
+
+/** Cuts a node off from all others, by default for good. */
+export function isolate(node: NodeId, lasts?: Micros): Fault {
+  return { type: 'partition', cut: { shape: 'isolate', node }, ...(lasts && { lasts }) }
+}
+
+function sampleEvenly<Item>(items: readonly Item[], countMax: number): Item[] {
+  const stride = Math.ceil(items.length / countMax)
+  return items.filter((_, index) => index % stride === 0)
 }

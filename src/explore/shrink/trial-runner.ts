@@ -95,7 +95,7 @@ export class TrialRunner {
   simulate(plan: Plan, options: SimulationOptions): Run | null {
     this.count++
     this.cost += runOverheads.trial
-    try {
+    return attemptTrial(() => {
       const bounded = { ...this.scenario, events: Math.min(this.scenario.events, this.eventLimit) }
       // With another policy for timers, the plan does not determine the run.
       const cache = options.timers === undefined ? this.cache : undefined
@@ -104,12 +104,7 @@ export class TrialRunner {
         simulate(bounded, { ...this.watchdogOptions, ...options, plan })
       this.cost += run.events
       return run
-    } catch (error) {
-      // An invalid candidate (such as one whose condition reads a removed node) does not count as a
-      // failure.
-      if (error instanceof UsageError) return null
-      throw error
-    }
+    })
   }
 
   /**
@@ -131,6 +126,19 @@ export class TrialRunner {
 
   private isOfRemovedNode({ unknownNode }: Violation): boolean {
     return unknownNode !== undefined && unknownNode in this.scenario.nodes
+  }
+}
+
+/**
+ * Runs a candidate, and returns `null` if it is invalid: a predicate or a condition may throw on a plan
+ * that no seed generates, such as one without a node that it reads.
+ */
+export function attemptTrial<Result>(execute: () => Result): Result | null {
+  try {
+    return execute()
+  } catch (error) {
+    if (error instanceof UsageError) return null
+    throw error
   }
 }
 

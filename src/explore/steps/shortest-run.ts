@@ -1,6 +1,5 @@
 import { getOrCreate, sumBy } from '../../simulator/data/collections.ts'
 import { serialize } from '../../simulator/data/serialize.ts'
-import { UsageError } from '../../simulator/kernel/errors.ts'
 import { ms } from '../../simulator/kernel/time.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
@@ -10,6 +9,8 @@ import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { runOverheads } from '../run-costs.ts'
 import { ControlCheck } from '../shrink/control-check.ts'
+import type { SilenceTest } from '../shrink/silence.ts'
+import { attemptTrial } from '../shrink/trial-runner.ts'
 import { type RecordedSteps, recordSteps } from './record-steps.ts'
 import { allTimings, SteeredRun, type Timing } from './steered-run.ts'
 import { SteeringLimits } from './steering-limits.ts'
@@ -54,6 +55,7 @@ export class ShortestRun {
     workload: Plan,
     work: StepWork,
     wantsLosses: boolean,
+    silence?: SilenceTest,
   ) {
     const { run, plan } = start
     const violation = run.violations[0]!
@@ -62,20 +64,14 @@ export class ShortestRun {
     this.work = work
     this.violation = violation
     const eventLimit = 10 * run.events + 1_000
-    this.control = new ControlCheck(
-      scenario,
-      workload,
-      violation,
-      plan.network!,
-      eventLimit,
-      work.vitals,
-    )
+    const options = { network: plan.network!, eventLimit, vitals: work.vitals, silence }
+    this.control = new ControlCheck(scenario, workload, violation, options)
     this.until = dependsOnEnd(scenario, violation) ? run.endedAt : undefined
     this.mayAddLosses =
       wantsLosses &&
       (this.limits.canDisturbMessages || this.limits.canOutlastTimers(start)) &&
       this.until === undefined &&
-      !this.control.failsByOmission()
+      !this.control.silence.failsBySilence()
   }
 
   /** False if the current run has pins that steering is not allowed to repeat. */
@@ -181,20 +177,15 @@ export class ShortestRun {
   private attempt<Result extends { run: Run }>(execute: () => Result | null): Result | null {
     this.work.trials++
     this.work.cost += runOverheads.steered
-    try {
-      const result = execute()
-      this.work.cost += result?.run.events ?? 0
-      const violation = result?.run.violations[0]
-      const isSame =
-        violation !== undefined &&
-        result!.run.events < this.eventsMax &&
-        violation.unknownNode === this.violation.unknownNode &&
-        identifyFailure(violation) === identifyFailure(this.violation)
-      return isSame ? result : null
-    } catch (error) {
-      if (error instanceof UsageError) return null
-      throw error
-    }
+    const result = attemptTrial(execute)
+    this.work.cost += result?.run.events ?? 0
+    const violation = result?.run.violations[0]
+    const isSame =
+      violation !== undefined &&
+      result!.run.events < this.eventsMax &&
+      violation.unknownNode === this.violation.unknownNode &&
+      identifyFailure(violation) === identifyFailure(this.violation)
+    return isSame ? result : null
   }
 
   /** Compares the steps, then the entries other than pins, and then the duration. */

@@ -22,7 +22,7 @@ import type { AnyMessage } from '../../simulator/node/context.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { getSteeredEventCost, runOverheads } from '../run-costs.ts'
-import { failsBySilence } from '../shrink/silence.ts'
+import { SilenceTest } from '../shrink/silence.ts'
 import type { RecordedSteps } from './record-steps.ts'
 import { listLikelyRemovals, removeChunks, removeWithMessages } from './reduce-steps.ts'
 import { SliceRun } from './slice-run.ts'
@@ -39,6 +39,8 @@ export interface SliceOptions {
    * steps that keep a timer from preventing the failure stay.
    */
   readonly isPrinted?: boolean
+  /** The test for this failure, if the caller has one. */
+  readonly silence?: SilenceTest
   readonly stop?: () => boolean
   readonly vitals?: Int32Array | undefined
 }
@@ -57,14 +59,15 @@ type OtherTimers = 'none' | 'recorded' | 'recorded and fixed' | 'prevented'
 export function sliceSteps(
   scenario: Scenario,
   recorded: RecordedSteps,
-  { budget, stop, vitals, readFields = [], isPrinted = false }: SliceOptions,
+  { budget, silence, stop, vitals, readFields = [], isPrinted = false }: SliceOptions,
 ): readonly Step[] | null {
   const [violation] = recorded.run.violations
   if (violation === undefined || dependsOnEnd(scenario, violation)) return null
   const checker = new SliceChecker(scenario, recorded, readFields, vitals)
   let slice = recorded.steps
   if (checker.run(slice, 'none')?.length !== slice.length) return null
-  if (failsBySilence(scenario, recorded.plan, violation, { stop, vitals })) return slice
+  silence ??= new SilenceTest(scenario, recorded.plan, violation, { stop, vitals })
+  if (!silence.allowsSlicing()) return slice
   // The counterexamples of `verify` may have late timers.
   const guards: OtherTimers[] = [
     checker.run(slice, 'recorded and fixed') ? 'recorded and fixed' : 'recorded',

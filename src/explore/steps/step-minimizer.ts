@@ -11,9 +11,9 @@ import { simulate } from '../../simulator/simulation/simulate.ts'
 import { type Pin, toPin } from '../../simulator/simulation/transport/pinned-network.ts'
 import { getSteeredEventCost } from '../run-costs.ts'
 import { findShrinks } from '../shrink/generated-operations.ts'
-import { allowsWaiting } from '../shrink/idle-operations.ts'
 import { minimize } from '../shrink/minimize.ts'
 import { ScenarioLimits } from '../shrink/scenario-limits.ts'
+import { SilenceTest } from '../shrink/silence.ts'
 import { restrictToProperty } from '../shrink/trial-runner.ts'
 import { findNeededEntries } from './needed-entries.ts'
 import { type RecordedSteps, recordSteps } from './record-steps.ts'
@@ -76,18 +76,22 @@ export function minimizeSteps(
   if (!supportsSteps(scenario) || options.stop()) return null
   const start = recordSteps(scenario, pinNetwork(scenario, plan), options.vitals)
   if (start === null || start.run.violations.length === 0) return null
+  const silence = new SilenceTest(scenario, start.plan, start.run.violations[0]!, {
+    ...options,
+    eventLimit: 10 * start.run.events + 1_000,
+  })
   // Pins make a plan harder to read. If it has hardly any, they must shorten what is printed.
   const isPlain = start.plan.network!.pins.length <= readablePinCount
   const measure = (recorded: RecordedSteps) => {
     const slice = isPlain
-      ? sliceSteps(scenario, recorded, { ...options, budget: sliceBudget })
+      ? sliceSteps(scenario, recorded, { ...options, silence, budget: sliceBudget })
       : null
     return countSteps(slice ?? recorded.steps)
   }
   const length = start.steps.length > readableLength ? measure(start) : 0
   const isLong = length > readableSliceLength
   if (!isLong && countOperations(plan) <= 1 && plan.parameters === undefined) return null
-  const minimizer = new StepMinimizer(declared, property, start, isLong, options)
+  const minimizer = new StepMinimizer(declared, property, start, isLong, silence, options)
   const retimed = minimizer.retimeOperations()
   const shortest = minimizer.shorten()
   const lengthMax = remainingFractionMax * length
@@ -145,6 +149,7 @@ class StepMinimizer {
   private readonly isLong: boolean
   /** Only the arbitrary that generated their operations knows which lists are valid. */
   private readonly generatedClients: readonly string[]
+  private readonly silence: SilenceTest
   private readonly startLength: number
   best: ShortestRun
 
@@ -153,12 +158,14 @@ class StepMinimizer {
     property: string,
     start: RecordedSteps,
     isLong: boolean,
+    silence: SilenceTest,
     options: MinimizerOptions,
   ) {
     const { plan } = start
     this.declared = declared
     this.property = property
     this.isLong = isLong
+    this.silence = silence
     this.startLength = start.steps.length
     this.generatedClients = Object.keys(plan.operations).filter((id) =>
       findShrinks(plan.operations[id]!),
@@ -297,13 +304,11 @@ class StepMinimizer {
   private skipRetries(): void {
     const { best } = this
     const isShorter = ({ steps }: RecordedSteps) => steps.length < best.current.steps.length
-    let mayWait: boolean | undefined
     for (const [client, { length }] of Object.entries(best.current.plan.operations))
       if (this.isLong && !this.generatedClients.includes(client))
         for (let index = length - 1; index >= 0; index--)
           for (const plan of listLaterStarts(best.current, client, index)) {
-            mayWait ??= allowsWaiting(best.limits.scenario, best.current.run, this.work.vitals)
-            if (!mayWait || this.isSpent(shorteningShare)) return
+            if (!this.silence.allowsWaiting() || this.isSpent(shorteningShare)) return
             if (best.tryPlan(plan, isShorter)) break
           }
   }
@@ -335,7 +340,7 @@ class StepMinimizer {
 
   private createShortestRun(start: RecordedSteps, plan: Plan): ShortestRun {
     const scenario = restrictToProperty(selectVariant(this.declared, plan), this.property)
-    return new ShortestRun(scenario, start, plan, this.work, this.isLong)
+    return new ShortestRun(scenario, start, plan, this.work, this.isLong, this.silence)
   }
 
   /** Adopts the first of the changes that gives a smaller run. */

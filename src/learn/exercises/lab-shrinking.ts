@@ -62,7 +62,7 @@ function tryFixedLatency(
   const trials = new TrialRunner(scenario, violation, undefined, eventLimit)
   for (const latency of limits.listFixedLatencies(sent)) {
     const network = limits.createNetwork(latency)
-    const control = new ControlCheck(scenario, plan, violation, network, eventLimit, undefined)
+    const control = new ControlCheck(scenario, plan, violation, { network, eventLimit })
     const run = trials.run({ ...plan, network }, { record: true })
     if (run !== null && control.hasSameWording(run.violations[0]!)) return run
   }

@@ -5,6 +5,7 @@
 // in the failing plan would be cheaper, but could break a constraint, such as a budget of faults.
 
 import type * as fc from 'fast-check'
+import { attemptTrial } from '../../explore/shrink/trial-runner.ts'
 import { createDefaultLimit } from '../../runner/reports/budgeted-explanation.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
@@ -69,8 +70,8 @@ function createSearch(context: CheckContext, budget: Micros | undefined): Search
     const results = runPlans(context, parameters, (plan) => {
       if (!isCandidate(plan)) return null
       if (isOver(events)) interruptProperty()
-      const run = simulate(scenario, { plan })
-      events = run.events
+      const run = attemptTrial(() => simulate(scenario, { plan }))
+      events = run?.events ?? 1
       return run
     })
     return results.counterexample === null ? null : results
