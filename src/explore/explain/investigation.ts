@@ -13,21 +13,19 @@ import { abbreviate } from '../../simulator/trace/abbreviate.ts'
 import type { Call } from '../../simulator/trace/calls/call.ts'
 import { findThrowingFrame } from '../../simulator/trace/violation-text.ts'
 import type { BaseFinder } from '../departures/base.ts'
+import { findNecessaryEntries, listTimingEntries } from '../replay/necessity.ts'
 import type { RunCache } from '../shrink/run-cache.ts'
 import type { Shrunk } from '../shrink/shrink-session.ts'
 import { restrictToProperty, TrialRunner } from '../shrink/trial-runner.ts'
+import { toSteering } from '../steps/steering.ts'
 import { type Analysis, analyze } from './analysis.ts'
 import { computeCausalSlice } from './causal-slice.ts'
 import { type AnnotatedRun, annotateRun } from './causal-trace.ts'
 import { findHandlerReads, findPropertyReads } from './field-reads.ts'
 import { findHistoryEvidence } from './history-evidence.ts'
-import { findNecessaryEntries } from './necessity.ts'
-import {
-  describeNeededFaults,
-  describeUnusualTimers,
-  findHarmlessEntries,
-} from './needed-faults.ts'
+import { describeNeededFaults, describeUnusualTimers } from './needed-faults.ts'
 import { listEnclosingPaths } from './read-tracker.ts'
+import { listScriptEntries } from './script.ts'
 import { chooseSnapshots } from './snapshot-window.ts'
 import type { SourceLocator } from './step-sources.ts'
 import { describeFailure } from './summary/headline.ts'
@@ -91,7 +89,15 @@ export function investigate(
   const handlerReads = isTracked ? findHandlerReads(restricted, run, { vitals, stop }) : new Map()
   const propertyReads = findPropertyReads(restricted, run, { vitals, stop })
   const trials = new TrialRunner(variant, violation, vitals).useCache(cache)
-  const necessity = steering ?? findNecessaryEntries(variant, plan, events, trials, stopTrials)
+  const necessity =
+    steering && plan.steering?.isTested
+      ? steering
+      : toSteering(
+          findNecessaryEntries(variant, plan, steering ? null : events, trials, stopTrials),
+        )
+  const shorteningPins = (steering && necessity.isComplete ? listScriptEntries(plan).pin : [])
+    .map((_, index) => `pin#${index + 1}`)
+    .filter((name) => !necessity.necessary.has(name))
   const readPaths = propertyReads.last.get(violation.node ?? '')?.keys() ?? []
   const readFields = [...new Set([...readPaths].map((path) => listEnclosingPaths(path).at(-1)!))]
   const slice = computeCausalSlice(
@@ -132,11 +138,7 @@ export function investigate(
     history: run.history,
     offendingOperations,
     necessary: necessity.necessary,
-    harmless: findHarmlessEntries(
-      variant,
-      plan,
-      steering?.isComplete ? steering.necessary : undefined,
-    ),
+    harmless: new Set([...listTimingEntries(variant, plan), ...shorteningPins]),
     slice: slice?.events,
     isSliceProved: slice?.isProved === true,
     propertyReads,
@@ -157,7 +159,7 @@ export function investigate(
     neededFaults:
       describeNeededFaults(variant, plan, analysis, necessity.isComplete) +
       describeUnusualTimers(analysis),
-    shorteningLosses: steering?.shorteningLosses ?? 0,
+    shorteningLosses: steering ? necessity.shorteningLosses : 0,
   }
   return {
     variant,

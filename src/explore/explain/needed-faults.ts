@@ -8,48 +8,21 @@ import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import type { Pin } from '../../simulator/simulation/transport/pinned-network.ts'
-import { AllowedDeliveries } from '../guided/allowed-deliveries.ts'
 import type { Analysis } from './analysis.ts'
 import { formatCountRemark, formatRoundedTime, truncateLine } from './event-text.ts'
 import { describeCondition, describePin, listScriptEntries } from './script.ts'
-import { isFaultStep, isFaulty, type Step } from './timeline/steps.ts'
+import { isFaultStep, isFaulty, type Step, type StepGraph } from './timeline/steps.ts'
 
 interface PlannedFault {
   readonly name: string
   readonly text: string
-  /** For a pin that drops its message. */
-  readonly loss?: Step
+  /** For an entry that drops one message. */
+  readonly loss?: Step | undefined
 }
 
 const faultsNamedMax = 12
-/** A latency sampler maps a uniform 32-bit draw to a latency. */
-const drawMax = 0xffff_ffff
 
-/**
- * Returns the names of the entries that are no faults, such as `timer#1`.
- * @param needed For a run that was shortened: the entries that its bug needs.
- */
-export function findHarmlessEntries(
-  scenario: Scenario,
-  plan: Plan,
-  needed?: ReadonlySet<string>,
-): Set<string> {
-  const { pin, timer } = listScriptEntries(plan)
-  const nodes = Object.keys(scenario.nodes)
-  const links = new AllowedDeliveries(scenario, [], false)
-  const isUsual = ({ from, to, arrivals, damage, fails }: Pin) => {
-    const { behaviour } = links.getLimits(nodes.indexOf(from), nodes.indexOf(to))
-    return !damage && !fails && arrivals.length === 1 && arrivals[0]! <= behaviour.latency(drawMax)
-  }
-  const pins = pin.map((_, index) => `pin#${index + 1}`)
-  return new Set([
-    ...pins.filter((name, index) => needed?.has(name) === false || isUsual(pin[index]!)),
-    ...timer.map((_, index) => `timer#${index + 1}`),
-  ])
-}
-
-/** @param isComplete Whether there was time to test every entry. */
+/** @param isComplete Whether the necessary faults are known to suffice. */
 export function describeNeededFaults(
   scenario: Scenario,
   plan: Plan,
@@ -69,20 +42,19 @@ export function describeNeededFaults(
     return `It needs no fault${hasLosses ? " besides the network's timing and losses" : ''}.`
   }
   const needed = faults.filter(({ name }) => necessary.has(name))
-  const byLink = groupBy(needed, ({ name, loss }) =>
-    loss ? `${loss.event.peer} ${loss.event.node}` : name,
-  )
-  const phrases = [...byLink.values()].map(describeGroup)
+  const periods = findLossPeriods(graph)
+  const groups = groupBy(needed, ({ name, loss }) => (loss && periods.get(loss)) ?? name)
+  const phrases = [...groups.values()].map(describeGroup)
   if (phrases.length === 0)
     return isComplete
       ? 'No single fault or delay of the counterexample is necessary; they may only change the timing.'
-      : 'Time ran out before any fault was shown to be necessary; a larger budget may find out.'
+      : 'No single fault was shown to be necessary: the faults replace each other, or time ran out.'
   const { length } = phrases.splice(faultsNamedMax)
   if (length > 0) phrases.push('and more')
   // Removing any fault changes the later draws of a random network, which may hide the failure.
   const caveat = isRandom ? ' A fault may matter only because it shifts random message delays.' : ''
   // Each was shown to be needed among the others. Another run may fail with fewer.
-  const count = `${isComplete ? '' : 'at least '}${pluralize(needed.length, 'fault')}`
+  const count = `${isComplete ? '' : 'at least '}${pluralize(groups.size, 'fault')}`
   return `This run needs ${count}: ${phrases.join('; ')}.${caveat}`
 }
 
@@ -99,7 +71,26 @@ export function describeUnusualTimers({ graph }: Analysis): string {
   )
 }
 
-/** Describes one fault, or several losses on one link. */
+/**
+ * Maps each loss to the first of its period. A period ends when its link delivers a later message
+ * of the type that it lost last.
+ */
+function findLossPeriods({ steps, outcomes }: StepGraph): Map<Step, Step> {
+  const periods = new Map<Step, Step>()
+  const lastLosses = new Map<string, Step>()
+  for (const send of steps.flatMap(({ sends }) => sends)) {
+    const link = `${send.from} ${send.to}`
+    const last = lastLosses.get(link)
+    const [outcome] = outcomes.get(send) ?? []
+    if (outcome?.event.kind === 'lost' && send.to !== null) {
+      periods.set(outcome, last ? periods.get(last)! : outcome)
+      lastLosses.set(link, outcome)
+    } else if (outcome && send.message.type === last?.origin?.message.type) lastLosses.delete(link)
+  }
+  return periods
+}
+
+/** Describes one fault, or the losses of one link in one period. */
 function describeGroup(faults: readonly PlannedFault[]): string {
   const [{ text }] = faults as [PlannedFault]
   if (faults.length === 1) return text
@@ -118,6 +109,10 @@ function listFaults(scenario: Scenario, plan: Plan, { graph }: Analysis): Planne
   const { condition, fault, pin } = listScriptEntries(plan)
   const findStep = (name: string) =>
     graph.steps.find(({ scriptEntries }) => scriptEntries.includes(name))
+  const findDropped = (by: Fault) =>
+    by.type === 'call' && by.action.type === 'drop'
+      ? graph.steps.find(({ origin }) => origin?.hitBy === by)
+      : undefined
   return [
     ...condition.map((source, index) => {
       const name = `condition#${index + 1}`
@@ -132,6 +127,7 @@ function listFaults(scenario: Scenario, plan: Plan, { graph }: Analysis): Planne
     ...fault.map((timed, index) => ({
       name: `fault#${index + 1}`,
       text: describeTimedFault(timed) + formatCountRemark(timed.fault),
+      loss: findDropped(timed.fault),
     })),
     ...pin.map((entry, index) => {
       const name = `pin#${index + 1}`

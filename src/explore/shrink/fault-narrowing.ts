@@ -1,6 +1,8 @@
 // Replaces a generated fault over a period, such as 55 % loss for 400 ms, by the few messages or
 // calls that it had to hit. Those are easier to read, and keep their meaning when the code changes.
 
+import { groupBy } from '../../simulator/data/collections.ts'
+import { serialize } from '../../simulator/data/serialize.ts'
 import { atCall } from '../../simulator/faults/call-fault.ts'
 import type { CallAction, FaultType, TimedFault } from '../../simulator/faults/fault.ts'
 import { sortByTime } from '../../simulator/faults/generator.ts'
@@ -49,7 +51,29 @@ export class FaultNarrower {
         const alternatives = context.trialLog.replayOrCompute(() => this.listAlternatives(timed))
         alternatives.some((candidates) => this.replace(timed, candidates))
       }
+    while (this.mergeHolds());
     return best.plan !== plan
+  }
+
+  /** Two holds of one message add up. Returns whether a pair was replaced by its sum. */
+  private mergeHolds(): boolean {
+    const { best, context } = this
+    const { plan } = best
+    const holds = plan.faults.flatMap((timed) => {
+      const { at, fault } = timed
+      if (fault.type !== 'call' || fault.action.type !== 'hold' || context.limits.isScripted(timed))
+        return []
+      const message = serialize([at, fault.from, fault.to, fault.name, fault.nth, fault.phase])
+      return { timed, fault, message, by: fault.action.by }
+    })
+    return [...groupBy(holds, ({ message }) => message).values()].some(([first, second]) => {
+      if (first === undefined || second === undefined) return false
+      const fault = { ...first.fault, action: { type: 'hold', by: first.by + second.by } } as const
+      const faults = plan.faults
+        .filter((timed) => timed !== second.timed)
+        .map((timed) => (timed === first.timed ? { ...timed, fault } : timed))
+      return best.accept({ ...plan, faults })
+    })
   }
 
   private replace(timed: TimedFault, candidates: readonly TimedFault[]): boolean {

@@ -1,9 +1,10 @@
-// Which faults a bug needs is known only before steering has added others. A steered plan therefore
-// carries a note, so that its saved file and its token are explained in the same way.
+// A steered plan carries a note on what it needs, so that its saved file and its token are not shrunk
+// again, and are explained in the same way.
 
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { listScriptEntries } from '../explain/script.ts'
+import type { Necessity } from '../replay/necessity.ts'
 
 /** Separates what a bug needs from what steering has added to its plan. */
 export interface Steering {
@@ -11,8 +12,13 @@ export interface Steering {
   readonly necessary: ReadonlySet<string>
   /** How many messages are lost or held back only to shorten the run. */
   readonly shorteningLosses: number
-  /** Whether every fault and loss was tested. */
+  /** Whether every fault and loss was tested, and the necessary ones suffice. */
   readonly isComplete: boolean
+}
+
+export function toSteering({ necessary, unnecessary, isComplete }: Necessity): Steering {
+  const shorteningLosses = unnecessary.filter((name) => name.startsWith('pin')).length
+  return { necessary, shorteningLosses, isComplete }
 }
 
 /** @param isMinimal Whether shrinking had finished before steering began. */
@@ -24,7 +30,7 @@ export function addSteeringNote(
   const digest = computeDigest(run)
   return {
     ...run.plan,
-    steering: { digest, necessary: [...necessary], ...rest, isMinimal },
+    steering: { digest, necessary: [...necessary], ...rest, isMinimal, isTested: true },
   }
 }
 

@@ -15,7 +15,6 @@ import { minimize } from '../shrink/minimize.ts'
 import { ScenarioLimits } from '../shrink/scenario-limits.ts'
 import { SilenceTest } from '../shrink/silence.ts'
 import { restrictToProperty } from '../shrink/trial-runner.ts'
-import { findNeededEntries } from './needed-entries.ts'
 import { type RecordedSteps, recordSteps } from './record-steps.ts'
 import {
   listLikelyRemovals,
@@ -23,6 +22,7 @@ import {
   removeChunks,
   removeWithMessages,
 } from './reduce-steps.ts'
+import { removeReplaceableEntries } from './replaceable-entries.ts'
 import { ShortestRun, type StepWork } from './shortest-run.ts'
 import { sliceSteps } from './slice.ts'
 import {
@@ -34,7 +34,7 @@ import {
   listShorterPauses,
   listSmallerSizes,
 } from './smaller-inputs.ts'
-import type { Steering } from './steering.ts'
+import { type Steering, toSteering } from './steering.ts'
 import { affectsOnlyMessages, type Step, type StepList, supportsSteps } from './step.ts'
 
 interface MinimizerOptions {
@@ -104,10 +104,9 @@ export function minimizeSteps(
     (isLong && shortest !== start && isShortEnough())
   if (!isWorthwhile && (!isLong || retimed === start)) return null
   if (!isWorthwhile) minimizer.best.current = retimed
-  const tidied = minimizer.removePins()
-  const hasSameFaults = !minimizer.needsPins && tidied.faults.length === plan.faults.length
-  const steering = findNeededEntries(minimizer.best, hasSameFaults, options.stop)
-  return { plan: tidied, steering, trials: minimizer.work.trials }
+  minimizer.removePins()
+  const steering = toSteering(removeReplaceableEntries(minimizer.best, options))
+  return { plan: minimizer.best.current.plan, steering, trials: minimizer.work.trials }
 }
 
 /** The first half may have run out of time before it replaced the random network. */
@@ -143,8 +142,6 @@ class StepMinimizer {
   private readonly options: MinimizerOptions
   /** Whether the plan with the fewest faults loses, delays or duplicates any message. */
   private readonly needsDisturbance: boolean
-  /** Whether its pins do, as opposed to its faults. */
-  readonly needsPins: boolean
   /** If not, only the inputs are reduced, and no loss is added. */
   private readonly isLong: boolean
   /** Only the arbitrary that generated their operations knows which lists are valid. */
@@ -173,9 +170,9 @@ class StepMinimizer {
     this.options = options
     this.work = { cost: 0, trials: 0, vitals: options.vitals }
     this.best = this.createShortestRun(start, plan)
-    this.needsPins = plan.network!.pins.some((pin) => this.best.limits.isDisturbance(pin))
     this.needsDisturbance =
-      plan.faults.some(({ fault }) => affectsOnlyMessages(fault)) || this.needsPins
+      plan.faults.some(({ fault }) => affectsOnlyMessages(fault)) ||
+      plan.network!.pins.some((pin) => this.best.limits.isDisturbance(pin))
   }
 
   /** Changes when operations start. That adds no pin, so even a small gain is worth keeping. */
@@ -201,7 +198,7 @@ class StepMinimizer {
   }
 
   /** Removes the pins and the network faults without which the run is no longer. */
-  removePins(): Plan {
+  removePins(): void {
     const { best } = this
     const stop = () => this.isSpent(tidyingShare)
     const { length } = best.current.steps
@@ -237,7 +234,6 @@ class StepMinimizer {
     )
     if (length <= readableLength)
       minimize(best.current.plan.network!.pins, (kept) => accept(withPins(kept)), stop, 1)
-    return best.current.plan
   }
 
   /** A timeout goes with the exchange that it starts, and what follows may then occur sooner. */
@@ -283,7 +279,7 @@ class StepMinimizer {
     for (let count = Infinity; count > 0; count--) {
       count = Math.min(count, best.current.plan.faults.length)
       if (count === 0) return
-      // Otherwise losses could take the place of a crash, and be reported as unnecessary.
+      // Otherwise losses could take the place of a crash, which explains more.
       const mayGo = this.needsDisturbance && !isOnlyPartition(best.current.plan, count - 1)
       if (mayGo && this.tryEach(listFaultRemovals(best.current, count - 1))) continue
       this.tryEach(listShorterFaults(best.current, count - 1, best.limits.declared))

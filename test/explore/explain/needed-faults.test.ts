@@ -2,14 +2,23 @@ import {
   always,
   at,
   constant,
+  crash,
   defineNode,
   delayMessages,
   explain,
   ms,
+  percent,
   planOf,
   scenario,
+  simulate,
 } from 'lightcone'
 import { expect, it } from 'vitest'
+import { recordSteps } from '../../../src/explore/steps/record-steps.ts'
+import { removeReplaceableEntries } from '../../../src/explore/steps/replaceable-entries.ts'
+import { ShortestRun } from '../../../src/explore/steps/shortest-run.ts'
+import { addSteeringNote } from '../../../src/explore/steps/steering.ts'
+import { atCall } from '../../../src/simulator/faults/call-fault.ts'
+import { fixedPlan, pinLosses } from '../steps/scenarios.ts'
 
 const counter = defineNode<{ pings: number }, { type: 'ping' }, object, 'start'>('counter', {
   initial: () => ({ pings: 0 }),
@@ -43,4 +52,92 @@ it.each([
   const getEnd = (text: string) => text.split('after 5 ms')[1]
   expect(getEnd(introduction![0]!)!.split('.')[0]).toBe(remark)
   expect(getEnd(steps.find(({ kind }) => kind === 'fault')!.text)).toBe(remark)
+})
+
+/** `a` sends the numbers 1 to 6, one every 10 ms, and `b` must not get them as in `forbidden`. */
+function createStream(forbidden: string) {
+  const sender = defineNode('sender', {
+    initial: () => ({ sent: 0 }),
+    boot: (_state, ctx) => ctx.after(ms(10), 'next'),
+    timeout: {
+      next(state, ctx) {
+        ctx.send('b', { type: 'item', number: ++state.sent })
+        if (state.sent < 6) ctx.after(ms(10), 'next')
+      },
+    },
+  })
+  const receiver = defineNode('receiver', {
+    initial: () => ({ got: '' }),
+    persistent: ['got'],
+    on: {
+      item(state, { number }) {
+        state.got += number
+      },
+    },
+  })
+  return scenario({
+    title: 'A stream has gaps',
+    nodes: { a: sender(), b: receiver() },
+    network: { latency: constant(ms(1)), loss: percent(1) },
+    until: ms(200),
+    holds: [always('allowed', receiver, ([{ got }]) => got !== forbidden)],
+  })
+}
+
+const atItem = (nth, action) => atCall({ from: 'a', to: 'b', name: 'item', nth }, 'request', action)
+
+const introduce = (world, plan) =>
+  explain(world, plan, 'allowed', { stop: () => true, stopAnalysis: () => false }).overview
+    .introduction
+
+it.each([
+  ['156', [2, 3, 4], /^This run needs 1 fault: 3 losses on a → b \(item; /],
+  ['36', [1, 2, 4, 5], /^This run needs 2 faults: 2 losses on .*; 2 losses on /],
+])('the losses of one link in one period are one fault: %s', (forbidden, lost, expected) => {
+  const pinned = { network: pinLosses('a', 'b', ...lost) }
+  const named = { faults: lost.map((nth) => atItem(nth, { type: 'drop' })) }
+  for (const losses of [pinned, named])
+    expect(introduce(createStream(forbidden), { ...fixedPlan, ...losses })[0]).toMatch(expected)
+})
+
+it('two holds of one message are one fault', () => {
+  const faults = [10, 15].map((by) => atItem(1, { type: 'hold', by: ms(by) }))
+  const { plan } = explain(createStream('231'), { ...fixedPlan, faults }, 'allowed')
+  expect(plan.faults).toMatchObject([{ fault: { nth: 1, action: { type: 'hold' } } }])
+})
+
+/** Both the crash and the first pin lose the second item. The last pin has no effect. */
+const redundantPlan = {
+  ...fixedPlan,
+  faults: [at(ms(15), crash('b', { lasts: ms(10) }))],
+  network: pinLosses('a', 'b', 2, 4, 6),
+}
+
+it('faults that replace each other are neither called needed nor dismissed', () => {
+  expect(introduce(createStream('135'), redundantPlan)[0]).toBe(
+    'This run needs at least 1 fault: a → b item dropped.',
+  )
+})
+
+it('a shortened plan keeps one of two faults that replace each other, and needs it', () => {
+  const world = createStream('135')
+  const start = recordSteps(world, redundantPlan)
+  const best = new ShortestRun(world, start, redundantPlan, { cost: 0, trials: 0 }, true)
+  expect(removeReplaceableEntries(best, { stop: () => false })).toEqual({
+    necessary: new Set(['pin#1', 'pin#2']),
+    unnecessary: ['pin#3'],
+    replaceable: [],
+    isComplete: true,
+  })
+  expect(best.current.plan.faults).toEqual([])
+})
+
+it('a stored note on what a plan needs is tested, unless it has been', () => {
+  const world = createStream('135')
+  const run = simulate(world, { plan: { ...redundantPlan, faults: [] } })
+  const untrue = { necessary: new Set<string>(), shorteningLosses: 3, isComplete: true }
+  const plan = addSteeringNote(run, untrue, true)
+  const { isTested: _, ...steering } = plan.steering
+  expect(introduce(world, plan)[0]).toBe('It needs no fault.')
+  expect(introduce(world, { ...plan, steering }).join(' ')).toMatch(/needs 2 faults.* 1 message /)
 })

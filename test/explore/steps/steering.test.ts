@@ -1,8 +1,8 @@
 import { at, crash, crashes, ms, partitions, percent, simulate, uniform } from 'lightcone'
 import { expect, it } from 'vitest'
 import { describeFaultRate } from '../../../src/explore/guided/fault-rate.ts'
-import { findNeededEntries } from '../../../src/explore/steps/needed-entries.ts'
 import { recordSteps } from '../../../src/explore/steps/record-steps.ts'
+import { removeReplaceableEntries } from '../../../src/explore/steps/replaceable-entries.ts'
 import { ShortestRun } from '../../../src/explore/steps/shortest-run.ts'
 import { addSteeringNote, readSteeringNote } from '../../../src/explore/steps/steering.ts'
 import { createRequests, createRounds, fixedPlan, pinLosses } from './scenarios.ts'
@@ -34,44 +34,36 @@ it('losses that only shorten a guided run raise no warning about the rate of fau
   expect(describeFaultRate(world, addNote(world, plan, ['pin#1']))).toEqual([])
 })
 
-it.each([true, false])(
-  'only what was tested is called needed (same faults: %s)',
-  (hasSameFaults) => {
-    const world = createRequests(
-      {
-        persistent: ['boots'],
-        initial: () => ({ error: '', boots: 0 }),
-        boot(state) {
-          state.boots++
-        },
-        on: {
-          get(state) {
-            if (state.boots > 1) state.error = 'restarted'
-          },
+it('only what was tested is called needed, and the other faults leave the plan', () => {
+  const world = createRequests(
+    {
+      persistent: ['boots'],
+      initial: () => ({ error: '', boots: 0 }),
+      boot(state) {
+        state.boots++
+      },
+      on: {
+        get(state) {
+          if (state.boots > 1) state.error = 'restarted'
         },
       },
-      {
-        network: { latency: uniform(ms(1), ms(2)), loss: percent(1) },
-        faults: [
-          { when: ({ s }) => s.boots > 9, fault: crash('s') },
-          crashes({ every: ms(100), downFor: [ms(1), ms(2)] }),
-        ],
-      },
-    )
-    const plan = {
-      ...fixedPlan,
-      faults: [1, 300].map((time) => at(ms(time), crash('s', { lasts: ms(1) }))),
-      conditions: [0],
-      operations: { c: [5, 50].map((after) => ({ after: ms(after), input: {} })) },
-    }
-    const best = new ShortestRun(
-      world,
-      recordSteps(world, plan),
-      plan,
-      { cost: 0, trials: 0 },
-      true,
-    )
-    const { necessary, isComplete } = findNeededEntries(best, hasSameFaults, () => false)
-    expect([[...necessary], isComplete]).toEqual([['operation#1', 'fault#1'], true])
-  },
-)
+    },
+    {
+      network: { latency: uniform(ms(1), ms(2)), loss: percent(1) },
+      faults: [
+        { when: ({ s }) => s.boots > 9, fault: crash('s') },
+        crashes({ every: ms(100), downFor: [ms(1), ms(2)] }),
+      ],
+    },
+  )
+  const plan = {
+    ...fixedPlan,
+    faults: [1, 300].map((time) => at(ms(time), crash('s', { lasts: ms(1) }))),
+    conditions: [0],
+    operations: { c: [5, 50].map((after) => ({ after: ms(after), input: {} })) },
+  }
+  const best = new ShortestRun(world, recordSteps(world, plan), plan, { cost: 0, trials: 0 }, true)
+  const { necessary, isComplete } = removeReplaceableEntries(best, { stop: () => false })
+  expect([[...necessary], isComplete]).toEqual([['fault#1'], true])
+  expect(best.current.plan).toMatchObject({ faults: [plan.faults[0]], conditions: [] })
+})

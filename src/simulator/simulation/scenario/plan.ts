@@ -98,6 +98,8 @@ interface SteeringNote {
   readonly shorteningLosses: number
   readonly isComplete: boolean
   readonly isMinimal: boolean
+  /** Whether it was tested on its own plan. The notes of 0.5.0 were not. */
+  readonly isTested?: boolean
 }
 
 /** A switch to another seed during a run. */
@@ -219,6 +221,7 @@ const checkPlanFields = is.options<Plan>({
     shorteningLosses: is.integer({ min: 0 }),
     isComplete: is.boolean(),
     isMinimal: is.boolean(),
+    isTested: is.boolean(),
   }),
   chances: is.anything,
   parameters: is.anything,

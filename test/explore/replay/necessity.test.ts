@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { findNecessaryEntries } from '../../../src/explore/explain/necessity.ts'
+import { findNecessaryEntries } from '../../../src/explore/replay/necessity.ts'
 import { TrialRunner } from '../../../src/explore/shrink/trial-runner.ts'
 import { always } from '../../../src/simulator/checkers/always.ts'
 import { at, crash } from '../../../src/simulator/faults/fault.ts'
@@ -101,5 +101,5 @@ it('if time runs out, the pins that act last have been tested', () => {
   const trials = new TrialRunner(world, fewAreLate.name)
   // Two runs prepare the search, and two test one pin.
   const result = findNecessaryEntries(world, plan, events, trials, () => trials.count >= 4)
-  expect(result).toEqual({ necessary: new Set(['pin#2']), isComplete: false })
+  expect(result).toMatchObject({ necessary: new Set(['pin#2']), isComplete: false })
 })

@@ -1,0 +1,170 @@
+// Tests what a report says about a plan, on that plan, as `replay --without` would. An entry is
+// necessary if the plan passes without it. The necessary faults are complete if the plan still fails
+// without all the others at once, which it does not if two of those replace each other.
+
+import { appendTo, sortBy } from '../../simulator/data/collections.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Delay, NodeId } from '../../simulator/node/context.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import type { TimerPolicy } from '../../simulator/simulation/scenario/timer-pins.ts'
+import type { Run } from '../../simulator/simulation/simulation.ts'
+import type { Pin } from '../../simulator/simulation/transport/pinned-network.ts'
+import type { TraceEvent } from '../../simulator/trace/journal.ts'
+import { listScriptEntries, type ScriptEntries } from '../explain/script.ts'
+import { AllowedDeliveries } from '../guided/allowed-deliveries.ts'
+import type { TrialRunner } from '../shrink/trial-runner.ts'
+import { applyWhatIf } from './what-if.ts'
+
+/**
+ * Fires randomized timers at the same times as in an earlier run, if those are within the requested
+ * range. Other timers get their maximum delay.
+ */
+class ReplayedTimers implements TimerPolicy {
+  /** Firing times, by node and timer name. */
+  private readonly fired = new Map<string, Micros[]>()
+
+  constructor(events: Iterable<TraceEvent>) {
+    for (const { kind, node, detail, at } of events)
+      if (kind === 'timeout') appendTo(this.fired, `${node} ${detail}`, at)
+  }
+
+  /** Called whenever a node sets a timer. Returns the delay to use, in µs. */
+  next(
+    node: NodeId,
+    timer: string,
+    _key: string,
+    delay: Micros,
+    range: Delay,
+    now: Micros,
+  ): Micros {
+    if (typeof range === 'number') return delay
+    const [min, max] = range
+    const at = this.fired
+      .get(`${node} ${timer}`)
+      ?.find((time) => time >= now + min && time <= now + max)
+    return at === undefined ? max : at - now
+  }
+}
+
+/** Which entries of a plan (its faults, operations and fixed delays) a failure needs. */
+export interface Necessity {
+  /** Names such as `fault#2`. */
+  readonly necessary: ReadonlySet<string>
+  /** Faults, lost and late messages included, that can all be removed at once. */
+  readonly unnecessary: readonly string[]
+  /** Faults that can each be removed alone, but not together with `unnecessary`. */
+  readonly replaceable: readonly string[]
+  /** Whether there was time to test every fault, and none is replaceable. */
+  readonly isComplete: boolean
+}
+
+/** A latency sampler maps a uniform 32-bit draw to a latency. */
+const drawMax = 0xffff_ffff
+
+/** Names the entries that are no faults, because they only fix a delay within its usual range. */
+export function listTimingEntries(scenario: Scenario, plan: Plan): string[] {
+  const { pin } = listScriptEntries(plan)
+  const nodes = Object.keys(scenario.nodes)
+  const links = new AllowedDeliveries(scenario, [], false)
+  const isUsual = ({ from, to, arrivals, damage, fails }: Pin) => {
+    const { behaviour } = links.getLimits(nodes.indexOf(from), nodes.indexOf(to))
+    return !damage && !fails && arrivals.length === 1 && arrivals[0]! <= behaviour.latency(drawMax)
+  }
+  return [
+    ...listNames(plan, 'pin').filter((_, index) => isUsual(pin[index]!)),
+    ...listNames(plan, 'timer'),
+  ]
+}
+
+/**
+ * Finds the plan's entries (such as `fault#2`) without which the property holds, by removing each
+ * in turn and rerunning.
+ * @param events The plan's run. A removal may hide the failure merely by shifting random timers, so
+ *   a passing run is repeated with the timers firing at these times where possible. `null` for a
+ *   shortened run, whose plan fixes its timing, with many entries that are not tested.
+ */
+export function findNecessaryEntries(
+  scenario: Scenario,
+  plan: Plan,
+  events: readonly TraceEvent[] | null,
+  trials: TrialRunner,
+  stop: () => boolean,
+): Necessity {
+  // The timers of real code have no range.
+  const mayDrawTimers = Object.values(scenario.nodes).some(({ definition }) => !definition.isReal)
+  const failsWithout = (without: readonly string[]) => {
+    const reducedPlan = applyWhatIf(scenario, plan, { without, inject: [] })
+    if (trials.fails(reducedPlan)) return true
+    if (events === null || !mayDrawTimers) return false
+    return trials.run(reducedPlan, { timers: new ReplayedTimers(events) }) !== null
+  }
+  const names = listNames(plan, 'operation', 'condition', 'fault', 'pin', 'timer')
+  const necessary = new Set<string>()
+  const tested = new Set<string>()
+  const testEach = (some: readonly string[]) => {
+    for (const name of some) {
+      if (stop()) return
+      if (!failsWithout([name])) necessary.add(name)
+      tested.add(name)
+    }
+  }
+  // The failing run sets the event limit of the others, any of which may be a livelock.
+  if (names.length > 0 && !stop()) trials.fails(plan)
+  const timing = new Set(listTimingEntries(scenario, plan))
+  const ordered = [
+    ...listNames(plan, 'condition', 'fault'),
+    ...listLatestPinsFirst(plan, trials, stop),
+    ...listNames(plan, 'timer'),
+  ]
+  const faults = ordered.filter((name) => !timing.has(name))
+  testEach(faults)
+  const removable = faults.filter((name) => tested.has(name) && !necessary.has(name))
+  const unnecessary = removeTogether(removable, failsWithout, stop)
+  const isComplete = necessary.size + unnecessary.length === faults.length
+  // Time may run out. Operations matter least.
+  if (events !== null) testEach(ordered.filter((name) => timing.has(name)))
+  testEach(listNames(plan, 'operation'))
+  return {
+    necessary: new Set(names.filter((name) => necessary.has(name))),
+    unnecessary,
+    replaceable: removable.filter((name) => !unnecessary.includes(name)),
+    isComplete,
+  }
+}
+
+/** Of entries that can each be removed alone, returns as many as can be removed at once. */
+function removeTogether(
+  names: readonly string[],
+  failsWithout: (names: readonly string[]) => boolean,
+  stop: () => boolean,
+): readonly string[] {
+  if (names.length <= 1 || (!stop() && failsWithout(names))) return names
+  const removed: string[] = []
+  for (const name of names) if (!stop() && failsWithout([...removed, name])) removed.push(name)
+  return removed
+}
+
+function listNames(plan: Plan, ...kinds: (keyof ScriptEntries)[]): string[] {
+  const entries = listScriptEntries(plan)
+  return kinds.flatMap((kind) => entries[kind].map((_, index) => `${kind}#${index + 1}`))
+}
+
+/** Among hundreds of pins, an early one is often needed only because it changes the rest of the run. */
+function listLatestPinsFirst(plan: Plan, trials: TrialRunner, stop: () => boolean): string[] {
+  const { pin } = listScriptEntries(plan)
+  const run = pin.length > 1 && !stop() ? trials.run(plan, { recordSent: true }) : null
+  const times = listPinTimes(pin, run)
+  return sortBy(pin.keys(), (index) => -times[index]!).map((index) => `pin#${index + 1}`)
+}
+
+/** Returns when each pin last acts in the run, in µs: the arrival of its message, or its loss. */
+function listPinTimes(pins: readonly Pin[], run: Run | null): Micros[] {
+  const identify = ({ from, to, nth, over }: Pin) => `${from} ${to} ${nth} ${over}`
+  const times = new Map<string, Micros>()
+  for (const sent of run?.sent ?? []) {
+    const delays = sent.arrivals.filter((delay) => sent.at + delay <= run!.endedAt)
+    times.set(identify(sent), sent.at + Math.max(0, ...delays))
+  }
+  return pins.map((pin) => times.get(identify(pin)) ?? 0)
+}

@@ -1,0 +1,44 @@
+// A loss that was added to shorten a run may do the same harm as a fault, or as another loss. The plan
+// then fails without either, but not without both, and a report could name neither as needed. So one
+// of them leaves the plan, even if its run gets a little longer.
+
+import { findNecessaryEntries, type Necessity } from '../replay/necessity.ts'
+import { applyWhatIf } from '../replay/what-if.ts'
+import { TrialRunner } from '../shrink/trial-runner.ts'
+import type { RecordedSteps } from './record-steps.ts'
+import type { ShortestRun } from './shortest-run.ts'
+
+/** In events. */
+const workMax = 600_000
+/** The run may grow by this factor, and by this many steps. */
+const growthMax = { factor: 1.5, steps: 20 }
+
+/** Removes from the best plan the faults that others replace, and returns what it then needs. */
+export function removeReplaceableEntries(
+  best: ShortestRun,
+  { stop, vitals }: { readonly stop: () => boolean; readonly vitals: Int32Array | undefined },
+): Necessity {
+  const { scenario } = best.limits
+  const trials = new TrialRunner(scenario, best.current.run.violations[0]!, vitals)
+  const isSpent = () => trials.cost > workMax || stop()
+  const lengthMax = growthMax.factor * best.current.steps.length + growthMax.steps
+  const isShort = ({ steps }: RecordedSteps) => steps.length <= lengthMax
+  const test = () => findNecessaryEntries(scenario, best.current.plan, null, trials, isSpent)
+  let necessity = test()
+  for (;;) {
+    const tested = best.current
+    const removed: string[] = []
+    const idleFaults = necessity.unnecessary.filter((name) => !name.startsWith('pin'))
+    for (const name of [...idleFaults, ...necessity.replaceable]) {
+      const plan = applyWhatIf(scenario, tested.plan, { without: [...removed, name], inject: [] })
+      if (!isSpent() && best.tryPlan(plan, isShort)) removed.push(name)
+    }
+    if (removed.length === 0) return necessity
+    const next = test()
+    if (!next.isComplete && isSpent()) {
+      best.current = tested
+      return necessity
+    }
+    necessity = next
+  }
+}
