@@ -52,7 +52,7 @@ function findMissing(
   )
 }
 
-describe.each(['5c2a81a', '522248f', '4a29182', '664329f7', 'e3e495e9'])(
+describe.each(['5c2a81a', '522248f', '4a29182', '664329f7', 'e3e495e9', 'dabe0b3f'])(
   'the interface of %s',
   (release) => {
     let command: BuiltCommand
@@ -105,7 +105,7 @@ describe.each(['5c2a81a', '522248f', '4a29182', '664329f7', 'e3e495e9'])(
   },
 )
 
-describe.each(['522248f', '4a29182', '664329f7', 'e3e495e9'])(
+describe.each(['522248f', '4a29182', '664329f7', 'e3e495e9', 'dabe0b3f'])(
   'the stored files of %s',
   (release) => {
     let command: BuiltCommand
@@ -215,6 +215,36 @@ describe('the further files of e3e495e9', () => {
   test("a lecturer's chapter keeps its figure", async () => {
     const { out } = await command.run(['learn', 'counting/chapter', '--course', '.', '--check'])
     expect(out).toContain('1 of 1 figures are valid')
+  })
+})
+
+describe('the further files of dabe0b3f', () => {
+  let command: BuiltCommand
+
+  beforeAll(() => {
+    command = createProject('dabe0b3f')
+  })
+
+  afterAll(() => command.remove())
+
+  test('failures with choices and of a rough run are reproduced', async () => {
+    const { out } = await command.run(['corpus', 'list', '--json', '--corpus', 'further-corpus'])
+    expect(parseLines(out).map(({ outcome }) => outcome)).toEqual(['reproduced', 'reproduced'])
+  })
+
+  test("a counterexample's token repeats its choices", async () => {
+    const { code, out } = await command.run([
+      'replay',
+      read('choices-token.txt', 'dabe0b3f').trim(),
+    ])
+    expect([code, out]).toEqual([1, expect.stringContaining('no losing hand')])
+  })
+
+  test('a dense run and an endless loop are replayed before any seed', { tags: 'slow' }, () => {
+    const source = read('searches.test.ts.txt', 'dabe0b3f')
+    const stderr = runInlineTests(command, 'searches.test.ts', source)
+    for (const folder of ['a-dense-run', 'an-endless-loop'])
+      expect(stderr).toMatch(new RegExp(`saved failure.*${folder}.*\\.json.* fails`, 'i'))
   })
 })
 
