@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { closeSync, openSync, readFileSync, readSync } from 'node:fs'
 
 /**
  * Detects a file's encoding from its byte order mark or from a zero byte in its first character.
@@ -12,6 +12,20 @@ export function detectEncoding([first, second]: Uint8Array): 'utf-8' | 'utf-16le
 
 /** Reads a UTF-8 or UTF-16 text file, without its byte order mark. */
 export function readTextFile(path: string): string {
-  const bytes = readFileSync(path)
+  return decodeText(readFileSync(path))
+}
+
+/** Like {@link readTextFile}, for the start of a file. */
+export function readTextPrefix(path: string, bytesMax: number): string {
+  const bytes = new Uint8Array(bytesMax)
+  const file = openSync(path, 'r')
+  try {
+    return decodeText(bytes.subarray(0, readSync(file, bytes)))
+  } finally {
+    closeSync(file)
+  }
+}
+
+function decodeText(bytes: Uint8Array): string {
   return new TextDecoder(detectEncoding(bytes)).decode(bytes)
 }

@@ -1,4 +1,4 @@
-import { requireWritable, writeFileAtomically } from '../../corpus/atomic-write.ts'
+import { writeFileAtomically } from '../../corpus/atomic-write.ts'
 import type { ShownRun } from '../../learn/exercises/exercise.ts'
 import { shippedCourse } from '../../learn/grading/bundled-course.ts'
 import { findCopiedSolutions } from '../../learn/grading/copied-solution.ts'
@@ -11,6 +11,7 @@ import { readSubmissions, type Submission } from '../../learn/grading/submission
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { createInterruptSignal, type ExitCode, exitCodes } from '../exit-codes.ts'
 import { parseJobs } from '../options/jobs.ts'
+import { requireOutputFile } from '../options/output-file.ts'
 import { formatClassTable, formatStudentTable } from '../output/class-table.ts'
 import { console, writeJsonLine } from '../output/console.ts'
 import { ProgressLine } from '../output/progress-line.ts'
@@ -168,8 +169,10 @@ function listWarnings({ answers, warnings }: Submission): string[] {
 
 /** @throws UsageError before any grading, if its results could not be written. */
 function checkOutputFiles(options: GradeCommandOptions, submissions: readonly Submission[]): void {
+  const formats = { csv: 'CSV', junit: 'XML', gradescope: 'JSON' } as const
   for (const option of ['csv', 'junit', 'gradescope'] as const)
-    if (options[option] !== undefined) requireWritable(options[option], `--${option}`)
+    if (options[option] !== undefined)
+      requireOutputFile(options[option], `--${option}`, formats[option])
   if (options.gradescope !== undefined && submissions.length > 1)
     throw new UsageError(
       `Expected one student's answers for --gradescope, got ${submissions.length} students. Name one student's folder, or use --csv.`,

@@ -1,4 +1,4 @@
-import { requireWritable } from '../../corpus/atomic-write.ts'
+import { existsSync, realpathSync, statSync } from 'node:fs'
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { version } from '../../corpus/version.ts'
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
@@ -21,6 +21,7 @@ import type { Verification } from '../../verify/verification.ts'
 import { hasLivenessProperty } from '../../verify/verify.ts'
 import { createInterruptSignal, type ExitCode, exitCodes, STDOUT_CLOSED } from '../exit-codes.ts'
 import { parseJobs } from '../options/jobs.ts'
+import { requireOutputFile } from '../options/output-file.ts'
 import { applyParamOptions } from '../options/parameters.ts'
 import { formatReductions, parseReductions } from '../options/reductions.ts'
 import { loadScenarios } from '../options/scenario-arguments.ts'
@@ -117,7 +118,13 @@ export async function verifyCommand(
       time: options.time === undefined ? null : parseTime(options.time) / 1000,
       budget: options.budget === undefined ? undefined : parseTime(options.budget),
       checkpoint:
-        options.checkpoint === undefined ? null : { path: options.checkpoint, identity: identity! },
+        options.checkpoint === undefined
+          ? null
+          : {
+              path: options.checkpoint,
+              backupPath: chooseBackupPath(options.checkpoint, options.resume),
+              identity: identity!,
+            },
       resume:
         checkpointHeader === null ? null : { path: options.resume!, took: checkpointHeader.took },
     }
@@ -131,9 +138,9 @@ export async function verifyCommand(
         progressLine.show(
           () => `${formatProgress(progress, Date.now() - startTime)}: ${file.name}`,
         ),
-      onCheckpointError: (reason) => {
+      onCheckpointNotice: (notice) => {
         progressLine.clear()
-        console.error(reason)
+        console.error(notice)
       },
     })
     progressLine.clear()
@@ -222,7 +229,19 @@ function validateCheckpointOptions(
     throw new UsageError(
       `Expected --checkpoint and --resume with --order breadth alone, got --order ${order}; leave one of them out.`,
     )
-  if (checkpoint !== undefined) requireWritable(checkpoint, '--checkpoint')
+  if (checkpoint !== undefined) requireOutputFile(checkpoint, '--checkpoint', 'checkpoint')
+}
+
+/**
+ * Returns where to keep the checkpoint of another search that this one will replace, or `null`.
+ * @throws UsageError if that path holds something else.
+ */
+function chooseBackupPath(path: string, resume: string | undefined): string | null {
+  if (!existsSync(path) || statSync(path).size === 0) return null
+  if (resume !== undefined && realpathSync(resume) === realpathSync(path)) return null
+  const backupPath = `${path}.previous`
+  requireOutputFile(backupPath, '--checkpoint', 'checkpoint')
+  return backupPath
 }
 
 /**

@@ -1,8 +1,8 @@
 import { mkdirSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { requireWritable } from '../../corpus/atomic-write.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { parseName } from '../../simulator/kernel/nearest.ts'
+import { requireOutputFile } from './output-file.ts'
 
 const REPORTER_NAMES = ['default', 'junit', 'github-actions']
 
@@ -56,7 +56,7 @@ function prepareOutputFile(path: string): void {
       `Expected --output-file in a folder that can be created, got '${path}': ${(error as Error).message}.`,
     )
   }
-  requireWritable(path, '--output-file')
+  requireOutputFile(path, '--output-file', 'XML')
   // An earlier report must not outlive a run that is killed.
   rmSync(path, { force: true })
 }

@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { requireOutputFile } from '../options/output-file.ts'
 import { type ReporterOptions, wantsAnnotations } from '../options/reporters.ts'
 import { formatAnnotations } from './github-actions.ts'
 import { formatJunit } from './junit.ts'
@@ -26,6 +27,7 @@ export function reportCommandError(
   if (path === undefined) return
   try {
     mkdirSync(dirname(path), { recursive: true })
+    requireOutputFile(path, '--output-file', 'XML')
     writeFileSync(path, formatJunit([result], 0))
   } catch {
     // The error that is being reported matters more, and may be about this path.

@@ -23,8 +23,8 @@ interface VerifyThreadsOptions {
   readonly nodes: readonly string[]
   readonly signal: AbortSignal
   readonly onProgress: (progress: VerifyProgress) => void
-  /** Called if a checkpoint cannot be written. The search continues. */
-  readonly onCheckpointError: (reason: string) => void
+  /** Called if a checkpoint cannot be written, or replaces another search's. The search continues. */
+  readonly onCheckpointNotice: (notice: string) => void
 }
 
 /**
@@ -34,7 +34,7 @@ interface VerifyThreadsOptions {
  */
 export async function runModelChecker(
   task: Omit<VerifyTask, 'links'>,
-  { jobs, stall, nodes, signal, onProgress, onCheckpointError }: VerifyThreadsOptions,
+  { jobs, stall, nodes, signal, onProgress, onCheckpointNotice }: VerifyThreadsOptions,
 ): Promise<VerifyResult> {
   if (task.checkpoint === null && task.resume === null) {
     try {
@@ -69,7 +69,7 @@ export async function runModelChecker(
   const handleMessage = (message: VerifyMessage) => {
     // 'share' asks for the shard workers to be started.
     if (message === 'share') startWorkers()
-    else if ('checkpointError' in message) onCheckpointError(message.checkpointError)
+    else if ('checkpointNotice' in message) onCheckpointNotice(message.checkpointNotice)
     else onProgress(message)
   }
   const links = channels.map(({ port1 }) => port1)

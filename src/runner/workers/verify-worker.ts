@@ -1,3 +1,4 @@
+import { existsSync, renameSync } from 'node:fs'
 import type { MessagePort } from 'node:worker_threads'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import { activities, runAsActivity } from '../../simulator/kernel/activity.ts'
@@ -29,7 +30,12 @@ export interface VerifyTask extends ScenarioTask {
   /** A limit for explaining a counterexample, in µs of real time, instead of the default. */
   readonly budget?: number | undefined
   /** Where to write periodic checkpoints, and the identity to store in them; `null` for none. */
-  readonly checkpoint: { readonly path: string; readonly identity: SearchIdentity } | null
+  readonly checkpoint: {
+    readonly path: string
+    /** Where the first save moves the checkpoint that it replaces. */
+    readonly backupPath: string | null
+    readonly identity: SearchIdentity
+  } | null
   /** The checkpoint to resume from, and the search time already spent in wall-clock ms. */
   readonly resume: { readonly path: string; readonly took: number } | null
   /** Ports to the shard workers of a parallel breadth-first search. */
@@ -40,8 +46,8 @@ export interface VerifyTask extends ScenarioTask {
   readonly inlineTimeoutMs?: number
 }
 
-/** A progress update, a request to start the shard workers (`'share'`), or a checkpoint error. */
-export type VerifyMessage = VerifyProgress | 'share' | { readonly checkpointError: string }
+/** A progress update, a request to start the shard workers (`'share'`), or a line to print. */
+export type VerifyMessage = VerifyProgress | 'share' | { readonly checkpointNotice: string }
 
 export interface VerifyResult {
   readonly verification: Verification
@@ -85,6 +91,9 @@ export function searchAndExplain(
   } as const
   const previousElapsedMs = resume?.took ?? 0
   let isSaved = false
+  let backupPath = checkpoint?.backupPath ?? null
+  const notify = (checkpointNotice: string) =>
+    port.postMessage({ checkpointNotice } satisfies VerifyMessage)
   const save = (state: SearchState) => {
     const { path, identity } = checkpoint!
     const header = {
@@ -93,13 +102,17 @@ export function searchAndExplain(
       states: state.levels.states,
     }
     try {
+      if (backupPath !== null && existsSync(path)) {
+        renameSync(path, backupPath)
+        notify(`The earlier checkpoint ${path} is kept as ${backupPath}.`)
+      }
+      backupPath = null
       writeCheckpoint(path, header, state)
       isSaved = true
     } catch (error) {
       // Keep searching: the progress is valuable, and the next checkpoint may succeed.
       isSaved = false
-      const checkpointError = getErrorMessage(error)
-      port.postMessage({ checkpointError } satisfies VerifyMessage)
+      notify(getErrorMessage(error))
     }
   }
   const conclude = (verification: Verification): VerifyResult => {

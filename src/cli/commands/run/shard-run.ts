@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { requireWritable, writeFileAtomically } from '../../../corpus/atomic-write.ts'
+import { writeFileAtomically } from '../../../corpus/atomic-write.ts'
 import { formatCommand } from '../../../corpus/shell-command.ts'
 import { formatRunName } from '../../../explore/guided/run-name.ts'
 import { parseShard, type Shard } from '../../../explore/shard.ts'
@@ -26,6 +26,7 @@ import {
 import { assignGenerations, type ShardingPlan } from '../../../runner/distributed/shards.ts'
 import { pluralize } from '../../../simulator/kernel/number-format.ts'
 import { type ExitCode, exitCodes } from '../../exit-codes.ts'
+import { requireOutputFile } from '../../options/output-file.ts'
 import type { RunMode } from './run-options.ts'
 
 /**
@@ -38,7 +39,7 @@ export const runShard: RunMode = async (
 ) => {
   const { index, count: shards } = parseShard(options.shard!)
   const path = options.json ? null : (options.part ?? `part-${index}.jsonl`)
-  if (path !== null) requireWritable(path, '--part')
+  if (path !== null) requireOutputFile(path, '--part', 'part')
   const { strategy, until, checkDeterminism, signal } = settings
   const run: ShardedRun = {
     ...(await computeCodeVersion(scenarios.map(({ file }) => file))),
