@@ -5,7 +5,8 @@ import { resolve } from 'node:path'
 import type ts from 'typescript-6'
 import { withCache } from './cache.ts'
 import { type InputTracker, isTypeScript } from './files.ts'
-import { type ModuleSyntax, scanModule } from './module-syntax.ts'
+import { scanModule } from './module-scanner.ts'
+import type { ModuleSyntax } from './module-syntax.ts'
 import { type Aliases, resolveInProject } from './resolve.ts'
 import {
   hoistImports,

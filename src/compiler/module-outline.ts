@@ -4,7 +4,7 @@
 import type ts from 'typescript-6'
 import { withCache } from './cache.ts'
 import { readSource } from './compile.ts'
-import { hasSpecifier, scanModule } from './module-syntax.ts'
+import { hasSpecifier, scanModule } from './module-scanner.ts'
 import { type TypeScript, withTypeScript } from './typescript.ts'
 
 export interface ModuleOutline {

@@ -2,7 +2,7 @@
 // transformers add the remaining ES module semantics, so that a module can run as a function body.
 // The loader provides the `$lc…` and `$meta` variables.
 import type ts from 'typescript-6'
-import { hasSpecifier, isDynamicImport, isImportMeta } from './module-syntax.ts'
+import { hasSpecifier, isDynamicImport, isImportMeta } from './module-scanner.ts'
 import type { TypeScript } from './typescript.ts'
 
 export type Transformer = ts.TransformerFactory<ts.SourceFile>

@@ -338,6 +338,14 @@ describe('the package', () => {
     },
   )
 
+  it('has declarations that compile without skipLibCheck or development dependencies', () => {
+    const names = readdirSync(join(installed, 'dist/entries')).filter((name) =>
+      name.endsWith('.js'),
+    )
+    const imports = names.map((name) => `import 'lightcone/${posix.basename(name, '.js')}'`)
+    expect(consumer.compile(imports.join('\n'), { module: 'nodenext', types: ['node'] })).toBe('')
+  })
+
   it('declares dependency ranges that include the locked versions', () => {
     const ranges = Object.entries<string>({
       ...manifest.dependencies,
