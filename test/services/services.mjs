@@ -8,7 +8,7 @@ const json = (method, body, headers) => ({
 })
 
 /**
- * `setup` is that of PostgreSQL, if the service needs it. With `buildArgs`, the file first runs in
+ * `setup` is that of PostgreSQL, if the service needs it. `build` is a command that first runs in
  * plain Node.js. The reply to `request` has `reply`.
  */
 export const services = {
@@ -58,13 +58,20 @@ export const services = {
   },
   next: {
     file: 'node_modules/next/dist/bin/next',
-    buildArgs: ['build', 'next'],
+    build: { cwd: '.', args: ['node_modules/next/dist/bin/next', 'build', 'next'] },
     options: {
       args: ['start', 'next', '--hostname', '0.0.0.0', '--port', '3000'],
       env: { NODE_ENV: 'production', NEXT_TELEMETRY_DISABLED: '1' },
     },
     request: ['/api/notes', json('POST', { text: 'first' }, { cookie: 'user=ann' })],
     reply: 'ann wrote first at /api/notes',
+  },
+  '@sveltejs/kit': {
+    file: 'sveltekit/build/index.js',
+    build: { cwd: 'sveltekit', args: ['../node_modules/vite/bin/vite.js', 'build'] },
+    options: { env: { NODE_ENV: 'production' } },
+    request: ['/notes', json('POST', { text: 'first' }, { cookie: 'user=ann' })],
+    reply: 'ann wrote first at /notes',
   },
   '@nestjs/typeorm': {
     file: 'nest/main.ts',

@@ -14,10 +14,10 @@ it('the manual lists exactly the packages that are tested', () => {
 })
 
 it.each(Object.entries(services))('%s serves a request, with equal hashes', async (_, service) => {
-  const { file, buildArgs, options, setup, request, reply } = service
-  if (buildArgs !== undefined)
-    execFileSync(process.execPath, [file, ...buildArgs], {
-      cwd: import.meta.dirname,
+  const { file, build, options, setup, request, reply } = service
+  if (build !== undefined)
+    execFileSync(process.execPath, build.args, {
+      cwd: new URL(build.cwd, import.meta.url),
       env: { ...process.env, ...options.env },
     })
   const db = setup === undefined ? null : await postgres({ setup })

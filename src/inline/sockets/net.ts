@@ -4,11 +4,17 @@ import dns from 'node:dns'
 import net, { type Server, type Socket } from 'node:net'
 import { libraryRequire } from '../../compiler/files.ts'
 import { describeSocketTimeout } from '../../programs/describe/socket-activity.ts'
-import { findNodeByAddress, parsePort, resolveHostname } from '../../programs/sockets/addresses.ts'
+import { findNodeByAddress, resolveHostname } from '../../programs/sockets/addresses.ts'
 import type { Endpoint } from '../../programs/sockets/endpoint.ts'
 import type { SocketAddress } from '../../programs/sockets/ports.ts'
-import { parseSocketArgs, readIntoBuffer } from '../../programs/sockets/socket-options.ts'
+import {
+  parseSocketArgs,
+  readIntoBuffer,
+  selectConnectPort,
+  selectListenPort,
+} from '../../programs/sockets/socket-options.ts'
 import { connectSecurely, markSecure } from '../../programs/sockets/tls.ts'
+import { noteMissingServer } from '../../programs/sockets/unsimulated-databases.ts'
 import { createCodedError, createSocketError } from '../../programs/system-error.ts'
 import { ms } from '../../simulator/kernel/time.ts'
 import { type VirtualFunction, wrapFunctions } from '../globals/wrappers.ts'
@@ -41,7 +47,7 @@ const connect: VirtualFunction = (node, args: unknown[], _, socket: Socket) => {
   // `net.connect` passes its normalized arguments as one array.
   const [options, callback] = parseSocketArgs(args.flat())
   const { instance, run } = node
-  const port = options.path || parsePort(options.port)
+  const port = selectConnectPort(options)
   const hostname = (!options.path && options.host) || 'localhost'
   if (socket instanceof tls.TLSSocket)
     throw node.refuse('opened a real TLS socket', `Use tls.connect. ${importOrderAdvice}`)
@@ -58,6 +64,7 @@ const connect: VirtualFunction = (node, args: unknown[], _, socket: Socket) => {
     const remote = { address: String(address), port }
     const peer = findNodeByAddress(instance, remote.address)
     if (error || peer === undefined) {
+      noteMissingServer(port)
       const cause = error ?? createSocketError('EHOSTUNREACH', 'connect', remote)
       node.setTimer('socket', lookupLatency, () => socket.destroy(cause))
       return
@@ -130,7 +137,8 @@ function accept(
 }
 
 const listen: VirtualFunction = (node, args: unknown[], _, server: Server & ServerFields) => {
-  const [{ port, host, path, signal }, callback] = parseSocketArgs(args)
+  const [options, callback] = parseSocketArgs(args)
+  const { host, signal } = options
   if (server.listening)
     throw serverOwners.get(server) === node
       ? createCodedError('ERR_SERVER_ALREADY_LISTEN', 'The server is already listening.')
@@ -139,11 +147,8 @@ const listen: VirtualFunction = (node, args: unknown[], _, server: Server & Serv
           "Create it in the node's function.",
         )
   const { tcp } = getPorts(node)
-  const bound = tcp.bind(
-    'listen',
-    host || '0.0.0.0',
-    path ?? parsePort(port ?? 0),
-    (endpoint, from) => accept(node, server, endpoint, (bound as SocketAddress).port, from),
+  const bound = tcp.bind('listen', host || '0.0.0.0', selectListenPort(options), (endpoint, from) =>
+    accept(node, server, endpoint, (bound as SocketAddress).port, from),
   )
   if (callback) server.once('listening', callback)
   if (bound instanceof Error) {
@@ -151,6 +156,7 @@ const listen: VirtualFunction = (node, args: unknown[], _, server: Server & Serv
     return server
   }
   serverOwners.set(server, node)
+  const path = typeof bound.port === 'string' ? bound.port : undefined
   const getsockname = path === undefined && createAddressGetter(bound)
   const handle = { getsockname, close: () => tcp.release(bound), ref() {}, unref() {} }
   signal?.addEventListener('abort', () => server.close())

@@ -55,7 +55,7 @@ export function findNodeByAddress(host: NodeInstance, address: string): NodeId |
 }
 
 export function parsePort(value: unknown): number {
-  const port = Number(value)
+  const port = String(value).trim() === '' ? Number.NaN : Number(value)
   if (Number.isInteger(port) && port >= 0 && port < 65_536) return port
   throw createCodedError(
     'ERR_SOCKET_BAD_PORT',

@@ -11,6 +11,7 @@ import {
 import { Endpoint, type Wire } from './endpoint.ts'
 import { fromLatin1 } from './packets.ts'
 import type { SocketHost } from './socket-host.ts'
+import { noteMissingServer } from './unsimulated-databases.ts'
 
 /** A socket's address. For a Unix socket, `port` is its path. */
 export interface SocketAddress {
@@ -146,6 +147,7 @@ export class Ports {
       this.tcp.findHandler(port, from) ??
       (isSecure && port === 443 ? this.tcp.findHandler(80, from) : undefined)
     if (handler === undefined) {
+      noteMissingServer(port)
       this.owner.describer?.sockets.noteRefused(connection)
       wire.close()
       return

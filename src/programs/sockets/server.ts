@@ -3,12 +3,11 @@ import { currentProcess } from '../emulated-process.ts'
 import { handleRef, withHandleRef } from '../loop/handle-ref.ts'
 import { nextTick } from '../loop/jobs.ts'
 import { createCodedError } from '../system-error.ts'
-import { parsePort } from './addresses.ts'
 import type { Endpoint } from './endpoint.ts'
 import type { SocketAddress } from './ports.ts'
 import { getPorts } from './process-ports.ts'
 import { Socket } from './socket.ts'
-import { parseSocketArgs, type SocketOptions } from './socket-options.ts'
+import { parseSocketArgs, type SocketOptions, selectListenPort } from './socket-options.ts'
 
 type Listener = (socket: Socket) => void
 
@@ -30,7 +29,8 @@ export class Server extends withHandleRef(EventEmitter) {
   }
 
   listen(...args: unknown[]): this {
-    const [{ port, host, path, signal }, callback] = parseSocketArgs(args)
+    const [options, callback] = parseSocketArgs(args)
+    const { host, signal } = options
     if (this.listening)
       throw createCodedError(
         'ERR_SERVER_ALREADY_LISTEN',
@@ -39,7 +39,7 @@ export class Server extends withHandleRef(EventEmitter) {
     const bound = getPorts().tcp.bind(
       'listen',
       host || '0.0.0.0',
-      path ?? parsePort(port ?? 0),
+      selectListenPort(options),
       (endpoint, from) => this.#accept(endpoint, from),
     )
     if (callback) this.once('listening', callback)

@@ -11,14 +11,19 @@ import {
   getNodeAddress,
   isLoopback,
   loopback,
-  parsePort,
   resolveHostname,
 } from './addresses.ts'
 import { defaultKeepAlive, type Endpoint } from './endpoint.ts'
 import { fromLatin1, toLatin1 } from './packets.ts'
 import type { SocketAddress } from './ports.ts'
 import { getPorts } from './process-ports.ts'
-import { parseSocketArgs, readIntoBuffer, type SocketOptions } from './socket-options.ts'
+import {
+  parseSocketArgs,
+  readIntoBuffer,
+  type SocketOptions,
+  selectConnectPort,
+} from './socket-options.ts'
+import { noteMissingServer } from './unsimulated-databases.ts'
 
 export type Done = (error?: Error | null) => void
 
@@ -113,7 +118,7 @@ export class Socket extends withHandleRef(stream.Duplex) {
 
   connect(...args: unknown[]): this {
     const [options, callback] = parseSocketArgs(args)
-    const port = options.path || parsePort(options.port)
+    const port = selectConnectPort(options)
     const hostname = (!options.path && options.host) || 'localhost'
     if (this.destroyed && !options.signal?.aborted)
       Object.assign(this as unknown as { _undestroy(): void }, {
@@ -126,8 +131,10 @@ export class Socket extends withHandleRef(stream.Duplex) {
     const onLookup = (error: Error | null, address: string | { address: string }[]) => {
       const first = Array.isArray(address) ? address[0]!.address : address
       this.emit('lookup', error, error ? undefined : first, error ? undefined : 4, hostname)
-      if (error) this.destroy(error)
-      else if (this.connecting) this.#dial({ address: first, port }, options)
+      if (error) {
+        noteMissingServer(port)
+        this.destroy(error)
+      } else if (this.connecting) this.#dial({ address: first, port }, options)
     }
     const address = resolveHostname(currentProcess().host, hostname)
     if (options.path || isIP(hostname) !== 0) this.#dial({ address: address!, port }, options)
@@ -227,8 +234,10 @@ export class Socket extends withHandleRef(stream.Duplex) {
     // A request is pending I/O: it keeps the process alive, and completes after a delay in µs.
     const fail = (error: Error) =>
       owner.scheduleRequest('system', CONNECT_FAILURE_LATENCY, () => this.destroy(error))
-    if (node === undefined) fail(createSocketError('EHOSTUNREACH', 'connect', { ...remote }))
-    else if (
+    if (node === undefined) {
+      noteMissingServer(remote.port)
+      fail(createSocketError('EHOSTUNREACH', 'connect', { ...remote }))
+    } else if (
       localAddress &&
       findNodeByAddress(currentProcess().host, localAddress) !== owner.host.id
     )

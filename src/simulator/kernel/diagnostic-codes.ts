@@ -19,6 +19,8 @@ export const diagnosticCodes = {
     'Two nodes hold one mutable object, and every run needs the full check for its mutation, which is slower.',
   'not-simulated':
     'A real program met a difference from production and went on, such as a file outside its working directory or an ignored module hook.',
+  'unsimulated-database':
+    'A connection to the usual port of MySQL or MongoDB found no server. These are not simulated.',
   departures:
     'In how many of the first 100 seeds a variant acted otherwise than its base. If in few, its change has hardly been tested.',
   'coverage-gap':
@@ -45,6 +47,7 @@ export const noteCodes: readonly DiagnosticCode[] = [
   'assumed',
   'unanswered-call',
   'many-values',
+  'unsimulated-database',
   'departures',
   'never-ran',
   'slowed-run',

@@ -1,0 +1,3 @@
+import net from 'node:net'
+
+net.connect(process.argv[2], process.argv[3])
