@@ -18,7 +18,7 @@ export const jestEntries: Plugin = {
         continue
       const source = `const load = globalThis[Symbol.for('${loaderKey}')]
 if (!load && typeof jest === 'object') throw new Error(${JSON.stringify(missingPresetMessage)})
-module.exports = { __esModule: true, ...(load ?? require)(\`\${__dirname}/../${file}\`) }
+module.exports = { __esModule: true, ...(load ?? require)(\`\${__dirname}/../${file}\`, require) }
 // Never runs: it lists the names for an import.
 0 && (module.exports = { ${chunk.exports.join(', ')} })
 `

@@ -33,7 +33,7 @@ describe.each([
 
   beforeAll(() => {
     const tools = [`jest@${version}`, `@types/jest@${version}`, 'ts-jest@29', 'typescript@5']
-    const remove = install(...tools, `ioredis@${ioredis}`, 'pg@8')
+    const remove = install(...tools, `ioredis@${ioredis}`, 'pg@8', 'nanoid@3', 'uuid@11')
     consumer.copy('test/installed/jest', '.')
     consumer.write('example.spec.js', jestExample!)
     return remove
@@ -46,6 +46,10 @@ describe.each([
 
   it('lets the event loop turn, without causing a timeout', () => {
     expect(runNode(0, jest, '--preset=lightcone', 'event-loop')).toContain('2 passed')
+  })
+
+  it('empties the pools of nanoid and uuid in the sandbox', () => {
+    expect(runNode(0, jest, '--preset=lightcone', 'random-ids')).toContain('3 passed')
   })
 
   it('runs ES modules, with databases', () => {

@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { findPackage, isFile, libraryRequire } from '../../compiler/files.ts'
 import { captureFrames, toFilePath } from '../../corpus/caller.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
+import { jestFile } from '../jest/jest-state.ts'
 import { getCurrentOwner, runOutsideNodes } from '../run/ownership.ts'
 
 type Exports = Readonly<Record<string, (size?: number) => unknown>>
@@ -106,9 +107,13 @@ export function emptyRandomPools(): void {
   filledPools.clear()
 }
 
+function requireAsTest(file: string): Exports {
+  return (jestFile?.require ?? libraryRequire)(file)
+}
+
 function emptyPool(file: string, { take, reset }: PoolKind): void {
   try {
-    const exports = libraryRequire(file)
+    const exports = requireAsTest(file)
     reset?.(file)
     for (const size of takenSizes) takeUntilRefill(() => take(exports, size))
   } catch {
@@ -136,14 +141,15 @@ function takeUntilRefill(take: () => unknown): void {
 function resetUuidV7(poolFile: string): void {
   const file = join(poolFile, '..', 'v7.js')
   if (!isFile(file)) return
-  const v7 = libraryRequire(file).default
-  const { now } = Date
+  const v7 = requireAsTest(file).default!
+  const clock = (jestFile?.sandbox ?? globalThis).Date
+  const { now } = clock
   let time = Infinity
-  Date.now = () => ({ valueOf: () => time }) as number
+  clock.now = () => ({ valueOf: () => time }) as number
   try {
     v7()
   } finally {
     time = -Infinity
-    Date.now = now
+    clock.now = now
   }
 }

@@ -83,8 +83,10 @@ export default class LightconeEnvironment extends BaseEnvironment {
     super(config, context)
     const { global: sandbox } = this
     this.#file = context.testPath
+    let sandboxRequire = libraryRequire
     Object.defineProperty(sandbox, Symbol.for(loaderKey), {
-      value(path: string) {
+      value(path: string, require: NodeJS.Require) {
+        sandboxRequire = require
         // Node.js evaluates that module only for the first test file.
         if (basename(path) === 'hermetic.js') beginHermeticFile(sandbox)
         return libraryRequire(path)
@@ -102,6 +104,8 @@ export default class LightconeEnvironment extends BaseEnvironment {
     const { collectCoverage, coverageProvider } = config.globalConfig
     setJestFile({
       hasV8Coverage: collectCoverage && coverageProvider === 'v8',
+      sandbox,
+      require: (path) => sandboxRequire(path),
       nameCurrentCall: () => this.#nameCurrentCall(),
       listRunningTests: () => this.#runningTests.list(),
       wrapGlobals: () => wrapSandbox(sandbox),

@@ -28,6 +28,9 @@ export function locateAmongSameTitles<Test>(
 /** The test file that Jest is running. */
 export interface JestFile {
   readonly hasV8Coverage: boolean
+  readonly sandbox: typeof globalThis
+  /** Returns the test file's own copy of a module. */
+  require(path: string): unknown
   /** Returns `null` if the current test is unknown, as among concurrent tests. */
   nameCurrentCall(): CallName | null
   /** Also wraps what has replaced a global since the last call, such as fake timers. */
