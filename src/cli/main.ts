@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 import Module from 'node:module'
 import { createRejectionError, UsageError } from '../simulator/kernel/errors.ts'
+import { createRuntimeError } from '../simulator/kernel/runtimes.ts'
 import { declareProgram } from './declarations/program.ts'
 import { type ExitCode, exitCodes } from './exit-codes.ts'
 
@@ -66,8 +67,9 @@ function reportError(error: unknown): ExitCode {
     notifyReporters(error.message)
     return exitCodes.usage
   }
-  if (error instanceof UsageError) {
-    printError(error.message)
+  const usageError = error instanceof UsageError ? error : createRuntimeError('this command')
+  if (usageError !== null) {
+    printError(usageError.message)
     return exitCodes.usage
   }
   printError(`Internal error: ${error instanceof Error ? error.stack : String(error)}`)

@@ -3,7 +3,7 @@
 // So it stays on from one inline test to the next, until other code has begun to pay for it.
 
 import type { Session } from 'node:inspector'
-import { promiseHooks } from 'node:v8'
+import v8 from 'node:v8'
 import { assert } from '../simulator/kernel/errors.ts'
 import { jestFile } from './jest/jest-state.ts'
 import { cleanups, isTrackingOwners } from './run/ownership.ts'
@@ -62,7 +62,7 @@ function isCoverageOn(): boolean {
 /** A timer would not fire during a long chain of promises. */
 function countIdlePromises(): void {
   let count = 0
-  const stop = promiseHooks.onInit(() => {
+  const stop = v8.promiseHooks.onInit(() => {
     if (isTrackingOwners()) {
       stop()
       cleanups.push(countIdlePromises)

@@ -1,5 +1,6 @@
 import { syncBuiltinESMExports } from 'node:module'
 import { installContentDecoders } from '../../programs/describe/content-decoders.ts'
+import { createRuntimeError } from '../../simulator/kernel/runtimes.ts'
 import { observeAssertionErrors } from '../checks/hidden-failures.ts'
 import { jestFile, refuseJestSandbox } from '../jest/jest-state.ts'
 import { guardRealSockets } from '../real-sockets/write-guard.ts'
@@ -15,6 +16,7 @@ import { wrapCompression } from './compression.ts'
 import { wrapFakeTimers } from './fake-timers.ts'
 import { wrapFiles } from './files.ts'
 import { wrapIdentity } from './identity.ts'
+import { wrapNativeIo } from './native-io.ts'
 import { wrapOutput } from './output.ts'
 import { wrapProcessListeners } from './process-listeners.ts'
 import { wrapRandomness } from './randomness.ts'
@@ -30,6 +32,8 @@ import { wrapVmContexts } from './vm-contexts.ts'
  * `simulated()` cannot reach the real ones. Calling it again is harmless.
  */
 export function installGlobals(): void {
+  const runtimeError = createRuntimeError('inline tests')
+  if (runtimeError !== null) throw runtimeError
   refuseJestSandbox()
   wrapTimers()
   wrapClocks()
@@ -45,6 +49,7 @@ export function installGlobals(): void {
   installContentDecoders()
   wrapRealIo()
   wrapFiles()
+  wrapNativeIo()
   wrapSqlite()
   wrapCompression()
   wrapStackFormatter()

@@ -17,6 +17,7 @@ import { fromKeys, getOrCreate } from '../../simulator/data/collections.ts'
 import { findCurrentNode, type Incarnation } from '../run/incarnation.ts'
 import { runOutsideNodes } from '../run/ownership.ts'
 import { isInFinishHook } from '../run/run-ending.ts'
+import { loadWithoutWarnings, syncPrefixedExports } from './builtin-modules.ts'
 import { type VirtualFunction, wrap, wrapFunctions } from './wrappers.ts'
 
 /** The members that either library has. */
@@ -188,19 +189,9 @@ function wrapIfBetterSqlite3(module: NodeJS.Module | undefined): void {
   )
 }
 
-/** It must be wrapped before a statement is prepared, and without its warning as an experiment. */
-function loadNodeSqlite() {
-  const { emitWarning } = process
-  process.emitWarning = () => {}
-  try {
-    return libraryRequire('node:sqlite')
-  } finally {
-    process.emitWarning = emitWarning
-  }
-}
-
+/** The module is loaded at once, because it must be wrapped before a statement is prepared. */
 function wrapNodeSqlite(): void {
-  const sqlite = loadNodeSqlite()
+  const sqlite = loadWithoutWarnings(() => libraryRequire('node:sqlite'))
   const { DatabaseSync, StatementSync } = sqlite
   wrapPrototypes(DatabaseSync.prototype, StatementSync.prototype)
   wrapFunctions(sqlite, 'sqlite.', { backup: refuseBackup })
@@ -213,6 +204,10 @@ function wrapNodeSqlite(): void {
       return store
     },
   })
+  if (!syncPrefixedExports('sqlite'))
+    process.emitWarning(
+      `lightcone cannot guard the named imports of node:sqlite in Node.js ${process.version}. Use its default import, so that simulated code cannot overwrite a real database.`,
+    )
 }
 
 let isInstalled = false

@@ -12,7 +12,7 @@
 import { AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks'
 import { clearInterval, setInterval } from 'node:timers'
 import { types } from 'node:util'
-import { promiseHooks } from 'node:v8'
+import v8 from 'node:v8'
 import { getOwner, hasLeakedIo, isTrackingOwners } from '../run/ownership.ts'
 import { isTimerPending, listActiveHandles, listActiveRequests } from './node-internals.ts'
 import type { RealConnection } from './real-connection.ts'
@@ -103,7 +103,7 @@ function followResumedRun(): void {
 
 /** Waits for a promise callback that a run has left behind. */
 function watchRuns(): void {
-  stopWatchingRuns = promiseHooks.onBefore((promise) => {
+  stopWatchingRuns = v8.promiseHooks.onBefore((promise) => {
     if (getOwner(promise) === undefined || isTrackingOwners()) return
     followResumedRun()
     currentCause = 'run'

@@ -2,7 +2,7 @@
 // is the awaited one. A promise hook captures a stack trace for each, and forgets it when its
 // callback runs. That is slow, so it is enabled only to explain a failure.
 
-import { promiseHooks } from 'node:v8'
+import v8 from 'node:v8'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
@@ -57,7 +57,7 @@ export function trackAwaits(): () => void {
     const owner = getOwner(promise) as AwaitingNode | undefined
     if (owner !== undefined) awaitsByRun.get(owner.run)?.delete(promise)
   }
-  const stop = promiseHooks.createHook({
+  const stop = v8.promiseHooks.createHook({
     init(promise, parent: object | undefined) {
       const owner = getCurrentOwner() as AwaitingNode | null
       if (owner === null || parent === undefined || isInLongLoop()) return

@@ -3,7 +3,7 @@
 // resource, so it is on only while a run is explained.
 
 import { createHook, executionAsyncResource } from 'node:async_hooks'
-import { promiseHooks } from 'node:v8'
+import v8 from 'node:v8'
 import type { CodeSource, SourceTracker } from '../../programs/describe/connection-log.ts'
 import {
   type CapturedStack,
@@ -53,7 +53,7 @@ export function trackAsyncSources(): () => void {
       if (!isInLongLoop()) creations.set(resource, captureCreation(type))
     },
   }).enable()
-  const stop = promiseHooks.onSettled((promise) => {
+  const stop = v8.promiseHooks.onSettled((promise) => {
     const [receipt, creation] = [findReceipt(), creations.get(promise)]
     if (receipt === undefined || creation === undefined || creation.receipt === receipt) return
     if (isInPackage(listUserAndPackageFrames(creation.stack)[0] ?? ''))

@@ -2,7 +2,7 @@
 // `await` and `then` creates a promise whose parent is the awaited one. Such a promise that is
 // unsettled, and is not itself a parent, is the end of a chain that still has code to run.
 
-import { promiseHooks } from 'node:v8'
+import v8 from 'node:v8'
 import { wrapFunctions } from '../globals/wrappers.ts'
 import type { Incarnation } from './incarnation.ts'
 import { getCurrentOwner, getOwner } from './ownership.ts'
@@ -27,7 +27,7 @@ export function trackContinuations(): () => void {
     owner?.continuations?.delete(promise)
     owner?.unawaited?.delete(promise)
   }
-  return promiseHooks.createHook({
+  return v8.promiseHooks.createHook({
     init(promise, parent: object | undefined) {
       promiseListener?.()
       if (parent === undefined) return

@@ -4,7 +4,7 @@
 // `process._tickCallback` (DEP0134) does it, except when called from within a microtask.
 
 import type { Session } from 'node:inspector'
-import { promiseHooks } from 'node:v8'
+import v8 from 'node:v8'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 
 const { _tickCallback: tickCallback } = process as { _tickCallback?: () => void }
@@ -38,7 +38,7 @@ export function discardMicrotasks(): void {
   isTerminationPending = true
   const last = Promise.resolve().then(() => {})
   // This hook follows the one with which Node.js leaves the promise's async context.
-  const stop = promiseHooks.onAfter((promise) => {
+  const stop = v8.promiseHooks.onAfter((promise) => {
     if (promise !== last) return
     stop()
     isTerminationPending = false

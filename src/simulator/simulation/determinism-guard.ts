@@ -4,6 +4,7 @@
 import { cloneGraph } from '../data/clone.ts'
 import { activities, runAsActivity } from '../kernel/activity.ts'
 import { UsageError } from '../kernel/errors.ts'
+import { createRuntimeError } from '../kernel/runtimes.ts'
 
 /** Nondeterministic globals, each with its replacement. */
 const forbiddenGlobals: readonly (readonly [path: string, instead: string])[] = [
@@ -101,8 +102,12 @@ interface PromiseHooks {
 
 let v8: { readonly promiseHooks: PromiseHooks } | undefined
 
-/** Returns `undefined` in a browser. */
+/**
+ * Returns `undefined` in a browser.
+ * @throws UsageError under Bun, whose hooks exist but throw.
+ */
 export function getPromiseHooks(): PromiseHooks | undefined {
+  if ('Bun' in globalThis) throw createRuntimeError('simulations')
   // The cast is for the viewer, which is compiled without the types of Node.js.
   const { process } = globalThis as { process?: { getBuiltinModule?(id: string): unknown } }
   v8 ??= process?.getBuiltinModule?.('node:v8') as typeof v8

@@ -1,0 +1,54 @@
+// Guards files and child processes below Node's public functions. A module that loaded before
+// lightcone may have saved the originals, as `fs-extra` and `const { rm } = require('fs')` do, and
+// `promisify(execFile)` and open file handles call no wrapper. All of these end in the same bindings.
+
+import { ChildProcess } from 'node:child_process'
+import { constants } from 'node:fs'
+import { type Incarnation, realWorldAdvice } from '../run/incarnation.ts'
+import { getCurrentOwner } from '../run/ownership.ts'
+import { isInFinishHook } from '../run/run-ending.ts'
+import { loadBinding } from './builtin-modules.ts'
+import { isCalledByTooling, listFunctions } from './real-io.ts'
+import { wrap } from './wrappers.ts'
+
+const readers = /^(access|close|exists|get|internalModule|legacyMain|read|realpath|[fl]?stat)/
+const openers = new Set(['open', 'openFileHandle', 'readFileUtf8'])
+const writeFlags = constants.O_WRONLY | constants.O_RDWR | constants.O_CREAT | constants.O_TRUNC
+const outputDescriptors: readonly unknown[] = [1, 2]
+
+function changesFile(name: string, [target, flags]: unknown[]): boolean {
+  if (openers.has(name)) return (Number(flags) & writeFlags) !== 0
+  return !readers.test(name) && !outputDescriptors.includes(target)
+}
+
+function refuseCall(
+  owner: object,
+  name: string,
+  action: string,
+  isRefused: (args: unknown[]) => boolean = () => true,
+): void {
+  wrap(owner, name, {
+    apply(original, self, args) {
+      const node = getCurrentOwner() as Incarnation | null
+      if (node !== null && isRefused(args) && !isInFinishHook() && !isCalledByTooling())
+        throw node.refuse(action, realWorldAdvice)
+      return Reflect.apply(original, self, args)
+    },
+  })
+}
+
+export function wrapNativeIo(): void {
+  const files = loadBinding('fs')
+  // An asynchronous `rm` or `cp` begins with a read, and would write after the run has ended.
+  const isRequest = (arg: unknown) =>
+    typeof arg === 'symbol' || arg instanceof Reflect.get(files, 'FSReqCallback')
+  for (const name of listFunctions(files))
+    refuseCall(
+      files,
+      name,
+      'used a real file',
+      (args) => changesFile(name, args) || args.some(isRequest),
+    )
+  for (const owner of [ChildProcess.prototype, loadBinding('spawn_sync')])
+    refuseCall(owner, 'spawn', 'started a real process')
+}

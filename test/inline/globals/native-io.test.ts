@@ -1,0 +1,32 @@
+// test/installed/newest.test.ts repeats this with Jest, and with a Node that has `node:sqlite`.
+
+import { spawnSync } from 'node:child_process'
+import { describe, expect, test } from 'vitest'
+import { BuiltCommand } from '../../cli/built-command.ts'
+import { builtPackage } from '../../cli/built-package.ts'
+import { createGuardProject, importOrders, runners } from './import-forms/project.ts'
+
+describe.each(['node', 'vitest'])('under %s', { tags: ['slow', 'posix'] }, (runner) => {
+  test.for(importOrders)(
+    'no import %s lightcone reaches a real file',
+    (order, { onTestFinished }) => {
+      const { preamble, args } = runners[runner]
+      const project = new BuiltCommand()
+      onTestFinished(() => project.remove())
+      project.link('node_modules/lightcone', builtPackage())
+      project.link('node_modules/vitest', 'node_modules/vitest')
+      project.write(
+        'vitest.config.mjs',
+        'export default { test: { server: { deps: { external: [/dist/] } } } }',
+      )
+      const hasSqlite = process.getBuiltinModule('node:sqlite')?.backup !== undefined
+      for (const [name, text] of Object.entries(createGuardProject(preamble, hasSqlite)))
+        project.write(name, text)
+      const { status, stderr } = spawnSync(process.execPath, [...args, `${order}.test.mjs`], {
+        cwd: project.folder,
+        encoding: 'utf8',
+      })
+      expect(status, stderr).toBe(0)
+    },
+  )
+})
