@@ -1,0 +1,98 @@
+// Tests the tarball with the newest releases of Node and of the tools around it, whatever ranges
+// package.json declares. `.ci/run long newest` runs this file each night.
+
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { beforeAll, describe, expect, inject, it } from 'vitest'
+import { extractExamples } from '../docs/examples.ts'
+import { extractFiles, readManual } from '../docs/pages.ts'
+import {
+  createGuardProject,
+  importOrders,
+  runners,
+} from '../inline/globals/import-forms/project.ts'
+import { Consumer } from './consumer.ts'
+
+const nodeVersions = ['24', 'latest']
+const tools = ['fast-check', 'vitest', 'jest', 'typescript', '@types/node']
+const readPage = (name: string) => readManual().find(({ path }) => path === name)!
+
+let consumer: Consumer
+
+const useNode = (version: string) =>
+  consumer.useNode(join(consumer.folder, `node_modules/node-${version}/bin`))
+
+function writeFiles(files: Record<string, string>): void {
+  for (const [name, text] of Object.entries(files)) consumer.write(name, text)
+}
+
+/** Runs test files under vitest, and returns the message of each test's failure, or `passed`. */
+function listOutcomes(filter: string): string[] {
+  return consumer
+    .vitestReport(filter)
+    .testResults.flatMap(({ assertionResults }) => assertionResults)
+    .map(({ failureMessages }) => failureMessages[0] ?? 'passed')
+}
+
+beforeAll(() => {
+  consumer = new Consumer()
+  const platform = `node-${process.platform}-${process.arch}`
+  consumer.run('npm', 'install', ...nodeVersions.map((it) => `node-${it}@npm:${platform}@${it}`))
+  useNode('latest')
+  const packages = tools.map((name) => `${name}@latest`)
+  consumer.run('npm', 'install', '--ignore-scripts', inject('tarball'), ...packages)
+  return () => consumer.remove()
+})
+
+it('the declarations compile without skipLibCheck', () => {
+  const entries = ['', '/inline', '/host', '/databases', '/external', '/fast-check', '/vitest']
+  consumer.write('types.ts', entries.map((entry) => `import 'lightcone${entry}'`).join('\n'))
+  const options = ['--noEmit', '--strict', '--module', 'nodenext', '--types', 'node']
+  expect(consumer.run('node', 'node_modules/typescript/bin/tsc', ...options, 'types.ts')).toBe('')
+})
+
+describe('fast-check', () => {
+  it("passes the guide's tests, and finds the bug that it plants", () => {
+    const [correct, buggy] = extractExamples(
+      readPage('docs/property-based-tests.md'),
+      'independent',
+    )
+    writeFiles(correct.files)
+    const tests = Object.keys(correct.files).filter((name) => name.includes('.test.'))
+    expect(tests.flatMap(listOutcomes)).toEqual(Array(5).fill('passed'))
+    writeFiles(buggy.files)
+    expect(listOutcomes('deposits')).toEqual([expect.stringContaining(buggy.failure.trim())])
+  })
+
+  it('runs, shrinks and gives up within check', () => {
+    consumer.copy('test/installed/fast-check-runner.mjs', 'runner.test.mjs')
+    expect(listOutcomes('runner')).toEqual(Array(5).fill('passed'))
+  })
+
+  it('replays the commands, dates and bigints that were saved with version 4', () => {
+    const release = 'test/released/e3e495e9'
+    const source = readFileSync(`${release}/operations.test.ts.txt`, 'utf8')
+    consumer.copy(`${release}/__failures__`, '__failures__')
+    consumer.write('operations.test.ts', source.replace('import fc', 'import * as fc'))
+    expect(listOutcomes('operations')).toEqual(
+      Array(2).fill(expect.stringMatching(/saved failure.* fails/i)),
+    )
+  })
+})
+
+describe.each(nodeVersions)('on Node %s', (version) => {
+  beforeAll(() => useNode(version))
+
+  it("the README's first test passes", () => {
+    const [{ name, text }] = extractFiles(readPage('README.md'))
+    consumer.write(name, text)
+    expect(listOutcomes(name)).toEqual(['passed'])
+  })
+
+  describe.each(Object.entries(runners))('under %s', (_, { preamble, args }) => {
+    it.each(importOrders)('no import %s lightcone reaches a real file', (order) => {
+      writeFiles(createGuardProject(preamble, true))
+      expect(() => consumer.run('node', ...args, `${order}.test.mjs`)).not.toThrow()
+    })
+  })
+})
