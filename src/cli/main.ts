@@ -67,7 +67,8 @@ function reportError(error: unknown): ExitCode {
     notifyReporters(error.message)
     return exitCodes.usage
   }
-  const usageError = error instanceof UsageError ? error : createRuntimeError('this command')
+  const usageError =
+    error instanceof UsageError ? error : createRuntimeError(process.versions, 'this command')
   if (usageError !== null) {
     printError(usageError.message)
     return exitCodes.usage

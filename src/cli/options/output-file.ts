@@ -9,6 +9,11 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 /** A checkpoint can have gigabytes, so a file is judged by its start where that is enough. */
 const PREFIX_BYTES = 1 << 16
 
+/** These files may begin and end with the same tag. */
+const markupExtensions = /\.(mdx?|html?|vue|svelte|astro)$/i
+const startOfCodeOrMarkup = /^(import .*['"{]|export (default|const|function) |\/[/*]|\{|<[?!])/
+const punctuationOfCodeOrProse = /[{}[=<]|[,;] |[.;]$/
+
 const recognizers = {
   XML: isXml,
   CSV: isCsv,
@@ -41,14 +46,14 @@ function isReplaceable(path: string, format: OutputFormat): boolean {
   }
 }
 
-/** Without a declaration, one root element must enclose the file, unlike in Markdown or a component. */
+/** Without a declaration, one root element must enclose the file. */
 function isXml(start: string, path: string): boolean {
   if (start.startsWith('<?xml')) return true
-  if (!start.startsWith('<')) return false
+  if (!start.startsWith('<') || markupExtensions.test(path)) return false
   const text = readTextFile(path)
     .replace(/<!--.*?-->|<!DOCTYPE[^>]*>/gs, '')
     .trim()
-  return /^<(?!html\b|script\b|template\b)([\w:.-]+)(?:[^>]*\/>|[\s>].*<\/\1\s*>)$/is.test(text)
+  return /^<([\w:.-]+)(?:[^>]*\/>|[\s>].*<\/\1\s*>)$/is.test(text)
 }
 
 function isJson(_start: string, path: string): boolean {
@@ -57,13 +62,13 @@ function isJson(_start: string, path: string): boolean {
 
 /** Almost any text is a CSV of one column, so it needs the extension, or rows of equal width. */
 function isCsv(start: string, path: string): boolean {
-  if (/^(import |export |\/[/*]|[<{[])|\0/.test(start)) return false
+  if (startOfCodeOrMarkup.test(start) || start.includes('\0')) return false
   if (extname(path).toLowerCase() === '.csv') return true
   const rows = readTextFile(path)
     .replace(/"[^"]*"/g, 'quoted')
     .trim()
     .split(/[\r\n]+/)
-  if (rows.length < 2 || /[{}=]|[,;] |[.;]$/.test(rows[0]!)) return false
+  if (rows.length < 2 || punctuationOfCodeOrProse.test(rows[0]!)) return false
   return [',', ';', '\t'].some((separator) => {
     const widths = new Set(rows.map((row) => row.split(separator).length))
     return widths.size === 1 && !widths.has(1)

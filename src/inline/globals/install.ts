@@ -32,7 +32,7 @@ import { wrapVmContexts } from './vm-contexts.ts'
  * `simulated()` cannot reach the real ones. Calling it again is harmless.
  */
 export function installGlobals(): void {
-  const runtimeError = createRuntimeError('inline tests')
+  const runtimeError = createRuntimeError(process.versions, 'inline tests')
   if (runtimeError !== null) throw runtimeError
   refuseJestSandbox()
   wrapTimers()

@@ -3,7 +3,7 @@
 // `promisify(execFile)` and open file handles call no wrapper. All of these end in the same bindings.
 
 import { ChildProcess } from 'node:child_process'
-import { constants } from 'node:fs'
+import { constants, WriteStream } from 'node:fs'
 import { type Incarnation, realWorldAdvice } from '../run/incarnation.ts'
 import { getCurrentOwner } from '../run/ownership.ts'
 import { isInFinishHook } from '../run/run-ending.ts'
@@ -40,6 +40,7 @@ function refuseCall(
 export function wrapNativeIo(): void {
   const files = loadBinding('fs')
   // An asynchronous `rm` or `cp` begins with a read, and would write after the run has ended.
+  // The last argument of such a call is a request, or a symbol that asks for a promise.
   const isRequest = (arg: unknown) =>
     typeof arg === 'symbol' || arg instanceof Reflect.get(files, 'FSReqCallback')
   for (const name of listFunctions(files))
@@ -49,6 +50,8 @@ export function wrapNativeIo(): void {
       'used a real file',
       (args) => changesFile(name, args) || args.some(isRequest),
     )
+  // A stream that is busy would buffer the data, and write it after the run.
+  for (const name of ['write', 'end']) refuseCall(WriteStream.prototype, name, 'used a real file')
   for (const owner of [ChildProcess.prototype, loadBinding('spawn_sync')])
     refuseCall(owner, 'spawn', 'started a real process')
 }

@@ -21,6 +21,7 @@ import {
 } from '../../runner/reports/budgeted-explanation.ts'
 import { increment } from '../../simulator/data/collections.ts'
 import { equal } from '../../simulator/data/equal.ts'
+import { applyLevels, formatDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { parseFrames } from '../../simulator/kernel/stack-frames.ts'
@@ -181,6 +182,7 @@ function createError(
     }),
   }
   const notes = [
+    ...describeMissingDatabases(scenario, run),
     ...formatExplanationHints(explanation, options, 'options'),
     ...(shouldSave && outerProperty ? [unsavedNote] : []),
     ...saveExplained(scenario, files, explanation, failure),
@@ -218,6 +220,12 @@ function createError(
     .join('\n\n')
   const stack = [`${error.name}: ${message}`, ...frames].join('\n')
   return Object.assign(error, { message, stack, seed: run.plan.seed, hash })
+}
+
+/** This is the likely cause, so it must reach reporters that show only the error. */
+function describeMissingDatabases(scenario: Scenario, { diagnostics = [] }: Run): string[] {
+  const missing = diagnostics.filter(({ code }) => code === 'unsimulated-database')
+  return applyLevels(missing, scenario.diagnostics).map(formatDiagnostic)
 }
 
 /** A command may print what it has stored in its run. */

@@ -4,7 +4,7 @@
 import { cloneGraph } from '../data/clone.ts'
 import { activities, runAsActivity } from '../kernel/activity.ts'
 import { UsageError } from '../kernel/errors.ts'
-import { createRuntimeError } from '../kernel/runtimes.ts'
+import { createRuntimeError, type RuntimeVersions } from '../kernel/runtimes.ts'
 
 /** Nondeterministic globals, each with its replacement. */
 const forbiddenGlobals: readonly (readonly [path: string, instead: string])[] = [
@@ -107,9 +107,11 @@ let v8: { readonly promiseHooks: PromiseHooks } | undefined
  * @throws UsageError under Bun, whose hooks exist but throw.
  */
 export function getPromiseHooks(): PromiseHooks | undefined {
-  if ('Bun' in globalThis) throw createRuntimeError('simulations')
   // The cast is for the viewer, which is compiled without the types of Node.js.
-  const { process } = globalThis as { process?: { getBuiltinModule?(id: string): unknown } }
+  const { process } = globalThis as {
+    process?: { versions?: RuntimeVersions; getBuiltinModule?(id: string): unknown }
+  }
+  if (process?.versions?.bun) throw createRuntimeError(process.versions, 'simulations')
   v8 ??= process?.getBuiltinModule?.('node:v8') as typeof v8
   return v8?.promiseHooks
 }

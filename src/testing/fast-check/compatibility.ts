@@ -37,8 +37,10 @@ export function checkSynchronously<Value>(
   })
   // The default plugin would reject the promise for a failure, which the caller reports itself.
   const withPlugins = { ...parameters, noDefaultPlugins: true, plugins: [collectResults] }
-  fc.assert(property, withPlugins)
+  const completion = Promise.resolve(fc.assert(property, withPlugins))
   hasReturned = true
+  // A global reporter would repeat the failure. Any other error of a plugin must not be hidden.
+  if (results?.failed) completion.catch(() => undefined)
   if (results !== undefined) return results
   throw new UsageError(
     `check() is synchronous, but fast-check ${fc.__version} waited for a promise. Remove the asynchronous plugins from fc.installGlobalPlugin, or use await fc.assert(fc.property(plans(scenario), …)).`,

@@ -4,7 +4,7 @@ import { builtPackage } from '../../cli/built-package.ts'
 
 const breakOutput = "process.stdout.write = () => { throw new TypeError('not implemented') }"
 
-// Node stands in for each runtime, with the global that identifies it.
+// Node stands in for each runtime, with the version that identifies it.
 test.for([
   ['Bun', '', 'dist/cli/main.js replay raft/leader-crashes --seed 1'],
   ['Bun', '', 'dist/entries/inline.js'],
@@ -12,7 +12,7 @@ test.for([
   ['Deno', '', 'dist/inline/hermetic.js'],
   ['Deno', breakOutput, 'dist/cli/main.js --version'],
 ])('a failure under %s names it (%#)', { tags: 'slow' }, ([runtime, setup, line]) => {
-  const preload = `--import=data:text/javascript,globalThis.${runtime} = {}; ${setup}`
+  const preload = `--import=data:text/javascript,process.versions.${runtime.toLowerCase()} = '1'; ${setup}`
   const options = { cwd: builtPackage(), encoding: 'utf8' } as const
   const { stderr } = spawnSync(process.execPath, [preload, ...line.split(' ')], options)
   expect(stderr).toContain(`does not support ${runtime}`)

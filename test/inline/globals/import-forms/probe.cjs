@@ -75,7 +75,12 @@ async function listEscapes(simulated, forms) {
   fs.mkdirSync(join(folder, 'empty'))
   const handle = await fs.promises.open(join(folder, 'file'), 'r+')
   const calls = listCalls(folder, handle.fd)
-  const attempts = new Map([['handle.truncate', () => handle.truncate()]])
+  const stream = fs.createWriteStream('', { fd: handle.fd, autoClose: false })
+  stream.cork()
+  const attempts = new Map([
+    ['handle.truncate', () => handle.truncate()],
+    ['buffered stream.write', () => stream.write('x')],
+  ])
   for (const [form, modules] of Object.entries(forms)) {
     for (const [module, functions] of Object.entries(modules))
       for (const [name, args] of Object.entries(calls[module]))
