@@ -1,5 +1,7 @@
 import { Campaign } from '../../src/explore/campaign.ts'
 import type { StrategyName } from '../../src/explore/guided/strategy-names.ts'
+import { runToEnd } from '../../src/explore/run-sequence.ts'
+import { listWork, scheduleCampaign } from '../../src/explore/stages.ts'
 import type { Violation } from '../../src/simulator/simulation/properties/violation.ts'
 import type { Plan } from '../../src/simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'
@@ -25,10 +27,18 @@ export function searchForViolation(
 ): SearchResult {
   const { first, seeds, stop } = options
   const campaign = new Campaign(scenario)
-  for (let count = 0; count < seeds && campaign.failures.length === 0 && !stop(); count++) {
-    campaign.runSeeds([first + count])
-    if (strategy === 'adversary') campaign.runGuided(first)
-  }
+  const schedule = scheduleCampaign(scenario, {
+    offered: strategy === 'adversary' ? ['guided'] : [],
+    seedCount: seeds,
+    firstNumber: first,
+    effort: 'quick',
+    turns: 'none',
+  })
+  // Each seed extends the campaign, and is followed by the guided runs that it adds to the budget.
+  for (let count = 0; count < seeds && campaign.failures.length === 0 && !stop(); count++)
+    for (const work of listWork(schedule, [first + count], () => campaign.tally))
+      if (work.kind === 'seed') campaign.runSeeds([work.seeds])
+      else runToEnd(campaign.iterateSearch(work, { seedCount: seeds }))
   const { batch, failures } = campaign
   const [failure] = failures
   return {

@@ -12,6 +12,7 @@ import { evaluateBatch, listIdleCallbacks } from './batch-verdict.ts'
 import { describeCoverageGaps } from './coverage-gaps.ts'
 import { describeDepartureCount } from './departures/departure-count.ts'
 import { describeIgnoredMessages } from './ignored-messages.ts'
+import { countRuns, type SearchKind, searchKinds, searchTraits } from './run-kinds.ts'
 import { describeUnusedInitialStates } from './unused-initial-states.ts'
 
 /** @param isOfOneProperty Whether the caller has removed the scenario's other properties. */
@@ -66,28 +67,23 @@ export function listRunDiagnostics(
   ]
 }
 
-/** Lists what the runs emitted, and the guided and rough runs whose checks were incomplete. */
+/** Lists what the runs emitted, and the runs of searches whose checks were incomplete. */
 export function listCheckDiagnostics(batch: Batch): readonly Diagnostic[] {
-  const { diagnostics = [], undecidedGuided, games, undecidedRough, roughRuns = 0 } = batch
-  if (batch.failed + batch.undecided > 0) return diagnostics
-  return [
-    ...diagnostics,
-    ...(undecidedGuided ? [describeUndecidedRuns('guided', undecidedGuided, games)] : []),
-    ...(undecidedRough ? [describeUndecidedRuns('rough', undecidedRough, roughRuns)] : []),
-  ]
+  const { diagnostics = [] } = batch
+  // An undecided seed already keeps the scenario from passing, for the same reasons.
+  if (batch.undecided > 0) return diagnostics
+  return [...diagnostics, ...searchKinds.flatMap((kind) => describeUndecidedRuns(batch, kind))]
 }
 
 /**
  * Only a warning, because these runs have harsher faults than seeds: a correct system may need more
  * events or a longer check than its limits allow.
  */
-export function describeUndecidedRuns(
-  kind: 'guided' | 'rough' | 'systematic' | 'dense',
-  count: number,
-  total: number,
-): Diagnostic {
-  const message = `${count} of ${total} ${kind} runs reached the limit on events or a checker's budget, or ended before a liveness deadline, and were not fully checked. Raise events, the budget or until; if that does not help, a fault may cause a livelock.`
-  return { code: 'not-checked', subject: `${kind}-runs`, message }
+function describeUndecidedRuns(batch: Batch, kind: SearchKind): Diagnostic[] {
+  const count = batch[searchTraits[kind].counters.undecided]
+  if (!count) return []
+  const message = `${count} of ${countRuns(batch, kind)} ${kind} runs reached the limit on events or a checker's budget, or ended before a liveness deadline, and were not fully checked. Raise events, the budget or until; if that does not help, a fault may cause a livelock.`
+  return [{ code: 'not-checked', subject: `${kind}-runs`, message }]
 }
 
 /** @param names Properties, callbacks and kinds of fault, as `evaluateBatch` names them. */

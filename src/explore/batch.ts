@@ -24,6 +24,7 @@ import { mergeFaultCoverage } from './coverage-gaps.ts'
 import { addDepartureCounts, type DepartureCount } from './departures/departure-count.ts'
 import type { GuidedRunResult } from './guided/guided-search.ts'
 import { type MetricTally, summarizeMetrics } from './metric-summary.ts'
+import { type SearchCounts, type SearchKind, searchCounters, searchTraits } from './run-kinds.ts'
 import type { CallCoverage } from './systematic/call-coverage.ts'
 
 /** A property violation found by one seed. */
@@ -63,34 +64,32 @@ interface SeedValue {
   readonly value: number
 }
 
-/** The aggregated results of a set of seeds, as plain data. */
-export interface Batch {
+/** The counts from which a campaign's budgets and end follow. */
+export interface Tally extends SearchCounts {
   readonly seeds: number
-  /** Number of runs that satisfied every required property. */
-  readonly passed: number
+  /** Number of failing runs of any kind. */
   readonly failed: number
-  /** Number of runs that did not fail, but ended early or exhausted a checker's budget. */
-  readonly undecided: number
+  /** Total events of the seeds. */
   readonly events: number
-  /**
-   * Number of additional guided runs, which choose their faults by observing the nodes. Only those
-   * that find a violation add to the other results.
-   */
+  /** Number of guided runs. */
   readonly games: number
   /** Total events of the guided runs. */
   readonly eventsOfGames: number
-  /** Guided runs that ended early or exhausted a checker's budget. Absent in older shards. */
-  readonly undecidedGuided?: number
-  /** Number of rough runs. Only those that find a violation add to the other results. */
-  readonly roughRuns?: number
-  /** Total events of the rough runs. */
-  readonly eventsOfRoughRuns?: number
-  /** Rough runs that ended early or exhausted a checker's budget. */
-  readonly undecidedRough?: number
+  /** @internal Whether any seed had them. */
+  readonly hasConcurrentSockets?: true
+}
+
+/**
+ * The aggregated results of a set of seeds, as plain data. The runs of searches have their own
+ * counters, and only those that fail add to the other results.
+ */
+export interface Batch extends Tally {
+  /** Number of runs that satisfied every required property. */
+  readonly passed: number
+  /** Number of runs that did not fail, but ended early or exhausted a checker's budget. */
+  readonly undecided: number
   /** What the systematic runs covered, if there were any. */
   readonly callCoverage?: CallCoverage
-  /** @internal Whether any run had them. */
-  readonly hasConcurrentSockets?: true
   /** @internal In how many of the first seeds a variant departed from its base. */
   readonly departures?: DepartureCount
   /** Order-independent digest of all trace hashes. */
@@ -118,19 +117,14 @@ export interface Batch {
 
 const failuresMax = 1_000
 
-const counters = [
-  'seeds',
-  'passed',
-  'failed',
-  'undecided',
-  'events',
-  'games',
-  'eventsOfGames',
-  'undecidedGuided',
-  'roughRuns',
-  'eventsOfRoughRuns',
-  'undecidedRough',
-] as const
+const counters = ['seeds', 'failed', 'events', ...searchCounters] as const
+
+export function addTallies(...tallies: readonly Partial<Tally>[]): Tally {
+  const sums = {} as Record<(typeof counters)[number], number>
+  for (const counter of counters) sums[counter] = sumBy(tallies, (tally) => tally[counter] ?? 0)
+  const hasConcurrentSockets = tallies.some((tally) => tally.hasConcurrentSockets)
+  return hasConcurrentSockets ? { ...sums, hasConcurrentSockets } : sums
+}
 
 /** Creates a batch with a zero count for every allowed fault kind and every property. */
 export function emptyBatch(scenario: Scenario): Batch {
@@ -148,10 +142,9 @@ export function emptyBatch(scenario: Scenario): Batch {
 
 /**
  * Converts one run into a batch.
- * @param isGuided Whether the plan comes from a guided run. No seed generates such a plan, so it is
- *   stored with the failures.
+ * @param storesPlan Whether the failures keep the plan, because their seed may not generate it.
  */
-export function batchFromRun(scenario: Scenario, { plan, ...run }: Run, isGuided = false): Batch {
+export function batchFromRun(scenario: Scenario, { plan, ...run }: Run, storesPlan = false): Batch {
   const { seed } = plan
   // Outside the closure, which would otherwise keep the whole run alive.
   const traceHash = run.hash
@@ -167,7 +160,7 @@ export function batchFromRun(scenario: Scenario, { plan, ...run }: Run, isGuided
       },
       ...(violation.origin !== undefined && { origin: violation.origin }),
       hash: traceHash,
-      ...(isGuided && { plan }),
+      ...(storesPlan && { plan }),
     }),
   )
   const failures = violations.filter(({ property }) => !isExpectedIn(scenario, plan, property))
@@ -209,40 +202,29 @@ export function batchFromRun(scenario: Scenario, { plan, ...run }: Run, isGuided
   }
 }
 
+/** What a batch keeps of one run of a search. */
+export type SearchRunResult = Omit<GuidedRunResult, 'paths'>
+
 /**
- * Converts a guided run into a batch: its event count, its fault coverage and any violation it
- * found.
+ * Converts the run of a search into a batch: its counts, its fault coverage and any failure.
  * @param empty The scenario's empty batch, which is too costly to create for each run.
  */
-export function batchFromGuidedRun(
+export function batchFromSearchRun(
   scenario: Scenario,
   empty: Batch,
-  { events, faultCoverage, failingRun, isUndecided }: GuidedRunResult,
+  kind: SearchKind,
+  { events, faultCoverage, failingRun, isUndecided }: SearchRunResult,
 ): Batch {
-  const batch = failingRun === null ? empty : batchFromRun(scenario, failingRun, true)
-  // Guided runs are biased, so they must not contribute to metrics.
+  const { counters, storesPlan } = searchTraits[kind]
   return {
-    ...withoutMetrics(batch),
+    // Searches are biased, so they must not contribute to metrics.
+    ...(failingRun ? withoutMetrics(batchFromRun(scenario, failingRun, storesPlan)) : empty),
     seeds: 0,
     events: 0,
-    games: 1,
-    eventsOfGames: events,
-    undecidedGuided: Number(isUndecided),
+    [counters.runs]: 1,
+    [counters.events]: events,
+    [counters.undecided]: Number(isUndecided),
     perils: faultCoverage,
-  }
-}
-
-/** Converts a rough run into a batch, which like that of a guided run counts no seed. */
-export function batchFromRoughRun(scenario: Scenario, empty: Batch, run: Run): Batch {
-  const batch = run.verdict === 'violated' ? batchFromRun(scenario, run) : empty
-  return {
-    ...withoutMetrics(batch),
-    seeds: 0,
-    events: 0,
-    roughRuns: 1,
-    eventsOfRoughRuns: run.events,
-    undecidedRough: Number(run.verdict === 'undecided'),
-    perils: run.perils ?? [],
   }
 }
 
@@ -260,13 +242,11 @@ export function mergeBatches(...batches: readonly Batch[]): Batch {
   const callCoverage = batches.findLast((batch) => batch.callCoverage)?.callCoverage
   const departures = batches.flatMap((batch) => batch.departures ?? [])
   return {
-    ...(fromKeys(counters, (counter) => sumBy(batches, (batch) => batch[counter] ?? 0)) as Pick<
-      Batch,
-      (typeof counters)[number]
-    >),
+    ...addTallies(...batches),
+    passed: sumBy(batches, ({ passed }) => passed),
+    undecided: sumBy(batches, ({ undecided }) => undecided),
     ...(callCoverage && { callCoverage }),
     ...(departures.length > 0 && { departures: addDepartureCounts(departures) }),
-    ...(batches.some((batch) => batch.hasConcurrentSockets) && { hasConcurrentSockets: true }),
     hash: hash.digest(),
     faults: mergeRecords(
       batches.map(({ faults }) => faults),
@@ -283,7 +263,7 @@ export function mergeBatches(...batches: readonly Batch[]): Batch {
     diagnostics: mergeDiagnostics(batches.flatMap(({ diagnostics = [] }) => diagnostics)),
     properties: mergeRecords(
       batches.map(({ properties }) => properties),
-      addTallies,
+      addPropertyTallies,
     ),
     ignored: mergeRecords(
       batches.map(({ ignored }) => ignored),
@@ -319,7 +299,7 @@ export function allowedFaults(scenario: Scenario): string[] {
   return [...new Set([...possible, ...networkFaults])]
 }
 
-function addTallies(a: PropertyTally, b: PropertyTally): PropertyTally {
+function addPropertyTallies(a: PropertyTally, b: PropertyTally): PropertyTally {
   const measured =
     a.measured && b.measured
       ? mergeMeasurements(a.measured, b.measured)

@@ -2,24 +2,23 @@
 // Every front end is a policy on top of it: the test matchers, `check`, `simulated`, the grader,
 // and each worker of `lightcone run`, whose campaigns cover one range of seeds and are merged.
 
-import { DiagnosticSet } from '../simulator/kernel/diagnostics.ts'
+import { type Diagnostic, DiagnosticSet } from '../simulator/kernel/diagnostics.ts'
 import { HandlerCoverage } from '../simulator/node/own-handlers.ts'
 import { showsSharedObject } from '../simulator/simulation/isolation/shared-objects.ts'
-import { formatJitterSeed } from '../simulator/simulation/scenario/jitter.ts'
 import { type Plan, planOf, type Seed } from '../simulator/simulation/scenario/plan.ts'
-import { formatRoughSeed } from '../simulator/simulation/scenario/rough-runs.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { applyParameters, isExpectedIn } from '../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../simulator/simulation/simulate.ts'
 import type { Run, SimulationOptions } from '../simulator/simulation/simulation.ts'
 import {
+  addTallies,
   type Batch,
-  batchFromGuidedRun,
-  batchFromRoughRun,
   batchFromRun,
+  batchFromSearchRun,
   emptyBatch,
   mergeBatches,
-  withoutMetrics,
+  type SearchRunResult,
+  type Tally,
 } from './batch.ts'
 import {
   CheckedRuns,
@@ -35,11 +34,19 @@ import {
 } from './departures/departure-count.ts'
 import { type DistinctFailure, DistinctFailures } from './distinct-failures.ts'
 import type { GuidedRunOptions } from './guided/guided-run.ts'
-import { countAffordableGuidedRuns, type SearchEffort } from './guided/guided-run-budget.ts'
+import type { SearchEffort } from './guided/guided-run-budget.ts'
 import { GuidedSearch } from './guided/guided-search.ts'
-import { countAffordableRoughRuns } from './rough-run-budget.ts'
+import { type RunKind, type SearchKind, searchStages, searchTraits } from './run-kinds.ts'
 import { type RunSequence, runToEnd } from './run-sequence.ts'
-import { countJitterRuns, findBlockEnd, listStages } from './stages.ts'
+import {
+  type CampaignRequest,
+  type CampaignSchedule,
+  describeOmissions,
+  listWork,
+  mayEndAtFailure,
+  type SearchWork,
+  scheduleCampaign,
+} from './stages.ts'
 import {
   type SearchPosition,
   type SystematicLimits,
@@ -47,20 +54,20 @@ import {
 } from './systematic/systematic-search.ts'
 import { runSystematicStage } from './systematic/systematic-stage.ts'
 
-/** Executes one run of a campaign with at least these options. */
-export type RunExecutor = (options: SimulationOptions & { readonly plan: Plan }) => Run
+/** Executes one run of a campaign with at least these options. Guided runs do not use it. */
+export type RunExecutor = (
+  options: SimulationOptions & { readonly plan: Plan },
+  kind: RunKind,
+) => Run
 
-export interface CampaignPolicy {
+export interface CampaignPolicy
+  extends Pick<CampaignRequest, 'failuresMax' | 'endsAtFailure' | 'isOfOneProperty'> {
   readonly seeds: Iterable<Seed>
   /** The number of the first guided run; `null` for no runs besides the seeds. */
   readonly firstGuidedRun: number | null
-  /** A `light` campaign has few guided runs, and no rough runs. */
+  /** A `light` campaign has few guided runs, no rough runs, and turns only for real code. */
   readonly effort?: SearchEffort
-  /** Skips the remaining seeds once this many have failed. By default, all run. */
-  readonly failuresMax?: number
-  /** Skips the seeds after the block in which the first one fails. They must start at 1. */
-  readonly endsAtFailure?: boolean
-  /** Called before each stage, of which each seed is one. */
+  /** Called before each seed, and each batch of a search. */
   readonly onProgress?: (campaign: Campaign) => void
   readonly execute?: RunExecutor
   /** Checks only a sample of runs for shared memory, even if nodes hold one mutable object. */
@@ -80,26 +87,27 @@ export function runCampaign(scenario: Scenario, policy: CampaignPolicy): Campaig
   const campaign = new Campaign(scenario, policy.execute)
   campaign.checksOnlySample = policy.checksOnlySample ?? false
   if (policy.countsDepartures) campaign.countDepartures()
-  const { firstGuidedRun, failuresMax = Infinity, effort } = policy
+  const { firstGuidedRun, failuresMax, isOfOneProperty } = policy
   const seeds = [...policy.seeds]
-  const isSearching = firstGuidedRun !== null
-  const number = firstGuidedRun ?? 0
-  let seedCount = 0
-  for (const stage of listStages(scenario, seeds, {
-    systematic: isSearching,
-    guided: isSearching,
-  })) {
+  const isLight = policy.effort === 'light'
+  const endsAtFailure = policy.endsAtFailure && mayEndAtFailure(scenario)
+  const offered = isLight ? searchStages.filter((kind) => kind !== 'rough') : searchStages
+  const schedule = scheduleCampaign(scenario, {
+    offered: firstGuidedRun === null ? [] : offered,
+    seedCount: seeds.length,
+    firstNumber: firstGuidedRun ?? 0,
+    effort: isLight ? 'light' : 'quick',
+    turns: !isLight && (endsAtFailure || failuresMax === 1) ? 'all' : 'real-code',
+    isOfOneProperty,
+    endsAtFailure,
+    failuresMax,
+  })
+  for (const work of listWork(schedule, seeds, () => campaign.tally)) {
     policy.onProgress?.(campaign)
-    if (stage.type === 'systematic') campaign.runSystematic(number, seeds.length)
-    else if (stage.type === 'seeds') campaign.run(planOf(scenario, stage.block))
-    else if (stage.type === 'jitter') campaign.runJitter(number)
-    else if (stage.type === 'guided')
-      campaign.runGuided(number, effort === 'light' ? effort : stage.effort)
-    else if (effort !== 'light') campaign.runRough(number)
-    if (stage.type === 'seeds') seedCount++
-    const mayEnd = policy.endsAtFailure && seedCount === findBlockEnd(seedCount)
-    if (campaign.hasSearchFailed || campaign.failedRuns >= (mayEnd ? 1 : failuresMax)) break
+    if (work.kind === 'seed') campaign.run(planOf(scenario, work.seeds))
+    else runToEnd(campaign.iterateSearch(work, { seedCount: seeds.length }))
   }
+  if (campaign.tally.failed === 0) campaign.noteOmissions(schedule)
   return campaign
 }
 
@@ -116,7 +124,8 @@ export function* listSeeds(first: number, last: number): Generator<number> {
 }
 
 interface SystematicOptions extends SystematicLimits {
-  readonly execute?: RunExecutor
+  /** The runs get the budget of this many seeds. */
+  readonly seedCount: number
   readonly failuresMax?: number
 }
 
@@ -131,9 +140,8 @@ export class Campaign implements CampaignResult {
   readonly checkedRuns: CheckedRuns
   readonly diagnostics = new DiagnosticSet()
   checksOnlySample = false
-  failedRuns = 0
-  /** Whether a systematic or guided run has failed. */
-  hasSearchFailed = false
+  /** The counts of `batch`, which are cheaper to read. */
+  tally: Tally = addTallies()
   /** Where systematic runs with the option `resumeFrom` have stopped, if they can continue. */
   searchPosition: SearchPosition | undefined
   private readonly scenario: Scenario
@@ -157,7 +165,7 @@ export class Campaign implements CampaignResult {
   ) {
     this.checkedRuns = checkedRuns
     this.scenario = scenario
-    this.execute = (options) => this.diagnostics.collect(() => execute(options))
+    this.execute = (options, kind) => this.diagnostics.collect(() => execute(options, kind))
     this.empty = emptyBatch(scenario)
     this.merged = [this.empty]
   }
@@ -172,62 +180,88 @@ export class Campaign implements CampaignResult {
     return this.distinctFailures.list()
   }
 
+  /** Executes and counts the runs of a search, until one fails. */
+  *iterateSearch({ kind, first, last }: SearchWork, systematic: SystematicOptions): RunSequence {
+    if (kind === 'systematic') return yield* this.iterateSystematic(first, systematic)
+    for (let number = first; number <= last && this.tally.failed === 0; number++) {
+      yield
+      if (kind === 'guided') {
+        this.search ??= new GuidedSearch(this.scenario)
+        this.runGuidedRun(this.search, number)
+      } else this.runLabelled(kind, number)
+    }
+  }
+
   /**
    * Fails each call in turn, if the scenario allows that, within the budget for `seedCount` seeds.
    * With generated operations, dense runs follow.
    * @param number Selects the seed that these runs share.
    */
-  runSystematic(number: number, seedCount: number, options?: SystematicOptions): void {
-    runToEnd(this.iterateSystematic(number, seedCount, options))
+  runSystematic(number: number, seedCount: number, limits?: SystematicLimits): void {
+    if (supportsSystematicSearch(this.scenario, number))
+      runToEnd(this.iterateSystematic(number, { ...limits, seedCount }))
   }
 
   *iterateSystematic(
     number: number,
-    seedCount: number,
-    { execute = this.execute, failuresMax = 1, ...limits }: SystematicOptions = {},
+    { seedCount, failuresMax = 1, ...limits }: SystematicOptions,
   ): RunSequence {
-    if (!supportsSystematicSearch(this.scenario, number)) return
     const { callCoverage, position } = yield* runSystematicStage(this.scenario, number, {
       seedCount,
       limits,
       failuresMax,
       diagnostics: this.diagnostics,
-      execute: (options) => this.diagnostics.collect(() => execute(options)),
-      addFailure: (run) => this.addSearchedFailure(run),
-      countFailures: () => this.failedRuns,
+      execute: (options, kind) => this.runSearched(options, kind),
+      countFailures: () => this.tally.failed,
     })
     this.searchPosition = position ?? this.searchPosition
-    this.add({ ...this.empty, callCoverage }, null, true)
+    this.add({ ...this.empty, callCoverage }, null, 'systematic')
   }
 
-  /** Executes the jitter runs that the seeds so far call for, until one fails. */
-  runJitter(firstNumber: number): void {
-    runToEnd(this.iterateJitter(firstNumber))
+  /** Executes and counts one run of a search whose seed labels generate its plans. */
+  runLabelled(kind: 'jitter' | 'rough', number: number): void {
+    this.runSearched({ plan: planOf(this.scenario, searchTraits[kind].formatSeed(number)) }, kind)
   }
 
-  *iterateJitter(firstNumber: number, execute = this.execute): RunSequence {
-    const count = countJitterRuns(this.scenario, this.batch)
-    for (let index = 0; index < count && this.failedRuns === 0; index++) {
-      yield
-      this.runJitterRun(firstNumber + index, execute)
-    }
+  /** Returns the run with the verdict that counts for the search. */
+  private runSearched(options: Parameters<RunExecutor>[0], kind: SearchKind): Run {
+    const run = this.execute(options, kind)
+    const verdict = this.addSearchRun(kind, {
+      events: run.events,
+      faultCoverage: run.perils ?? [],
+      failingRun: run.verdict === 'violated' ? run : null,
+      isUndecided: run.verdict === 'undecided',
+    })
+    return verdict === run.verdict ? run : { ...run, verdict }
   }
 
-  runJitterRun(number: number, execute: RunExecutor): void {
-    const plan = planOf(this.scenario, formatJitterSeed(number))
-    const run = this.diagnostics.collect(() => execute({ plan }))
-    if (run.verdict === 'violated') this.addSearchedFailure(run)
+  /**
+   * Counts the run of a search, and returns its verdict. An expected violation could cause any
+   * other, so a run that shows one does not fail.
+   */
+  private addSearchRun(kind: SearchKind, result: SearchRunResult): Run['verdict'] {
+    const { scenario } = this
+    const run = result.failingRun
+    const violated = run?.violations.map(({ property }) => property) ?? []
+    const unexpected = violated.filter((name) => !isExpectedIn(scenario, run!.plan, name))
+    const failingRun = unexpected.length === violated.length ? run : null
+    const isUndecided = failingRun === null && (result.isUndecided || run?.isUndecided === true)
+    const counted = { ...result, failingRun, isUndecided }
+    this.add(batchFromSearchRun(scenario, this.empty, kind, counted), failingRun, kind)
+    if (failingRun !== null) return 'violated'
+    for (const name of unexpected) this.diagnostics.add(describeIgnoredViolation(name, kind))
+    return isUndecided || unexpected.length > 0 ? 'undecided' : 'passed'
   }
 
-  private addSearchedFailure(run: Run): void {
-    const batch = withoutMetrics(batchFromRun(this.scenario, run, true))
-    this.add({ ...batch, seeds: 0, events: 0 }, run, true)
+  /** For a pass: adds a diagnostic for the searches that the schedule has left out. */
+  noteOmissions(schedule: CampaignSchedule): void {
+    for (const note of describeOmissions(schedule, this.tally)) this.diagnostics.add(note)
   }
 
   runSeeds(seeds: Iterable<Seed>, failuresMax = Infinity): void {
     for (const seed of seeds) {
       this.run(planOf(this.scenario, seed))
-      if (this.failedRuns >= failuresMax) return
+      if (this.tally.failed >= failuresMax) return
     }
   }
 
@@ -246,7 +280,7 @@ export class Campaign implements CampaignResult {
     const { scenario, shown } = this
     const isChecked = this.checkedRuns.includesSeed(plan.seed)
     const checks = this.selectChecks(isChecked)
-    const run = this.execute({ plan, ...checks })
+    const run = this.execute({ plan, ...checks }, 'seed')
     this.handlers.declare(applyParameters(scenario, plan.parameters))
     // Count each expected violation once, because building its message can take longer than the run.
     const violations = run.violations.filter(
@@ -263,29 +297,8 @@ export class Campaign implements CampaignResult {
       )
     const isCompared = this.seedsToCompare-- > 0 && batch.failed === 0
     const departures = isCompared && { departures: countDepartures(scenario, run, this.vitals) }
-    this.add(departures ? { ...batch, ...departures } : batch, run, false)
+    this.add(departures ? { ...batch, ...departures } : batch, run, 'seed')
     return run
-  }
-
-  /**
-   * Unless a run has failed, executes guided runs until one fails or the budget that the ordinary
-   * runs have accrued is spent.
-   */
-  runGuided(firstNumber: number, effort: SearchEffort = 'full'): void {
-    runToEnd(this.iterateGuided(firstNumber, effort))
-  }
-
-  *iterateGuided(firstNumber: number, effort: SearchEffort): RunSequence {
-    while (this.failedRuns === 0) {
-      const { batch } = this
-      const count = countAffordableGuidedRuns(this.scenario, batch, effort)
-      if (count === 0) return
-      this.search ??= new GuidedSearch(this.scenario)
-      for (let index = 0; index < count && this.failedRuns === 0; index++) {
-        yield
-        this.runGuidedRun(this.search, firstNumber + batch.games + index)
-      }
-    }
   }
 
   /** Executes and counts one guided run. */
@@ -300,25 +313,7 @@ export class Campaign implements CampaignResult {
     const visit = { id: `${runNumber}`, isChecked: false, paths: result.paths }
     if (result.failingRun === null)
       this.checkSharing(visit, checks, (repeated) => search.repeat(runNumber, repeated))
-    this.add(batchFromGuidedRun(this.scenario, this.empty, result), result.failingRun, true)
-  }
-
-  /** Unless a run has failed, executes rough runs until one fails or a test's budget is spent. */
-  runRough(firstNumber: number): void {
-    while (this.failedRuns === 0) {
-      const { batch } = this
-      const count = countAffordableRoughRuns(this.scenario, batch, 'quick')
-      if (count === 0) return
-      for (let index = 0; index < count && this.failedRuns === 0; index++)
-        this.runRoughRun(firstNumber + (batch.roughRuns ?? 0) + index)
-    }
-  }
-
-  /** Executes and counts one rough run. */
-  runRoughRun(number: number, execute = this.execute): void {
-    const plan = planOf(this.scenario, formatRoughSeed(number))
-    const run = this.diagnostics.collect(() => execute({ plan }))
-    this.add(batchFromRoughRun(this.scenario, this.empty, run), run, true)
+    this.addSearchRun('guided', result)
   }
 
   private selectChecks(isChecked: boolean): CheckOptions {
@@ -335,17 +330,21 @@ export class Campaign implements CampaignResult {
     })
   }
 
-  private add(batch: Batch, run: Run | null, isGuided: boolean): void {
+  private add(batch: Batch, run: Run | null, kind: RunKind): void {
+    this.tally = addTallies(this.tally, batch)
     if (this.unmerged.push(batch) === mergeInterval)
       this.merged.push(mergeBatches(...this.unmerged.splice(0)))
     if (run === null || batch.failed === 0) return
-    this.failedRuns++
-    this.hasSearchFailed ||= isGuided
     const violation = run.violations.find(
       ({ property }) => !isExpectedIn(this.scenario, run.plan, property),
     )!
-    this.distinctFailures.add(run, violation, isGuided)
+    this.distinctFailures.add(run, violation, kind)
   }
+}
+
+function describeIgnoredViolation(property: string, kind: SearchKind): Diagnostic {
+  const message = `'${property}' was violated in a ${kind} run, which does not count because it also shows an expected violation. To see that run, remove violates.`
+  return { code: 'not-searched', subject: `${property}/ignored`, message }
 }
 
 function createRepetition(scenario: Scenario, plan: Plan): Repetition {

@@ -1,6 +1,7 @@
 import { identifyFailure } from '../simulator/simulation/properties/failure-identity.ts'
 import type { Violation } from '../simulator/simulation/properties/violation.ts'
 import type { Run } from '../simulator/simulation/simulation.ts'
+import type { RunKind } from './run-kinds.ts'
 
 /** The runs that violate the same property, or throw the same type of error in the same place. */
 export interface DistinctFailure {
@@ -9,8 +10,8 @@ export interface DistinctFailure {
   readonly violation: Violation
   /** The shortest few, which shrink best, from the shortest on. */
   readonly runs: readonly Run[]
-  /** Whether a run besides the seeds found it, so that none of them generates its plan. */
-  readonly isGuided: boolean
+  /** The kind of run that found it. */
+  readonly kind: RunKind
 }
 
 const shortestRunsMax = 5
@@ -19,7 +20,7 @@ const shortestRunsMax = 5
 export class DistinctFailures {
   private readonly byIdentity = new Map<string, DistinctFailure>()
 
-  add(run: Run, violation: Violation, isGuided: boolean): void {
+  add(run: Run, violation: Violation, kind: RunKind): void {
     const identity = identifyFailure(violation)
     const known = this.byIdentity.get(identity)
     const runs = [...(known?.runs ?? []), run].sort(byLength).slice(0, shortestRunsMax)
@@ -27,7 +28,7 @@ export class DistinctFailures {
       count: (known?.count ?? 0) + 1,
       violation: runs[0] === run ? violation : known!.violation,
       runs,
-      isGuided,
+      kind,
     })
   }
 

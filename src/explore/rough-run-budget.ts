@@ -1,21 +1,16 @@
-// Decides how many rough runs end a campaign. Like that of guided runs, the budget is computed from
-// counts of runs and events, so a campaign gives the same results on any machine.
-
-import { hasRoughRuns } from '../simulator/simulation/scenario/rough-runs.ts'
-import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
-import type { Batch } from './batch.ts'
+import type { Tally } from './batch.ts'
 import { defaultSeeds, estimateCost } from './guided/guided-run-budget.ts'
 import { runOverheads } from './run-costs.ts'
 
 /** What rough runs may cost, as a fraction of the seeds and guided runs before them. */
-export const roughShares = {
+const roughShares = {
   /** For `lightcone run`. */
   full: 0.8,
   /** For test runners, and for a quick check with fewer seeds than the usual default. */
   quick: 0.22,
 } as const
 
-export type RoughEffort = keyof typeof roughShares
+type RoughEffort = keyof typeof roughShares
 
 /** Runs come in growing batches, and end after the batch with the first failure. */
 const batchSizeMin = 4
@@ -25,18 +20,27 @@ const batchSizeMax = 256
 const seedsPerRoughRun = 2
 
 /** Returns the size of the next batch of rough runs; 0 once the budget is spent. */
-export function countAffordableRoughRuns(
-  scenario: Scenario,
-  batch: Batch,
-  effort: RoughEffort,
-): number {
-  const { seeds, events, roughRuns = 0, eventsOfRoughRuns = 0 } = batch
-  if (seeds === 0 || !hasRoughRuns(scenario)) return 0
-  const budget = roughShares[seeds < defaultSeeds ? 'quick' : effort] * estimateCost(batch)
+export function countAffordableRoughRuns(tally: Tally, effort: RoughEffort): number {
+  const { seeds, events, roughRuns = 0, eventsOfRoughRuns = 0 } = tally
+  if (seeds === 0) return 0
+  const budget = getRoughShare(seeds, effort) * estimateCost(tally)
   const costPerRun =
     roughRuns === 0
       ? seedsPerRoughRun * (runOverheads.seed + events / seeds)
       : runOverheads.seed + eventsOfRoughRuns / roughRuns
-  const batchSize = Math.min(batchSizeMax, Math.max(batchSizeMin, Math.floor(roughRuns / 2)))
-  return Math.max(0, Math.min(batchSize, Math.floor(budget / costPerRun) - roughRuns))
+  return Math.max(0, Math.min(getBatchSize(tally), Math.floor(budget / costPerRun) - roughRuns))
+}
+
+/** The same for a turn between the seeds, which has only whole batches. */
+export function countEarlyRoughRuns(tally: Tally, effort: RoughEffort): number {
+  const size = getBatchSize(tally)
+  return countAffordableRoughRuns(tally, effort) === size ? size : 0
+}
+
+export function getRoughShare(seedCount: number, effort: RoughEffort): number {
+  return roughShares[seedCount < defaultSeeds ? 'quick' : effort]
+}
+
+function getBatchSize({ roughRuns = 0 }: Tally): number {
+  return Math.min(batchSizeMax, Math.max(batchSizeMin, Math.floor(roughRuns / 2)))
 }

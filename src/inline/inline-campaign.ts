@@ -9,13 +9,13 @@ import type { Batch } from '../explore/batch.ts'
 import { evaluateBatch } from '../explore/batch-verdict.ts'
 import { Campaign } from '../explore/campaign.ts'
 import { hasAimableFaults } from '../explore/guided/allowed-faults.ts'
-import type { SearchEffort } from '../explore/guided/guided-run-budget.ts'
 import { formatRunName } from '../explore/guided/run-name.ts'
 import { RegressionSearch } from '../explore/regression/regression-search.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
+import { type RunKind, searchStages } from '../explore/run-kinds.ts'
 import type { RunSequence } from '../explore/run-sequence.ts'
 import { findSearchedFailure } from '../explore/searched-failure.ts'
-import { listStages } from '../explore/stages.ts'
+import { listWork, scheduleCampaign } from '../explore/stages.ts'
 import {
   type CallCoverage,
   describeSystematicFailure,
@@ -23,7 +23,7 @@ import {
 } from '../explore/systematic/call-coverage.ts'
 import { formatSeedCount, listUnmetExpectations } from '../explore/unmet-expectations.ts'
 import { createProgressLog } from '../programs/progress-log.ts'
-import { failsCalls, isServiceFaults } from '../simulator/faults/service-faults.ts'
+import { failsCalls } from '../simulator/faults/service-faults.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import { type Plan, planOf, validatePlan } from '../simulator/simulation/scenario/plan.ts'
@@ -116,7 +116,9 @@ export class InlineCampaign {
     // A property of fast-check calls `simulated` for each of its inputs, and has its own limits.
     this.limits = new CampaignLimits(options, outerProperty ? {} : process.env)
     this.diagnostics = new TestDiagnostics(inline, coverage)
-    this.campaign = new Campaign(inline.scenario, (runOptions) => this.runAndCheck(runOptions))
+    this.campaign = new Campaign(inline.scenario, (runOptions, kind) =>
+      kind === 'seed' ? this.runAndCheck(runOptions) : this.runSearched(runOptions, kind),
+    )
   }
 
   /** @throws the error of the first unexpected failure, or a UsageError. */
@@ -146,34 +148,33 @@ export class InlineCampaign {
   private *runStages(): RunSequence {
     const { scenario, campaign, limits, options } = this
     const { firstSeed, seedCount, firstSearchedRun } = limits
-    const hasManySeeds = seedCount > 1 || limits.isTimed
-    const stages = listStages(scenario, this.listSeedsAndRecheck(), {
-      systematic: hasManySeeds || scenario.faults.some(isServiceFaults),
-      guided: hasManySeeds,
+    const endsAtFailure = !(options.keepGoing || limits.isTimed || limits.isSharded)
+    const turns = endsAtFailure ? 'all' : 'real-code'
+    const schedule = scheduleCampaign(scenario, {
+      offered: searchStages,
+      seedCount: limits.isTimed ? Infinity : seedCount,
+      firstNumber: firstSearchedRun,
+      systematicNumber: firstSeed,
+      effort: 'quick',
+      turns: options.fails === undefined ? turns : 'none',
+      // An unexpected failure throws, and an expected one must not hide others.
+      runsAllSeeds: true,
     })
-    // An unexpected failure throws, and an expected one must not hide others.
-    for (const stage of stages) {
-      if (stage.type === 'systematic')
-        yield* campaign.iterateSystematic(firstSeed, seedCount, {
-          ...limits.systematic,
-          execute: (runOptions) =>
-            this.runSearched(runOptions, ({ plan }) => describeSystematicFailure(plan)),
-          failuresMax: Infinity,
-        })
-      else if (stage.type === 'seeds') {
+    const systematic = { ...limits.systematic, seedCount, failuresMax: Infinity }
+    for (const work of listWork(schedule, this.listSeedsAndRecheck(), () => campaign.tally)) {
+      if (work.kind === 'seed') {
         yield
-        campaign.run(planOf(scenario, stage.block))
-      } else if (stage.type === 'jitter') {
-        const execute = (runOptions: SimulationOptions) =>
-          this.runSearched(runOptions, describeSeed)
-        yield* limits.limit(campaign.iterateJitter(firstSearchedRun, execute))
-      } else if (
-        stage.type === 'guided' &&
-        (stage.effort === 'full' || options.fails === undefined)
-      )
-        yield* this.runGuided(firstSearchedRun, stage.effort)
+        campaign.run(planOf(scenario, work.seeds))
+        continue
+      }
+      const runs = campaign.iterateSearch(work, systematic)
+      if (work.kind === 'systematic') yield* runs
+      else if (work.kind === 'guided') yield* this.runGuided(runs)
+      else yield* limits.limit(runs)
     }
-    if (campaign.batch.failed === 0) this.requireMeaningfulPass(campaign.batch)
+    if (campaign.tally.failed > 0) return
+    campaign.noteOmissions(schedule)
+    this.requireMeaningfulPass(campaign.batch)
   }
 
   private *listSeedsAndRecheck(): Generator<number> {
@@ -198,9 +199,11 @@ export class InlineCampaign {
   }
 
   /** As with guided runs, one that cannot be decided does not count, and does not fail the test. */
-  private runSearched(runOptions: SimulationOptions, describeOrigin: (run: Run) => string): Run {
+  private runSearched(runOptions: SimulationOptions, kind: RunKind): Run {
     const run = this.executeObserved(runOptions, false)
-    if (run.verdict !== 'undecided') this.check(run, describeOrigin(run))
+    if (run.verdict === 'undecided') return run
+    const precedesSeeds = kind === 'systematic' || kind === 'dense'
+    this.check(run, precedesSeeds ? describeSystematicFailure(run.plan) : describeSeed(run))
     return run
   }
 
@@ -399,12 +402,12 @@ export class InlineCampaign {
     return failing?.plan
   }
 
-  private *runGuided(firstSeed: number, effort: SearchEffort): RunSequence {
+  private *runGuided(runs: RunSequence): RunSequence {
     const { inline, campaign } = this
     // The faults that guided runs add for real programs do not affect async nodes.
-    if (!this.hasAimableRun || campaign.batch.failed > 0) return
+    if (!this.hasAimableRun) return
     inline.exposesValues = true
-    yield* this.limits.limit(campaign.iterateGuided(firstSeed, effort))
+    yield* this.limits.limit(runs)
     inline.exposesValues = false
     const failing = campaign.failures[0]?.runs[0]
     if (failing === undefined) return

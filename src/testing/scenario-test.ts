@@ -41,7 +41,6 @@ export interface ScenarioTest {
 }
 
 interface TestPolicy extends CampaignPolicy {
-  readonly isOfOneProperty?: boolean
   /** False if the scenario is not the user's, who cannot act on what it leaves unexercised. */
   readonly warnsOfVacuity?: boolean
   /** False if the test expects a failure, so that the `save` option does not apply. */
@@ -125,13 +124,14 @@ function reportFailures(
   { failuresMax, savesFailures = true }: TestPolicy,
   seedCount: number,
 ): TestOutcome {
-  const [{ runs, violation, isGuided }, ...unexplained] = failures as [DistinctFailure]
+  const [{ runs, violation, kind }, ...unexplained] = failures as [DistinctFailure]
   const [plan, ...others] = runs.map((run) => run.plan) as [Plan]
   const { property } = violation
   const seeds = formatSeedCount(batch.seeds)
   const runName = formatRunName(plan.seed)
   const hint = batch.seeds < seedCount ? ` To run all seeds: { seeds: ${seedCount} }.` : ''
-  const found = isGuided
+  const isSearched = kind !== 'seed'
+  const found = isSearched
     ? batch.seeds === 0
       ? describeSystematicFailure(plan)
       : `None of ${seeds} fails, but ${runName}, which followed them, does.`
@@ -143,7 +143,7 @@ function reportFailures(
     plan,
     property,
     found,
-    isOfSeed: !isGuided,
+    isOfSeed: !isSearched,
     isDeclared,
     others,
     file: location.name,

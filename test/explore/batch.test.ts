@@ -26,7 +26,6 @@ import {
 } from '../../src/explore/batch.ts'
 import { evaluateBatch } from '../../src/explore/batch-verdict.ts'
 import { Campaign } from '../../src/explore/campaign.ts'
-import { GuidedSearch } from '../../src/explore/guided/guided-search.ts'
 import { findUnexpectedViolation } from '../../src/testing/property-under-test.ts'
 
 const dice = defineNode<{ eyes: number }, { type: 'roll' }, Record<never, never>, 'roll'>('dice', {
@@ -195,18 +194,6 @@ it('an expected violation does not make a run that was cut short pass', () => {
   expect(count({})).toMatchObject({ passed: 1, undecided: 0 })
   expect(count({ events: 3 })).toMatchObject({ passed: 0, undecided: 1 })
   expect(count({ events: 3, holds: [] })).toMatchObject({ passed: 1, undecided: 0 })
-})
-
-it('the failure of a guided run is never an expected violation', () => {
-  const fails = (name: string) => always(name, table, () => false)
-  const subject = {
-    ...rolled,
-    holds: [fails('required')],
-    violates: [always('x', dice, () => false)],
-  }
-  const campaign = new Campaign(subject)
-  campaign.runGuidedRun(new GuidedSearch(subject), 1)
-  expect(campaign.failures).toMatchObject([{ violation: { property: 'required' } }])
 })
 
 it('counts a violation of the first of two properties with one name', () => {

@@ -37,6 +37,6 @@ it.for([...models, ...['tuned', 'held-out'].flatMap(listModels)])(
 it('finds a bug that needs another order of joining than seeds have', { tags: 'slow' }, () => {
   const faulty = withParameters(chord, { bug: 'joins-with-one-successor' })
   const { failures } = runCampaign(faulty, { seeds: listSeeds(1, 100), firstGuidedRun: 1 })
-  expect(failures).toMatchObject([{ isGuided: true }])
+  expect(failures).toMatchObject([{ kind: 'guided' }])
   expect(simulate(chord, { plan: failures[0].runs[0].plan }).violations).toEqual([])
 })

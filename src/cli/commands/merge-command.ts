@@ -82,7 +82,8 @@ export async function mergeCommand(
         ...run,
         signal,
         stall,
-        progress,
+        // The shards have done most of the work, so only whole generations count.
+        progress: (increment, file, step) => progress(increment, file, { ...step, advance: 0 }),
         runsNothing,
         // Do not stop early when coverage saturates.
         untilQuiet: null,
@@ -100,12 +101,11 @@ export async function mergeCommand(
           ? readGeneration(loaded, generation, getSlice, systematic)
           : await assembleGeneration(campaign, generation, getSlice, systematic)
         lacksGuidedRuns ||=
-          run.strategy === 'adversary' &&
-          generation.firstGuidedRun !== null &&
           result.guided === null &&
-          countAffordableGuidedRuns(loaded.scenario, result.seeds.batch) > 0
+          campaign.schedule(generation).searches.includes('guided') &&
+          countAffordableGuidedRuns(loaded.scenario, result.seeds.batch, 'full') > 0
         campaign.add(result)
-        progress(result.seeds.batch, loaded.file)
+        progress(result.seeds.batch, loaded.file, { advance: countSeeds(generation.seeds) })
       }
       const outcome = await campaign.outcome(countSeeds(run.seeds))
       const isUndecided = runsNothing && lacksGuidedRuns && outcome.batch.failed === 0

@@ -44,7 +44,7 @@ export async function mutateCommand(
   const seeds = parseSeeds(options.seeds)
   const jobs = parseJobs(options.jobs)
   const stall = parseTime(options.stall) / 1000
-  const addsGuidedRuns = parseStrategy(options.strategy) === 'adversary' && seeds.first < seeds.last
+  const addsGuidedRuns = parseStrategy(options.strategy) === 'adversary'
   const { scenarios, ...instrumented } = await resolveMutationTarget(args)
   const signal = createInterruptSignal()
   const progressLine = new ProgressLine()

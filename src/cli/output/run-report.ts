@@ -118,6 +118,7 @@ const frequentCodes: readonly DiagnosticCode[] = [
   'ignored-input',
   'unhandled-message',
   'never-ran',
+  'not-searched',
 ]
 
 /** @param hasOwnRow Whether the scenario has its own line in the table. */

@@ -67,14 +67,6 @@ const frequentFaultsPerNode = 4
 /** A node or link gets this fraction of the declared interval between faults to recover. */
 const recoveryShare = 1 / 8
 
-/** Whether guided runs can do more than seeds, and no violation is expected (`violates`). */
-export function supportsGuidedSearch(scenario: Scenario): boolean {
-  return (
-    scenario.violates.length === 0 &&
-    (hasAimableFaults(scenario) || listPrograms(scenario).length > 0)
-  )
-}
-
 /** Whether the scenario generates faults that a guided run can time or order differently. */
 export function hasAimableFaults(scenario: Scenario): boolean {
   return (

@@ -5,14 +5,10 @@
 import { getEventCost } from '../../simulator/simulation/scenario/event-cost.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { drawParameters, selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
-import type { Batch } from '../batch.ts'
+import type { Tally } from '../batch.ts'
 import { runOverheads } from '../run-costs.ts'
-import {
-  hasAimableFaults,
-  hasMovableFaults,
-  listPrograms,
-  supportsGuidedSearch,
-} from './allowed-faults.ts'
+import { hasAimableFaults, hasMovableFaults, listPrograms } from './allowed-faults.ts'
+import { formatGuidedSeed } from './run-name.ts'
 
 /** An event of a guided run costs this many ordinary ones, because it is observed. */
 const guidedEventCost = 2
@@ -35,43 +31,77 @@ const churnAllowanceDivisor = 12
 const batchSizeMin = 8
 const batchSizeMax = 256
 
-/** The work done so far. `games` counts guided runs, and `eventsOfGames` their events. */
-type Tally = Pick<Batch, 'seeds' | 'events' | 'games' | 'eventsOfGames'>
-
 /** A `light` search has no allowance. It is for callers that search many variants of the code. */
 export type SearchEffort = 'full' | 'light'
 
+/** Whether guided runs can do more than seeds. */
+export function hasGuidedRuns(declared: Scenario): boolean {
+  return listPrograms(declared).length > 0 || hasAimableFaults(findVariantWithFaults(declared))
+}
+
 /** Returns the size of the next batch of guided runs; 0 once the budget is spent. */
 export function countAffordableGuidedRuns(
-  declared: Scenario,
-  { seeds, events, games, eventsOfGames }: Tally,
-  effort: SearchEffort = 'full',
+  scenario: Scenario,
+  tally: Tally,
+  effort: SearchEffort,
 ): number {
-  const scenario = findVariantWithFaults(declared)
-  if (seeds === 0 || declared.violates.length > 0 || !supportsGuidedSearch(scenario)) return 0
-  const allowance = effort === 'full' ? computeAllowance(scenario, seeds) : 0
-  const budget = allowance + budgetFraction * (events + runOverheads.seed * seeds)
+  if (tally.seeds === 0) return 0
+  const budget = computeGuidedBudget(scenario, tally, effort)
+  return Math.min(getBatchSize(tally), countFurtherRuns(tally, budget))
+}
+
+/**
+ * The same for a turn before the last of `seedCount` seeds, which has only whole batches. The
+ * allowance of all those seeds becomes available as fast as the seeds cost.
+ */
+export function countEarlyGuidedRuns(
+  scenario: Scenario,
+  tally: Tally,
+  effort: SearchEffort,
+  seedCount: number,
+): number {
+  const seedCost = estimateSeedCost(tally)
+  const allowance = Math.min(seedCost, computeAllowance(scenario, seedCount, effort))
+  const size = getBatchSize(tally)
+  return countFurtherRuns(tally, allowance + budgetFraction * seedCost) >= size ? size : 0
+}
+
+/** Returns what the guided runs after these seeds may cost, in events of an ordinary run. */
+export function computeGuidedBudget(
+  scenario: Scenario,
+  tally: Tally,
+  effort: SearchEffort,
+): number {
+  return computeAllowance(scenario, tally.seeds, effort) + budgetFraction * estimateSeedCost(tally)
+}
+
+function getBatchSize({ games }: Tally): number {
+  return Math.min(batchSizeMax, Math.max(batchSizeMin, Math.floor(games / 4)))
+}
+
+function countFurtherRuns({ seeds, events, games, eventsOfGames }: Tally, budget: number): number {
   const eventsPerRun = games === 0 ? events / seeds : eventsOfGames / games
   const affordable = Math.floor(budget / (runOverheads.guided + guidedEventCost * eventsPerRun))
-  const batchSize = Math.min(batchSizeMax, Math.max(batchSizeMin, Math.floor(games / 4)))
-  return Math.max(0, Math.min(batchSize, affordable - games))
+  return Math.max(0, affordable - games)
+}
+
+function estimateSeedCost({ seeds, events }: Tally): number {
+  return runOverheads.seed * seeds + events
 }
 
 /** Returns the cost of the seeds and guided runs so far, in events of an ordinary run. */
-export function estimateCost({ seeds, events, games, eventsOfGames }: Tally): number {
-  return (
-    runOverheads.seed * seeds +
-    events +
-    runOverheads.guided * games +
-    guidedEventCost * eventsOfGames
-  )
+export function estimateCost(tally: Tally): number {
+  const { games, eventsOfGames } = tally
+  return estimateSeedCost(tally) + runOverheads.guided * games + guidedEventCost * eventsOfGames
 }
 
 /** The default parameters of a swarm may have no faults, so this also tries the first guided runs'. */
 function findVariantWithFaults(scenario: Scenario): Scenario {
   let variant = scenario
   for (let number = 1; number <= batchSizeMin && !hasMovableFaults(variant); number++)
-    variant = selectVariant(scenario, { parameters: drawParameters(scenario, `game ${number}`) })
+    variant = selectVariant(scenario, {
+      parameters: drawParameters(scenario, formatGuidedSeed(number)),
+    })
   return hasAimableFaults(variant) ? variant : scenario
 }
 
@@ -79,7 +109,9 @@ function findVariantWithFaults(scenario: Scenario): Scenario {
  * Few seeds ask for a quick check, so the allowance rises steeply up to the default number: at half
  * of it, it is a sixteenth. From there it grows with the square root.
  */
-function computeAllowance(scenario: Scenario, seedCount: number): number {
+function computeAllowance(declared: Scenario, seedCount: number, effort: SearchEffort): number {
+  if (effort === 'light') return 0
+  const scenario = findVariantWithFaults(declared)
   if (!hasAimableFaults(scenario)) return 0
   // Rescale, so that a scenario's own default number of seeds counts as `defaultSeeds`.
   const seeds = (seedCount * defaultSeeds) / (scenario.seeds ?? defaultSeeds)

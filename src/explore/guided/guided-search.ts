@@ -4,6 +4,7 @@ import type { Micros } from '../../simulator/kernel/time.ts'
 import type { FaultCoveragePoint } from '../../simulator/simulation/faults/fault-coverage.ts'
 import { needsHangConfirmation } from '../../simulator/simulation/properties/hang-confirmation.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { drawParameters, selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
@@ -11,7 +12,7 @@ import type { Run } from '../../simulator/simulation/simulation.ts'
 import { listPaths } from '../checked-runs.ts'
 import { AllowedFaults, hasAimableFaults, hasMovableFaults } from './allowed-faults.ts'
 import { GuidedRun, type GuidedRunOptions } from './guided-run.ts'
-import { parseGuidedRunNumber } from './run-name.ts'
+import { formatGuidedSeed, parseGuidedRunNumber } from './run-name.ts'
 import { listTurns, type StrategyKind } from './strategy/strategy.ts'
 import { profileSeed, profileTraffic } from './strategy/traffic-profile.ts'
 
@@ -106,9 +107,13 @@ export class GuidedSearch {
     simulate(checked, { plan: recordPlan(), until, ...options })
   }
 
+  /** Executes a guided run, and returns its decisions as a plan. */
+  recordPlan(runNumber: number, progress: Pick<GuidedRunOptions, 'vitals'>): Plan {
+    return this.prepare(runNumber, progress).recordPlan()
+  }
+
   private prepare(runNumber: number, progress: Pick<GuidedRunOptions, 'vitals'> = {}) {
-    // The seed label of guided runs. It is stored in saved failures, so it cannot change.
-    const seed = `game ${runNumber}`
+    const seed = formatGuidedSeed(runNumber)
     const { scenario, checked, allowedFaults } = this.getVariant(seed)
     const until = Math.min(this.until ?? scenario.until, scenario.until)
     this.turns ??= this.planTurns(progress)

@@ -37,6 +37,11 @@ export function formatPlanOrigin({
       : plan.seed
 }
 
+/** Returns the seed label of a guided run. Saved failures store it. */
+export function formatGuidedSeed(number: number): string {
+  return `game ${number}`
+}
+
 /**
  * Returns the number in the seed label or the displayed name of a guided run;
  * `null` for an ordinary seed.

@@ -17,12 +17,12 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run, SimulationOptions } from '../../simulator/simulation/simulation.ts'
-import { countAffordableGuidedRuns } from '../guided/guided-run-budget.ts'
 import type { FailureRecord } from '../replay/failure-record.ts'
 import { fitsScenario } from '../replay/original-plan.ts'
 import { runOverheads } from '../run-costs.ts'
 import { ScenarioLimits } from '../shrink/scenario-limits.ts'
 import { restrictToProperty } from '../shrink/trial-runner.ts'
+import { listWork, scheduleCampaign } from '../stages.ts'
 import { supportsSteps } from '../steps/step.ts'
 import { listTimedFaults, type NamedSend } from './named-sends.ts'
 import { compareMilestones, comparePrefixHashes } from './saved-path.ts'
@@ -169,13 +169,18 @@ export class RegressionSearch {
   private estimateCampaignCost(): number {
     const { scenario, seeds } = this
     const { events } = simulate(scenario, { ...this.watchdog, seed: 1 })
-    let games = 0
-    for (;;) {
-      const tally = { seeds, events: seeds * events, games, eventsOfGames: games * events }
-      const count = countAffordableGuidedRuns(scenario, tally)
-      if (count === 0) return (seeds + games) * (runOverheads.seed + events)
-      games += count
-    }
+    const schedule = scheduleCampaign(scenario, {
+      offered: ['guided'],
+      seedCount: seeds,
+      firstNumber: 1,
+      effort: 'quick',
+      turns: 'none',
+    })
+    let tally = { seeds, failed: 0, events: seeds * events, games: 0, eventsOfGames: 0 }
+    for (const work of listWork(schedule, [], () => tally))
+      if (work.kind === 'guided')
+        tally = { ...tally, games: work.last, eventsOfGames: work.last * events }
+    return (seeds + tally.games) * (runOverheads.seed + events)
   }
 }
 

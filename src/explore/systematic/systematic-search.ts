@@ -236,7 +236,6 @@ export class SystematicSearch {
 /** Whether a scenario has systematic runs: with `serviceFaults()`, or `chaos()` on real code. */
 export function supportsSystematicSearch(declared: Scenario, number: number): boolean {
   const scenario = selectSearchedVariant(declared, number)
-  if (scenario.violates.length > 0) return false
   return scenario.faults.some(isServiceFaults) || listChaosOnRealCode(scenario).length > 0
 }
 

@@ -5,7 +5,7 @@ import type { DiagnosticSet } from '../../simulator/kernel/diagnostics.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { Run, SimulationOptions } from '../../simulator/simulation/simulation.ts'
-import { describeUndecidedRuns } from '../batch-diagnostics.ts'
+import type { SearchKind } from '../run-kinds.ts'
 import type { RunSequence } from '../run-sequence.ts'
 import { addCallCoverage, type CallCoverage } from './call-coverage.ts'
 import { runDense } from './dense-search.ts'
@@ -23,9 +23,8 @@ interface StageContext {
   /** The stage ends once the campaign has this many failures. */
   readonly failuresMax: number
   readonly diagnostics: DiagnosticSet
-  readonly execute: (options: SimulationOptions & { readonly plan: Plan }) => Run
-  /** Receives each run with a violation, which counts as a failure unless it is expected. */
-  readonly addFailure: (run: Run) => void
+  /** Executes and counts a run. */
+  readonly execute: (options: SimulationOptions & { readonly plan: Plan }, kind: SearchKind) => Run
   readonly countFailures: () => number
 }
 
@@ -64,20 +63,14 @@ export function* runSystematicStage(
 
 function* searchWorkload(
   search: SystematicSearch,
-  { seedCount, limits, failuresMax, diagnostics, execute, addFailure, countFailures }: StageContext,
+  { seedCount, limits, failuresMax, diagnostics, execute, countFailures }: StageContext,
 ): RunSequence<CallCoverage> {
-  let undecided = 0
-  for (const run of search.run(seedCount, (plan) => execute({ plan, recordCalls: true }), limits)) {
-    if (run.verdict === 'undecided') undecided++
-    if (run.verdict === 'violated') {
-      addFailure(run)
-      if (countFailures() >= failuresMax) break
-    }
+  const runPlan = (plan: Plan) => execute({ plan, recordCalls: true }, 'systematic')
+  for (const _run of search.run(seedCount, runPlan, limits)) {
+    if (countFailures() >= failuresMax) break
     yield
   }
   for (const diagnostic of search.diagnostics) diagnostics.add(diagnostic)
-  if (undecided > 0)
-    diagnostics.add(describeUndecidedRuns('systematic', undecided, search.coverage.runs))
   return search.coverage
 }
 
@@ -86,18 +79,15 @@ function* searchDense(
   scenario: Scenario,
   firstNumber: number,
   budget: number,
-  { limits, failuresMax, diagnostics, execute, addFailure, countFailures }: StageContext,
+  { limits, failuresMax, execute, countFailures }: StageContext,
 ): RunSequence<number> {
   if (countFailures() >= failuresMax) return 0
-  const counts = { passed: 0, violated: 0, undecided: 0 }
-  for (const run of runDense(scenario, firstNumber, budget, (plan) => execute({ plan }), limits)) {
-    counts[run.verdict]++
-    if (run.verdict === 'violated') addFailure(run)
+  let passed = 0
+  const runPlan = (plan: Plan) => execute({ plan }, 'dense')
+  for (const run of runDense(scenario, firstNumber, budget, runPlan, limits)) {
+    if (run.verdict === 'passed') passed++
     if (countFailures() >= failuresMax) break
     yield
   }
-  const { passed, violated, undecided } = counts
-  if (undecided > 0)
-    diagnostics.add(describeUndecidedRuns('dense', undecided, passed + violated + undecided))
   return passed
 }

@@ -77,7 +77,7 @@ export class Dispatcher {
     progress: (increment: Batch) => void,
     endsAtFailure = false,
   ): Promise<RangeFindings> {
-    const kind = workItem.isGuided ? 'games' : 'seeds'
+    const kind = workItem.kind === 'seed' ? 'seeds' : 'games'
     const taskSizes = getOrCreate(this.taskSizesByScenario, scenario, () => {
       const size = Math.ceil(INITIAL_TASK_SIZE / getEventCost(scenario))
       return { seeds: size, games: size }
@@ -200,6 +200,6 @@ export function concatFindings(scenario: Scenario, all: readonly RangeFindings[]
   }
 }
 
-export function isPassing({ batch, runError }: RangeFindings): boolean {
+export function isPassing({ batch, runError }: Pick<Findings, 'batch' | 'runError'>): boolean {
   return batch.failed === 0 && runError === null
 }

@@ -8,7 +8,7 @@ export interface Generation {
   readonly seeds: SeedRange
   /** Index of the first guided run; `null` if there are none. */
   readonly firstGuidedRun: number | null
-  /** Only a campaign's first generation has jitter runs, and guided runs between its seeds. */
+  /** Only a campaign's first generation has jitter runs, and searches between its seeds. */
   readonly isFirst?: boolean
   /** The systematic runs that come before the seeds. */
   readonly systematic?: SystematicWork | undefined
@@ -23,7 +23,7 @@ export interface SystematicWork extends Pick<SystematicLimits, 'shard' | 'resume
 
 export const SEEDS_PER_GENERATION = 1_000
 
-/** Splits a seed range into generations. A range of one seed gets no other runs. */
+/** Splits a seed range into generations. */
 export function* splitIntoGenerations(
   all: SeedRange,
   length = SEEDS_PER_GENERATION,
@@ -31,7 +31,6 @@ export function* splitIntoGenerations(
   for (let first = all.first; first <= all.last; first += length) {
     const seeds = { first, last: Math.min(all.last, first + length - 1) }
     if (first > all.first) yield createLaterGeneration(seeds)
-    else if (first === all.last) yield { seeds, firstGuidedRun: null }
     else
       yield {
         seeds,

@@ -43,7 +43,7 @@ export class LocalWorkers implements Required<Workers> {
 
   async run(workItem: WorkItem, signal: AbortSignal): Promise<WorkResult> {
     signal.throwIfAborted()
-    const { seeds, isGuided, stall, nodes } = workItem
+    const { seeds, kind, stall, nodes } = workItem
     const watchdog = startWatchdog(stall, nodes, signal)
     try {
       return await this.dispatch({ ...workItem, vitals: watchdog.vitals }, watchdog.signal)
@@ -63,7 +63,7 @@ export class LocalWorkers implements Required<Workers> {
     const sentence = message + location
     return {
       ...earlierResult,
-      runError: earlierResult.runError ?? { type: 'stuck', seed, isGuided, sentence },
+      runError: earlierResult.runError ?? { type: 'stuck', seed, kind, sentence },
     }
   }
 
@@ -113,13 +113,14 @@ export class LocalWorkers implements Required<Workers> {
 
   /** Records a task's duration and returns whether to switch to worker threads. */
   private recordAndCheckHandoff(
-    { file, seeds, isGuided }: RunTask,
+    { file, seeds, kind }: RunTask,
     { took: taskMs }: WorkResult,
   ): boolean {
     this.mainThreadMs += taskMs
     const scenarioCount = this.mainThreadFiles.add(file).size
-    // Guided runs give no estimate of the remaining work.
-    const remainingMs = isGuided ? 0 : ((this.lastSeed - seeds.last) * taskMs) / countSeeds(seeds)
+    // Searches give no estimate of the remaining work.
+    const remainingMs =
+      kind !== 'seed' ? 0 : ((this.lastSeed - seeds.last) * taskMs) / countSeeds(seeds)
     // Time spent at a breakpoint says nothing about the work that is left.
     return (
       this.jobs > 1 &&

@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events'
 import {
+  addTallies,
   type Batch,
   emptyBatch,
   type Failure,
@@ -8,20 +9,23 @@ import {
 } from '../../explore/batch.ts'
 import { CheckedRuns } from '../../explore/checked-runs.ts'
 import { NoveltyEstimator } from '../../explore/coverage/novelty-estimator.ts'
-import {
-  countAffordableGuidedRuns,
-  type SearchEffort,
-} from '../../explore/guided/guided-run-budget.ts'
 import type { StrategyName } from '../../explore/guided/strategy-names.ts'
-import { countAffordableRoughRuns } from '../../explore/rough-run-budget.ts'
+import { type SearchStage, searchStages } from '../../explore/run-kinds.ts'
 import {
-  countJitterRuns,
+  type CampaignSchedule,
+  describeOmissions,
+  estimateProgress,
   firstBlockLength,
-  interleavesGuidedRuns,
-  listStages,
+  listEarlySearches,
+  listWork,
+  mayEndAtFailure,
+  type SearchWork,
+  scheduleCampaign,
 } from '../../explore/stages.ts'
 import { isAboutUntestedCalls } from '../../explore/systematic/call-diagnostics.ts'
-import { supportsSystematicSearch } from '../../explore/systematic/systematic-search.ts'
+import { hasRealCode } from '../../explore/systematic/systematic-search.ts'
+import { sumBy } from '../../simulator/data/collections.ts'
+import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { showsSharedObject } from '../../simulator/simulation/isolation/shared-objects.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
@@ -35,13 +39,16 @@ import {
   type WorkItem,
 } from '../workers/run-worker.ts'
 import { concatFindings, type Dispatcher, isPassing, type RangeFindings } from './dispatcher.ts'
-import { type Generation, type SeedRange, splitByDoubling } from './generations.ts'
+import {
+  countSeeds,
+  type Generation,
+  type SeedRange,
+  splitByDoubling,
+  splitIntoGenerations,
+} from './generations.ts'
 
 export interface CampaignOptions extends RunSettings {
-  /**
-   * `random` runs only seeds. `adversary` adds systematic runs, and guided runs, in which a search
-   * picks the faults as the run proceeds.
-   */
+  /** `random` runs only seeds, and `adversary` adds the searches. */
   readonly strategy: StrategyName
   /**
    * Stop once the probability that another seed adds coverage is at most this; `null` disables the
@@ -66,10 +73,19 @@ export interface CampaignOptions extends RunSettings {
   /** Stops the campaign. Completed work is still reported. */
   readonly signal: AbortSignal
   /** Called with the result of each task, and each second during the systematic runs. */
-  readonly progress: (increment: Batch, file: ScenarioFile, isSystematic?: true) => void
+  readonly progress: (increment: Batch, file: ScenarioFile, step: ProgressStep) => void
   /** Called with the first seed of each distinct failure, once no earlier seed can show it. */
   readonly onFailure?: (failure: Failure, loaded: LoadedScenario) => void
 }
+
+interface ProgressStep {
+  /** The work done since the last call, in seeds with their share of the searches. */
+  readonly advance: number
+  /** Set while the systematic runs are in progress, whose results come only at their end. */
+  readonly isSystematic?: true
+}
+
+type TaskListener = (increment: Batch) => void
 
 /** Describes a run that produced no result because it hung or was nondeterministic. */
 interface RunErrorReport {
@@ -100,9 +116,9 @@ export interface ScenarioOutcome extends LoadedScenario {
 export interface GenerationResult {
   readonly systematic?: RangeFindings | undefined
   readonly seeds: RangeFindings
-  /** With the jitter and rough runs; `null` if no guided runs were requested. */
+  /** With the jitter and rough runs; `null` if there were none. */
   readonly guided: RangeFindings | null
-  /** Set if a systematic or guided run failed before the last seed, which ends the campaign. */
+  /** Set if a search failed before the last seed, as it would even if all seeds were requested. */
   readonly isCutShort?: true
 }
 
@@ -149,7 +165,7 @@ export class ParallelCampaign {
     this.dispatcher = dispatcher
     this.options = options
     this.novelty = options.untilQuiet === null ? null : new NoveltyEstimator()
-    this.endsAtFailure = options.endsAtFailure === true && loaded.scenario.violates.length === 0
+    this.endsAtFailure = options.endsAtFailure === true && mayEndAtFailure(loaded.scenario)
     this.isKnownToFail =
       this.endsAtFailure && options.failingScenarios?.has(loaded.file.name) === true
     this.signal = AbortSignal.any([options.signal, this.finished.signal])
@@ -157,83 +173,112 @@ export class ParallelCampaign {
   }
 
   async run(generation: Generation, stored?: StoredRuns): Promise<GenerationResult> {
-    const { scenario } = this.loaded
-    if (this.isKnownToFail) {
-      const [block] = splitByDoubling(generation.seeds, firstBlockLength)
-      return { seeds: await this.runRange(block!), guided: null }
+    const { file, scenario } = this.loaded
+    const schedule = this.schedule(generation)
+    let reported = addTallies()
+    let fractionDone = 0
+    const report = (increment: Batch, fraction: number) => {
+      const advance = (fraction - fractionDone) * schedule.seedCount
+      fractionDone = fraction
+      this.options.progress(increment, file, { advance })
     }
-    const isSearching = this.options.strategy === 'adversary'
-    const { firstGuidedRun, isFirst = false } = generation
-    const stages = listStages(scenario, this.listBlocks(generation), {
-      systematic: isSearching && (isFirst || generation.systematic !== undefined),
-      guided: isSearching && firstGuidedRun !== null,
-    })
+    const onTask = (increment: Batch) => {
+      reported = addTallies(reported, increment)
+      report(increment, estimateProgress(schedule, reported))
+    }
     let result: GenerationResult = {
       systematic: stored?.systematic,
       seeds: concatFindings(scenario, []),
       guided: null,
     }
-    for (const stage of stages) {
-      const { systematic, seeds, guided } = result
-      if (stage.type === 'systematic')
+    const getTally = () => addTallies(...listFindings(result).map(({ batch }) => batch))
+    for (const work of listWork(schedule, this.listBlocks(generation), getTally)) {
+      const { systematic, seeds } = result
+      if (work.kind === 'seed') {
+        const findings = await (stored?.getSeeds(work.seeds) ??
+          this.runRange(work.seeds, 'seed', [seeds], onTask))
+        result = { ...result, seeds: concatFindings(scenario, [seeds, findings]) }
+      } else if (work.kind === 'systematic')
         result = {
           ...result,
-          systematic: systematic ?? (await this.runSystematic(generation)),
+          systematic: systematic ?? (await this.runSystematic(generation, onTask)),
         }
-      else if (stage.type === 'jitter')
-        result = { ...result, guided: await this.runJitter(generation, result) }
-      else if (stage.type === 'rough')
-        result = { ...result, guided: await this.runRough(firstGuidedRun!, result) }
-      else if (stage.type === 'guided')
-        result = { ...result, guided: await this.runGuided(firstGuidedRun!, result, stage.effort) }
-      else {
-        if (listFindings(result).some(({ runError }) => runError !== null)) break
-        if (!this.options.runsAllSeeds && (systematic?.batch.failed || guided?.batch.failed))
-          return { ...result, isCutShort: true }
-        if (this.endsAtFailure && seeds.batch.failed > 0) break
-        const { block } = stage
-        const findings = await (stored?.getSeeds(block) ?? this.runRange(block, false, [seeds]))
-        result = { ...result, seeds: concatFindings(scenario, [seeds, findings]) }
-      }
+      else if (this.foundFailures.size === 0)
+        result = { ...result, guided: await this.runSearch(work, result, onTask) }
+      if (this.signal.aborted || listFindings(result).some(({ runError }) => runError))
+        return result
     }
-    return result
+    report(mergeBatches(), 1)
+    // Real code has guided runs between its seeds in every campaign.
+    const isCutShort =
+      result.seeds.batch.seeds < schedule.seedCount &&
+      (result.systematic?.batch.failed || (hasRealCode(scenario) && result.guided?.batch.failed))
+    return isCutShort ? { ...result, isCutShort: true } : result
+  }
+
+  schedule({ seeds, firstGuidedRun, isFirst = false, systematic }: Generation): CampaignSchedule {
+    const { endsAtFailure, options } = this
+    const isSearching = options.strategy === 'adversary' && !this.isKnownToFail
+    const isOffered: Record<SearchStage, boolean> = {
+      systematic: systematic !== undefined,
+      jitter: isFirst,
+      guided: firstGuidedRun !== null,
+      rough: firstGuidedRun !== null,
+    }
+    const turns = endsAtFailure ? 'all' : 'real-code'
+    return scheduleCampaign(this.loaded.scenario, {
+      offered: searchStages.filter((kind) => isSearching && isOffered[kind]),
+      seedCount: countSeeds(seeds),
+      firstNumber: firstGuidedRun ?? 0,
+      systematicNumber: systematic?.resumeFrom?.number ?? seeds.first,
+      effort: 'full',
+      turns: isFirst ? turns : 'none',
+      endsAtFailure,
+      runsAllSeeds: options.runsAllSeeds,
+    })
   }
 
   /**
-   * Divides a generation's seeds into blocks, each of which is followed by guided runs. Only the
-   * first generation of real code has several. They grow, because workers idle at the end of each.
+   * Divides a generation's seeds into blocks, if searches have turns between them. The blocks grow,
+   * because workers idle at the end of each.
    */
-  listBlocks({ seeds, isFirst }: Generation): SeedRange[] {
-    return isFirst &&
-      this.options.strategy === 'adversary' &&
-      interleavesGuidedRuns(this.loaded.scenario)
-      ? splitByDoubling(seeds, firstBlockLength)
-      : [seeds]
+  listBlocks(generation: Generation): SeedRange[] {
+    const blocks = splitByDoubling(generation.seeds, firstBlockLength)
+    if (this.isKnownToFail) return blocks.slice(0, 1)
+    return listEarlySearches(this.schedule(generation)).length > 0 ? blocks : [generation.seeds]
   }
 
   /**
-   * Runs a range of seeds or, if `isGuided` is set, of guided run indices. Then checks for shared
-   * memory those that took a path before any other, also of the `earlier` ranges, and all of them if
-   * two nodes hold one mutable object.
+   * Runs a range of seeds or of guided runs. Then checks for shared memory those that took a path
+   * before any other, also of the `earlier` ranges, and all of them if two nodes hold one mutable
+   * object.
+   * @param earlier For seeds, the blocks of their generation so far.
    */
   async runRange(
     seeds: SeedRange,
-    isGuided = false,
+    kind: 'seed' | 'guided' = 'seed',
     earlier: readonly RangeFindings[] = [],
+    onTask: TaskListener = this.reportTask,
   ): Promise<RangeFindings> {
-    const { file, scenario } = this.loaded
-    const workItem = this.createWorkItem(seeds, isGuided)
+    const { scenario } = this.loaded
+    const isOfSeeds = kind === 'seed'
+    const firstSeed = seeds.first - (isOfSeeds ? sumBy(earlier, ({ batch }) => batch.seeds) : 0)
+    const workItem = { ...this.createWorkItem(seeds, kind), firstSeed }
     const findings = await this.dispatcher.run(
       scenario,
       workItem,
       this.signal,
-      (increment) => this.options.progress(increment, file),
-      this.endsAtFailure && !isGuided,
+      onTask,
+      this.endsAtFailure && isOfSeeds,
     )
     if (findings.runError !== null) return findings
     const checkedRuns = new CheckedRuns(scenario)
     for (const visit of earlier.flatMap(({ firstVisits = [] }) => firstVisits))
       checkedRuns.add(visit)
+    // A check that this block first calls for also applies to the blocks before it.
+    const withEarlier = { first: firstSeed, last: seeds.last }
+    const toFilter = checkedRuns.hasSharedObject ? seeds : withEarlier
+    const hadFullCheck = earlier.some(({ batch }) => showsSharedObject(batch.diagnostics))
     let { batch } = findings
     const repeat = async (range: SeedRange, repetition: WorkItem['repetition'] = 'check') => {
       const item = { ...workItem, seeds: range, repetition }
@@ -247,95 +292,28 @@ export class ParallelCampaign {
     for (const visit of findings.firstVisits ?? [])
       if (checkedRuns.add(visit))
         runError ??= await repeat({ first: Number(visit.id), last: Number(visit.id) })
-    const needsFullCheck = () =>
-      [{ batch }, ...earlier].some((range) => showsSharedObject(range.batch.diagnostics))
+    const needsFullCheck = () => hadFullCheck || showsSharedObject(batch.diagnostics)
     const { clearedRuns = [], ...rest } = findings
     if (batch.failed === 0 && checkedRuns.hasSharedObject)
-      for (const range of omitRuns(seeds, clearedRuns))
+      for (const range of omitRuns(toFilter, clearedRuns))
         if (!needsFullCheck()) runError ??= await repeat(range, 'checkIfMutated')
-    if (batch.failed === 0 && needsFullCheck()) runError ??= await repeat(seeds)
+    if (batch.failed === 0 && needsFullCheck())
+      runError ??= await repeat(hadFullCheck ? seeds : withEarlier)
     return { ...rest, batch, runError, firstVisits: checkedRuns.firstVisits }
   }
 
-  /** Returns a generation's guided runs together with its jitter runs, which count in the same way. */
-  private async runJitter(
-    { firstGuidedRun: first, isFirst }: Generation,
-    result: GenerationResult,
-  ): Promise<RangeFindings | null> {
-    const { file, scenario } = this.loaded
-    const { seeds, guided } = result
-    const count = countJitterRuns(scenario, seeds.batch)
-    if (
-      !isFirst ||
-      first === null ||
-      count === 0 ||
-      !listFindings(result).every(isPassing) ||
-      this.signal.aborted
-    )
-      return guided
-    const workItem = this.createWorkItem({ first, last: first + count - 1 }, true)
-    const { runError, ...findings } = await this.dispatcher.run(
-      scenario,
-      { ...workItem, isJitter: true },
-      this.signal,
-      (increment) => this.options.progress(increment, file),
-    )
-    return concatFindings(scenario, [
-      ...(guided ? [guided] : []),
-      { ...findings, runError: runError && { ...runError, isJitter: true } },
-    ])
-  }
-
-  /** Extends a generation's guided runs until one fails or the budget of its seeds is spent. */
-  private async runGuided(
-    firstGuidedRun: number,
-    result: GenerationResult,
-    effort: SearchEffort,
+  /** Returns a generation's jitter, guided and rough runs with one more batch. */
+  private async runSearch(
+    { kind, ...range }: SearchWork,
+    { seeds, guided }: GenerationResult,
+    onTask: TaskListener,
   ): Promise<RangeFindings> {
     const { scenario } = this.loaded
-    const { seeds } = result
-    let guidedResults = result.guided ?? concatFindings(scenario, [])
-    while (this.maySearch({ ...result, guided: guidedResults })) {
-      const { games, eventsOfGames } = guidedResults.batch
-      const tally = { ...seeds.batch, games, eventsOfGames }
-      const count = countAffordableGuidedRuns(scenario, tally, effort)
-      if (count === 0) break
-      const first = firstGuidedRun + games
-      guidedResults = concatFindings(scenario, [
-        guidedResults,
-        await this.runRange({ first, last: first + count - 1 }, true, [seeds, guidedResults]),
-      ])
-    }
-    return guidedResults
-  }
-
-  /** Adds rough runs to a generation's guided runs, until one fails or their budget is spent. */
-  private async runRough(firstNumber: number, result: GenerationResult): Promise<RangeFindings> {
-    const { file, scenario } = this.loaded
-    let guided = result.guided!
-    while (this.maySearch({ ...result, guided })) {
-      const tally = mergeBatches(result.seeds.batch, guided.batch)
-      const count = countAffordableRoughRuns(scenario, tally, 'full')
-      if (count === 0) break
-      const first = firstNumber + (tally.roughRuns ?? 0)
-      const { runError, ...findings } = await this.dispatcher.run(
-        scenario,
-        { ...this.createWorkItem({ first, last: first + count - 1 }, true), isRough: true },
-        this.signal,
-        (increment) => this.options.progress(increment, file),
-      )
-      guided = concatFindings(scenario, [
-        guided,
-        { ...findings, runError: runError && { ...runError, isRough: true } },
-      ])
-    }
-    return guided
-  }
-
-  private maySearch(result: GenerationResult): boolean {
-    return (
-      listFindings(result).every(isPassing) && this.foundFailures.size === 0 && !this.signal.aborted
-    )
+    const earlier = guided ? [guided] : []
+    const findings = await (kind === 'guided'
+      ? this.runRange(range, kind, [seeds, ...earlier], onTask)
+      : this.dispatcher.run(scenario, this.createWorkItem(range, kind), this.signal, onTask))
+    return concatFindings(scenario, [...earlier, findings])
   }
 
   /**
@@ -380,9 +358,10 @@ export class ParallelCampaign {
   /** @param requestedSeeds the number of seeds at which the campaign is complete */
   async outcome(requestedSeeds: number): Promise<ScenarioOutcome> {
     const skippedSeeds = this.hasEndedAtFailure ? requestedSeeds - this.seeds : 0
+    const batch = mergeBatches(emptyBatch(this.loaded.scenario), ...this.partialSums)
     return {
       ...this.loaded,
-      batch: mergeBatches(emptyBatch(this.loaded.scenario), ...this.partialSums),
+      batch: { ...batch, diagnostics: [...batch.diagnostics!, ...this.describeOmissions(batch)] },
       slowProperty: this.slowProperty,
       runError:
         this.runError === null
@@ -394,16 +373,23 @@ export class ParallelCampaign {
     }
   }
 
+  private describeOmissions(batch: Batch): Diagnostic[] {
+    const [first] = splitIntoGenerations({ first: 1, last: batch.seeds })
+    return first && isPassing({ batch, runError: this.runError })
+      ? describeOmissions(this.schedule(first), batch)
+      : []
+  }
+
   /** True once further generations would be discarded. */
   get isFinished(): boolean {
     return this.finished.signal.aborted
   }
 
-  private createWorkItem(seeds: SeedRange, isGuided: boolean): WorkItem {
+  private createWorkItem(seeds: SeedRange, kind: WorkItem['kind']): WorkItem {
     const { file, scenario } = this.loaded
     const { until, checkDeterminism, stall, watchEvery = 0 } = this.options
     return {
-      ...{ file, seeds, isGuided, checkDeterminism, stall, nodes: Object.keys(scenario.nodes) },
+      ...{ file, seeds, kind, checkDeterminism, stall, nodes: Object.keys(scenario.nodes) },
       firstSeed: seeds.first,
       watchEvery: this.novelty === null ? watchEvery : 1,
       ...(until !== undefined && { until }),
@@ -411,19 +397,29 @@ export class ParallelCampaign {
   }
 
   /** The systematic runs are one task, because each chooses its faults from earlier ones. */
-  async runSystematic({ seeds, systematic }: Generation): Promise<RangeFindings | undefined> {
+  async runSystematic(
+    generation: Generation,
+    onTask: TaskListener = this.reportTask,
+  ): Promise<RangeFindings | undefined> {
     const { file, scenario } = this.loaded
-    const { progress, strategy } = this.options
-    if (systematic === undefined || strategy !== 'adversary') return undefined
-    const first = systematic.resumeFrom?.number ?? seeds.first
-    if (!supportsSystematicSearch(scenario, first)) return undefined
-    const workItem = { ...this.createWorkItem({ first, last: first }, true), systematic }
-    const ticker = setInterval(() => progress(mergeBatches(), file, true), PROGRESS_INTERVAL_MS)
-    const { runError, ...findings } = await this.dispatcher
-      .run(scenario, workItem, this.signal, (increment) => progress(increment, file))
+    const { searches, systematicNumber } = this.schedule(generation)
+    if (!searches.includes('systematic')) return undefined
+    const range = { first: systematicNumber!, last: systematicNumber! }
+    const workItem = {
+      ...this.createWorkItem(range, 'systematic'),
+      systematic: generation.systematic!,
+    }
+    const tick = () =>
+      this.options.progress(mergeBatches(), file, { advance: 0, isSystematic: true })
+    const ticker = setInterval(tick, PROGRESS_INTERVAL_MS)
+    return await this.dispatcher
+      .run(scenario, workItem, this.signal, onTask)
       .finally(() => clearInterval(ticker))
-    return { ...findings, runError: runError && { ...runError, isSystematic: true } }
   }
+
+  /** Reports a task that is no part of a generation's estimate. */
+  private readonly reportTask: TaskListener = (increment) =>
+    this.options.progress(increment, this.loaded.file, { advance: 0 })
 }
 
 function listFindings({ systematic, seeds, guided }: GenerationResult): RangeFindings[] {

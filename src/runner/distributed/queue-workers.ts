@@ -246,9 +246,7 @@ export async function openQueueWorkers({
 
 function describeJob(job: Job): string {
   if (!('run' in job)) return 'a failure'
-  const { seeds, isGuided, systematic } = job.run
-  if (systematic !== undefined) return 'the systematic runs'
-  if (job.run.isRough) return `rough runs ${seeds.first}..${seeds.last}`
-  if (job.run.isJitter) return `jitter runs ${seeds.first}..${seeds.last}`
-  return `${isGuided ? 'guided runs' : 'seeds'} ${seeds.first}..${seeds.last}`
+  const { seeds, kind } = job.run
+  if (kind === 'systematic') return 'the systematic runs'
+  return `${kind === 'seed' ? 'seeds' : `${kind} runs`} ${seeds.first}..${seeds.last}`
 }

@@ -45,7 +45,8 @@ interface StoredSlice extends Omit<Slice, 'result'> {
 }
 
 type StoredFindings = Omit<RangeFindings, 'runError'> & {
-  readonly trouble: RunError | null
+  /** Earlier releases stored no `kind`. They marked jitter and rough runs among the guided ones. */
+  readonly trouble: (RunError & { readonly isJitter?: true; readonly isRough?: true }) | null
   /** Earlier releases stored the assumptions of checkers here, as text. */
   readonly warnings?: readonly string[]
 }
@@ -188,16 +189,18 @@ function toStored({ result, ...slice }: Slice): StoredSlice {
 
 function fromStored({ harvest }: StoredSlice): GenerationResult {
   const { systematic, seeds, games, ...flags } = harvest
-  // Earlier releases had another name for `isGuided`.
-  const convert = ({ trouble, warnings, ...rest }: StoredFindings, isGuided: boolean) => ({
+  const convert = ({ trouble, warnings, ...rest }: StoredFindings, kind: RunError['kind']) => ({
     ...rest,
     ...(warnings && { batch: { ...rest.batch, diagnostics: warnings.map(fromStoredWarning) } }),
-    runError: trouble?.type === 'stuck' ? { ...trouble, isGuided } : trouble,
+    runError: trouble && {
+      ...trouble,
+      kind: trouble.kind ?? (trouble.isRough ? 'rough' : trouble.isJitter ? 'jitter' : kind),
+    },
   })
   return {
-    systematic: systematic && convert(systematic, true),
-    seeds: convert(seeds, false),
-    guided: games && convert(games, true),
+    systematic: systematic && convert(systematic, 'systematic'),
+    seeds: convert(seeds, 'seed'),
+    guided: games && convert(games, 'guided'),
     ...flags,
   }
 }

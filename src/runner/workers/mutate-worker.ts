@@ -1,8 +1,8 @@
 // The worker thread of mutation testing. A trial is one run: a seed, or a guided run (`game`), in
 // which `GuidedSearch` picks the faults as the run proceeds.
 
-import { countAffordableGuidedRuns } from '../../explore/guided/guided-run-budget.ts'
 import { GuidedSearch } from '../../explore/guided/guided-search.ts'
+import { listWork, scheduleCampaign } from '../../explore/stages.ts'
 import { getErrorMessage } from '../../simulator/kernel/errors.ts'
 import { planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -10,6 +10,7 @@ import { isExpectedIn } from '../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import type { SeedRange } from '../campaign/generations.ts'
+import { countSeeds } from '../campaign/generations.ts'
 import { MutantSwitch } from '../mutation/mutant-switch.ts'
 import { createReloadableModule } from '../mutation/restartable-code.ts'
 import type { Baseline, BaselineRun, FailedTrial, MutantResult, Trial } from '../mutation/trial.ts'
@@ -61,8 +62,13 @@ let cachedModule: {
   readonly mutantSwitch: MutantSwitch
 } | null = null
 
+interface Runner {
+  runBaseline(task: BaselineTask): Baseline
+  runMutant(task: MutantTask): MutantResult
+}
+
 /** Creates a runner of scenarios with fresh module state and one mutant, or none, enabled. */
-async function createRunner({ code, mutants, mutatesClients }: CodeTask) {
+export async function createRunner({ code, mutants, mutatesClients }: CodeTask): Promise<Runner> {
   if (cachedModule?.code !== code)
     cachedModule = {
       code,
@@ -79,7 +85,7 @@ async function createRunner({ code, mutants, mutatesClients }: CodeTask) {
   /** Runs the seeds and guided runs without mutations, recording which mutants each one covers. */
   function runBaseline({ scenario, seeds, addsGuidedRuns, vitals }: BaselineTask): Baseline {
     const baselineRuns: BaselineRun[] = []
-    const tally = { seeds: 0, events: 0, games: 0, eventsOfGames: 0 }
+    const tally = { seeds: 0, failed: 0, events: 0, games: 0, eventsOfGames: 0 }
     const attempt = (trial: Trial): FailedTrial | null => {
       mutantSwitch.reached.fill(0)
       const { reason, ...outcome } = runTrial(trial, vitals)
@@ -95,18 +101,20 @@ async function createRunner({ code, mutants, mutatesClients }: CodeTask) {
       return null
     }
     mutantSwitch.activeMutant = 0
-    for (let number = seeds.first; number <= seeds.last; number++) {
-      const failure = attempt({ scenario, type: 'seed', number })
-      if (failure !== null) return { runs: baselineRuns, failure }
-    }
-    // `light` selects the smaller budget for guided runs.
-    const remainingGuidedRuns = () =>
-      addsGuidedRuns ? countAffordableGuidedRuns(scenarios[scenario]!, tally, 'light') : 0
-    for (let remaining = remainingGuidedRuns(); remaining > 0; remaining = remainingGuidedRuns())
-      for (; remaining > 0; remaining--) {
-        const failure = attempt({ scenario, type: 'game', number: seeds.first + tally.games })
+    const schedule = scheduleCampaign(scenarios[scenario]!, {
+      offered: addsGuidedRuns ? ['guided'] : [],
+      seedCount: countSeeds(seeds),
+      firstNumber: seeds.first,
+      effort: 'light',
+      turns: 'none',
+    })
+    for (const work of listWork(schedule, [seeds], () => tally)) {
+      const { first, last } = work.kind === 'seed' ? work.seeds : work
+      for (let number = first; number <= last; number++) {
+        const failure = attempt({ scenario, type: work.kind === 'seed' ? 'seed' : 'game', number })
         if (failure !== null) return { runs: baselineRuns, failure }
       }
+    }
     return { runs: baselineRuns, failure: null }
   }
 

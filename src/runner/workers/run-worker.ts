@@ -1,5 +1,4 @@
-// The worker thread of `lightcone run`. It runs ranges of seeds or of guided runs, in
-// which `GuidedSearch` picks the faults as the run proceeds.
+// The worker thread of `lightcone run`. It runs ranges of seeds, or of the runs of one search.
 
 import type { Batch } from '../../explore/batch.ts'
 import { Campaign, type RunExecutor } from '../../explore/campaign.ts'
@@ -7,7 +6,8 @@ import { CheckedRuns, type Repetition, type RunPaths } from '../../explore/check
 import { CoverageCollector } from '../../explore/coverage/coverage-collector.ts'
 import type { RunCoverage } from '../../explore/coverage/run-coverage.ts'
 import { GuidedSearch } from '../../explore/guided/guided-search.ts'
-import { formatSystematicSeed } from '../../explore/guided/run-name.ts'
+import { formatRunName } from '../../explore/guided/run-name.ts'
+import { type RunKind, type SearchStage, searchTraits } from '../../explore/run-kinds.ts'
 import { type RunSequence, runToEnd } from '../../explore/run-sequence.ts'
 import type { SearchPosition } from '../../explore/systematic/systematic-search.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
@@ -16,9 +16,7 @@ import type { Micros } from '../../simulator/kernel/time.ts'
 import { withDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import { runWithinHeap } from '../../simulator/simulation/reruns.ts'
 import { hasExternalNodes } from '../../simulator/simulation/scenario/event-cost.ts'
-import { formatJitterSeed } from '../../simulator/simulation/scenario/jitter.ts'
 import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
-import { formatRoughSeed } from '../../simulator/simulation/scenario/rough-runs.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import {
@@ -41,7 +39,7 @@ export interface RunSettings {
   readonly checkDeterminism: boolean
 }
 
-/** A serializable unit of work: a range of a scenario's seeds or guided run indices. */
+/** A serializable unit of work: a range of a scenario's seeds, or of the numbers of a search. */
 export interface WorkItem extends RunSettings {
   readonly file: ScenarioFile
   readonly seeds: SeedRange
@@ -49,14 +47,9 @@ export interface WorkItem extends RunSettings {
   readonly firstSeed?: number
   /** Repeats runs with this method of `CheckedRuns`, and does not count them. */
   readonly repetition?: 'check' | 'checkIfMutated'
-  /** True if the range holds indices of guided runs rather than seeds. */
-  readonly isGuided: boolean
-  /** If set, the range is one number, that of the systematic runs. */
+  readonly kind: 'seed' | SearchStage
+  /** The limits of systematic runs, whose range is one number. */
   readonly systematic?: SystematicWork
-  /** If set, the range holds the numbers of jitter runs. */
-  readonly isJitter?: true
-  /** If set, the range holds the numbers of rough runs. */
-  readonly isRough?: true
   /** Record coverage for seeds divisible by this number; 0 disables it. */
   readonly watchEvery: number
   /** Watchdog timeout for one handler, in wall-clock ms. */
@@ -100,26 +93,28 @@ export interface WorkResult extends Findings {
  * (`stuck`). `sentence` is the error message.
  */
 export type RunError = Readonly<
-  | { type: 'difference'; seed: number; plan: Plan }
-  /** For a guided run, `seed` is its index. */
-  | { type: 'stuck'; seed: number; isGuided: boolean; sentence: string }
-> & { readonly isSystematic?: true; readonly isJitter?: true; readonly isRough?: true }
+  { type: 'difference'; plan: Plan } | { type: 'stuck'; sentence: string }
+> & {
+  readonly kind: WorkItem['kind']
+  /** For a search, the number of its run. */
+  readonly seed: number
+}
 
 /** The errors of an external program name a step, which is found only with its run. */
-function describeErrorSite(scenario: Scenario, task: WorkItem, seed: number): string {
+function describeErrorSite(scenario: Scenario, { kind }: WorkItem, seed: number): string {
   const site = `the scenario '${scenario.title}'`
-  if (!hasExternalNodes(scenario) || task.systematic || task.isJitter) return site
-  if (task.isRough) return `${site}, ${formatRoughSeed(seed)}`
-  return `${site}, ${task.isGuided ? 'guided run' : 'seed'} ${seed}`
+  return hasExternalNodes(scenario)
+    ? `${site}, ${formatRunName(getSeedLabel({ kind, seed }))}`
+    : site
 }
 
 /** Returns the seed of the run, or a label such as `game 3`. */
-export function getSeedLabel(runError: RunError): number | string {
-  const { type, seed, isSystematic, isJitter, isRough } = runError
-  if (isRough) return formatRoughSeed(seed)
-  if (isJitter) return formatJitterSeed(seed)
-  if (isSystematic) return formatSystematicSeed(seed)
-  return type === 'stuck' && runError.isGuided ? `game ${seed}` : seed
+export function getSeedLabel(
+  run: Pick<RunError, 'kind' | 'seed'> & { readonly plan?: Plan },
+): number | string {
+  if (run.kind === 'seed') return run.seed
+  // Only its plan tells a dense run from the systematic runs of its task.
+  return run.plan?.seed ?? searchTraits[run.kind].formatSeed(run.seed)
 }
 
 /** Ends a task at a plan whose two runs diverge. */
@@ -153,9 +148,9 @@ export default async function run(task: RunTask): Promise<WorkResult> {
   return { ...result, hasLoaded }
 }
 
-/** Runs a task's seeds or guided runs. */
+/** Runs a task's range. */
 export function* iterateTask(scenario: Scenario, task: RunTask): RunSequence<WorkResult> {
-  const { seeds, isGuided, until, checkDeterminism, repetition, watchEvery, vitals } = task
+  const { seeds, kind, until, checkDeterminism, repetition, watchEvery, vitals } = task
   const startTime = performance.now()
   const discoveries: RunCoverage[] = []
   let slowProperty: string | null = null
@@ -171,14 +166,13 @@ export function* iterateTask(scenario: Scenario, task: RunTask): RunSequence<Wor
     // Tells the watchdog which run of the range is in progress.
     vitals[watchdogLayout.runsOffset] = seed - seeds.first + 1
     try {
-      if (task.systematic !== undefined) yield* iterateSystematic(seed, task.systematic)
-      else if (task.isJitter) campaign.runJitterRun(seed, executeSearched)
-      else if (task.isRough) campaign.runRoughRun(seed, executeRough)
-      else if (isGuided) runGuided(seed)
-      else runSeed(seed)
+      if (kind === 'seed') runSeed(seed)
+      else if (kind === 'systematic') yield* iterateSystematic(seed, task.systematic!)
+      else if (kind === 'guided') runGuided(seed)
+      else campaign.runLabelled(kind, seed)
     } catch (error) {
       if (error instanceof Divergence) {
-        runError = { type: 'difference', seed, plan: error.plan }
+        runError = { type: 'difference', kind, seed, plan: error.plan }
         break
       }
       if (!(error instanceof UsageError)) throw error
@@ -187,7 +181,7 @@ export function* iterateTask(scenario: Scenario, task: RunTask): RunSequence<Wor
         throw new UsageError(`In ${describeErrorSite(scenario, task, seed)}: ${error.message}`, {
           code: error.code,
         })
-      runError = { type: 'stuck', seed, isGuided, sentence: error.message }
+      runError = { type: 'stuck', kind, seed, sentence: error.message }
     }
   }
   return {
@@ -216,7 +210,7 @@ export function* iterateTask(scenario: Scenario, task: RunTask): RunSequence<Wor
   }
 
   /** @throws Divergence with `checkDeterminism`, if the plan runs differently before and after. */
-  function withDeterminismCheck(plan: Plan, runPlan: () => Run): Run {
+  function withDeterminismCheck<Result>(plan: Plan, runPlan: () => Result): Result {
     if (!checkDeterminism) return runPlan()
     // The deep hash also covers payloads and states. Compute it before the normal run, while
     // module-level caches are still empty. `messages: 'trusted'` skips the check for mutated
@@ -229,7 +223,17 @@ export function* iterateTask(scenario: Scenario, task: RunTask): RunSequence<Wor
     return run
   }
 
-  function execute(requested: Parameters<RunExecutor>[0]): Run {
+  function execute(options: Parameters<RunExecutor>[0], runKind: RunKind): Run {
+    if (runKind === 'seed') return executeWithCoverage(options)
+    const plan = withEndTime(options.plan)
+    return withDeterminismCheck(plan, () =>
+      runKind === 'rough'
+        ? executeWithCoverage({ ...options, plan })
+        : simulate(scenario, { ...options, plan, vitals }),
+    )
+  }
+
+  function executeWithCoverage(requested: Parameters<RunExecutor>[0]): Run {
     const seed = Number(requested.plan.seed)
     const coverage = watchEvery > 0 && seed % watchEvery === 0 ? new CoverageCollector() : null
     const options = { ...requested, vitals }
@@ -252,30 +256,19 @@ export function* iterateTask(scenario: Scenario, task: RunTask): RunSequence<Wor
     return run
   }
 
-  function executeSearched(options: Parameters<RunExecutor>[0]): Run {
-    const plan = withEndTime(options.plan)
-    return withDeterminismCheck(plan, () => simulate(scenario, { ...options, plan, vitals }))
-  }
-
-  function executeRough(options: Parameters<RunExecutor>[0]): Run {
-    const plan = withEndTime(options.plan)
-    return withDeterminismCheck(plan, () => execute({ ...options, plan }))
-  }
-
   function iterateSystematic(number: number, work: SystematicWork): RunSequence {
     const { budget, timeLimitMs = Infinity, ...limits } = work
     const isOutOfTime = () => performance.now() - startTime >= timeLimitMs
-    return campaign.iterateSystematic(number, budget, {
-      ...limits,
-      isOutOfTime,
-      execute: executeSearched,
-    })
+    return campaign.iterateSystematic(number, { ...limits, seedCount: budget, isOutOfTime })
   }
 
   function runGuided(index: number): void {
     const search = getOrCreate(guidedSearches, scenario, () => new GuidedSearch(scenario, until))
+    const runOnce = () => campaign.runGuidedRun(search, index, { vitals, perils: true })
     if (repetition) repeatRun(index, (options) => search.repeat(index, { vitals, ...options }))
-    else campaign.runGuidedRun(search, index, { vitals, perils: true })
+    else if (checkDeterminism)
+      withDeterminismCheck(withEndTime(search.recordPlan(index, { vitals })), runOnce)
+    else runOnce()
   }
 }
 

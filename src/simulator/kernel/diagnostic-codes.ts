@@ -26,6 +26,8 @@ export const diagnosticCodes = {
   'coverage-gap':
     'Generated faults never hit a risky moment, such as a write to disk. Only the command line measures this.',
   'never-ran': 'Handlers or timers of your own nodes were called in no run.',
+  'not-searched':
+    'A search was left out although no option asked for that, or it ignored a violation that an expected one may have caused.',
   'not-explored':
     'A result covers less than the scenario describes: `verify` searched one drawn workload, or runs did not start in the states of `verify.initial`.',
   assumed: 'A liveness verdict of `verify` needs more than weak fairness, so a run may still fail.',
@@ -43,6 +45,7 @@ export type DiagnosticCode = keyof typeof diagnosticCodes
  * as they are, and only a level for the code itself makes one an error.
  */
 export const noteCodes: readonly DiagnosticCode[] = [
+  'not-searched',
   'not-explored',
   'assumed',
   'unanswered-call',

@@ -5,7 +5,9 @@ import { listBatchDiagnostics, listSkippedDistributions } from '../../explore/ba
 import { Campaign, listSeeds } from '../../explore/campaign.ts'
 import { formatRunName } from '../../explore/guided/run-name.ts'
 import { addSchedule } from '../../explore/regression/record-schedule.ts'
-import { listStages } from '../../explore/stages.ts'
+import { searchStages } from '../../explore/run-kinds.ts'
+import { runToEnd } from '../../explore/run-sequence.ts'
+import { type CampaignSchedule, listWork, scheduleCampaign } from '../../explore/stages.ts'
 import { describeSystematicFailure } from '../../explore/systematic/call-coverage.ts'
 import { listUnmetExpectations } from '../../explore/unmet-expectations.ts'
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
@@ -58,9 +60,9 @@ import { shrinkPlan } from './plan-shrinking.ts'
 import { findVariedParameters, recordParameters } from './plan-sources.ts'
 import { findPlanSource, plans } from './plans.ts'
 import {
-  describeOmittedSearches,
   describeOutdatedOperations,
   findSearchObstacle,
+  toOmissionReason,
   withGeneratedOperations,
 } from './search-scope.ts'
 
@@ -95,22 +97,33 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
   const varied = findVariedParameters(checked, given)
   const context: CheckContext = {
     plans: recordParameters(checked, given, varied),
-    searchObstacle: findSearchObstacle(checked, given, assert),
     scenario: checked,
     passes:
       typeof assert === 'function' ? toPredicate(assert) : (run) => isExpectedOutcome(checked, run),
     options: { ...options, runs },
     isDeclared: declaresProperty(scenario, property),
-    expectsViolations: scenario.violates.length > 0,
     campaign: new Campaign(withGeneratedOperations(checked, given)),
     location,
   }
   context.campaign.countDepartures()
   replayCorpus(context, varied)
-  const results = runStages(context)
+  const schedule = scheduleCampaign(checked, {
+    // A path repeats a failing plan, so nothing comes before it.
+    offered: searchStages.filter(
+      (kind) => options.path === undefined || kind === 'guided' || kind === 'rough',
+    ),
+    seedCount: runs === Infinity ? defaultRuns : runs,
+    firstNumber: options.seed ?? fc.readConfigureGlobal().seed ?? randomInt(2 ** 31),
+    isOfOneProperty: property !== null,
+    obstacle: toOmissionReason(scenario, findSearchObstacle(checked, given, assert)),
+    effort: 'quick',
+    turns: 'all',
+  })
+  const results = runStages(context, schedule)
   requireVerdict(results)
   if (!results.failed) {
     if (typeof assert !== 'function' && !results.interrupted) concludePassing(context)
+    context.campaign.noteOmissions(schedule)
     const scriptRuns = Array.from(listSeeds(1, Math.min(runs, scriptRunsMax)), (seed) => ({ seed }))
     reportDiagnostics(scenario, [
       ...listDiagnostics(context),
@@ -138,35 +151,29 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
 
 /**
  * Runs fast-check's plans in the place of a campaign's seeds.
- * @throws Error if a systematic or guided run fails.
+ * @throws Error if the run of a search fails.
  */
-function runStages(context: CheckContext): PlanResults {
-  const { scenario, campaign, options, expectsViolations } = context
-  const { runs, path, seed = fc.readConfigureGlobal().seed ?? randomInt(2 ** 31) } = options
+function runStages(context: CheckContext, schedule: CampaignSchedule): PlanResults {
+  const { campaign } = context
+  const { path } = context.options
+  const { firstNumber: seed, seedCount } = schedule
   // Our shrinker knows the structure of plans, so fast-check stops at the first failure.
   const parameters = { seed, ...(path !== undefined && { path }), endOnFailure: true }
-  const guided = context.searchObstacle === null && !expectsViolations
   let hasMorePlans = true
   function* listPlanSlots(): Generator<void> {
     while (hasMorePlans) yield
   }
-  const stages = listStages(scenario, listPlanSlots(), {
-    systematic: guided && path === undefined,
-    guided,
-  })
+  const allWork = listWork(schedule, listPlanSlots(), () => campaign.tally)
   let isSearching = false
   // fast-check owns the loop over the plans, so the stages advance from within its predicate.
   const searchUntilNextPlan = () => {
     isSearching = true
     for (
-      let stage = stages.next().value;
-      stage && stage.type !== 'seeds';
-      stage = stages.next().value
+      let work = allWork.next().value;
+      work && work.kind !== 'seed';
+      work = allWork.next().value
     ) {
-      if (stage.type === 'guided') campaign.runGuided(seed, stage.effort)
-      else if (stage.type === 'rough') campaign.runRough(seed)
-      else if (stage.type === 'jitter') campaign.runJitter(seed)
-      else campaign.runSystematic(seed, runs === Infinity ? defaultRuns : runs)
+      runToEnd(campaign.iterateSearch(work, { seedCount }))
       requirePassingSearch(context)
     }
     isSearching = false
@@ -210,12 +217,8 @@ function listDiagnostics({
   scenario,
   campaign: { batch },
   options: { assert },
-  searchObstacle,
-  expectsViolations,
 }: CheckContext): Diagnostic[] {
   const diagnostics = listBatchDiagnostics(scenario, batch, assert !== undefined)
-  if (searchObstacle !== null && !expectsViolations)
-    diagnostics.push(...describeOmittedSearches(scenario, batch, searchObstacle))
   const addNotChecked = (subject: string, message: string) =>
     diagnostics.push({ code: 'not-checked', subject, message })
   if (typeof assert !== 'function') {

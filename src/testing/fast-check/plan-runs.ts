@@ -14,12 +14,8 @@ import { checkSynchronously } from './compatibility.ts'
 
 export interface CheckContext extends ScenarioTest {
   readonly plans: fc.Arbitrary<Plan>
-  /** Why systematic and guided runs would not keep to the options; `null` if they would. */
-  readonly searchObstacle: string | null
   readonly passes: (run: Run) => boolean
   readonly options: CheckOptions & { readonly runs: number }
-  /** Guided runs are skipped then, because an expected violation could cause any other. */
-  readonly expectsViolations: boolean
   readonly campaign: Campaign
 }
 
@@ -44,7 +40,7 @@ export function requireVerdict(results: PlanResults): void {
   const { failed, interrupted, counterexample, numRuns, numSkips, seed } = results
   if (counterexample !== null || !(failed || (interrupted && numRuns === 0))) return
   const advice =
-    numSkips > 0
+    numSkips > numRuns
       ? `It had too many pre-condition failures (${numSkips}); constrain the plans, instead of rejecting them with fc.pre.`
       : 'It was interrupted; raise its time limit.'
   throw new Error(`fast-check gave up after ${numRuns} passing plans (seed ${seed}). ${advice}`)

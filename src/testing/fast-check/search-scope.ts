@@ -2,13 +2,9 @@
 // whether those stay within what the user of `check` has asked for.
 
 import type * as fc from 'fast-check'
-import type { Batch } from '../../explore/batch.ts'
-import { countAffordableGuidedRuns } from '../../explore/guided/guided-run-budget.ts'
-import { supportsSystematicSearch } from '../../explore/systematic/systematic-search.ts'
+import type { OmissionReason } from '../../explore/search-selection.ts'
 import { clone } from '../../simulator/data/clone.ts'
-import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
-import { hasRoughRuns } from '../../simulator/simulation/scenario/rough-runs.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { withShrinks } from './lists.ts'
 import { findPlanSource } from './plans.ts'
@@ -48,20 +44,13 @@ export function withGeneratedOperations(scenario: Scenario, plan: fc.Arbitrary<P
   }
 }
 
-/** Says that the searches were left out, if they would have followed the runs of this batch. */
-export function describeOmittedSearches(
-  scenario: Scenario,
-  batch: Batch,
-  obstacle: string,
-): Diagnostic[] {
-  const omitted = [
-    ...(supportsSystematicSearch(scenario, 1) ? ['systematic'] : []),
-    ...(countAffordableGuidedRuns(scenario, batch) > 0 ? ['guided'] : []),
-    ...(hasRoughRuns(scenario) ? ['rough'] : []),
-  ]
-  if (omitted.length === 0) return []
-  const message = `the ${omitted.join(' and ')} runs were left out, because ${obstacle}.`
-  return [{ code: 'not-checked', subject: 'guided-search', message }]
+/** An obstacle is a warning, except beside `violates`, where every omission is only a note. */
+export function toOmissionReason(
+  { violates }: Scenario,
+  obstacle: string | null,
+): OmissionReason | null {
+  const code = violates.length > 0 ? 'not-searched' : 'not-checked'
+  return obstacle === null ? null : { code, subject: 'guided-search', text: obstacle }
 }
 
 /** For a saved failure that still fails in a plan: says if a client's operations may be outdated. */

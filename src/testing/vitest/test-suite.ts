@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { listSeeds } from '../../explore/campaign.ts'
+import { selectSearches } from '../../explore/search-selection.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { pinParameters } from '../../simulator/simulation/scenario/parameters.ts'
-import { hasRoughRuns } from '../../simulator/simulation/scenario/rough-runs.ts'
 import { isScenario, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { corpusChecks, explanationChecks } from '../failure-options.ts'
 import { plainPalette } from '../palette.ts'
@@ -70,7 +70,10 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
         check(pinParameters(withoutGoals, { faults: profile }), Math.ceil(share * seeds)),
       )
     }
-    if (hasRoughRuns(suite))
+    // Like each profile, rough runs get their test however few the seeds are.
+    const rough = selectSearches(suite, { offered: ['rough'], seedCount: Infinity, firstNumber: 1 })
+    for (const { reason } of rough.omissions) it.skip(`with rough runs: ${reason.text}`)
+    if (rough.searches.length > 0)
       it('with rough runs', noTimeout, () =>
         check(
           pinParameters(withoutGoals, { rough: true }),

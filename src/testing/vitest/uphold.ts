@@ -221,8 +221,8 @@ function checkScenario(
 ): Expectation {
   const { seeds = (property === null ? scenario.seeds : undefined) ?? 100, file } = options
   const [first, last] = typeof seeds === 'number' ? [1, seeds] : seeds
-  // An expected violation could cause any other, and guided runs would bias a distribution.
-  const isGuided = first < last && scenario.violates.length === 0 && property?.judge === undefined
+  // A report's regression test names its seed in this way.
+  const namesOneSeed = typeof seeds !== 'number' && first === last
   const test: ScenarioTest = {
     scenario: withOnlyProperty(scenario, property),
     location: locateScenario(scenario, { file, test: state.testPath }),
@@ -231,9 +231,9 @@ function checkScenario(
   }
   const { verdict, violated, text } = testScenario(test, {
     seeds: listSeeds(first, last),
-    firstGuidedRun: isGuided ? first : null,
+    firstGuidedRun: namesOneSeed ? null : first,
     // A test that expects a violation must not end at another one.
-    endsAtFailure: options.seeds === undefined && !state.isNot && scenario.violates.length === 0,
+    endsAtFailure: options.seeds === undefined && !state.isNot,
     isOfOneProperty: property !== null,
     warnsOfVacuity: true,
     savesFailures: !state.isNot,

@@ -40,7 +40,7 @@ describe('in a terminal, a long run', () => {
     const lines = getProgressLines(screen)
     const counts = lines.slice(0, 4).map((line) => {
       expect(line).toMatch(
-        /^\d+\/100000000 runs, [\d.]+\/s, 0 failed, \d+ faults fired, .* left: ball$/,
+        /^\d+\/100000000 seeds, (\d+ other runs, )?[\d.]+\/s, 0 failed, .* left, \d+ faults fired: ball$/,
       )
       return Number.parseInt(line, 10)
     })
@@ -49,7 +49,7 @@ describe('in a terminal, a long run', () => {
     const report = screen.slice(screen.lastIndexOf('\r\x1b[2K'))
     expect(report).not.toMatch(/runs, \d+\/s/)
     expect(stripVTControlCharacters(report)).toMatch(/ball .*stopped/)
-    expect(report).toMatch(/Stopped: \d+ of 100000000 runs were done\./)
+    expect(report).toMatch(/Stopped: \d+ of 100000000 seeds were done\./)
   })
 
   it('truncates the progress line to the terminal width', { tags: ['slow', 'posix'] }, async () => {
@@ -63,7 +63,7 @@ describe('in a terminal, a long run', () => {
       },
     })
     for (const line of getProgressLines(screen).slice(0, 2)) {
-      expect(line).toMatch(/^\d+\/100000000 runs, .*…$/)
+      expect(line).toMatch(/^\d+\/100000000 seeds, .*…$/)
       expect(line.length).toBeLessThan(30)
     }
   })

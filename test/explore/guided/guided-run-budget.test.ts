@@ -2,12 +2,14 @@ import { at, ms, pause, type Scenario, scenario } from 'lightcone'
 import { expect, it } from 'vitest'
 import {
   countAffordableGuidedRuns,
+  hasGuidedRuns,
   type SearchEffort,
 } from '../../../src/explore/guided/guided-run-budget.ts'
 import { plainRaft } from './scenarios.ts'
 
 /** Counts all guided runs that follow the seeds, if every run has 1,000 events. */
-function countRuns(scenario: Scenario, seeds: number, effort?: SearchEffort): number {
+function countRuns(scenario: Scenario, seeds: number, effort: SearchEffort = 'full'): number {
+  if (!hasGuidedRuns(scenario)) return 0
   for (let games = 0; ; ) {
     const tally = { seeds, events: 1_000 * seeds, games, eventsOfGames: 1_000 * games }
     const batchSize = countAffordableGuidedRuns(scenario, tally, effort)
@@ -27,10 +29,8 @@ it('gives a long range of seeds as many runs as its generations get one by one',
   expect(countRuns(plainRaft(), 4_000) / countRuns(plainRaft(), 1_000)).toBeCloseTo(4, 1)
 })
 
-it('makes no runs without fault generators, or if a violation is expected', () => {
-  const scenario = plainRaft()
+it('makes no runs without fault generators', () => {
   expect(countRuns(plainRaft(undefined, [at(ms(300), pause('n1'))]), 100)).toBe(0)
-  expect(countRuns({ ...scenario, violates: scenario.holds.slice(0, 1) }, 100)).toBe(0)
 })
 
 it('makes as many runs for a swarm whose default parameters have no faults', () => {

@@ -4,7 +4,6 @@ import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
 import { describe, expect, test } from 'vitest'
 import { runCampaign } from '../../../src/explore/campaign.ts'
 import { findSearchedFailure } from '../../../src/explore/searched-failure.ts'
-import { listStages } from '../../../src/explore/stages.ts'
 import { formatCallCoverage } from '../../../src/explore/systematic/call-coverage.ts'
 import { describeFault } from '../../../src/simulator/faults/describe.ts'
 import { catchFailure } from '../../inline/run-once.ts'
@@ -204,18 +203,6 @@ test('chaos() gets only its own kinds, nodes and durations at calls', async () =
     callFaults.map(({ action }) => action),
   )
   expect(actions).toEqual([{ type: 'crash', node: 'b', lasts: ms(750) }])
-})
-
-test('real code gets guided runs between its seeds', () => {
-  const idle = defineNode('idle', { initial: () => ({}) })()
-  const real = { ...idle, definition: { ...idle.definition, isReal: true } }
-  const listOrder = (spec: typeof idle) => {
-    const subject = scenario({ title: 'idle', nodes: { a: spec }, until: seconds(1) })
-    const stages = listStages(subject, [1, 2], { systematic: true, guided: true })
-    return [...stages].map((stage) => stage.block ?? stage.effort ?? stage.type)
-  }
-  expect(listOrder(real)).toEqual(['systematic', 1, 'light', 2, 'jitter', 'full'])
-  expect(listOrder(idle)).toEqual(['systematic', 1, 2, 'full'])
 })
 
 test('check() gives real code guided runs between its plans', () => {

@@ -46,3 +46,28 @@ it('reports a guided failure of the seeds that saturate the coverage', {
   expect(out).toContain('guided run')
   expect(code).toBe(1)
 })
+
+it('ends at a failing turn, with any number of threads', { tags: 'slow' }, async () => {
+  const args = ['run', 'torn.ts', '--no-corpus', '--jobs']
+  const readFailure = async (jobs: string) =>
+    (await command.run([...args, jobs])).out.match(/\d+ seeds|violated .*|guided run \d+/g)
+  const alone = await readFailure('1')
+  expect(alone!.join()).toMatch(/^guided run.*,32 seeds,.*add --seeds 100/)
+  expect(await readFailure('2')).toEqual(alone)
+})
+
+it('runs a named seed without systematic runs', { tags: 'slow' }, async () => {
+  command.write(
+    'idle.ts',
+    `
+import { defineNode, scenario, seconds, serviceFaults } from 'lightcone'
+const nodes = { a: defineNode('idle', { initial: () => ({}) })() }
+export default scenario({ title: 'Idle', nodes, faults: [serviceFaults()], until: seconds(1) })
+`,
+  )
+  const run = async (...flags: string[]) =>
+    JSON.parse((await command.run(['run', 'idle.ts', '--json', ...flags])).out.split('\n')[0]!)
+  expect(await run('--seeds', '1')).toHaveProperty('callCoverage')
+  expect(await run('--seed', '1')).not.toHaveProperty('callCoverage')
+  expect(await run('--seeds', '7..7')).not.toHaveProperty('callCoverage')
+})

@@ -1,11 +1,12 @@
+import { countRuns, searchKinds } from '../../../explore/run-kinds.ts'
 import { announcementDelayMs } from '../../../programs/progress-log.ts'
 import { formatFailureLine } from '../../../runner/campaign/failure-line.ts'
 import type { CampaignOptions } from '../../../runner/campaign/parallel-campaign.ts'
-import { sum } from '../../../simulator/data/collections.ts'
+import { sum, sumBy } from '../../../simulator/data/collections.ts'
 import { formatTime } from '../../../simulator/kernel/time.ts'
 import { ProgressLine } from '../../output/progress-line.ts'
 
-/** A number of runs, or a duration in ms. */
+/** A number of seeds, or a duration in ms. */
 export type ProgressGoal = { readonly runs: number } | { readonly time: number }
 
 /** What `run` shows before its report: how far it is, and the first failure of each scenario. */
@@ -38,36 +39,36 @@ export class RunProgress {
   createReporter(goal: ProgressGoal): CampaignOptions['progress'] {
     const startTime = Date.now()
     let done = 0
+    /** In seeds, each with its share of the searches. */
+    let advanced = 0
     let searched = 0
     let failed = 0
     let faultCount = 0
     const describe = () => {
       const elapsedMs = Math.max(1, Date.now() - startTime)
       const remainingMs =
-        'runs' in goal
-          ? ((goal.runs - done) * elapsedMs) / Math.max(1, done)
-          : goal.time - elapsedMs
-      const rate = (done * 1000) / elapsedMs
-      const left = formatTime(Math.round(remainingMs / 1000) * 1_000_000)
+        'runs' in goal ? ((goal.runs - advanced) * elapsedMs) / advanced : goal.time - elapsedMs
+      const rate = ((done + searched) * 1000) / elapsedMs
+      const formatLeft = () => formatTime(Math.round(remainingMs / 1000) * 1_000_000)
       return [
-        `${done}${'runs' in goal ? `/${goal.runs}` : ''} runs`,
+        `${done}${'runs' in goal ? `/${goal.runs}` : ''} seeds`,
+        ...(searched > 0 ? [`${searched} other runs`] : []),
         `${rate.toFixed(rate < 1 ? 2 : 0)}/s`,
-        ...(searched > 0 ? [`${searched} guided or rough`] : []),
         `${failed} failed`,
+        ...(advanced > 0 && remainingMs > 0 ? [`${formatLeft()} left`] : []),
         `${faultCount} faults fired`,
-        // The searches that follow the seeds give no estimate.
-        ...(done > 0 && remainingMs > 0 ? [`${left} left`] : []),
       ].join(', ')
     }
     this.line.showIfSlow(() => 'waiting for the first runs')
-    return (increment, { name }, isSystematic) => {
+    return (increment, { name }, { advance, isSystematic }) => {
       if (isSystematic) {
         const elapsed = Math.round((Date.now() - startTime) / 1000)
         this.line.show(() => `failing each call in turn, ${elapsed} s so far: ${name}`)
         return
       }
       done += increment.seeds
-      searched += increment.games + (increment.roughRuns ?? 0)
+      advanced += advance
+      searched += sumBy(searchKinds, (kind) => countRuns(increment, kind))
       failed += increment.failed
       faultCount += sum(Object.values(increment.faults))
       const [failure] = increment.failures

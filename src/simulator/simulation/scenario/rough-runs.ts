@@ -28,17 +28,18 @@ export function parseRoughNumber(seed: string | number): number | null {
 /** A rough variant relies on its own values of these: more work needs a later end, for example. */
 const coupledFields = ['nodes', 'network', 'faults', 'healAt', 'until'] as const
 
-/**
- * Whether rough runs follow a scenario's seeds. They do not if the caller has chosen the faults,
- * either by a parameter or in a copy of the scenario.
- */
-export function hasRoughRuns(scenario: Scenario): boolean {
-  const { variable } = scenario
-  if (variable?.rough === undefined || scenario.violates.length > 0) return false
+/** Whether a scenario defines rough runs, and the caller has not chosen its faults by a parameter. */
+export function allowsRoughRuns(scenario: Scenario): boolean {
+  const rough = scenario.variable?.rough
   return (
-    ['rough', ...variable.rough.faultParameters].every((name) => !isChosen(scenario, name)) &&
-    coupledFields.every((field) => scenario[field] === variable.original[field])
+    rough !== undefined &&
+    ['rough', ...rough.faultParameters].every((name) => !isChosen(scenario, name))
   )
+}
+
+/** Lists the fields that rough runs rely on, and that this copy of their scenario has replaced. */
+export function listReplacedFields(scenario: Scenario): string[] {
+  return coupledFields.filter((field) => scenario[field] !== scenario.variable!.original[field])
 }
 
 /** Whether the caller has fixed a parameter, or replaced the values that seeds draw for it. */

@@ -21,7 +21,7 @@ import { check } from 'lightcone/fast-check'
 import { describe, expect, it } from 'vitest'
 import { Campaign, listSeeds, runCampaign } from '../../../../src/explore/campaign.ts'
 import { countAffordableRoughRuns } from '../../../../src/explore/rough-run-budget.ts'
-import { hasRoughRuns } from '../../../../src/simulator/simulation/scenario/rough-runs.ts'
+import { selectSearches } from '../../../../src/explore/search-selection.ts'
 import { selectVariant } from '../../../../src/simulator/simulation/scenario/swarm.ts'
 import { builtIns } from '../../../conformance/built-in-suites.ts'
 import { failsOnlyWhenRough } from './fails-only-when-rough.ts'
@@ -31,6 +31,10 @@ const listPlans = (scenario: Scenario, count: number) =>
 
 const listOptions = (scenario: Scenario, plan: Plan, name: string) =>
   Object.values(selectVariant(scenario, plan).nodes).flatMap(({ options }) => options?.[name] ?? [])
+
+const getsRoughRuns = (scenario: Scenario) =>
+  selectSearches(scenario, { offered: ['rough'], seedCount: 100, firstNumber: 1 }).searches.length >
+  0
 
 describe('a campaign', () => {
   const policy = { seeds: [...listSeeds(1, 20)], firstGuidedRun: 7 }
@@ -58,7 +62,7 @@ describe('a campaign', () => {
   it('spends a share of its cost on rough runs, and more of it on the command line', () => {
     const { batch } = new Campaign(failsOnlyWhenRough)
     const count = (seeds: number, roughRuns: number, effort) =>
-      countAffordableRoughRuns(failsOnlyWhenRough, { ...batch, seeds, roughRuns }, effort)
+      countAffordableRoughRuns({ ...batch, seeds, roughRuns }, effort)
     expect([count(100, 79, 'full'), count(100, 80, 'full')]).toEqual([1, 0])
     expect([count(100, 21, 'quick'), count(100, 25, 'quick')]).toEqual([1, 0])
     expect(count(40, 10, 'full')).toBe(0)
@@ -77,12 +81,12 @@ describe('the caller', () => {
     ['replaces the faults', { ...swarm, faults: [] }],
     ['sets the end', { ...swarm, until: ms(3_000) }],
   ])('gets no rough runs if it %s', (_name, scenario) => {
-    expect(hasRoughRuns(scenario)).toBe(false)
+    expect(getsRoughRuns(scenario)).toBe(false)
   })
 
   it('keeps its fixed parameters in rough runs, on every node', () => {
     const fixed = { ...withParameters(swarm, { size: 4, snapshotThreshold: 7 }), reaches: [] }
-    expect(hasRoughRuns(fixed)).toBe(true)
+    expect(getsRoughRuns(fixed)).toBe(true)
     for (const plan of listPlans(fixed, 12))
       if (plan.parameters!.nemesis !== 'late entries')
         expect(listOptions(fixed, plan, 'snapshotThreshold')).toEqual([7, 7, 7, 7])
@@ -126,7 +130,7 @@ describe('a rough run of a suite', () => {
         { swarm: { [name]: ['a', 'b'] } },
       )
       for (const seed of [1, 2, 3, 4, 5, 6]) selectVariant(suite, planOf(suite, seed))
-      expect([hasRoughRuns(suite), [...received]]).toEqual([false, ['a', 'b']])
+      expect([getsRoughRuns(suite), [...received]]).toEqual([false, ['a', 'b']])
     },
   )
 

@@ -1,0 +1,75 @@
+// The kinds of run in a campaign. Each kind besides the seeds is a search, and has one row here.
+
+import { formatDenseSeed } from '../simulator/simulation/scenario/dense-runs.ts'
+import { formatJitterSeed } from '../simulator/simulation/scenario/jitter.ts'
+import { formatRoughSeed } from '../simulator/simulation/scenario/rough-runs.ts'
+import { formatGuidedSeed, formatSystematicSeed } from './guided/run-name.ts'
+
+interface SearchTraits {
+  /** Returns the seed label of the run with this number. Saved failures store it. */
+  readonly formatSeed: (number: number) => string
+  /** Whether a failure is stored with its plan, and not replayed from its label. */
+  readonly storesPlan: boolean
+  /** The fields of a batch that count these runs. The parts of shards store them. */
+  readonly counters: {
+    readonly runs: string
+    /** The runs that ended early or exhausted a checker's budget. */
+    readonly undecided: string
+    readonly events: string
+  }
+}
+
+export const searchTraits = {
+  systematic: {
+    formatSeed: formatSystematicSeed,
+    storesPlan: true,
+    counters: {
+      runs: 'systematicRuns',
+      undecided: 'undecidedSystematic',
+      events: 'eventsOfSystematicRuns',
+    },
+  },
+  dense: {
+    formatSeed: formatDenseSeed,
+    storesPlan: true,
+    counters: { runs: 'denseRuns', undecided: 'undecidedDense', events: 'eventsOfDenseRuns' },
+  },
+  jitter: {
+    formatSeed: formatJitterSeed,
+    storesPlan: true,
+    counters: { runs: 'jitterRuns', undecided: 'undecidedJitter', events: 'eventsOfJitterRuns' },
+  },
+  guided: {
+    formatSeed: formatGuidedSeed,
+    storesPlan: true,
+    counters: { runs: 'games', undecided: 'undecidedGuided', events: 'eventsOfGames' },
+  },
+  rough: {
+    formatSeed: formatRoughSeed,
+    storesPlan: false,
+    counters: { runs: 'roughRuns', undecided: 'undecidedRough', events: 'eventsOfRoughRuns' },
+  },
+} as const satisfies Record<string, SearchTraits>
+
+export type SearchKind = keyof typeof searchTraits
+export type RunKind = 'seed' | SearchKind
+
+/** A search that is selected and scheduled by itself. Dense runs come with the systematic runs. */
+export type SearchStage = Exclude<SearchKind, 'dense'>
+
+export const searchKinds = Object.keys(searchTraits) as readonly SearchKind[]
+export const searchStages: readonly SearchStage[] = searchKinds.filter((kind) => kind !== 'dense')
+
+type Counters = (typeof searchTraits)[SearchKind]['counters']
+export type SearchCounter = Counters[keyof Counters]
+
+/** A counter that is absent is 0. */
+export type SearchCounts = { readonly [Counter in SearchCounter]?: number }
+
+export const searchCounters: readonly SearchCounter[] = searchKinds.flatMap((kind) =>
+  Object.values(searchTraits[kind].counters),
+)
+
+export function countRuns(counts: SearchCounts, kind: SearchKind): number {
+  return counts[searchTraits[kind].counters.runs] ?? 0
+}

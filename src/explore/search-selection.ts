@@ -1,0 +1,95 @@
+// Decides which searches a scenario gets besides its seeds, for every front end.
+
+import { isServiceFaults } from '../simulator/faults/service-faults.ts'
+import type { Diagnostic } from '../simulator/kernel/diagnostics.ts'
+import { allowsRoughRuns, listReplacedFields } from '../simulator/simulation/scenario/rough-runs.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { hasGuidedRuns } from './guided/guided-run-budget.ts'
+import type { SearchStage } from './run-kinds.ts'
+import { hasRealCode, supportsSystematicSearch } from './systematic/systematic-search.ts'
+
+export interface SearchRequest {
+  /** The searches that the front end has, without those that its user has turned off. */
+  readonly offered: readonly SearchStage[]
+  readonly seedCount: number
+  /** The number of each search's first run. */
+  readonly firstNumber: number
+  /** Replaces `firstNumber` for the systematic runs, which all shards and resumptions share. */
+  readonly systematicNumber?: number
+  /** Whether the scenario is a copy with only the property that a test names. */
+  readonly isOfOneProperty?: boolean | undefined
+  /** Why the front end can make no search this time. */
+  readonly obstacle?: OmissionReason | null
+}
+
+/** The code and subject are those of the diagnostic that reports the omission. */
+export interface OmissionReason extends Pick<Diagnostic, 'code' | 'subject'> {
+  /** Continues "The runs were left out, because". */
+  readonly text: string
+}
+
+export interface SearchSelection {
+  readonly searches: readonly SearchStage[]
+  /** The searches that apply to the scenario, and are left out without the user asking for that. */
+  readonly omissions: readonly { readonly kind: SearchStage; readonly reason: OmissionReason }[]
+}
+
+/** Each of these runs has few faults, so that an expected violation leaves most of them useful. */
+const serviceSearches: readonly SearchStage[] = ['systematic', 'jitter']
+
+const expectedViolation: OmissionReason = {
+  code: 'not-searched',
+  subject: 'violates',
+  text: 'the scenario expects a violation. To include them, test the properties of holds in a scenario without violates, or one by one with toUphold(property)',
+}
+
+export function selectSearches(scenario: Scenario, request: SearchRequest): SearchSelection {
+  const candidates = (hasPropertyToSearch(scenario, request) ? request.offered : [])
+    .filter((kind) => isRequested(kind, scenario, request) && isApplicable(kind, scenario, request))
+    .map((kind) => ({ kind, reason: findOmissionReason(kind, scenario, request) }))
+  return {
+    searches: candidates.flatMap(({ kind, reason }) => (reason ? [] : [kind])),
+    omissions: candidates.flatMap(({ kind, reason }) => (reason ? [{ kind, reason }] : [])),
+  }
+}
+
+function hasPropertyToSearch({ holds, violates }: Scenario, request: SearchRequest): boolean {
+  // Any other scenario also requires that no handler throws.
+  const checksOnlyHolds = request.isOfOneProperty || violates.length > 0
+  // Searches are biased, so they say nothing about a distribution, which has a `judge`.
+  return !checksOnlyHolds || holds.some(({ judge }) => judge === undefined)
+}
+
+/** One seed asks for a quick check, but `serviceFaults()` asks for its searches by itself. */
+function isRequested(kind: SearchStage, { faults }: Scenario, request: SearchRequest): boolean {
+  return request.seedCount > 1 || (serviceSearches.includes(kind) && faults.some(isServiceFaults))
+}
+
+function isApplicable(kind: SearchStage, scenario: Scenario, request: SearchRequest): boolean {
+  switch (kind) {
+    case 'systematic':
+      return supportsSystematicSearch(scenario, request.systematicNumber ?? request.firstNumber)
+    case 'jitter':
+      return hasRealCode(scenario)
+    case 'guided':
+      return hasGuidedRuns(scenario)
+    case 'rough':
+      return allowsRoughRuns(scenario)
+  }
+}
+
+function findOmissionReason(
+  kind: SearchStage,
+  scenario: Scenario,
+  { isOfOneProperty, obstacle = null }: SearchRequest,
+): OmissionReason | null {
+  if (scenario.violates.length > 0 && !isOfOneProperty && !serviceSearches.includes(kind))
+    return expectedViolation
+  const replaced = kind === 'rough' ? listReplacedFields(scenario) : []
+  if (replaced.length === 0) return obstacle
+  return {
+    code: 'not-searched',
+    subject: 'scenario-copy',
+    text: `this copy of the scenario replaces its ${replaced.join(' and ')}. To include them, use the scenario's options or parameters instead`,
+  }
+}
