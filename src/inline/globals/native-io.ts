@@ -11,6 +11,7 @@ import { loadBinding } from './builtin-modules.ts'
 import { isCalledByTooling, listFunctions } from './real-io.ts'
 import { wrap } from './wrappers.ts'
 
+const fileAction = 'used a real file'
 const readers = /^(access|close|exists|get|internalModule|legacyMain|read|realpath|[fl]?stat)/
 const openers = new Set(['open', 'openFileHandle', 'readFileUtf8'])
 const writeFlags = constants.O_WRONLY | constants.O_RDWR | constants.O_CREAT | constants.O_TRUNC
@@ -44,14 +45,12 @@ export function wrapNativeIo(): void {
   const isRequest = (arg: unknown) =>
     typeof arg === 'symbol' || arg instanceof Reflect.get(files, 'FSReqCallback')
   for (const name of listFunctions(files))
-    refuseCall(
-      files,
-      name,
-      'used a real file',
-      (args) => changesFile(name, args) || args.some(isRequest),
-    )
+    refuseCall(files, name, fileAction, (args) => changesFile(name, args) || args.some(isRequest))
+  // Node.js 26 has classes such as `WriteFileJob`, which do a whole operation in one request.
+  for (const [name, job] of Object.entries(files))
+    if (name.endsWith('Job')) refuseCall(job.prototype, 'run', fileAction)
   // A stream that is busy would buffer the data, and write it after the run.
-  for (const name of ['write', 'end']) refuseCall(WriteStream.prototype, name, 'used a real file')
+  for (const name of ['write', 'end']) refuseCall(WriteStream.prototype, name, fileAction)
   for (const owner of [ChildProcess.prototype, loadBinding('spawn_sync')])
     refuseCall(owner, 'spawn', 'started a real process')
 }

@@ -1,11 +1,12 @@
 // Calls each function that could harm a real file from a simulated test, in a scratch folder.
 
+const assert = require('node:assert')
 const fs = require('node:fs')
 const { tmpdir } = require('node:os')
 const { join } = require('node:path')
 const { promisify } = require('node:util')
 
-const ignore = () => {}
+const callback = Symbol('the place of a callback')
 
 /** Returns the arguments of the guarded functions, by module and name. */
 function listCalls(folder, descriptor) {
@@ -45,7 +46,7 @@ function listCalls(folder, descriptor) {
   const withTwins = (calls) =>
     Object.fromEntries(
       Object.entries(calls).flatMap(([name, args]) => [
-        [name, [...args, ignore]],
+        [name, [...args, callback]],
         [`${name}Sync`, args],
       ]),
     )
@@ -66,7 +67,7 @@ function describeFolder(folder) {
 }
 
 /**
- * Returns the calls that were not refused, or that changed a file.
+ * Returns the calls that were not refused, and says if a file has changed.
  * @param forms For each form of import and each module, an object with its functions.
  */
 async function listEscapes(simulated, forms) {
@@ -84,28 +85,33 @@ async function listEscapes(simulated, forms) {
   for (const [form, modules] of Object.entries(forms)) {
     for (const [module, functions] of Object.entries(modules))
       for (const [name, args] of Object.entries(calls[module]))
-        attempts.set(`${form} ${module}.${name}`, () =>
-          /^[A-Z]/.test(name) ? new functions[name](...args) : functions[name](...args),
+        attempts.set(`${form} ${module}.${name}`, (done) =>
+          /^[A-Z]/.test(name)
+            ? new functions[name](...args)
+            : functions[name](...args.map((arg) => (arg === callback ? done : arg))),
         )
     attempts.set(`${form} promisify(execFile)`, () =>
       promisify(modules.child_process.execFile)(...calls.child_process.execFileSync),
     )
   }
 
-  const escapes = []
+  const escapes = new Set(attempts.keys())
   const before = describeFolder(folder)
-  for (const [name, attempt] of attempts) {
-    const error = await simulated({ seed: 1, corpus: false }, async (sim) => {
-      await attempt()
-      await sim.sleep(1)
-    }).catch((thrown) => thrown)
-    // The check for leaks notices asynchronous work only after it has started.
-    await fs.promises.readFile(__filename)
-    if (error.name !== 'UsageError' || describeFolder(folder) !== before) escapes.push(name)
+  const attemptAll = async () => {
+    for (const [name, attempt] of attempts)
+      new Promise((_, reject) => {
+        const result = attempt(reject)
+        result?.catch?.(reject)
+        result?.on?.('error', reject)
+      }).catch((error) => error?.name === 'UsageError' && escapes.delete(name))
   }
+  await assert.rejects(simulated({ seed: 1, corpus: false }, attemptAll), { name: 'UsageError' })
+  // Gives asynchronous work that has escaped the time to finish.
+  await new Promise((resolve) => setTimeout(resolve, 200))
+  if (describeFolder(folder) !== before) escapes.add('a file has changed')
   await handle.close()
   fs.rmSync(folder, { recursive: true })
-  return escapes
+  return [...escapes]
 }
 
 module.exports = { listCalls, listEscapes }
