@@ -29,6 +29,7 @@ const projectTests = [
   'test/course/figures.test.ts',
   'test/modes.test.ts',
   'test/modes/',
+  'test/selfcheck/',
   'test/released.test.ts',
   'test/released-hashes.test.ts',
   'test/released-interface.test.ts',

@@ -14,6 +14,7 @@ import { FaultInjector } from '../faults/fault-injector.ts'
 import type { ActiveFault, FaultTarget } from '../faults/fault-target.ts'
 import type { Intruder } from '../faults/intruder.ts'
 import type { HeldMessage, MessageDelays } from '../faults/message-delays.ts'
+import { type SendFault, SendFaults } from '../faults/send-faults.ts'
 import type { Observer } from '../properties/observer.ts'
 import type { TimerTarget } from '../reactions/run-controls.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
@@ -74,6 +75,7 @@ export class ClusterEvents implements FaultTarget {
   private readonly faultCoverage: FaultCoverageTracker | null
   private readonly membership: Membership
   private readonly injector: FaultInjector
+  private readonly sendFaults: SendFaults
   /**
    * The index, in the recorded trace, of the latest fault, fault end or heal; recorded as the cause
    * of restarts.
@@ -107,6 +109,7 @@ export class ClusterEvents implements FaultTarget {
     this.membership = dependencies.membership
     this.connectionFaults = new ConnectionFaults(this.connections.transport, this.recorder)
     this.injector = new FaultInjector(this)
+    this.sendFaults = new SendFaults(this.eventList, this.transmission)
   }
 
   get hits(): FaultHits | null {
@@ -141,10 +144,12 @@ export class ClusterEvents implements FaultTarget {
     }
     if (kind === entryKinds.transferDone) {
       this.traffic!.advance()
+      this.sendFaults.release()
       return
     }
     if (kind === entryKinds.segment) {
       this.connections.transport.process(payload)
+      this.sendFaults.release()
       return
     }
     if (kind === entryKinds.releaseHeldMessage) {
@@ -161,7 +166,10 @@ export class ClusterEvents implements FaultTarget {
     if (kind === entryKinds.fault) {
       // A delayed conditional fault may come due after healing.
       const isDue = !this.hasHealed || argument === plannedFault
-      if (isDue && !this.areFaultsStopped) this.inject(payload as Fault)
+      if (!isDue || this.areFaultsStopped) return
+      const due = payload as Fault | SendFault
+      const fault = 'follows' in due ? this.sendFaults.admit(due) : due
+      if (fault !== null) this.inject(fault)
     } else if (kind === entryKinds.faultEnd) {
       const active = payload as ActiveFault
       this.beginEvent(kindNumbers['fault-end'], active.id, active.fault)

@@ -20,11 +20,14 @@ import { getRunningPart } from '../../node/parts/task-queue.ts'
 import { getMessageSize } from '../../node/sizes.ts'
 import type { EventList } from '../loop/event-list.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
+import type { OutgoingMessage } from '../transport/outgoing-message.ts'
+
+export type Departure = Pick<OutgoingMessage, 'type' | 'departsAt'>
 
 /** A consumer of the feed. */
 export interface EffectReader {
   onOutput(output: Output): void
-  onSend(send: Send): void
+  onSend(send: Send, departure: Departure): void
 }
 
 /** The part of an `Interceptor` that the feed uses, declared here to avoid an import cycle. */
@@ -49,6 +52,8 @@ interface HeldEffect {
   readonly part: string
   /** When its handler's writes are durable, in µs; −1 if there are none to wait for. */
   durableAt: Micros
+  /** Until when its node was busy as it produced it, in µs. */
+  readonly busyUntil: Micros
 }
 
 export class EffectFeed {
@@ -102,7 +107,7 @@ export class EffectFeed {
       const { record, to, call, part, cause } = effect
       recorder.currentEntry = cause
       if (to === null) this.publishOutput(instance, record, part)
-      else this.publishSend(instance, to, record, call, part)
+      else this.publishSend(instance, to, record, call, part, getReleaseTime(effect))
     }
     recorder.currentEntry = currentEntry
   }
@@ -124,6 +129,7 @@ export class EffectFeed {
     message: AnyMessage,
     call: number,
     part = '',
+    releasedAt: Micros = 0,
   ): void {
     const send = new LazySizeSend(
       instance,
@@ -133,7 +139,8 @@ export class EffectFeed {
       call,
       part,
     )
-    for (const reader of this.readers) reader.onSend(send)
+    const departure = { type: message.type, departsAt: Math.max(send.at, releasedAt) }
+    for (const reader of this.readers) reader.onSend(send, departure)
   }
 
   private hold(
@@ -144,10 +151,27 @@ export class EffectFeed {
     part: string,
   ): void {
     if (this.interceptor?.isSuppressing?.()) return
-    const { incarnation } = instance
+    const { incarnation, busyUntil } = instance
     const cause = this.recorder.currentEntry
-    this.held.push({ instance, incarnation, cause, record, to, call, part, durableAt: -1 })
+    this.held.push({
+      instance,
+      incarnation,
+      cause,
+      record,
+      to,
+      call,
+      part,
+      durableAt: -1,
+      busyUntil,
+    })
   }
+}
+
+/** Returns until when `Departures` holds a message whose handler has ended, in µs. */
+function getReleaseTime({ instance, durableAt, busyUntil }: HeldEffect): Micros {
+  if (durableAt >= 0) return durableAt
+  // A node whose writes take time or can fail sends nothing before the end of its handler.
+  return instance.durableSnapshot === null ? busyUntil : instance.busyUntil
 }
 
 /** Measures the message only if a reader asks, since that costs more than delivering it. */

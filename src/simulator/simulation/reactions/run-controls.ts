@@ -4,10 +4,12 @@ import type { Micros } from '../../kernel/time.ts'
 import type { AnyMessage, NodeId } from '../../node/context.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import * as is from '../../options/checks.ts'
+import type { SendFault } from '../faults/send-faults.ts'
 import { type EventList, entryKinds } from '../loop/event-list.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 import { getNodeLocations } from '../scenario/plan.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import type { OutgoingMessage } from '../transport/outgoing-message.ts'
 import type { Transmission } from '../transport/transmission.ts'
 import type { EffectFeed } from './effect-feed.ts'
 
@@ -63,14 +65,23 @@ export class RunControls {
     return this.instances[nodes.indexOf(node)]!
   }
 
-  /** @throws UsageError, which names `source`, if the fault is invalid. */
-  inject(fault: Fault, at: Micros, source: string): void {
+  /**
+   * @param follows A message that must have left first, even if that is after `at`.
+   * @throws UsageError, which names `source`, if the fault is invalid.
+   */
+  inject(fault: Fault, at: Micros, source: string, follows?: OutgoingMessage): void {
     const { scenario } = this
     validateFault(fault, this.listNodes(), Object.keys(scenario.versions), source, () =>
       Object.values(getNodeLocations(scenario)),
     )
-    this.injected.push({ at, fault })
-    this.eventList.schedule(at, entryKinds.fault, -1, fault)
+    if (follows === undefined) {
+      this.injected.push({ at, fault })
+      this.eventList.schedule(at, entryKinds.fault, -1, fault)
+      return
+    }
+    const pending: SendFault = { follows, timed: { at: Infinity, fault } }
+    this.injected.push(pending.timed)
+    this.eventList.schedule(Math.max(at, follows.departsAt), entryKinds.fault, -1, pending)
   }
 
   setTimer(at: Micros, target: TimerTarget): void {

@@ -4,7 +4,8 @@ import { UsageError } from '../../kernel/errors.ts'
 import type { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Output, Send } from '../../node/effects.ts'
-import type { EffectReader } from './effect-feed.ts'
+import type { OutgoingMessage } from '../transport/outgoing-message.ts'
+import type { Departure, EffectReader } from './effect-feed.ts'
 import type { RunControls, TimerTarget } from './run-controls.ts'
 
 /**
@@ -33,17 +34,22 @@ export class TriggerRunner implements EffectReader, TimerTarget {
 
   onOutput(output: Output): void {
     const { onOutput } = this.source.trigger
-    if (onOutput !== undefined) this.evaluate((context) => onOutput(output, context))
+    if (onOutput !== undefined) this.inject(this.evaluate((context) => onOutput(output, context)))
   }
 
-  onSend(send: Send): void {
+  onSend(send: Send, departure: Departure): void {
     const { onSend } = this.source.trigger
-    if (onSend !== undefined) this.evaluate((context) => onSend(send, context))
+    if (onSend === undefined) return
+    const faults = this.evaluate((context) => onSend(send, context))
+    if (faults.length === 0) return
+    const from = this.controls.getInstance(send.from).index
+    const to = this.controls.getInstance(send.to).index
+    this.inject(faults, { from, to, ...departure })
   }
 
   onTimer(): void {
     const { onTimer, every } = this.source.trigger
-    this.evaluate(onTimer!)
+    this.inject(this.evaluate(onTimer!))
     if (every !== undefined && !this.isExhausted())
       this.controls.setTimer(this.controls.now + every, this)
   }
@@ -54,17 +60,24 @@ export class TriggerRunner implements EffectReader, TimerTarget {
     return this.matches >= skip + times || this.controls.isHealedAt(this.controls.now + delay)
   }
 
-  private evaluate(choose: (context: TriggerContext) => TriggerResult): void {
+  /** Returns the faults of a firing that takes effect, and otherwise none. */
+  private evaluate(choose: (context: TriggerContext) => TriggerResult): readonly Fault[] {
     const { controls, source } = this
     const { now } = controls
-    if (now < this.readyAt || this.isExhausted()) return
+    if (now < this.readyAt || this.isExhausted()) return []
     const faults = this.chooseFaults(choose)
-    const { skip = 0, every = 0, delay = 0 } = source.trigger
-    if (faults.length === 0 || ++this.matches <= skip) return
+    const { skip = 0, every = 0 } = source.trigger
+    if (faults.length === 0 || ++this.matches <= skip) return []
     this.readyAt = now + every
     controls.recorder.counters.matched.add(source.trigger)
+    return faults
+  }
+
+  private inject(faults: readonly Fault[], follows?: OutgoingMessage): void {
+    const { controls, source } = this
+    const at = controls.now + (source.trigger.delay ?? 0)
     for (const fault of faults)
-      controls.inject(fault, now + delay, `the result of faultTrigger('${source.name}')`)
+      controls.inject(fault, at, `the result of faultTrigger('${source.name}')`, follows)
   }
 
   private chooseFaults(choose: (context: TriggerContext) => TriggerResult): readonly Fault[] {

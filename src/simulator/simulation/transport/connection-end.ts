@@ -23,6 +23,8 @@ export interface SegmentPayload {
   readonly call: number
   /** The index, in the recorded trace, of the event that sent it. */
   readonly cause: number
+  /** When its sender passed it to the connection, in µs; absent if no node did. */
+  readonly queuedAt?: Micros
 }
 
 /** One end of a connection. */

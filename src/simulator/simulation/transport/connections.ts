@@ -10,6 +10,7 @@ import { type EventList, entryKinds } from '../loop/event-list.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 import { ConnectionEnd, type Segment, type SegmentPayload } from './connection-end.ts'
 import type { MessageType } from './message-types.ts'
+import type { OutgoingMessage } from './outgoing-message.ts'
 import type { PinnedNetwork } from './pinned-network.ts'
 import { PinnedStream } from './pinned-stream.ts'
 import type { Traffic } from './traffic.ts'
@@ -151,10 +152,24 @@ export class Connections {
       this.recorder.recordLoss(type, 'cut in flight', from, to, message)
       return
     }
-    segment.payload = { type, message, call, cause: this.recorder.currentEntry }
+    const cause = this.recorder.currentEntry
+    segment.payload = { type, message, call, cause, queuedAt: this.eventList.now }
     if (this.transport.traffic !== null)
       segment.bytesLeft = getMessageSize(end.instance.spec, message)
     this.transport.transmit(end)
+  }
+
+  /**
+   * Whether a message waits for bandwidth or a handshake. One that waits for a retransmission does
+   * not count: as without a connection, it is then the network that has failed it.
+   */
+  isQueued({ from, to, type, departsAt }: OutgoingMessage): boolean {
+    return [...this.transport.endsByConnection.values()]
+      .flat()
+      .filter(({ instance, peer }) => instance.index === from && peer.instance.index === to)
+      .filter(({ isAlive, unackedSince }) => isAlive && unackedSince === null)
+      .flatMap(({ segments, inFlightCount }) => segments.slice(inFlightCount))
+      .some(({ payload }) => payload?.queuedAt === departsAt && payload.type.name === type)
   }
 
   /** Whether the two nodes have a live connection. */

@@ -11,6 +11,7 @@ import type { LossReason } from '../recording/statistics.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { ConnectionEnd, SegmentPayload } from './connection-end.ts'
 import type { MessageType } from './message-types.ts'
+import type { OutgoingMessage } from './outgoing-message.ts'
 
 /** A message that is being transferred, or is queued for transfer. */
 interface Transfer {
@@ -22,6 +23,8 @@ interface Transfer {
   readonly call: number
   /** The index, in the recorded trace, of the event that sent it. */
   readonly cause: number
+  /** When a connectionless message was queued, in µs. */
+  readonly queuedAt?: Micros
 }
 
 /**
@@ -117,7 +120,8 @@ export class Traffic {
       return
     }
     const size = getMessageSize(this.instances[from]!.spec, message)
-    const transfer: Transfer = { size, type, message, call, cause: this.recorder.currentEntry }
+    const cause = this.recorder.currentEntry
+    const transfer: Transfer = { size, type, message, call, cause, queuedAt: this.eventList.now }
     if (existing !== undefined) {
       existing.transfers.push(transfer)
       return
@@ -186,6 +190,12 @@ export class Traffic {
   /** Whether a message of a connection is being transferred, in either direction. */
   isTransferring(connection: Connection): boolean {
     return [...this.streams.values()].some(({ end }) => end?.connection === connection)
+  }
+
+  /** Whether a connectionless message has yet to be transferred in full. */
+  isQueued({ from, to, type, departsAt }: OutgoingMessage): boolean {
+    const transfers = this.streams.get(`${from}>${to}`)?.transfers ?? []
+    return transfers.some((it) => it.queuedAt === departsAt && it.type.name === type)
   }
 
   /** Lists the types of the connectionless messages still being transferred. */

@@ -10,6 +10,7 @@ import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { ConnectionEnd } from './connection-end.ts'
 import type { Connections } from './connections.ts'
 import type { MessageType } from './message-types.ts'
+import type { OutgoingMessage } from './outgoing-message.ts'
 import type { DeliveryDecision, DeliveryPolicy, IndexedMessage } from './pinned-network.ts'
 import type { Traffic } from './traffic.ts'
 
@@ -112,6 +113,11 @@ export class Transmission {
   /** Called when a partition begins. */
   onPartition(): void {
     if (this.network.cutsInFlight) this.policy?.onCutInFlight?.()
+  }
+
+  /** Whether a message that its sender has released still waits for bandwidth or a handshake. */
+  isQueued(message: OutgoingMessage): boolean {
+    return this.traffic?.isQueued(message) === true || this.connections.isQueued(message)
   }
 
   /** Drops a message that never left its sender. Returns its recipient's index. */
