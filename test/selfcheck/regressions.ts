@@ -1,0 +1,54 @@
+import type { ScenarioCase } from './scenario-cases.ts'
+
+interface Regression extends ScenarioCase {
+  /** The alarms that it still raises. Random cases may raise them too. */
+  readonly knownAlarms?: readonly string[]
+}
+
+/** Cases that have shown a fault of lightcone, by the fact that they test. */
+export const regressions: Readonly<Record<string, Regression>> = {
+  'an expected violation turns off no search in silence': {
+    protocol: 'transfer',
+    depth: 3,
+    faults: ['serviceFaults', 'crashes'],
+    features: ['earlyKnownBug'],
+    stages: ['campaign'],
+    knownAlarms: ['a search is left out without a note'],
+  },
+  'a postponed timer need not fire': {
+    protocol: 'buffer',
+    depth: 1,
+    faults: [],
+    features: [],
+    stages: ['verify'],
+  },
+  'a view may throw on a smaller plan': {
+    protocol: 'failover',
+    depth: 1,
+    faults: [],
+    features: ['alwaysStep', 'unguardedPredicate'],
+    stages: ['explain'],
+  },
+  'a fault after the failure is not needed': {
+    protocol: 'lease',
+    depth: 1,
+    faults: ['lateMessages', 'replays'],
+    features: ['addedNode'],
+    stages: ['explain'],
+  },
+  'a step may change a private field': {
+    protocol: 'failover',
+    depth: 2,
+    faults: [],
+    features: ['privateState'],
+    stages: ['explain'],
+    knownAlarms: ['a step that changes its state is said to change nothing'],
+  },
+  'shrinking does not replace paused heartbeats by lost ones': {
+    protocol: 'failover',
+    depth: 3,
+    faults: ['rareLoss'],
+    features: [],
+    stages: ['explain', 'save'],
+  },
+}

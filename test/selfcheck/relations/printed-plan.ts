@@ -1,0 +1,99 @@
+// Relation 4 for the plan of a report: it fails, the scenario allows it, and it needs what it says.
+
+import { type Explanation, ms, type Pin, type Plan, type Run, type Scenario } from 'lightcone'
+import { mayCause } from '../generator/faults.ts'
+import type { Specification } from '../generator/specification.ts'
+import type { Alarms } from './alarm.ts'
+import { fails, runProperty } from './seeds.ts'
+
+/** No generated link is slower without a fault or a limit on its bandwidth. */
+const latencyMax = ms(5)
+
+const listPins = (plan: Plan) => plan.network?.pins ?? plan.pins ?? []
+
+const isDisturbed = ({ arrivals, damage }: Pin) =>
+  arrivals.length !== 1 || arrivals[0]! > latencyMax || damage !== undefined
+
+/** Removes entries by their names in the report, such as `fault#2`. */
+function removeEntries(plan: Plan, names: readonly string[]): Plan {
+  const filter = <Entry>(kind: string, entries: readonly Entry[]) =>
+    entries.filter((_, index) => !names.includes(`${kind}#${index + 1}`))
+  const pins = filter('pin', listPins(plan))
+  return {
+    ...plan,
+    faults: filter('fault', plan.faults),
+    conditions: filter('condition', plan.conditions),
+    ...(plan.network ? { network: { ...plan.network, pins } } : { pins }),
+  }
+}
+
+function listFaultEntries(plan: Plan): string[] {
+  return [
+    ...plan.faults.map((_, index) => `fault#${index + 1}`),
+    ...plan.conditions.map((_, index) => `condition#${index + 1}`),
+    ...listPins(plan).flatMap((pin, index) => (isDisturbed(pin) ? `pin#${index + 1}` : [])),
+  ]
+}
+
+export function* checkPrintedPlan(scenario: Scenario, report: Explanation): Alarms {
+  const { violation, necessary, after } = report
+  const plan: Plan = JSON.parse(JSON.stringify(report.plan))
+  const run = runProperty(scenario, { plan })
+  if (run.violations[0]?.property !== violation.property) {
+    yield { name: 'the printed plan does not fail' }
+    return
+  }
+  if (run.hash !== report.hash || run.violations[0].at !== violation.at)
+    yield { name: 'the printed plan gives another run' }
+  if (after.faults !== plan.faults.length + plan.conditions.length)
+    yield { name: 'the printed size is not that of the plan' }
+  const entries = listFaultEntries(plan)
+  const needed = entries.filter((name) => necessary.includes(name))
+  for (const entry of needed)
+    if (fails(scenario, removeEntries(plan, [entry])))
+      yield { name: 'the plan fails without a needed fault', detail: entry }
+  // Only the sentence says whether the needed faults are all that the run needs.
+  const [, count] = /needs (no|\d+) fault/.exec(report.summary[2]!) ?? []
+  if (count === undefined) return
+  // Several losses may count as one fault.
+  const countMin = needed.filter((name) => !name.startsWith('pin')).length
+  const printed = count === 'no' ? 0 : Number(count)
+  if (printed < countMin || printed > necessary.length)
+    yield { name: 'the report miscounts the needed faults' }
+  const unneeded = entries.filter((name) => !necessary.includes(name))
+  if (!fails(scenario, removeEntries(plan, unneeded)))
+    yield { name: 'the plan needs more faults than the report says', detail: unneeded }
+}
+
+/** Shrinking may use only what the scenario allows. */
+export function* checkAllowedPlan(
+  { faults }: Specification,
+  scenario: Scenario,
+  { plan }: Explanation,
+): Alarms {
+  const run = runProperty(scenario, { plan, recordSent: true })
+  const pins = listPins(plan).filter(({ over }) => over === undefined)
+  const mayLose = mayCause(faults, 'loss') || mayCause(faults, 'crash')
+  const mayDelay = mayCause(faults, 'delay') || Boolean(scenario.network.bandwidth)
+  const mayDuplicate = mayCause(faults, 'duplicate')
+  const departures = {
+    'a loss': !mayLose && pins.some(({ arrivals }) => arrivals.length === 0),
+    'a duplicate': !mayDuplicate && pins.some(({ arrivals }) => arrivals.length > 1),
+    'a delay': !mayDelay && pins.some(({ arrivals }) => arrivals[0]! > latencyMax),
+    'a reordering':
+      scenario.network.order === 'fifo' && !mayCause(faults, 'delay') && isReordered(run),
+    'a fault after healAt': plan.faults.some(({ at }) => at > scenario.healAt!),
+  }
+  for (const [departure, occurs] of Object.entries(departures))
+    if (occurs) yield { name: `shrinking adds ${departure} that the scenario does not allow` }
+}
+
+function isReordered({ sent = [] }: Run): boolean {
+  const latestArrivals = new Map<string, number>()
+  return sent.some(({ from, to, at, arrivals: [delay] }) => {
+    if (delay === undefined) return false
+    const previous = latestArrivals.get(`${from} ${to}`) ?? 0
+    latestArrivals.set(`${from} ${to}`, at + delay)
+    return at + delay < previous
+  })
+}

@@ -1,0 +1,108 @@
+// Relations 1, 2, 4 and 5 for inline tests with HTTP calls.
+
+import fc from 'fast-check'
+import type { Plan } from 'lightcone'
+import { type SimulatedOptions, simulated } from 'lightcone/inline'
+import { expect, test } from 'vitest'
+import { readCorpus } from '../../src/corpus/corpus.ts'
+import { createCorpus } from '../testing/temporary-corpus.ts'
+import type { Version } from './generator/specification.ts'
+import { listCaseSeeds, requireNoAlarm } from './random-cases.ts'
+import type { Alarm } from './relations/alarm.ts'
+import {
+  buildInlineTest,
+  failureMessage,
+  type ServiceCase,
+  serviceFeatures,
+} from './services/inline-test.ts'
+import { services } from './services/services.ts'
+
+/** So few that it is the systematic runs that must find the bug. */
+const seeds = 3
+
+const serviceCases: fc.Arbitrary<ServiceCase> = fc.record({
+  service: fc.constantFrom(...(Object.keys(services) as ServiceCase['service'][])),
+  features: fc.subarray(serviceFeatures, { maxLength: 6 }),
+  depth: fc.integer({ min: 1, max: 3 }),
+})
+
+/** @throws Any error but the failure of the test's own check. */
+async function runTest(input: ServiceCase, version: Version, overrides: SimulatedOptions) {
+  const { options, body } = buildInlineTest(input, version)
+  try {
+    return { result: await simulated({ ...options, corpus: false, ...overrides }, body) }
+  } catch (error) {
+    const { message } = error as Error
+    if (!message.includes(failureMessage) || message.includes('Internal error')) throw error
+    return { report: message }
+  }
+}
+
+async function* checkRelations(input: ServiceCase): AsyncGenerator<Alarm> {
+  const fails = async (version: Version, options: SimulatedOptions) =>
+    (await runTest(input, version, { budget: 0, ...options })).report !== undefined
+  const { corpus } = createCorpus()
+  const { result, report: detail } = await runTest(input, 'bug', { seeds, corpus, save: true })
+  if (result !== undefined) {
+    const { callCoverage } = result
+    if (!callCoverage?.skipped.singleFaults)
+      yield { name: 'the bug passes, and no fault is said to be left out', detail: callCoverage }
+    return
+  }
+  const [saved] = readCorpus(corpus).saved
+  if (saved === undefined) {
+    yield { name: 'a failure is not saved', detail }
+    return
+  }
+  const { plan } = saved.failure
+  if (!(await fails('bug', { plan }))) yield { name: 'the printed plan does not fail', detail }
+  for (const index of plan.faults.keys()) {
+    const { until: _until, ...smaller }: Plan = { ...plan, faults: plan.faults.toSpliced(index, 1) }
+    if (await fails('bug', { plan: smaller }))
+      yield { name: 'the plan fails without a printed fault', detail }
+  }
+  if (!(await fails('bug', { replay: saved.path })))
+    yield { name: 'a saved failure passes the bug', detail }
+  const { report } = await runTest(input, 'fix', { seeds, corpus, save: false })
+  if (report !== undefined)
+    yield { name: 'the fix fails, in its saved failure or a new run', detail: report }
+}
+
+async function checkService(input: ServiceCase): Promise<Alarm[]> {
+  const alarms: Alarm[] = []
+  try {
+    for await (const alarm of checkRelations(input)) alarms.push(alarm)
+  } catch (error) {
+    alarms.push({ name: 'simulated throws', detail: (error as Error).stack })
+  }
+  return alarms
+}
+
+test.for(Object.keys(services) as ServiceCase['service'][])(
+  'the bug of %s fails without any feature',
+  { tags: 'slow' },
+  async (service) => {
+    const { report } = await runTest({ service, depth: 1, features: [] }, 'bug', {
+      seeds,
+      budget: 0,
+    })
+    expect(report).toContain(failureMessage)
+  },
+)
+
+const knownAlarm = 'the bug passes, and no fault is said to be left out'
+
+test('a later write to one path gets each fault after its effect', { tags: 'slow' }, async () => {
+  expect(await checkService({ service: 'documents', depth: 2, features: [] })).toMatchObject([
+    { name: knownAlarm },
+  ])
+})
+
+test.for(listCaseSeeds(20))(
+  'the service of seed %i raises no alarm',
+  { tags: 'slow', timeout: 0 },
+  (seed) =>
+    requireNoAlarm(serviceCases, seed, async (input) =>
+      (await checkService(input)).filter(({ name }) => input.depth === 1 || name !== knownAlarm),
+    ),
+)
