@@ -3,7 +3,7 @@
 // fails too. The plan is run without its faults, and then with nodes cut off for good. That is a sample
 // of all silences, so it can miss one that only several nodes together cause.
 //
-// Cutting off one node may also trigger the bug itself. That is taken to be so if the failure needs a
+// Cutting off nodes may also trigger the bug itself. That is taken to be so if the failure needs a
 // fault, and a partition as short as those that the scenario generates suffices: correct code has to
 // tolerate that one.
 
@@ -32,6 +32,11 @@ export interface SilenceOptions {
 /** Who is silent: all nodes, one client, one server, or all until the end of the whole run. */
 type Silence = 'network' | 'client' | 'server' | 'outage'
 
+interface Isolation {
+  readonly start: Micros
+  readonly silent: readonly NodeId[]
+}
+
 /** The most times from which all nodes are cut off. Three-phase commit needs one of its first five. */
 const startsMax = 16
 /** The most nodes of one kind that are cut off singly. */
@@ -47,6 +52,7 @@ export class SilenceTest {
   private readonly nodes: readonly NodeId[]
   private readonly stop: () => boolean
   private readonly results = new Map<Silence, boolean>()
+  private allowed: AllowedFaults | undefined
 
   /**
    * @param scenario The variant for the plan.
@@ -124,25 +130,39 @@ export class SilenceTest {
     const { sent = [] } = probes.simulate(this.createProbe(0, []), { recordSent: true }) ?? {}
     const times = sent.map(({ at }) => at).filter((time) => time < violation.at)
     const starts = sampleEvenly([...new Set([0, ...times])], startsMax)
-    return starts.some((start) => this.stop() || this.failsSooner(start, isolation))
+    return this.failsInAny(starts.map((start) => ({ start, silent: this.nodes })))
   }
 
   /** One node falls silent, from the start or from halfway. */
   private failsWithoutOneOf(nodes: readonly NodeId[]): boolean {
     const kinds = groupBy(nodes, (id) => this.scenario.nodes[id]!.kind)
-    let allowed: AllowedFaults | undefined
+    const sample = [...kinds.values()].flatMap((peers) => sampleEvenly(peers, nodesMax))
+    return this.failsInAny(
+      [0, this.halfway].flatMap((start) => sample.map((id) => ({ start, silent: [id] }))),
+    )
+  }
+
+  /** Whether one of the isolations causes the failure, and none shows that it triggers the bug. */
+  private failsInAny(isolations: readonly Isolation[]): boolean {
     let fails = false
-    for (const id of [...kinds.values()].flatMap((peers) => sampleEvenly(peers, nodesMax)))
-      for (const start of [0, this.halfway]) {
-        if (this.stop()) return true
-        if (!this.failsSooner(start, [isolate(id)])) continue
-        fails = true
-        allowed ??= new AllowedFaults(this.scenario)
-        const lasts = allowed.listTemplates('partition', id)[0]?.limits.outage.durationMax
-        if (lasts === undefined || this.findControlTime() < Infinity) return true
-        if (this.failsSooner(start, [isolate(id, lasts)])) return false
-      }
+    for (const isolation of isolations) {
+      if (this.stop()) return true
+      if (!this.failsSooner(isolation)) continue
+      const lasts = this.findLongestPartition(isolation.silent)
+      if (lasts === undefined || this.findControlTime() < Infinity) return true
+      if (this.failsSooner(isolation, lasts)) return false
+      fails = true
+    }
     return fails
+  }
+
+  /** For how long the scenario's generators may cut off these nodes, if they may. */
+  private findLongestPartition(silent: readonly NodeId[]): Micros | undefined {
+    const allowed = (this.allowed ??= new AllowedFaults(this.scenario))
+    const servers = silent.filter((id) => !this.isClient(id))
+    if (servers.length > 1 && allowed.deliveries.limitsPartitions) return undefined
+    const [template] = silent.flatMap((id) => allowed.listTemplates('partition', id))
+    return template?.limits.outage.durationMax
   }
 
   /** All messages are lost, or all servers are down, for as long as the plan runs. */
@@ -163,7 +183,8 @@ export class SilenceTest {
   }
 
   /** A bug that needs no fault also recurs beside a silence, so only an earlier failure counts. */
-  private failsSooner(start: Micros, faults: readonly Fault[]): boolean {
+  private failsSooner({ start, silent }: Isolation, lasts?: Micros): boolean {
+    const faults = silent.map((id) => isolate(id, lasts))
     const time = this.probes.failsAt(this.createProbe(start, faults))
     return time !== null && time < this.findControlTime()
   }
