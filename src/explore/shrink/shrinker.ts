@@ -16,7 +16,9 @@ import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import { type Pin, toPin } from '../../simulator/simulation/transport/pinned-network.ts'
 import { groupOperations, listScriptEntries } from '../explain/script.ts'
 import { listDatabases, listPrograms } from '../guided/allowed-faults.ts'
+import { getOriginalSeed } from '../guided/run-name.ts'
 import type { BestPlan, ShrinkContext } from './best-plan.ts'
+import { replaceDrifts } from './drift-replacement.ts'
 import { FaultNarrower } from './fault-narrowing.ts'
 import { findShrinks } from './generated-operations.ts'
 import {
@@ -57,6 +59,7 @@ export class Shrinker {
       do this.removeEntries()
       while (this.tryOtherSeeds())
     } while (
+      replaceDrifts(this.context, this.best) ||
       narrower.narrowFaults() ||
       this.operations.removeBeforeFaults() ||
       this.simplifyAndRemove()
@@ -133,7 +136,7 @@ export class Shrinker {
         if (
           this.best.accept({
             ...candidate(),
-            seed: `${this.context.original.plan.seed}~${attempt}`,
+            seed: `${getOriginalSeed(this.context.original.plan.seed)}~${attempt}`,
           })
         )
           return true
