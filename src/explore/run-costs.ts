@@ -18,6 +18,8 @@ export const runOverheads = {
   trial: 1_000,
   /** A systematic run, in events of real code. */
   systematic: 500,
+  /** A run with a period cut out. */
+  spliced: 100,
   /** A steered run or a slice, in events whose steps are named. */
   steered: 50,
 } as const

@@ -88,6 +88,7 @@ export class ScenarioLimits {
   private readonly scenario: Scenario
   /** Each client's shortest pause before an operation, in µs. Filled on demand. */
   private readonly thinkTimeMins = new Map<string, Micros>()
+  private readonly startTimeMins = new Map<string, Micros>()
   private readonly generators: FaultGenerator[]
   /** What the fault generators know about the scenario, such as its nodes. */
   private readonly context: FaultOutlook
@@ -158,6 +159,11 @@ export class ScenarioLimits {
       findThinkTimeMin(this.scenario, client),
     )
     return (getThinkTime(variant) ?? min) >= min
+  }
+
+  /** See {@link findStartTimeMin}. */
+  getStartTimeMin(client: string): Micros {
+    return getOrCreate(this.startTimeMins, client, () => findStartTimeMin(this.scenario, client))
   }
 
   /** Returns a network without randomness, which keeps the scenario's special links. */

@@ -1,8 +1,10 @@
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
+import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
+import { TimeCutter } from '../cuts/time-cutter.ts'
 import { addSteeringNote, readSteeringNote, type Steering } from '../steps/steering.ts'
 import { minimizeSteps } from '../steps/step-minimizer.ts'
 import { BestPlan, type ShrinkContext } from './best-plan.ts'
@@ -43,6 +45,8 @@ export interface ShrinkOptions {
   readonly stop?: () => boolean
   /** @internal Replaces `stop` while the steps of the run are minimized. */
   readonly stopSteering?: () => boolean
+  /** @internal Replaces `stop` while periods are cut out of the run. */
+  readonly stopCutting?: () => boolean
   /** @internal The plan comes from the model checker: fewer pins must not make its run longer. */
   readonly mustNotLengthen?: boolean | undefined
   /** Progress counters shared with a watchdog thread (see `SimulationOptions`). */
@@ -72,11 +76,13 @@ export class ShrinkSession {
   /** Removing the pins of a steered plan would only make its run longer again. */
   private readonly isAlreadyShrunk: boolean
   private steeringTrials = 0
+  private cuttingTrials = 0
+  private readonly violation: Violation
   private readonly options: ShrinkOptions
   private readonly context: ShrinkContext
   /** Only the count is retained, since the messages may be large. */
   private readonly messageCount: number
-  private readonly originalSize: PlanSize
+  readonly originalSize: PlanSize
   private best: BestPlan
 
   /** @throws UsageError when the plan does not violate the property. */
@@ -98,6 +104,7 @@ export class ShrinkSession {
     this.declared = declared
     this.options = options
     this.identity = identifyFailure(violation)
+    this.violation = violation
     this.messageCount = sent.length
     const size = this.measure(plan)
     // One trigger, such as `serviceFaults()`, may inject many faults.
@@ -120,7 +127,7 @@ export class ShrinkSession {
   }
 
   get trialCount(): number {
-    return this.context.trials.count + this.steeringTrials
+    return this.context.trials.count + this.steeringTrials + this.cuttingTrials
   }
 
   /** Number of faults, operations, and fixed message and timer delays in the current plan. */
@@ -143,6 +150,28 @@ export class ShrinkSession {
     this.best = new BestPlan(this.context, () => isSpent() || stop())
     new Shrinker(this.context, this.best).shrink()
     this.isDone = !this.best.isStopped && !stop()
+  }
+
+  /** The number of events up to the violation, with the original and with the current plan. */
+  get events(): { readonly original: number; readonly current: number } {
+    const { plan } = this.best
+    const { trials, original } = this.context
+    const current = plan === original.plan ? null : trials.findViolation(plan)
+    return { original: this.violation.event, current: (current ?? this.violation).event }
+  }
+
+  /** Returns the current plan with periods cut out of its run; `null` if none can go. */
+  cutTime(): Plan | null {
+    const { scenario, control, onImproved } = this.context
+    const { stop = () => false, stopCutting = stop, mustNotLengthen, vitals } = this.options
+    if (this.isAlreadyShrunk || mustNotLengthen || stopCutting()) return null
+    // A cut may lengthen a client's pause. This also excludes liveness and real code.
+    if (!control.silence.allowsWaiting()) return null
+    const options = { control, stop: stopCutting, vitals, onImproved }
+    const cutter = new TimeCutter(scenario, this.violation, options)
+    const plan = cutter.shorten(this.best.plan)
+    this.cuttingTrials += cutter.trialCount
+    return plan
   }
 
   getResult(): Shrunk {

@@ -2,10 +2,16 @@ import { sortBy, sumBy } from '../../simulator/data/collections.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
+import { recordSteps } from '../steps/record-steps.ts'
+import { printableSteps, sliceSteps } from '../steps/slice.ts'
+import { supportsSteps } from '../steps/step.ts'
 import { type ShrinkOptions, ShrinkSession, type Shrunk } from './shrink-session.ts'
+import { restrictToProperty } from './trial-runner.ts'
 
 export const shrinkOptionsSchema: is.Shape<ShrinkOptions> = {
   stop: is.callback(),
+  stopCutting: is.callback(),
   stopSteering: is.callback(),
   mustNotLengthen: is.anything,
   // Progress counters shared with a watchdog thread.
@@ -19,8 +25,8 @@ export const shrinkOptionsSchema: is.Shape<ShrinkOptions> = {
  * Minimizes a failing plan (the inputs of a run, as data). Removes faults, operations, nodes and
  * network randomness until no single removal keeps the property violated, then rounds the remaining
  * times within the ranges that the scenario declares. A thrown error keeps its type and its place
- * in the code. A long run of handler or generator nodes is then shortened, by losing or holding
- * back the messages that the failure does not need, as far as the scenario allows.
+ * in the code. A long run of handler or generator nodes is also shortened, as far as the scenario
+ * allows: periods are cut out, and messages that the failure does not need are lost or held back.
  * @throws UsageError if the plan does not violate the property.
  * @example
  * const run = simulate(lock, { seed: 7 })
@@ -34,25 +40,90 @@ export function shrink(
   options: ShrinkOptions = {},
 ): Shrunk {
   is.options<ShrinkOptions>(shrinkOptionsSchema)(options, 'shrink()')
-  // `others` supplies further failing plans, which may shrink further than this one.
-  const { others = () => [], stop = () => false } = options
-  const createSession = (candidate: Plan) =>
-    new ShrinkSession(scenario, candidate, property, options)
+  const sessions: ShrinkSession[] = []
+  const createSession = (candidate: Plan) => {
+    const session = new ShrinkSession(scenario, candidate, property, options)
+    sessions.push(session)
+    return session
+  }
   const primary = createSession(plan)
   primary.resume(firstRoundBudget)
-  const sessions =
-    // `scriptLength` counts the faults, operations and fixed delays that remain.
-    primary.scriptLength <= shortPlanLength
-      ? [primary]
-      : [
-          primary,
-          ...others(stop)
-            .map(createSession)
-            // Keep only the plans that fail in the same way.
-            .filter(({ identity }) => identity === primary.identity),
-        ]
-  const shrunk = selectBest(sessions).getResult()
+
+  const shrinkUncut = () => {
+    const { others = () => [], stop = () => false } = options
+    const rivals = primary.scriptLength <= shortPlanLength ? [] : others(stop).map(createSession)
+    const same = rivals.filter(({ identity }) => identity === primary.identity)
+    return selectBest([primary, ...same]).getResult()
+  }
+  // A cut plan is no rival of the others: those are ranked by their entries, and it has many pins.
+  const shrinkCut = (): Shrunk | null => {
+    let session = primary
+    // With fewer faults and operations, further periods can go.
+    for (let round = 0; round < cutRounds; round++) {
+      const cut = session.cutTime()
+      if (cut === null) break
+      session = createSession(cut)
+      session.resume(firstRoundBudget)
+      if (session.events.current <= longRunEvents) break
+    }
+    if (session === primary) return null
+    session.resume()
+    return { ...session.getResult(), from: plan, before: primary.originalSize }
+  }
+
+  const measure = (result: Shrunk) => measureSlice(scenario, result, options)
+  const shrunk = selectShorter(shrinkFirstWay(primary.events, shrinkUncut, shrinkCut), measure)
   return { ...shrunk, trials: sumBy(sessions, ({ trialCount }) => trialCount) }
+}
+
+/** Periods are cut only out of a run with more events than this. */
+const longRunEvents = 250
+/** How often cutting alternates with the other passes. */
+const cutRounds = 3
+/** The uncut plan is given up if its run is this many times longer than the result of cutting. */
+const hopelessRatio = 15
+/** The work for a slice that is only measured, in events. */
+const sliceBudget = 100_000
+
+/** A shrunk plan, and the other way to shrink the failure, if that is worth trying. */
+interface Attempt {
+  readonly first: Shrunk
+  readonly fallback?: () => Shrunk | null
+}
+
+/** Shrinks in the more promising way. A run that was cut may still shrink less far than the original. */
+function shrinkFirstWay(
+  events: ShrinkSession['events'],
+  shrinkUncut: () => Shrunk,
+  shrinkCut: () => Shrunk | null,
+): Attempt {
+  if (events.current <= longRunEvents)
+    return { first: shrinkUncut(), ...(events.original > longRunEvents && { fallback: shrinkCut }) }
+  const cut = shrinkCut()
+  if (cut === null) return { first: shrinkUncut() }
+  const isHopeless = events.current >= hopelessRatio * cut.run.events
+  return { first: cut, ...(!isHopeless && { fallback: shrinkUncut }) }
+}
+
+/** Takes the fallback if the first result does not fit into a report, and the fallback's is shorter. */
+function selectShorter({ first, fallback }: Attempt, measure: (result: Shrunk) => number): Shrunk {
+  const length = fallback ? measure(first) : 0
+  const second = length > printableSteps ? fallback?.() : null
+  return second && measure(second) < length ? second : first
+}
+
+/** Counts the steps that a report needs. Up to `printableSteps`, the result is an upper bound. */
+function measureSlice(
+  declared: Scenario,
+  { plan, property, run }: Shrunk,
+  { stop = () => false, stopSteering = stop, vitals }: ShrinkOptions,
+): number {
+  const scenario = restrictToProperty(selectVariant(declared, plan), property)
+  if (run.events <= printableSteps || !supportsSteps(scenario)) return run.events
+  const recorded = recordSteps(scenario, plan, vitals)
+  const limits = { budget: sliceBudget, lengthGoal: printableSteps, stop: stopSteering, vitals }
+  const slice = recorded && sliceSteps(scenario, recorded, { ...limits, isPrinted: true })
+  return slice?.length ?? run.events
 }
 
 /** If the plan shrinks to this many faults, operations and fixed delays, no other plans are tried. */

@@ -29,6 +29,9 @@ import { SliceRun } from './slice-run.ts'
 import { dependsOnEnd, type Step, toStepKey } from './step.ts'
 import { hasSameEffects, type StepEffects } from './step-effects.ts'
 
+/** A report has room for a slice of this many steps beside its faults. */
+export const printableSteps = 80
+
 export interface SliceOptions {
   /** The most work, in events. If it runs out, the slice is sufficient but not minimal. */
   readonly budget: number
@@ -39,6 +42,8 @@ export interface SliceOptions {
    * steps that keep a timer from preventing the failure stay.
    */
   readonly isPrinted?: boolean
+  /** The search ends once no more than this many steps remain. */
+  readonly lengthGoal?: number
   /** The test for this failure, if the caller has one. */
   readonly silence?: SilenceTest
   readonly stop?: () => boolean
@@ -59,7 +64,15 @@ type OtherTimers = 'none' | 'recorded' | 'recorded and fixed' | 'prevented'
 export function sliceSteps(
   scenario: Scenario,
   recorded: RecordedSteps,
-  { budget, silence, stop, vitals, readFields = [], isPrinted = false }: SliceOptions,
+  {
+    budget,
+    lengthGoal = 0,
+    silence,
+    stop,
+    vitals,
+    readFields = [],
+    isPrinted = false,
+  }: SliceOptions,
 ): readonly Step[] | null {
   const [violation] = recorded.run.violations
   if (violation === undefined || dependsOnEnd(scenario, violation)) return null
@@ -84,7 +97,10 @@ export function sliceSteps(
     else rejected.add(key)
     return slice === taken
   }
-  const isStopped = () => checker.cost * getSteeredEventCost(scenario) > budget || stop?.() === true
+  const isStopped = () =>
+    slice.length <= lengthGoal ||
+    checker.cost * getSteeredEventCost(scenario) > budget ||
+    stop?.() === true
   const list = () => slice.filter(({ kind }) => kind !== 'boot')
   // A step whose messages are needed is needed too, so only the others are tried.
   const listLeaves = () => {

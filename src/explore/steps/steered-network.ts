@@ -8,7 +8,7 @@ import { entryKinds } from '../../simulator/simulation/loop/event-list.ts'
 import type { Simulation } from '../../simulator/simulation/simulation.ts'
 import type { Pin } from '../../simulator/simulation/transport/pinned-network.ts'
 import type { OutageLimiter } from '../guided/outage-limiter.ts'
-import type { Allowance, SteeringLimits } from './steering-limits.ts'
+import { type Allowance, allowsArrivals, type SteeringLimits } from './steering-limits.ts'
 import type { Step } from './step.ts'
 import type { TrackedMessage } from './step-tracker.ts'
 
@@ -31,6 +31,8 @@ export interface DeliveryGoal {
   readonly steps: readonly Step[]
   /** Whether those keep their times. Otherwise the message waits for them as long as it may. */
   readonly keepsTimes: boolean
+  /** Its delays on the link. Those of its steps also include what a fault has added. */
+  readonly recordedArrivals: readonly Micros[] | undefined
   /** Whether it may be lost or late. */
   readonly mayDisturb: boolean
 }
@@ -152,11 +154,18 @@ export class SteeredNetwork {
 
 function chooseArrivals(
   { allowance, latency, sentAt, isFaulted }: Transit,
-  { steps, keepsTimes, mayDisturb }: DeliveryGoal,
+  { steps, keepsTimes, recordedArrivals = [], mayDisturb }: DeliveryGoal,
 ): Micros[] {
   const { link, canLose, delayMax, copyDelayMax } = allowance
   if (steps.length === 0 && mayDisturb) return canLose ? [] : [delayMax]
-  if (steps.length === 0 || isFaulted) return [latency]
+  if (steps.length === 0) return [latency]
+  if (isFaulted) {
+    const isPlain = recordedArrivals.length === 1 && recordedArrivals[0]! <= link.latencyMax
+    const mayRepeat = isPlain || (mayDisturb && recordedArrivals.length > 0)
+    return mayRepeat && allowsArrivals(allowance, recordedArrivals)
+      ? [...recordedArrivals]
+      : [latency]
+  }
   if (!mayDisturb && steps[0]!.delay > link.latencyMax) return [latency]
   const copies = mayDisturb && copyDelayMax >= 0 ? steps : steps.slice(0, 1)
   const firstDelayMax = mayDisturb ? delayMax : link.latencyMax

@@ -175,6 +175,7 @@ export class SteeredRun {
     const { timing, mayDisturb, until } = this.options
     return this.network.depart(input, {
       steps: this.isListOver ? [] : (this.stepsByKey.get(input.key) ?? []),
+      recordedArrivals: this.list.sent?.get(input.key)?.arrivals,
       keepsTimes: timing === 'recorded',
       mayDisturb: (!this.isListOver || until !== undefined) && (mayDisturb?.(input) ?? true),
     })

@@ -44,6 +44,16 @@ export interface Allowance {
   use(arrivals: readonly Micros[]): void
 }
 
+/** Whether a message may have these delays, one for each copy. */
+export function allowsArrivals(
+  { link, canLose, delayMax, copyDelayMax }: Allowance,
+  arrivals: readonly Micros[],
+): boolean {
+  const isInTime = (delay: Micros, copy: number) =>
+    delay >= link.latencyMin && delay <= (copy === 0 ? delayMax : copyDelayMax)
+  return arrivals.length === 0 ? canLose : arrivals.every(isInTime)
+}
+
 /** The range of a link's latency without faults. An unbounded one ends at a high percentile. */
 export function getLatencyBounds(
   scenario: Scenario,
@@ -208,11 +218,8 @@ export class SteeringLimits {
     const pins = new Map(plan.network?.pins.map((pin) => [formatPinKey(pin), pin]))
     return sent!.every((each) => {
       const allowance = this.getAllowance(outages, each, each.message.type, each.at)
-      const { link, canLose, delayMax, copyDelayMax } = allowance
-      const arrivals = pins.get(formatPinKey(each))?.arrivals ?? [link.latencyMin]
-      const isInTime = (delay: Micros, copy: number) =>
-        delay >= link.latencyMin && delay <= (copy === 0 ? delayMax : copyDelayMax)
-      if (arrivals.length === 0 ? !canLose : !arrivals.every(isInTime)) return false
+      const arrivals = pins.get(formatPinKey(each))?.arrivals ?? [allowance.link.latencyMin]
+      if (!allowsArrivals(allowance, arrivals)) return false
       allowance.use(arrivals)
       return true
     })

@@ -12,6 +12,7 @@ import { type Pin, toPin } from '../../simulator/simulation/transport/pinned-net
 import { getSteeredEventCost } from '../run-costs.ts'
 import { findShrinks } from '../shrink/generated-operations.ts'
 import { minimize } from '../shrink/minimize.ts'
+import { fewEntriesMax } from '../shrink/plan-size.ts'
 import { ScenarioLimits } from '../shrink/scenario-limits.ts'
 import { SilenceTest } from '../shrink/silence.ts'
 import { restrictToProperty } from '../shrink/trial-runner.ts'
@@ -24,7 +25,7 @@ import {
 } from './reduce-steps.ts'
 import { removeReplaceableEntries } from './replaceable-entries.ts'
 import { ShortestRun, type StepWork } from './shortest-run.ts'
-import { sliceSteps } from './slice.ts'
+import { printableSteps, sliceSteps } from './slice.ts'
 import {
   listEarlierStarts,
   listFaultRemovals,
@@ -53,6 +54,8 @@ const readablePinCount = 3
 const sliceBudget = 30_000
 /** Steering is kept only if at most this fraction of the steps remains, or the inputs are smaller. */
 const remainingFractionMax = 0.8
+/** A needed fault is as hard to read as this many steps. */
+const stepsPerFault = 2
 /** Another round follows only if less than this fraction of the steps remains. */
 const progressFraction = 0.95
 /** Each removed step adds to the budget, so that work goes where it has an effect. In events. */
@@ -106,6 +109,10 @@ export function minimizeSteps(
   if (!isWorthwhile) minimizer.best.current = retimed
   minimizer.removePins()
   const steering = toSteering(removeReplaceableEntries(minimizer.best, options))
+  // Each pin that the failure now needs has to be understood too.
+  const neededPins = [...steering.necessary].filter((name) => name.startsWith('pin')).length
+  const addsManyFaults = isPlain && isLong && length <= printableSteps && neededPins > fewEntriesMax
+  if (addsManyFaults && measure(shortest) + stepsPerFault * neededPins > length) return null
   return { plan: minimizer.best.current.plan, steering, trials: minimizer.work.trials }
 }
 

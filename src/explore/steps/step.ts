@@ -45,6 +45,8 @@ export interface StepList {
   readonly steps: readonly Step[]
   /** The messages that were overdue when the run ended. */
   readonly losses: readonly StepName[]
+  /** By `toStepKey`, the delays of messages before any fault added to them. They are not saved. */
+  readonly sent?: ReadonlyMap<string, { readonly arrivals: readonly Micros[] }>
 }
 
 /** Returns a key for a name. The copies of a duplicated message share it. */

@@ -42,6 +42,8 @@ interface Phase {
 }
 
 const shrinking: Phase = { endsAt: 0.6, work: 4_000_000, runsMin: 300 }
+/** Cutting limits its own work, and leaves time to shrink its result. */
+const cutting: Phase = { endsAt: 0.4, work: Infinity, runsMin: 0 }
 /** The minimizer of steps limits its own work. */
 const steering: Phase = { endsAt: 0.75, work: Infinity, runsMin: 0 }
 const analysis: Phase = { endsAt: 0.85, work: 2_000_000, runsMin: 60 }
@@ -70,6 +72,7 @@ export function explainWithinBudget(
     return () => isOver(Atomics.exchange(vitals, watchdogLayout.eventsOffset, 0))
   }
   const isShrinkingOver = createLimit(shrinking)
+  const isCuttingOver = createLimit(cutting)
   const isSteeringOver = createLimit(steering)
   const isAnalysisOver = createLimit(analysis)
   const isSlicingOver = createLimit(slicing)
@@ -85,6 +88,7 @@ export function explainWithinBudget(
       },
       readLine: readSourceLine,
       stop: () => isShrinkingOver() || options.isInterrupted?.() === true,
+      stopCutting: () => isCuttingOver() || options.isInterrupted?.() === true,
       stopSteering: () => isSteeringOver() || options.isInterrupted?.() === true,
       stopAnalysis: () => {
         options.onAnalysisStep?.()
