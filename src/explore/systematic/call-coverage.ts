@@ -1,7 +1,7 @@
-import { sortBy } from '../../simulator/data/collections.ts'
+import { fromKeys, sortBy } from '../../simulator/data/collections.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import type { ServiceFaultKind } from '../../simulator/faults/service-faults.ts'
-import { pluralize } from '../../simulator/kernel/number-format.ts'
+import { formatCount, pluralize } from '../../simulator/kernel/number-format.ts'
 import { isDenseSeed } from '../../simulator/simulation/scenario/dense-runs.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 
@@ -17,6 +17,15 @@ export interface CallCoverage {
   readonly pairs: number
   /** What the budget left out. `calls` are those that got no fault at all. */
   readonly skipped: Pick<CallCoverage, 'calls' | 'singleFaults' | 'pairs'>
+  /**
+   * The single faults that the scenario allows at the calls of the run without faults: the sum of
+   * `singleFaults`, `inconclusiveFaults`, `skipped.singleFaults` and `omittedFaults`. Absent if none.
+   */
+  readonly possibleFaults?: number
+  /** The single faults that took no effect, or whose run did not pass. Absent if none. */
+  readonly inconclusiveFaults?: number
+  /** The single faults at repeated calls that no budget would try. Absent if none. */
+  readonly omittedFaults?: number
   /** How many repetitions of calls, such as polls, no budget would fail. Absent if none. */
   readonly omittedRepeats?: number
   /** The kinds that apply to some call, but are off without the option `include`. Absent if none. */
@@ -26,6 +35,19 @@ export interface CallCoverage {
 }
 
 export type FaultCounts = CallCoverage['skipped']
+
+const optionalCounts = [
+  'possibleFaults',
+  'inconclusiveFaults',
+  'omittedFaults',
+  'omittedRepeats',
+] as const
+
+type OptionalCounts = Pick<CallCoverage, (typeof optionalCounts)[number]>
+
+export function omitZeros(counts: OptionalCounts): OptionalCounts {
+  return Object.fromEntries(Object.entries(counts).filter(([, count]) => count > 0))
+}
 
 function unite<Item>(a: readonly Item[] = [], b: readonly Item[] = []): Item[] {
   return [...new Set([...a, ...b])]
@@ -43,22 +65,26 @@ export function addFaultCounts(a: FaultCounts, b: FaultCounts): FaultCounts {
 export function addCallCoverage(a: CallCoverage, b: CallCoverage): CallCoverage {
   const survived = addFaultCounts(a, b)
   const skipped = addFaultCounts(a.skipped, b.skipped)
-  const omittedRepeats = (a.omittedRepeats ?? 0) + (b.omittedRepeats ?? 0)
   const unusedKinds = unite(a.unusedKinds, b.unusedKinds)
   return {
     runs: a.runs + b.runs,
     ...survived,
     skipped: { ...skipped, calls: skipped.calls.filter((call) => !survived.calls.includes(call)) },
-    ...(omittedRepeats > 0 && { omittedRepeats }),
+    ...omitZeros(fromKeys(optionalCounts, (key) => (a[key] ?? 0) + (b[key] ?? 0))),
     ...(unusedKinds.length > 0 && { unusedKinds }),
   }
 }
 
-/** Adds up the shards of one workload. Their common run without faults counts once. */
+/** Adds up the shards of one workload. The run without faults and the omitted faults count once. */
 export function mergeShardCoverage(shards: readonly CallCoverage[]): CallCoverage {
-  const sum = shards.reduce((total, { omittedRepeats: _, runs, ...shard }) =>
-    addCallCoverage(total, { ...shard, runs: runs - 1 }),
-  )
+  const sum = shards.reduce((total, shard) => {
+    const { runs, possibleFaults = 0, omittedFaults = 0, omittedRepeats: _, ...own } = shard
+    return addCallCoverage(total, {
+      ...own,
+      runs: runs - 1,
+      possibleFaults: possibleFaults - omittedFaults,
+    })
+  })
   // The calls were dealt out in turn.
   const dealt = sortBy(
     shards.flatMap(({ calls }) => [...calls.entries()]),
@@ -75,11 +101,28 @@ export function formatCallCoverage(coverage: CallCoverage): string {
   const sentences = [
     `${pluralize(calls.length, 'call')} survived ${formatFaultCounts(coverage)}.`,
     denseRuns && `${pluralize(denseRuns, 'dense run')} passed.`,
+    formatRemainder(coverage),
     skipped.singleFaults + skipped.pairs > 0 && formatSkipped(skipped),
     omittedRepeats && `${pluralize(omittedRepeats, 'repeated call')} got no fault.`,
     unusedKinds && `Not included: ${unusedKinds.join(', ')}.`,
   ]
   return sentences.filter(Boolean).join(' ')
+}
+
+/** Accounts for the single faults that no call survived. Returns `''` if there are none. */
+function formatRemainder(coverage: CallCoverage): string {
+  const { possibleFaults, inconclusiveFaults, omittedFaults = 0, skipped } = coverage
+  const leftOut = omittedFaults + skipped.singleFaults
+  const formatSubject = (count: number) => `${formatCount(count)} ${count === 1 ? 'was' : 'were'}`
+  const portion = omittedFaults === leftOut ? '' : `, ${formatCount(omittedFaults)} of them`
+  const reason = omittedFaults > 0 ? `${portion} because repeated calls get fewer` : ''
+  const clauses = [
+    inconclusiveFaults && `${formatSubject(inconclusiveFaults)} inconclusive`,
+    leftOut > 0 && `${formatSubject(leftOut)} left out${reason}`,
+  ].filter(Boolean)
+  // The parts that older releases wrote have no total.
+  if (possibleFaults === undefined || clauses.length === 0) return ''
+  return `Of ${pluralize(possibleFaults, 'possible single fault')}, ${clauses.join(' and ')}.`
 }
 
 function formatSkipped(skipped: FaultCounts): string {
@@ -89,7 +132,9 @@ function formatSkipped(skipped: FaultCounts): string {
     names.length === 0
       ? ''
       : `; ${pluralize(skipped.calls.length, 'call')} got no fault (${names.join(', ')})`
-  return `The budget, which grows with the seeds, left out ${formatFaultCounts(skipped)}${untested}.`
+  const counts =
+    skipped.singleFaults > 0 ? formatFaultCounts(skipped) : pluralize(skipped.pairs, 'pair')
+  return `The budget, which grows with the seeds, left out ${counts}${untested}.`
 }
 
 function formatFaultCounts({ singleFaults, pairs }: FaultCounts): string {

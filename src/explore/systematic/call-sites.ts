@@ -12,13 +12,24 @@ const orderedSitesMax = 8
 /** The fractional parts of its multiples are evenly spread. */
 const goldenRatio = (1 + Math.sqrt(5)) / 2
 
-/** JSON-RPC, GraphQL and similar APIs have one path, and name the operation in the body. */
-const operationPattern = /"(?:method|operationName|action)"\s*:\s*"([^"\\]+)"/
+/** Many APIs have one path, and name the operation elsewhere in the request. */
+const operationPatterns = [
+  // The JSON protocol of AWS, as in `X-Amz-Target: DynamoDB_20120810.PutItem`, and SOAP.
+  /\r\n(?:x-amz-target|soapaction):[^\r]*?([\w-]+)"?[ \t]*\r\n/i,
+  // The query protocol of AWS.
+  /[?&\n]Action=(\w+)/,
+]
+
+/** JSON-RPC, GraphQL and similar APIs. Such a key may also hold the application's data. */
+const operationKeyPattern = /"(?:method|operationName|action)"\s*:\s*"([^"\\]+)"/
+
+/** This many later writes of a site get every kind of fault. More are probably a timer's. */
+const laterWritesMax = 100
 
 const readPattern = /^(?:[HM]?GET|HGETALL|HEAD|EXISTS|PING|select from|begin|start)\b/
 
 /** `api1` and `api2` count as one node. */
-export function identifyLink({ from, to }: Call): string {
+export function identifyLink({ from, to }: Pick<Call, 'from' | 'to'>): string {
   return `${from} ${to}`.replace(/\d+/g, '')
 }
 
@@ -40,7 +51,12 @@ export function formatSite(call: Call): string {
 }
 
 function findOperation({ protocol, request }: Call): string {
-  return protocol === 'http' ? maskIds(operationPattern.exec(request.bytes)?.[1] ?? '') : ''
+  if (protocol !== 'http') return ''
+  for (const pattern of operationPatterns) {
+    const operation = pattern.exec(request.bytes)?.[1]
+    if (operation !== undefined) return operation
+  }
+  return maskIds(operationKeyPattern.exec(request.bytes)?.[1] ?? '')
 }
 
 /** Whether a call probably changes nothing, so that fewer of its failures matter. */
@@ -77,6 +93,16 @@ export function listWorkload(calls: readonly Call[], scenario: Scenario): Call[]
   const own = calls.filter((call) => getLayer(call) === 0)
   const start = own.findIndex((call) => isFromClient(call, scenario) && hasSucceeded(call))
   return own.filter((call, index) => index >= start || isFromClient(call, scenario))
+}
+
+/** Lists the writes after the first of each site. Sites take turns, so none holds up the others. */
+export function listLaterWrites(sites: ReadonlyMap<string, readonly Call[]>): Call[] {
+  const isWrite = (call: Call) =>
+    (call.expectsReply || call.protocol === 'file') && getLayer(call) === 0 && !isRead(call)
+  const entries = [...sites.values()].flatMap(([, ...later]) => [
+    ...later.filter(isWrite).slice(0, laterWritesMax).entries(),
+  ])
+  return sortBy(entries, ([turn]) => turn).map(([, call]) => call)
 }
 
 /** Orders many calls so that every prefix covers the whole run, and differently for each `offset`. */

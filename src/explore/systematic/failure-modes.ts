@@ -1,4 +1,4 @@
-import { sortBy } from '../../simulator/data/collections.ts'
+import { groupBy, sortBy } from '../../simulator/data/collections.ts'
 import type { CallFaultKind } from '../../simulator/faults/service-faults.ts'
 import { type RankedMode, serviceKinds } from '../../simulator/simulation/calls/service-kinds.ts'
 
@@ -30,3 +30,41 @@ export const raceModes: readonly RankedMode[] = delayModes.filter(
 )
 
 export const firstModes: readonly RankedMode[] = failureModes.filter(({ rank }) => rank === 1)
+
+const modesByKind = groupBy(failureModes, ({ kind }) => kind)
+
+/** Returns the rank of a kind's likeliest mode. */
+export function getKindRank(kind: CallFaultKind): number {
+  return modesByKind.get(kind)![0]!.rank
+}
+
+/**
+ * The faults that follow a write's effect. A later write gets the first mode of each list that it
+ * allows. There is a list for each kind, and two more for `kill`.
+ * Brief delays and truncations are absent, because the caller may still learn the result.
+ */
+export const afterEffectModes: readonly (readonly RankedMode[])[] = [
+  ...[...modesByKind.values()].map((modes) =>
+    sortBy(
+      modes.filter(
+        (mode) => mode.phase === 'reply' && !mode.truncates && !raceModes.includes(mode),
+      ),
+      ({ losesUnsynced }) => Number(!losesUnsynced),
+    ),
+  ),
+  // The caller forgets that it has sent the write.
+  firstModes.filter(({ kind }) => kind === 'kill'),
+  // The callee forgets a write that it has acknowledged.
+  modesByKind.get('kill')!.filter(({ phase, before }) => phase === 'reply' && !before),
+]
+
+/**
+ * These are repeated after the recovery from them: the basic modes, and each kind's likeliest for the
+ * caller and for the callee. A delay needs no recovery.
+ */
+export const outageModes: readonly RankedMode[] = [
+  ...groupBy(
+    failureModes.filter(({ kind, truncates }) => kind !== 'delay' && !truncates),
+    ({ kind, target }) => `${kind} ${target}`,
+  ).values(),
+].flatMap((modes) => modes.filter((mode, index) => index === 0 || basicModes.includes(mode)))

@@ -11,6 +11,7 @@ import {
   isServiceFaults,
 } from '../../simulator/faults/service-faults.ts'
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
+import { assert } from '../../simulator/kernel/errors.ts'
 import { ServiceModel } from '../../simulator/simulation/calls/service-model.ts'
 import { createPlanWithout, type Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -20,11 +21,12 @@ import type { Call } from '../../simulator/trace/calls/call.ts'
 import { formatSystematicSeed } from '../guided/run-name.ts'
 import { runOverheads } from '../run-costs.ts'
 import type { Shard } from '../shard.ts'
-import { addFaultCounts, type CallCoverage, type FaultCounts } from './call-coverage.ts'
+import { addFaultCounts, type CallCoverage, type FaultCounts, omitZeros } from './call-coverage.ts'
 import { describeFailedBaseline, describeUntestedCalls } from './call-diagnostics.ts'
 import { ChaosModel } from './chaos-model.ts'
 import { failureModes } from './failure-modes.ts'
-import { type Trial, TrialPlanner } from './trial-planner.ts'
+import { TrialBudget } from './trial-budget.ts'
+import { isSupplementary, type Trial, TrialPlanner } from './trial-planner.ts'
 import type { QueueState } from './trial-queue.ts'
 
 /** `serviceFaults()` gets a budget of this many runs without faults, and more for each seed. */
@@ -81,6 +83,8 @@ export class SystematicSearch {
   private tried = new Set<string>()
   private survived = summarizeTrials([])
   private runCount = 0
+  private triedSingles = 0
+  private singlesOfOtherShards = 0
 
   /**
    * @param number Selects the seed of all runs.
@@ -119,7 +123,7 @@ export class SystematicSearch {
     if (this.hasFailed) return
     this.baselineCalls = listOpenCalls(baseline)
     planner.addSingleFaults(this.baselineCalls)
-    if (shard !== undefined) planner.queue.keepShard(shard)
+    if (shard !== undefined) this.singlesOfOtherShards = planner.queue.keepShard(shard)
     if (resumeFrom !== undefined) this.resume(resumeFrom)
     if (seedCount < Infinity)
       this.denseBudget = getDenseRunsPerSeed(this.scenario) * seedCount * measureCost(baseline)
@@ -127,10 +131,13 @@ export class SystematicSearch {
     const budgetInRuns = this.isService
       ? serviceRunsMin + siteRuns + serviceRunsPerSeed * seedCount
       : chaosRunsPerSeed * seedCount
-    for (
-      let budget = budgetInRuns * measureCost(baseline) - this.denseBudget;
-      budget > 0 || ignoresBudget;
-    ) {
+    const baselineCost = measureCost(baseline)
+    const budget = new TrialBudget(
+      budgetInRuns * baselineCost - this.denseBudget,
+      baselineCost,
+      seedCount,
+    )
+    while (ignoresBudget || budget.allowsTrial(planner.queue.hasOnlySupplements)) {
       const trial = planner.queue.take()
       if (trial === undefined) return
       const faults = trial.parent ? [trial.parent.fault, trial.fault] : [trial.fault]
@@ -142,7 +149,8 @@ export class SystematicSearch {
         }),
         faults: [...faults.map((fault) => ({ at: 0, fault })), ...base.faults],
       })
-      budget -= measureCost(run)
+      budget.charge(measureCost(run), isSupplementary(trial))
+      if (trial.parent === null) this.triedSingles++
       this.runCount++
       this.markTried(trial)
       this.hasFailed ||= run.verdict === 'violated'
@@ -174,7 +182,7 @@ export class SystematicSearch {
     const { planner } = this
     for (const trial of planner.queue.postpone(postponed)) this.markTried(trial)
     if (state === undefined) return
-    planner.queue.restore(state.queue)
+    this.triedSingles = planner.queue.restore(state.queue)
     planner.knownSites = new Set(state.knownSites)
     this.triedSites = new Set(state.triedSites)
     this.tried = new Set(state.tried)
@@ -189,13 +197,20 @@ export class SystematicSearch {
 
   get coverage(): CallCoverage {
     const skipped = summarizeTrials(this.planner.queue.listRemaining())
-    const { omittedCount } = this.planner
+    const totals = this.planner.countFaults(this.baselineCalls)
+    const { omittedFaults, omittedRepeats } = totals
+    const possibleFaults = totals.possibleFaults - this.singlesOfOtherShards
+    assert(
+      this.triedSingles + skipped.singleFaults + omittedFaults === possibleFaults,
+      'every possible single fault is either tried or counted as left out',
+    )
+    const inconclusiveFaults = this.triedSingles - this.survived.singleFaults
     const unusedKinds = this.listUnusedKinds()
     return {
       runs: this.runCount,
       ...this.survived,
       skipped: { ...skipped, calls: skipped.calls.filter((label) => !this.tried.has(label)) },
-      ...(omittedCount > 0 && { omittedRepeats: omittedCount }),
+      ...omitZeros({ possibleFaults, inconclusiveFaults, omittedFaults, omittedRepeats }),
       ...(unusedKinds.length > 0 && { unusedKinds }),
     }
   }

@@ -2,7 +2,7 @@
 // one fault, and every link gets every kind of fault, before any gets many.
 
 import { increment, sortBy } from '../../simulator/data/collections.ts'
-import { atCall, getActionSpan, isNodeAction } from '../../simulator/faults/call-fault.ts'
+import { getActionSpan, isNodeAction } from '../../simulator/faults/call-fault.ts'
 import type { CallFault } from '../../simulator/faults/fault.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { type RankedMode, rareRank } from '../../simulator/simulation/calls/service-kinds.ts'
@@ -20,11 +20,28 @@ import {
   isDatabaseCall,
   isFromClient,
   isRead,
+  listLaterWrites,
   listWorkload,
   spreadOverRun,
 } from './call-sites.ts'
-import { basicModes, failureModes, firstModes, lossModes, raceModes } from './failure-modes.ts'
-import { TrialQueue } from './trial-queue.ts'
+import {
+  afterEffectModes,
+  basicModes,
+  failureModes,
+  firstModes,
+  getKindRank,
+  lossModes,
+  outageModes,
+  raceModes,
+} from './failure-modes.ts'
+import {
+  countPossibleFaults,
+  type FaultTotals,
+  listPossibleFaults,
+  type PossibleFault,
+} from './possible-faults.ts'
+import { findRecovery } from './recovery.ts'
+import { supplementaryPools, TrialQueue } from './trial-queue.ts'
 
 /** Why a call is failed, if it is not the workload's first of a site. `rank` multiplies the mode's. */
 const stages = {
@@ -35,6 +52,8 @@ const stages = {
   middle: { pool: 'repeats', rank: 1.5 },
   /** A later call of a site, during which other calls are in flight than before. */
   overlap: { pool: 'overlaps', rank: 1 },
+  /** A later write of a site, once it has taken effect. */
+  laterWrite: { pool: 'writes', rank: 1 },
   /** A site that only a fault reveals. */
   recovery: { pool: 'pairs', rank: 1.5 },
   /** The first call of a node after its restart. */
@@ -45,6 +64,10 @@ const stages = {
   reconnection: { pool: 'pairs', rank: 2.5 },
   /** Any other site that follows a lost request or reply. */
   following: { pool: 'pairs', rank: 5 },
+  /** The same fault again, at the call that would have completed the recovery. */
+  duringRecovery: { pool: 'outages', rank: 2 },
+  /** The same fault again, at the first call after the recovery. */
+  afterRecovery: { pool: 'outages', rank: 1 },
 } as const
 
 export interface Trial {
@@ -80,8 +103,6 @@ export class TrialPlanner {
   readonly queue = new TrialQueue<Trial>()
   /** The workload's sites to which some fault applies, with their texts. */
   readonly workloadSites = new Map<string, string>()
-  /** The number of repeated calls, such as polls, for which no trial is planned. */
-  omittedCount = 0
   /** The sites that have trials, so that a call of theirs is not taken for recovery. */
   knownSites = new Set<string>()
   private readonly scenario: Scenario
@@ -104,9 +125,8 @@ export class TrialPlanner {
     for (const [index, mode] of failureModes.entries())
       for (const call of spreadOverRun(listFirstCalls(otherSites), index))
         this.addTrials('startUp', call, [mode])
-    const overlapping = new Set<Call>()
     for (const call of listOverlappingCalls([...workloadSites.values()]))
-      if (this.addTrials('overlap', call, raceModes)) overlapping.add(call)
+      this.addTrials('overlap', call, raceModes)
     const sites = sortBy(workloadSites, ([, [first]]) => Number(isRead(first!)))
     for (const [site, [, ...later]] of [...sites, ...otherSites]) {
       this.knownSites.add(site)
@@ -114,20 +134,31 @@ export class TrialPlanner {
       for (const call of later.slice(0, -1).slice(0, middleCallsMax))
         this.addTrials('middle', call, basicModes)
     }
-    for (const [site, [, ...later]] of sites)
-      for (const call of later.slice(middleCallsMax, -1)) {
-        const isPlanned = this.addRepeatedWrite(call) || overlapping.has(call)
-        if (!isPlanned && this.workloadSites.has(site)) this.omittedCount++
-      }
+    for (const [, [, ...later]] of sites)
+      for (const call of later.slice(middleCallsMax, -1)) this.addRepeatedWrite(call)
+    for (const call of [workloadSites, otherSites].flatMap(listLaterWrites))
+      this.addFaultsAfterEffect(call)
+  }
+
+  /** @param calls Those that `addSingleFaults` was given. */
+  countFaults(calls: readonly Call[]): FaultTotals {
+    return countPossibleFaults(this.models, calls, this.knownTrials)
   }
 
   /**
    * @param calls Those of the passing run of `parent`.
-   * @param pairsAllSites Whether a loss is also paired with each unrelated site that follows it.
+   * @param isThorough Whether a fault is also paired with calls after the recovery from it.
    */
-  addPairs(parent: Trial, calls: readonly Call[], pairsAllSites = true): void {
-    const { stage, mode, at, fault } = parent
-    if (stage !== 'workload' && stage !== 'startUp') return
+  addPairs(parent: Trial, calls: readonly Call[], isThorough = true): void {
+    const { stage, mode } = parent
+    const isFirstOfSite = stage === 'workload' || stage === 'startUp'
+    if (isFirstOfSite) this.addPairsBySite(parent, calls, isThorough)
+    if (isThorough && (isFirstOfSite || stage === 'middle') && outageModes.includes(mode))
+      this.addSecondOutage(parent, calls)
+  }
+
+  private addPairsBySite(parent: Trial, calls: readonly Call[], pairsAllSites: boolean): void {
+    const { mode, at, fault } = parent
     const later = calls.filter(({ request }) => request.at > at)
     if (fault.action.type === 'kill' && mode.target === 'from') {
       const first = later.find((call) => call.from === fault.from && getLayer(call) === 0)
@@ -143,6 +174,16 @@ export class TrialPlanner {
       else if (mode.kind === 'drop' && pairsAllSites)
         this.addTrials('following', call!, firstModes, parent)
     }
+  }
+
+  /** A recovery may leave a wrong state, such as a stale position, that only the next one uses. */
+  private addSecondOutage(parent: Trial, calls: readonly Call[]): void {
+    const recovery = findRecovery(parent, calls)
+    if (recovery === null) return
+    this.addTrials('duringRecovery', recovery.firstSuccess, [parent.mode], parent)
+    // The scenario may require a gap between two faults.
+    for (const call of recovery.laterCalls)
+      if (this.addTrials('afterRecovery', call, [parent.mode], parent)) return
   }
 
   private addWorkload(calls: readonly Call[]): void {
@@ -174,11 +215,15 @@ export class TrialPlanner {
    * A write gets a lost reply and a lost request. Where losses are not allowed, as under `races()`,
    * it is delayed, because a call that follows it soon may then overtake it.
    */
-  private addRepeatedWrite(call: Call): boolean {
-    if (!call.expectsReply || isRead(call)) return false
-    return (
-      this.addTrials('middle', call, lossModes) || this.addTrials('middle', call, lateRequestModes)
-    )
+  private addRepeatedWrite(call: Call): void {
+    if (!call.expectsReply || isRead(call)) return
+    if (!this.addTrials('middle', call, lossModes)) this.addTrials('middle', call, lateRequestModes)
+  }
+
+  private addFaultsAfterEffect(call: Call): void {
+    const isAllowed = (mode: RankedMode) => listPossibleFaults(this.models, call, mode).length > 0
+    const modes = afterEffectModes.flatMap((alternatives) => alternatives.find(isAllowed) ?? [])
+    this.addTrials('laterWrite', call, modes)
   }
 
   /** Returns whether any mode applies. */
@@ -192,7 +237,9 @@ export class TrialPlanner {
     const trials = modes.flatMap((mode) => this.createTrials(stage, call, mode, parent))
     for (const trial of trials) {
       const group = `${stage} ${failureModes.indexOf(trial.mode)}`
-      this.queue.addToGroup(pool, group, rank * trial.mode.rank, trial)
+      // At a later write, one mode stands for its whole kind.
+      const modeRank = stage === 'laterWrite' ? getKindRank(trial.mode.kind) : trial.mode.rank
+      this.queue.addToGroup(pool, group, rank * modeRank, trial)
     }
     return trials.length > 0
   }
@@ -203,43 +250,28 @@ export class TrialPlanner {
     mode: RankedMode,
     parent: Trial | null,
   ): Trial[] {
-    const phase = call.reply === null ? 'request' : mode.phase
-    const at = call[phase]!.at + (mode.after ?? 0)
-    return this.models.flatMap((model) => {
-      const action = model.createAction(call, { ...mode, phase })
-      if (action === null) return []
-      const fault = {
-        ...atCall(call, phase, action, mode.after).fault,
-        ...(mode.before && { before: true }),
-      }
-      const key = JSON.stringify([parent?.fault, identifyEffect(fault, call, at)])
-      if (this.knownTrials.has(key) || (parent && !mayFollow(parent, fault, at, model))) return []
+    return listPossibleFaults(this.models, call, mode).flatMap((possible) => {
+      const { fault, at, effect } = possible
+      const key = parent ? `${JSON.stringify(parent.fault)} ${effect}` : effect
+      if (this.knownTrials.has(key) || (parent && !mayFollow(parent, possible))) return []
       this.knownTrials.add(key)
       return { stage, mode, site: identifySite(call), label: formatCall(call), fault, at, parent }
     })
   }
 }
 
-function listFirstCalls(sites: ReadonlyMap<string, readonly Call[]>): Call[] {
-  return [...sites.values()].map(([first]) => first!)
+export function isSupplementary({ stage }: Trial): boolean {
+  return stage !== 'workload' && supplementaryPools.includes(stages[stage].pool)
 }
 
-/** Calls that are sent together share a delay or silence, but their connection can end at each. */
-function identifyEffect(fault: CallFault, { connection }: Call, at: Micros): unknown {
-  const { action, phase } = fault
-  if (isNodeAction(action) && !fault.before) return [at, action]
-  const isShared =
-    connection !== '' &&
-    (action.type === 'hold' || (action.type === 'disconnect' && action.how === 'silence'))
-  return isShared ? [at, connection, phase, action] : fault
+function listFirstCalls(sites: ReadonlyMap<string, readonly Call[]>): Call[] {
+  return [...sites.values()].map(([first]) => first!)
 }
 
 /** At most one node is out of service at a time. */
 function mayFollow(
   first: Trial,
-  { action }: CallFault,
-  at: Micros,
-  { gap }: CallFaultModel,
+  { fault: { action }, at, model: { gap } }: PossibleFault,
 ): boolean {
   if (getActionSpan(first.fault.action) === 0 || getActionSpan(action) === 0) return true
   const mayOverlap = gap === null && !(isNodeAction(first.fault.action) && isNodeAction(action))

@@ -1,4 +1,4 @@
-import { increment, partitionPoint, sumBy } from '../../simulator/data/collections.ts'
+import { increment, partitionPoint, sortBy, sumBy } from '../../simulator/data/collections.ts'
 import { isInShard, type Shard } from '../shard.ts'
 
 /** How the runs are divided. The share of a pool that is empty goes to the others. */
@@ -16,15 +16,27 @@ const shares = {
   startUp: 3,
   /** The later calls of a site that overlap other calls in a new way. */
   overlaps: 3,
+  /** Every kind of fault after the effect of a site's later writes. */
+  writes: 4,
+  /** Pairs in which a fault is repeated after the recovery from it. */
+  outages: 3,
 } as const
 
 export type Pool = keyof typeof shares
+
+const pairPools: readonly Pool[] = ['pairs', 'outages']
+
+/**
+ * These grow with the length of a workload, and have a budget of their own. They inherit no share
+ * until all other pools are empty.
+ */
+export const supplementaryPools: readonly Pool[] = ['writes', 'outages']
 
 /** A group of rank 1 gives this many trials before one of rank 2 gives its first. */
 const headStart = 4
 
 interface PoolState<Trial> {
-  readonly name: string
+  readonly name: Pool
   readonly share: number
   /** The cheapest comes last. */
   entries: { readonly cost: number; readonly trial: Trial }[]
@@ -34,7 +46,7 @@ interface PoolState<Trial> {
 /** What a queue needs to continue, apart from its single faults, which are planned again. */
 export interface QueueState<Trial> {
   readonly singlesTaken: number
-  readonly pairs: PoolState<Trial>
+  readonly pairs: readonly PoolState<Trial>[]
   readonly postponedCount: number
   readonly groupSizes: readonly (readonly [string, number])[]
 }
@@ -45,11 +57,13 @@ export interface QueueState<Trial> {
  * Pairs are added as the search goes on, but do not affect the order of the single faults.
  */
 export class TrialQueue<Trial> {
-  private readonly pools = Object.entries(shares).map(
-    ([name, share]): PoolState<Trial> => ({ name, share, entries: [], takenCount: 0 }),
+  private readonly pools = (Object.keys(shares) as Pool[]).map(
+    (name): PoolState<Trial> => ({ name, share: shares[name], entries: [], takenCount: 0 }),
   )
-  private readonly pairs = this.pools.find(({ name }) => name === 'pairs')!
-  private readonly singles = this.pools.filter((pool) => pool !== this.pairs)
+  private readonly pairs = this.pools.filter(({ name }) => pairPools.includes(name))
+  private readonly singles = this.pools.filter(({ name }) => !pairPools.includes(name))
+  private readonly main = this.pools.filter(({ name }) => !supplementaryPools.includes(name))
+  private readonly supplements = this.pools.filter((pool) => !this.main.includes(pool))
   private groupSizes = new Map<string, number>()
   /** These follow when all pools are empty. */
   private postponed: Trial[] = []
@@ -71,32 +85,37 @@ export class TrialQueue<Trial> {
   }
 
   take(): Trial | undefined {
-    // A lost reply gives the simplest report, so the pool `calls` begins.
-    const getTurn = ({ name, share, takenCount }: PoolState<Trial>) =>
-      (takenCount + (name === 'calls' ? 0 : 1)) / share
-    let next: PoolState<Trial> | undefined
-    for (const pool of this.pools)
-      if (pool.entries.length > 0 && (!next || getTurn(pool) < getTurn(next))) next = pool
+    const next =
+      this.findDueSupplement() ?? selectNextPool(this.main) ?? selectNextPool(this.supplements)
     if (next === undefined) return this.postponed.pop()
     next.takenCount++
     return next.entries.pop()!.trial
   }
 
-  /** Removes the trials of the other shards. Each shard keeps a like part of every pool. */
-  keepShard(shard: Shard): void {
+  /** Only single faults set the pace, so that their order does not depend on the pairs. */
+  private findDueSupplement(): PoolState<Trial> | undefined {
+    const pacing = this.main.filter((pool) => this.singles.includes(pool))
+    const turn = sumBy(pacing, ({ takenCount }) => takenCount) / sumBy(pacing, ({ share }) => share)
+    return this.supplements.find((pool) => hasTrials(pool) && getTurn(pool) <= turn)
+  }
+
+  /** Removes the trials of the other shards, and counts them. Each keeps a like part of every pool. */
+  keepShard(shard: Shard): number {
     let position = 0
     for (const pool of this.pools)
       pool.entries = pool.entries
         .reverse()
         .filter(() => isInShard(position++, shard))
         .reverse()
+    return position - sumBy(this.pools, ({ entries }) => entries.length)
   }
 
   /** Moves the first single faults of a new queue to its end, and returns them. */
   postpone(count: number): readonly Trial[] {
     this.postponed = this.takeSingles(count).reverse()
     // Otherwise pairs would get all runs until they had caught up.
-    this.pairs.takenCount = (count * shares.pairs) / sumBy(this.singles, ({ share }) => share)
+    for (const pool of this.pairs)
+      pool.takenCount = (count * pool.share) / sumBy(this.singles, ({ share }) => share)
     return this.postponed
   }
 
@@ -107,7 +126,12 @@ export class TrialQueue<Trial> {
 
   /** Whether any single fault is neither taken nor postponed. */
   get hasSingles(): boolean {
-    return this.singles.some(({ entries }) => entries.length > 0)
+    return this.singles.some(hasTrials)
+  }
+
+  /** Whether the pools have trials left, all of which are supplementary. */
+  get hasOnlySupplements(): boolean {
+    return !this.main.some(hasTrials) && this.supplements.some(hasTrials)
   }
 
   save(): QueueState<Trial> {
@@ -115,13 +139,19 @@ export class TrialQueue<Trial> {
     return { singlesTaken, pairs, postponedCount: postponed.length, groupSizes: [...groupSizes] }
   }
 
-  /** Advances a new queue, which has the same single faults as the saved one had at first. */
-  restore({ singlesTaken, pairs, postponedCount, groupSizes }: QueueState<Trial>): void {
-    this.takeSingles(singlesTaken - this.singlesTaken)
-    this.postponed.splice(postponedCount)
-    this.pairs.entries = [...pairs.entries]
-    this.pairs.takenCount = pairs.takenCount
+  /**
+   * Advances a new queue, which has the same single faults as the saved one had at first. Returns the
+   * number of single faults that this removes.
+   */
+  restore({ singlesTaken, pairs, postponedCount, groupSizes }: QueueState<Trial>): number {
+    const taken = this.takeSingles(singlesTaken - this.singlesTaken)
+    const takenPostponed = this.postponed.splice(postponedCount)
+    for (const [index, pool] of this.pairs.entries()) {
+      pool.entries = [...pairs[index]!.entries]
+      pool.takenCount = pairs[index]!.takenCount
+    }
     this.groupSizes = new Map(groupSizes)
+    return taken.length + takenPostponed.length
   }
 
   private takeSingles(count: number): Trial[] {
@@ -136,4 +166,17 @@ export class TrialQueue<Trial> {
       .flatMap(({ entries }) => entries.map(({ trial }) => trial).reverse())
       .concat(pool === undefined ? this.postponed : [])
   }
+}
+
+function hasTrials({ entries }: PoolState<unknown>): boolean {
+  return entries.length > 0
+}
+
+/** A lost reply gives the simplest report, so the pool `calls` begins. */
+function getTurn({ name, share, takenCount }: PoolState<unknown>): number {
+  return (takenCount + (name === 'calls' ? 0 : 1)) / share
+}
+
+function selectNextPool<Trial>(pools: readonly PoolState<Trial>[]): PoolState<Trial> | undefined {
+  return sortBy(pools.filter(hasTrials), getTurn)[0]
 }

@@ -85,6 +85,7 @@ describe('with serviceFaults()', () => {
       singleFaults: 2,
       pairs: 2,
       skipped,
+      possibleFaults: 2,
     })
     expect(formatCallCoverage(callCoverage!)).toBe('1 call survived 2 single faults and 2 pairs.')
   })

@@ -2,7 +2,11 @@ import { serviceFaults } from 'lightcone'
 import { expect, test } from 'vitest'
 import { defineNode, scenario, seconds } from '../../../src/engine.ts'
 import { describeFailedBaseline } from '../../../src/explore/systematic/call-diagnostics.ts'
-import { type Trial, TrialPlanner } from '../../../src/explore/systematic/trial-planner.ts'
+import {
+  isSupplementary,
+  type Trial,
+  TrialPlanner,
+} from '../../../src/explore/systematic/trial-planner.ts'
 import { isServiceFaults } from '../../../src/simulator/faults/service-faults.ts'
 import { ServiceModel } from '../../../src/simulator/simulation/calls/service-model.ts'
 import type { Call } from '../../../src/simulator/trace/calls/call.ts'
@@ -68,13 +72,45 @@ test('a link with one call gets every kind and a long outage before a busy link 
 
 test('the operations of one path are distinct, and the omitted calls of a poll are counted', () => {
   const operations = ['cart', 'pay'].map((name) => `user api POST {"method":"${name}"}`)
-  const { planner } = plan([...operations, ...Array(10).fill('api db GET')], 0)
+  const calls = createCalls([...operations, ...Array(10).fill('api db GET')])
+  const { planner } = plan([], 0, calls)
   expect([...planner.workloadSites.values()]).toEqual([
     'user → api: POST (cart)',
     'user → api: POST (pay)',
     'api → db: GET',
   ])
-  expect(planner.omittedCount).toBe(6)
+  expect(planner.countFaults(calls).omittedRepeats).toBe(6)
+})
+
+test.each([
+  'POST / HTTP/1.1\r\nX-Amz-Target: DynamoDB_20120810.PutItem\r\n\r\n{"action":"data"}',
+  'POST / HTTP/1.1\r\nx-amz-target: PutItem\r\n\r\n',
+  'POST / HTTP/1.1\r\nSOAPAction: "urn:shop/PutItem"\r\n\r\n',
+  'POST / HTTP/1.1\r\n\r\nAction=PutItem&Version=1',
+  'POST /?Version=1&Action=PutItem HTTP/1.1\r\n\r\n',
+])('%j names an operation, which stays out of the stored fault', (bytes) => {
+  const calls = createCalls(['user api POST'])
+  calls[0]!.request.bytes = bytes
+  const { planner, trials } = plan([], 1, calls)
+  expect([...planner.workloadSites.values()]).toEqual(['user → api: POST (PutItem)'])
+  expect(trials[0]!.fault.name).toBe('POST')
+})
+
+test('each later write gets every allowed kind at its reply, and a later read does not', () => {
+  const { planner } = plan(Array(8).fill(['api db SET', 'api db GET']).flat(), 0)
+  const atReplies = planner.queue.listRemaining().filter(({ fault }) => fault.phase === 'reply')
+  const listKinds = (nth: number) =>
+    new Set(atReplies.filter(({ fault }) => fault.nth === nth).map(({ mode }) => mode.kind))
+  expect(listKinds(1).size).toBe(5)
+  for (const nth of [3, 5, 7, 9, 11, 13, 15]) expect(listKinds(nth)).toEqual(listKinds(1))
+  const kills = atReplies.filter(({ fault }) => fault.nth === 9 && fault.action.type === 'kill')
+  expect(kills.map(({ fault }) => fault.before)).toEqual([true, undefined])
+  expect(listKinds(10).size).toBe(0)
+})
+
+test('supplementary trials keep to their share when few other pools are left', () => {
+  const { trials } = plan(Array(50).fill('api db SET'), 100)
+  expect(trials.filter(isSupplementary)).toHaveLength(8)
 })
 
 /** Makes the call at `index` last until the one at `lastIndex` has ended. */
