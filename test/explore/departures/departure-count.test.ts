@@ -12,6 +12,7 @@ import {
 import { expect, it } from 'vitest'
 import { listBatchDiagnostics } from '../../../src/explore/batch-diagnostics.ts'
 import { listSeeds, runCampaign } from '../../../src/explore/campaign.ts'
+import { countDepartures } from '../../../src/explore/departures/departure-count.ts'
 import { applyLevels } from '../../../src/simulator/kernel/diagnostics.ts'
 
 const die = defineNode<{ roll: number }, never, object, 'roll'>('die', {
@@ -66,6 +67,16 @@ it('counts the runs that could not be compared separately', () => {
   expect(runSeeds(createWorld(invoking()), 2).note!.message).toContain(
     'in 0 of 2 compared runs; in 2 others, some steps could not be compared',
   )
+})
+
+it('does not count a repetition that took another course as compared', () => {
+  const world = createWorld(
+    defineVariant(die, { timeout: { roll: (_state, _ctx, _key, next) => next() } })(),
+  )
+  const run = simulate(world, { seed: 1 })
+  const otherCourse = { ...run, hash: simulate(createWorld(die(), 2), { seed: 1 }).hash }
+  expect(countDepartures(world, run).unknown).toBe(0)
+  expect(countDepartures(world, otherCourse).unknown).toBe(1)
 })
 
 it('finds the departure of a replaced rule', () => {

@@ -118,6 +118,18 @@ describe('the order of keys in the inputs of a generator', { tags: 'slow' }, () 
     }
   })
 
+  it.each(['n1,n2', 'n2,n1'])('finds %s among more orders than the audit combines', (forbidden) => {
+    const model = createModel({
+      forbidden,
+      *run(state, ctx) {
+        const records = []
+        for (let round = 0; round < 7; round++) records.push(yield* list(ctx))
+        state.first = records.map(joinKeys)[0]
+      },
+    })
+    expect(verify(model).verdict).toBe('violated')
+  })
+
   it('leaves a stopped search its counts', () => {
     let states = 0
     const result = verify(createModel(readers['reads it steps later']), {
