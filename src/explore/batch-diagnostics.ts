@@ -2,6 +2,8 @@
 // itself, and those that follow from the merged counts.
 
 import { createNotExercised, type Diagnostic } from '../simulator/kernel/diagnostics.ts'
+import { pluralize } from '../simulator/kernel/number-format.ts'
+import { describeUndeclaredLogs } from '../simulator/node/instance/undeclared-logs.ts'
 import { describeUnusedHandlers, listUnusedHandlers } from '../simulator/node/own-handlers.ts'
 import { describeIdleCallback } from '../simulator/simulation/recording/callback-uses.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
@@ -28,6 +30,7 @@ export function listBatchDiagnostics(
     ...listScenarioWarnings(scenario, batch, isOfOneProperty),
     ...describeNotExercised(batch, [...notExercised, ...listIdleCallbacks(batch)]),
     ...describeIdleGenerators(scenario, batch),
+    ...describeIdenticalRuns(scenario, batch),
     // A run ends at its violation.
     ...(batch.failed + batch.shown.length === 0
       ? describeUnusedHandlers(listUnusedHandlers(batch.handlerUses))
@@ -67,12 +70,16 @@ export function listRunDiagnostics(
   ]
 }
 
-/** Lists what the runs emitted, and the runs of searches whose checks were incomplete. */
+/** Lists what the runs emitted, the searches whose checks were incomplete, and slow logs. */
 export function listCheckDiagnostics(batch: Batch): readonly Diagnostic[] {
-  const { diagnostics = [] } = batch
+  const { diagnostics = [], logCandidates = [] } = batch
   // An undecided seed already keeps the scenario from passing, for the same reasons.
   if (batch.undecided > 0) return diagnostics
-  return [...diagnostics, ...searchKinds.flatMap((kind) => describeUndecidedRuns(batch, kind))]
+  return [
+    ...diagnostics,
+    ...searchKinds.flatMap((kind) => describeUndecidedRuns(batch, kind)),
+    ...(batch.failed === 0 ? describeUndeclaredLogs(logCandidates, batch.events) : []),
+  ]
 }
 
 /**
@@ -102,6 +109,21 @@ function describeIdleGenerators({ faults }: Scenario, batch: Batch): Diagnostic[
   return faults.some((source) => 'generate' in source) && Object.keys(batch.faults).length === 0
     ? [createNotExercised('faults', 'faults (no seed injected any)')]
     : []
+}
+
+/** Equal hashes show equal events, but a value that a node drew and kept may still differ. */
+function describeIdenticalRuns({ nodes, faults }: Scenario, batch: Batch): Diagnostic[] {
+  const { seeds, failed, undecided, shown, commonHash, callCoverage, games, roughRuns } = batch
+  const hasOtherRuns = Boolean(callCoverage?.singleFaults || games || roughRuns)
+  if (commonHash === undefined || seeds < 2 || hasOtherRuns) return []
+  if (failed + undecided + shown.length > 0) return []
+  // A script is meant to give one schedule.
+  if (faults.some((source) => 'script' in source)) return []
+  const advice = Object.values(nodes).some(({ definition }) => definition.isDriver)
+    ? 'Seeds vary the traffic between nodes, but not the order of promises within one. Make an in-memory fake a node with sim.node, and reach it with sim.call (see docs/recipes/mocks.md). If one schedule is intended, pass seeds: 1.'
+    : 'To vary it, add faults, or give the latency or a timer a range.'
+  const message = `all ${pluralize(seeds, 'seed')} gave the same run of events, so only one schedule was tested. ${advice}`
+  return [{ code: 'identical-runs', subject: 'seeds', message }]
 }
 
 /** One run is one sample, and plans that fast-check chooses are not a fair one. */

@@ -10,6 +10,10 @@ import type { Micros } from '../simulator/kernel/time.ts'
 import { DigestSum } from '../simulator/kernel/trace-hash.ts'
 import { dropWarmUp } from '../simulator/metrics/series.ts'
 import type { LinkOptions } from '../simulator/network/link-behaviour.ts'
+import {
+  type LogCandidate,
+  mergeLogCandidates,
+} from '../simulator/node/instance/undeclared-logs.ts'
 import type { HandlerUses } from '../simulator/node/own-handlers.ts'
 import type { FaultCoveragePoint } from '../simulator/simulation/faults/fault-coverage.ts'
 import { identifyFailure } from '../simulator/simulation/properties/failure-identity.ts'
@@ -94,6 +98,10 @@ export interface Batch extends Tally {
   readonly departures?: DepartureCount
   /** Order-independent digest of all trace hashes. */
   readonly hash: string
+  /** @internal The trace hash of every seed, if they all have the same. */
+  readonly commonHash?: string
+  /** @internal */
+  readonly logCandidates?: readonly LogCandidate[]
   /** Injection count by fault kind; 0 for a kind that was allowed but never injected. */
   readonly faults: Readonly<Record<string, number>>
   /** @internal */
@@ -177,6 +185,8 @@ export function batchFromRun(scenario: Scenario, { plan, ...run }: Run, storesPl
     games: 0,
     eventsOfGames: 0,
     hash: hash.digest(),
+    commonHash: run.hash,
+    ...(run.logCandidates && { logCandidates: mergeLogCandidates(run.logCandidates) }),
     faults: run.stats.faults,
     callbackUses: run.callbackUses,
     ...(run.hasConcurrentSockets && { hasConcurrentSockets: true }),
@@ -241,6 +251,8 @@ export function mergeBatches(...batches: readonly Batch[]): Batch {
   // A systematic search that is continued counts its earlier runs too.
   const callCoverage = batches.findLast((batch) => batch.callCoverage)?.callCoverage
   const departures = batches.flatMap((batch) => batch.departures ?? [])
+  const logCandidates = batches.flatMap((batch) => batch.logCandidates ?? [])
+  const commonHash = findCommonHash(batches)
   return {
     ...addTallies(...batches),
     passed: sumBy(batches, ({ passed }) => passed),
@@ -248,6 +260,8 @@ export function mergeBatches(...batches: readonly Batch[]): Batch {
     ...(callCoverage && { callCoverage }),
     ...(departures.length > 0 && { departures: addDepartureCounts(departures) }),
     hash: hash.digest(),
+    ...(commonHash !== undefined && { commonHash }),
+    ...(logCandidates.length > 0 && { logCandidates: mergeLogCandidates(logCandidates) }),
     faults: mergeRecords(
       batches.map(({ faults }) => faults),
       sum,
@@ -297,6 +311,11 @@ export function allowedFaults(scenario: Scenario): string[] {
   })
   const possible = listed.filter((kind) => context.nodes.length >= (nodesMinByKind[kind] ?? 0))
   return [...new Set([...possible, ...networkFaults])]
+}
+
+function findCommonHash(batches: readonly Batch[]): string | undefined {
+  const hashes = batches.filter(({ seeds }) => seeds > 0).map(({ commonHash }) => commonHash)
+  return hashes.every((hash) => hash === hashes[0]) ? hashes[0] : undefined
 }
 
 function addPropertyTallies(a: PropertyTally, b: PropertyTally): PropertyTally {

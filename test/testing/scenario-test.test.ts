@@ -255,7 +255,7 @@ it('a rebuilt property', () => {
   const twice = scenario({ size: 1 }, () => ({ title: 'Twice', nodes: { a: counter() }, until: 1, holds }))
   expect(withParameters(twice, { size: 2 })).toUphold(holds[0], { seeds: 1 })
   expect(simulate(lowered, { seed: 1 })).toHaveExercised(lowered.reaches[0])
-  expect(lowered).toUphold(lowered.holds[0], { seeds: 2 })
+  expect(lowered).toUphold(lowered.holds[0], { seeds: 1 })
   expect(simulate(lowered, { seed: 1 })).toUphold(lowered.holds[0])
 })
 it('a sound script', () => expect(scripted(true)).toUphold(anyTrace(), { seeds: 2 }))

@@ -119,6 +119,7 @@ const frequentCodes: readonly DiagnosticCode[] = [
   'unhandled-message',
   'never-ran',
   'not-searched',
+  'identical-runs',
 ]
 
 /** @param hasOwnRow Whether the scenario has its own line in the table. */

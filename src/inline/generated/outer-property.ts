@@ -10,6 +10,13 @@ import { captureStack } from '../stack-frames.ts'
 const inputsBeforeWarning = 5
 const inputsBeforeError = 20
 
+const gapCodes: readonly Diagnostic['code'][] = [
+  'not-checked',
+  'not-exercised',
+  'never-ran',
+  'identical-runs',
+]
+
 export const unsavedNote =
   "The failure was not saved, because its plan lacks fast-check's input. To shrink and save both together, pass the arbitrary as the option operations of simulated()."
 
@@ -58,9 +65,7 @@ export class OuterProperty {
 
   /** Takes the diagnostics of an input, and returns those to report now. */
   filterDiagnostics(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
-    const gaps = diagnostics.filter(
-      ({ code }) => code === 'not-checked' || code === 'not-exercised' || code === 'never-ran',
-    )
+    const gaps = diagnostics.filter(({ code }) => gapCodes.includes(code))
     this.commonGaps = (this.commonGaps ?? gaps).filter(({ message }) =>
       gaps.some((gap) => gap.message === message),
     )

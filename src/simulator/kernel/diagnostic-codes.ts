@@ -28,6 +28,10 @@ export const diagnosticCodes = {
   'never-ran': 'Handlers or timers of your own nodes were called in no run.',
   'not-searched':
     'A search was left out although no option asked for that, or it ignored a violation that an expected one may have caused.',
+  'identical-runs':
+    'All seeds had the same events at the same times, as when a test calls only in-memory fakes.',
+  'undeclared-log':
+    'Runs spent much time on a persistent collection whose entries seem never to change. Declaring it in `logs` makes them faster.',
   'not-explored':
     'A result covers less than the scenario describes: `verify` searched one drawn workload, or runs did not start in the states of `verify.initial`.',
   assumed: 'A liveness verdict of `verify` needs more than weak fairness, so a run may still fail.',
@@ -53,5 +57,7 @@ export const noteCodes: readonly DiagnosticCode[] = [
   'unsimulated-database',
   'departures',
   'never-ran',
+  'identical-runs',
+  'undeclared-log',
   'slowed-run',
 ]

@@ -10,6 +10,7 @@ import type { Micros } from '../kernel/time.ts'
 import type { Measures } from '../metrics/series.ts'
 import type { NodeId } from '../node/context.ts'
 import type { NodeInstance } from '../node/instance/node-instance.ts'
+import type { LogCandidate } from '../node/instance/undeclared-logs.ts'
 import type { Call } from '../trace/calls/call.ts'
 import type { Journal } from '../trace/journal.ts'
 import { abbreviateValue } from './abbreviate-value.ts'
@@ -89,6 +90,8 @@ export interface Run {
   readonly callFaultsEndedAt?: Micros | undefined
   /** @internal Set if two sockets between the same nodes had data in flight at once. */
   readonly hasConcurrentSockets?: true
+  /** @internal The persistent collections that each node might declare in `logs`. */
+  readonly logCandidates?: readonly LogCandidate[]
   /** @internal The iterations so far of a long `setImmediate` loop that was running at the end. */
   readonly pollingIterations?: number
   /** @internal Set if a node exceeded the scenario's `continuations`. */
@@ -552,6 +555,7 @@ export class Simulation {
     const pollingIterations = this.components.loops.countIterationsAt(this.now)
     const isDecided = isComplete && !checker.undecided
     const hasFailed = checker.stopped && !checker.isCompletedEarly
+    const logCandidates = this.hosts.flatMap(({ tracking }) => tracking?.logSampler.list() ?? [])
     return {
       verdict: violations.length > 0 ? 'violated' : isDecided ? 'passed' : 'undecided',
       ...(violations.length > 0 &&
@@ -579,6 +583,7 @@ export class Simulation {
       ...(sent && { sent: sent.all }),
       ...(calls && { calls }),
       ...(connections.transport.order.hasConcurrentSockets && { hasConcurrentSockets: true }),
+      ...(logCandidates.length > 0 && { logCandidates }),
       ...(pollingIterations > 0 && { pollingIterations }),
       ...(this.components.loops.hasEndlessLoop && { hasEndlessLoop: true }),
       ...(callFaults && {

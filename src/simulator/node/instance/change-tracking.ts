@@ -15,6 +15,7 @@ import { type Binding, withProxies } from '../../storage/tracking/tracked-collec
 import type { NodeId } from '../context.ts'
 import type { NodeSpec } from '../definition.ts'
 import { createState } from '../step.ts'
+import { LogSampler } from './undeclared-logs.ts'
 
 /** What change tracking reads of a node. */
 interface TrackedNode {
@@ -39,6 +40,7 @@ const registries = new WeakMap<object, EntryRegistry>()
  * them in full. It changes only the cost of a run; a copy of a simulation starts without it.
  */
 export class ChangeTracking {
+  readonly logSampler = new LogSampler()
   private readonly node: TrackedNode
   private readonly logs = new LongLogs()
   private tracker: StateTracker | null = null
@@ -103,7 +105,10 @@ export class ChangeTracking {
 
   /** Returns the current versions of the tracked collections, for a snapshot. */
   getVersions(): Versions {
-    if (++this.snapshotCount % searchInterval === 0) this.search()
+    if (++this.snapshotCount % searchInterval === 0) {
+      this.search()
+      if (this.logSampler.isDue(this.snapshotCount)) this.sampleLogs()
+    }
     if (!this.isActive && this.generatorLogs.length === 0) return null
     this.dropObsoleteTracker()
     this.logs.releaseMoved(this.node.state)
@@ -127,6 +132,15 @@ export class ChangeTracking {
       holdsLongCollection(pickFields(state, this.listPersistent()), (log) => this.logs.has(log))
     )
       this.requestStateTracking()
+  }
+
+  /** Only the author of a definition can declare its logs, and nested protocols declare their own. */
+  private sampleLogs(): void {
+    const { spec, state } = this.node
+    const { kind, isUserKind, holding } = spec.definition
+    if (!isUserKind) return
+    const fields = this.listPersistent().filter((field) => holding === null || field !== 'parts')
+    this.logSampler.sample(kind, pickFields(state, fields), this.listLogs(), this.snapshotCount)
   }
 
   /** A tracker is obsolete once it has stopped, or a restart or a tool has replaced the state. */
