@@ -1,10 +1,11 @@
 import { sortBy } from '../../simulator/data/collections.ts'
+import { shorten } from '../../simulator/data/format.ts'
 import type { TraceEvent } from '../../simulator/trace/journal.ts'
 import type { SummaryStep } from '../explain/summary/row.ts'
 import type { Diagram } from './diagram.ts'
 import { listOutages } from './fault-spans.ts'
 
-/** Longer effects of messages would crowd the diagram, so only each node's last one is drawn. */
+/** Longer effects of messages would crowd the diagram, so only each node's last one is drawn whole. */
 export const effectLengthMax = 36
 
 /**
@@ -24,12 +25,13 @@ export function createSummaryDiagram(
     notes: steps.flatMap(({ kind, event, at, node, label, arrows, isFault }, index) => {
       const isEffect = kind === 'step' && arrows.length > 0
       const isLastAtNode = steps.findLastIndex((step) => step.node === node) === index
-      if (label === '' || (isEffect && !isLastAtNode && label.length > effectLengthMax)) return []
+      if (label === '') return []
+      const text = isEffect && !isLastAtNode ? shorten(label, effectLengthMax) : label
       // One step stands for all recipients of a broadcast that react in the same way.
       const points = isEffect
         ? arrows.map(({ to, ended }) => ({ event, at, ...ended, node: to }))
         : [{ event, at, node }]
-      const note = { label, isFault: isFault && arrows.length === 0, step: index + 1 }
+      const note = { label: text, isFault: isFault && arrows.length === 0, step: index + 1 }
       return points.map((point) => ({ ...point, ...note }))
     }),
     outages: listOutages(events, nodes),

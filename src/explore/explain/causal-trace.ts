@@ -398,10 +398,17 @@ class Annotator implements Interceptor {
       if (node === null) continue
       if (handlerKinds.has(kind) || kind === 'lost')
         this.descriptions.set(index, this.describe(event))
+      // The messages that wait for a paused or busy node are lost within its crash.
+      const handled = this.events[lastHandled.get(node) ?? -1]
+      if (kind === 'lost' && handled?.kind === 'crash')
+        this.effects
+          .getEffects(handled.index)
+          .unread.push({ from: event.peer!, message: getMessage(event)! })
       if (!handlerKinds.has(kind)) continue
       lastHandled.set(node, index)
       const instance = this.instances.get(node)!
       const { definition } = instance.spec
+      this.effects.recordMailbox(instance, event)
       this.sources.set(
         index,
         this.sources.get(index) ??

@@ -51,6 +51,8 @@ export interface Effects {
   readonly sends: Send[]
   readonly timersSet: TimerSetting[]
   readonly timersCancelled: string[]
+  /** The message that a delivery leaves in a generator's mailbox, or those that a crash discards. */
+  readonly unread: Pick<Send, 'from' | 'message'>[]
   /** For a timeout: the call that set the timer. */
   timerFired?: TimerSetting | undefined
 }
@@ -64,6 +66,8 @@ export class EffectRecorder {
   private readonly timerSettings = new Map<string, TimerSetting[]>()
   /** Each node's timers after its latest event. */
   private readonly pendingTimers = new Map<string, ReadonlyMap<string, Micros>>()
+  /** Each node's generator after its latest event. A crash replaces it. */
+  private readonly generators = new Map<string, NodeInstance['generator']>()
   /** The timer delays that the plan fixes. */
   private readonly pinnedTimers: PinnedTimers
 
@@ -82,6 +86,7 @@ export class EffectRecorder {
       sends: [],
       timersSet: [],
       timersCancelled: [],
+      unread: [],
     }))
   }
 
@@ -151,6 +156,15 @@ export class EffectRecorder {
     for (const label of this.pendingTimers.get(instance.id)?.keys() ?? [])
       if (!remaining.has(label) && label !== timerFired?.label) timersCancelled.push(label)
     this.pendingTimers.set(instance.id, remaining)
+  }
+
+  /** Call it after each event of a node. */
+  recordMailbox({ id, generator }: NodeInstance, { index, kind, detail }: TraceEvent): void {
+    const mailbox = this.generators.get(id)?.unread ?? []
+    const { unread } = this.getEffects(index)
+    if (kind === 'crash') for (const each of mailbox) unread.push(each)
+    if (kind === 'deliver' && mailbox.at(-1)?.message === detail) unread.push(mailbox.at(-1)!)
+    this.generators.set(id, kind === 'crash' ? null : generator)
   }
 
   /** Called whenever a node sets a timer. Returns the delay to use, in µs. */

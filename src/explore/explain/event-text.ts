@@ -41,10 +41,6 @@ export function truncateLine(text: string, lengthMax = lineLengthMax): string {
   return rest.length > 0 ? `${line} …` : line
 }
 
-export function cutMiddle(text: string, length: number): string {
-  return text.length <= length ? text : `${text.slice(0, length / 2)}…${text.slice(-length / 2)}`
-}
-
 /** Joins phrases as in `a, b and c`. */
 export function joinPhrases(phrases: readonly string[], conjunction = 'and'): string {
   return phrases.length < 2

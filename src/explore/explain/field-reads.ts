@@ -2,6 +2,7 @@
 // states. A rerun that differs from the original, because some code noticed the proxies, is
 // discarded: the explanation then has less detail, but none that is wrong.
 
+import { findFailingNodes } from '../../simulator/checkers/failing-nodes.ts'
 import type {
   Monitor,
   NodeView,
@@ -30,6 +31,8 @@ export interface PropertyReads {
   readonly ever: ReadonlyMap<string, Reads>
   /** The indexes of the events whose outputs or messages it checked. */
   readonly events: readonly number[]
+  /** For liveness: the nodes that miss the goal, if their peers meet it. */
+  readonly stuckNodes: readonly string[]
 }
 
 /** The options of both reruns. */
@@ -90,7 +93,7 @@ export function findPropertyReads(
   run: Run,
   options: ReadOptions,
 ): PropertyReads {
-  const none = { last: new Map(), ever: new Map(), events: [] }
+  const none = { last: new Map(), ever: new Map(), events: [], stuckNodes: [] }
   const [property] = scenario.holds
   if (property === undefined || property.type === 'history') return none
   if (property.kinds.length === 0 && property.type === 'eventually' && !property.readsTrace)
@@ -99,6 +102,7 @@ export function findPropertyReads(
   const ever = new Map<string, Reads>()
   const events: number[] = []
   let last = new Map<string, Reads>()
+  let plainNodes: WatchedNodes = []
   let watchedNodes: WatchedNodes = []
   // An upgrade replaces a node's spec, but a monitor may read states before the rerun exists.
   let hosts: Simulation['hosts'] = []
@@ -124,6 +128,7 @@ export function findPropertyReads(
   const { rule } = property
   const isStateless = rule?.type === 'state' || rule?.type === 'progress'
   const monitor: Property['monitor'] = (nodes) => {
+    plainNodes = nodes
     watchedNodes = nodes.map((node) => {
       const get = () => tracker.watch(node.id, node.state, getSpec(node).definition)
       return Object.create(node, { state: { get } })
@@ -151,13 +156,15 @@ export function findPropertyReads(
   const simulation = createRerun(probed, run, options, { record: property.readsTrace === true })
   hosts = simulation.hosts
   if (!isReproduced(simulation, run, options)) return none
+  const isGoal = isStateless && property.type === 'eventually'
+  const stuckNodes = isGoal ? findFailingNodes(plainNodes, rule.begin) : []
   try {
     if (isStateless) record(() => rule.begin(watchedNodes)())
   } catch {
     // The predicate does not accept proxies, as with `structuredClone`.
-    return none
+    return { ...none, stuckNodes }
   }
-  return { last, ever, events }
+  return { last, ever, events, stuckNodes }
 }
 
 function findLastHandled(journal: Journal): number {

@@ -29,7 +29,9 @@ export function formatFinalStates(
   const { propertyReads } = findings
   // `propertyReads.last` has, by node, the fields read in the evaluation that failed.
   const rank = ({ id }: FinalNode) =>
-    shown.filter(({ event }) => event.node === id).length + (propertyReads.last.has(id) ? 2 : 0)
+    (propertyReads.stuckNodes.includes(id) ? shown.length + 1 : 0) +
+    shown.filter(({ event }) => event.node === id).length +
+    (propertyReads.last.has(id) ? 2 : 0)
   const rows = nodes
     .filter((node) => node.status !== 'absent' && rank(node) > 0)
     .map((node) => ({ node, text: formatFinalState(node, shown, findings) }))

@@ -29,6 +29,11 @@ export function findHistoryEvidence(
   const stuck = picture?.linearizations.find((each) => each.stuck !== null)?.stuck
   if (stuck) {
     const { process, returnedAt = 0 } = history[stuck.place]!
+    if (stuck.anomaly) {
+      const operations = new Map(stuck.anomaly.operations.map(({ place, text }) => [place, text]))
+      const conflict = `${getClientName(process)}'s read at ${formatRoundedTime(returnedAt)} ${stuck.anomaly.text}`
+      return { operations, conflict, sentence: `${conflict}.` }
+    }
     const states = stuck.states.join(', or ')
     const objection = stuck.hasOtherWrites
       ? 'which no order of the operations explains'

@@ -7,17 +7,15 @@ import { noCrash } from '../../simulator/simulation/properties/property-checker.
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
-import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { abbreviate } from '../../simulator/trace/abbreviate.ts'
 import type { Call } from '../../simulator/trace/calls/call.ts'
 import { findThrowingFrame } from '../../simulator/trace/violation-text.ts'
 import type { BaseFinder } from '../departures/base.ts'
-import { findNecessaryEntries, listTimingEntries } from '../replay/necessity.ts'
 import type { RunCache } from '../shrink/run-cache.ts'
 import type { Shrunk } from '../shrink/shrink-session.ts'
 import { restrictToProperty, TrialRunner } from '../shrink/trial-runner.ts'
-import { toSteering } from '../steps/steering.ts'
+import { classifyEntries } from '../steps/steering.ts'
 import { type Analysis, analyze } from './analysis.ts'
 import { computeCausalSlice } from './causal-slice.ts'
 import { type AnnotatedRun, annotateRun } from './causal-trace.ts'
@@ -25,7 +23,6 @@ import { findHandlerReads, findPropertyReads } from './field-reads.ts'
 import { findHistoryEvidence } from './history-evidence.ts'
 import { describeNeededFaults, describeUnusualTimers } from './needed-faults.ts'
 import { listEnclosingPaths } from './read-tracker.ts'
-import { listScriptEntries } from './script.ts'
 import { chooseSnapshots } from './snapshot-window.ts'
 import type { SourceLocator } from './step-sources.ts'
 import { describeFailure } from './summary/headline.ts'
@@ -88,16 +85,9 @@ export function investigate(
   const isTracked = events.length <= trackedRunLengthMax
   const handlerReads = isTracked ? findHandlerReads(restricted, run, { vitals, stop }) : new Map()
   const propertyReads = findPropertyReads(restricted, run, { vitals, stop })
-  const trials = new TrialRunner(variant, violation, vitals).useCache(cache)
-  const necessity =
-    steering && plan.steering?.isTested
-      ? steering
-      : toSteering(
-          findNecessaryEntries(variant, plan, steering ? null : events, trials, stopTrials),
-        )
-  const shorteningPins = (steering && necessity.isComplete ? listScriptEntries(plan).pin : [])
-    .map((_, index) => `pin#${index + 1}`)
-    .filter((name) => !necessity.necessary.has(name))
+  const createTrials = () => new TrialRunner(variant, violation, vitals).useCache(cache)
+  const trials = createTrials()
+  const necessity = classifyEntries(variant, run, steering, trials, stopTrials)
   const readPaths = propertyReads.last.get(violation.node ?? '')?.keys() ?? []
   const readFields = [...new Set([...readPaths].map((path) => listEnclosingPaths(path).at(-1)!))]
   const slice = computeCausalSlice(
@@ -138,13 +128,13 @@ export function investigate(
     history: run.history,
     offendingOperations,
     necessary: necessity.necessary,
-    harmless: new Set([...listTimingEntries(variant, plan), ...shorteningPins]),
+    harmless: necessity.harmless,
     slice: slice?.events,
     isSliceProved: slice?.isProved === true,
     propertyReads,
   }
   const hasBaseline = annotated.calls.length > 0 && !stop()
-  const baseline = hasBaseline ? listCallsWithoutFaults(restricted, run, options) : []
+  const baseline = hasBaseline ? listCallsWithoutFaults(createTrials(), run) : []
   const analysis = analyze(graph, findings, annotated, baseline)
   // Only the annotated run knows the `await`s through which a Node.js program's error passed.
   const stack = annotated.run.violations[0]?.stack ?? violation.stack
@@ -159,7 +149,7 @@ export function investigate(
     neededFaults:
       describeNeededFaults(variant, plan, analysis, necessity.isComplete) +
       describeUnusualTimers(analysis),
-    shorteningLosses: steering ? necessity.shorteningLosses : 0,
+    shorteningLosses: necessity.shorteningLosses,
   }
   return {
     variant,
@@ -183,15 +173,8 @@ function formatWrittenValue(operations: readonly Operation[]): string {
 }
 
 /** Returns the calls of a failing run's plan without its faults; none if that fails too. */
-function listCallsWithoutFaults(
-  scenario: Scenario,
-  { plan }: Run,
-  { vitals, cache }: InvestigationOptions,
-): readonly Call[] {
+function listCallsWithoutFaults(trials: TrialRunner, { plan }: Run): readonly Call[] {
   if (plan.faults.length + plan.conditions.length === 0) return []
-  const faultless = { ...plan, faults: [], conditions: [] }
-  const { violations, calls } =
-    cache?.get(faultless, vitals).run ??
-    simulate(scenario, { plan: faultless, recordCalls: true, ...(vitals && { vitals }) })
-  return violations.length === 0 ? calls! : []
+  const run = trials.simulate({ ...plan, faults: [], conditions: [] }, { recordCalls: true })
+  return run?.violations.length === 0 ? run.calls! : []
 }

@@ -1,7 +1,7 @@
 // Says which faults a failure needs. A plan also has entries that are no faults: they fix a delay
 // within its usual range, or lose a message only to shorten the run.
 
-import { groupBy, sortBy } from '../../simulator/data/collections.ts'
+import { groupBy } from '../../simulator/data/collections.ts'
 import { describeFault, describeTimedFault } from '../../simulator/faults/describe.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import { pluralize } from '../../simulator/kernel/number-format.ts'
@@ -9,15 +9,16 @@ import { formatTime } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { Analysis } from './analysis.ts'
+import type { Send } from './effect-recorder.ts'
 import { formatCountRemark, formatRoundedTime, truncateLine } from './event-text.ts'
 import { describeCondition, describePin, listScriptEntries } from './script.ts'
-import { isFaultStep, isFaulty, type Step, type StepGraph } from './timeline/steps.ts'
+import { isFaultStep, isFaulty, isLost, type StepGraph } from './timeline/steps.ts'
 
 interface PlannedFault {
   readonly name: string
   readonly text: string
-  /** For an entry that drops one message. */
-  readonly loss?: Step | undefined
+  /** The one message that it affects. Those that never arrive are grouped. */
+  readonly send?: Send | undefined
 }
 
 const faultsNamedMax = 12
@@ -43,8 +44,8 @@ export function describeNeededFaults(
   }
   const needed = faults.filter(({ name }) => necessary.has(name))
   const periods = findLossPeriods(graph)
-  const groups = groupBy(needed, ({ name, loss }) => (loss && periods.get(loss)) ?? name)
-  const phrases = [...groups.values()].map(describeGroup)
+  const groups = groupBy(needed, ({ name, send }) => (send && periods.get(send)) ?? name)
+  const phrases = [...groups.values()].map((group) => describeGroup(group, graph))
   if (phrases.length === 0)
     return isComplete
       ? 'No single fault or delay of the counterexample is necessary; they may only change the timing.'
@@ -72,36 +73,32 @@ export function describeUnusualTimers({ graph }: Analysis): string {
 }
 
 /**
- * Maps each loss to the first of its period. A period ends when its link delivers a later message
- * of the type that it lost last.
+ * Maps each message that never arrives to the first of its period. A period ends when its link
+ * delivers a later message of the type that it lost last.
  */
-function findLossPeriods({ steps, outcomes }: StepGraph): Map<Step, Step> {
-  const periods = new Map<Step, Step>()
-  const lastLosses = new Map<string, Step>()
-  for (const send of steps.flatMap(({ sends }) => sends)) {
+function findLossPeriods(graph: StepGraph): Map<Send, Send> {
+  const periods = new Map<Send, Send>()
+  const lastLosses = new Map<string, Send>()
+  for (const send of graph.steps.flatMap(({ sends }) => sends)) {
     const link = `${send.from} ${send.to}`
     const last = lastLosses.get(link)
-    const [outcome] = outcomes.get(send) ?? []
-    if (outcome?.event.kind === 'lost' && send.to !== null) {
-      periods.set(outcome, last ? periods.get(last)! : outcome)
-      lastLosses.set(link, outcome)
-    } else if (outcome && send.message.type === last?.origin?.message.type) lastLosses.delete(link)
+    if (send.to !== null && (isLost(send, graph) || !graph.outcomes.has(send))) {
+      periods.set(send, last ? periods.get(last)! : send)
+      lastLosses.set(link, send)
+    } else if (send.message.type === last?.message.type) lastLosses.delete(link)
   }
   return periods
 }
 
 /** Describes one fault, or the losses of one link in one period. */
-function describeGroup(faults: readonly PlannedFault[]): string {
-  const [{ text }] = faults as [PlannedFault]
-  if (faults.length === 1) return text
-  const losses = sortBy(
-    faults.map(({ loss }) => loss!),
-    ({ event }) => event.at,
-  )
-  const [first, last] = [losses[0]!.event, losses.at(-1)!.event]
-  const types = [...new Set(losses.map(({ origin }) => origin!.message.type))]
-  const period = `${formatRoundedTime(first.at)} to ${formatRoundedTime(last.at)}`
-  return `${losses.length} losses on ${first.peer} → ${first.node} (${types.join(', ')}; ${period})`
+function describeGroup(faults: readonly PlannedFault[], graph: StepGraph): string {
+  if (faults.length === 1) return faults[0]!.text
+  const losses = faults.map(({ send }) => send!).sort((a, b) => a.at - b.at)
+  const [first, last] = [losses[0]!, losses.at(-1)!]
+  const noun = losses.every((send) => isLost(send, graph)) ? 'losses' : 'undelivered messages'
+  const types = [...new Set(losses.map(({ message }) => message.type))]
+  const period = [...new Set([first.at, last.at].map(formatRoundedTime))].join(' to ')
+  return `${losses.length} ${noun} on ${first.from} → ${first.to} (${types.join(', ')}; ${period})`
 }
 
 /** Describes a plan's faults and pins by what they did in the run. */
@@ -111,7 +108,7 @@ function listFaults(scenario: Scenario, plan: Plan, { graph }: Analysis): Planne
     graph.steps.find(({ scriptEntries }) => scriptEntries.includes(name))
   const findDropped = (by: Fault) =>
     by.type === 'call' && by.action.type === 'drop'
-      ? graph.steps.find(({ origin }) => origin?.hitBy === by)
+      ? graph.steps.find(({ origin }) => origin?.hitBy === by)?.origin
       : undefined
   return [
     ...condition.map((source, index) => {
@@ -127,18 +124,19 @@ function listFaults(scenario: Scenario, plan: Plan, { graph }: Analysis): Planne
     ...fault.map((timed, index) => ({
       name: `fault#${index + 1}`,
       text: describeTimedFault(timed) + formatCountRemark(timed.fault),
-      loss: findDropped(timed.fault),
+      send: findDropped(timed.fault),
     })),
     ...pin.map((entry, index) => {
       const name = `pin#${index + 1}`
       // A message that is still in flight is attributed to its sender, whose message is another.
       const step = findStep(name)
-      const type = step?.event.node === entry.to ? step.origin?.message.type : undefined
-      return {
-        name,
-        text: describePin(entry, type),
-        ...(type && step?.event.kind === 'lost' && { loss: step }),
-      }
+      const inFlight = step?.sends.filter(
+        (send) => send.to === entry.to && !graph.outcomes.has(send),
+      )
+      const isCertain = new Set(inFlight?.map(({ message }) => message.type)).size === 1
+      const held = isCertain ? inFlight![0] : undefined
+      const send = step?.event.node === entry.to ? step.origin : held
+      return { name, text: describePin(entry, send?.message.type), send }
     }),
   ]
 }

@@ -12,7 +12,7 @@ import { formatRoundedTime, joinPhrases, truncateLine } from './event-text.ts'
 import { formatWait } from './final-states.ts'
 import { describePendingOperations, type HistoryEvidence } from './history-evidence.ts'
 import { type Findings, findRetries } from './timeline/anchors.ts'
-import { formatTrigger } from './timeline/step-text.ts'
+import { formatNodes, formatTrigger } from './timeline/step-text.ts'
 import type { Step, StepGraph } from './timeline/steps.ts'
 
 const framesMax = 6
@@ -64,21 +64,23 @@ function findMessage(violation: Violation): string | null {
 export function listSymptoms(
   violation: Violation,
   { steps }: StepGraph,
-  { history, propertyReads }: Findings,
+  findings: Findings,
   nodes: readonly FinalNode[],
 ): string[] {
+  const { stuckNodes } = findings.propertyReads
   // A stuck `await` says more than the heartbeats that go on around it.
   // A step's `description` is a Node.js program's own account of it.
   const stuckNode = steps.find(({ description }) => description?.isUnresolved?.())?.event.node
   const [wait] = nodes.find(({ id }) => id === stuckNode)?.pending ?? []
-  const retry = wait === undefined && describeRetry(findRetries(steps, propertyReads))
+  const retry = wait === undefined && describeRetry(findRetries(steps, findings))
   const lastActive = steps.findLast(
     ({ event }) => event.node !== null && event.kind !== 'violation',
   )
   const idleSince = lastActive?.event.at ?? 0
   const clauses = [
     findMessage(violation),
-    describePendingOperations(history),
+    stuckNodes.length > 0 && `it fails because of ${formatNodes(stuckNodes)}`,
+    describePendingOperations(findings.history),
     wait && `${stuckNode} still waits for ${formatWait(wait)}`,
     retry,
     !retry &&

@@ -1,6 +1,6 @@
 // Shows the states behind a predicate that returned only `false`. The failing plan runs once more
-// with a probe around the property's monitor (the object that evaluates it during a run), so
-// ordinary runs pay nothing, and the violation and its stored forms do not change.
+// up to its violation, so ordinary runs pay nothing, and the violation and its stored forms do not
+// change.
 
 import type { Property, WatchedNodes } from '../../simulator/checkers/property.ts'
 import { getOrCreate, groupBy, sortBy } from '../../simulator/data/collections.ts'
@@ -31,66 +31,38 @@ export function describeCause(
   if (hasOwnMessage(violation)) return violation.message
   // Rebuild the scenario with the parameter values that the plan (the run's inputs) records.
   const scenario = restrictToProperty(selectVariant(declaredScenario, plan), violation.property)
-  let lines: readonly string[] = []
-  const holds = scenario.holds.map((property) =>
-    withProbe(property, (nodes, changedIndex) => {
-      lines = formatStates(property, nodes, changedIndex)
-    }),
-  )
-  simulate({ ...scenario, holds }, { plan, ...(vitals && { vitals }) })
+  let nodes: WatchedNodes = []
+  const holds = scenario.holds.map((property) => ({
+    ...property,
+    monitor(watched: WatchedNodes) {
+      nodes = watched
+      return property.monitor(watched)
+    },
+  }))
+  const [found] = simulate({ ...scenario, holds }, { plan, ...(vitals && { vitals }) }).violations
+  const lines = found?.node && holds[0] ? formatStates(holds[0], nodes, found.node) : []
   return lines.length === 0
     ? getMessage(violation)
     : ['The predicate returned false for:', ...lines].join('\n')
 }
 
 /**
- * Calls `onFalse` with the index of the changed node when the monitor reports a violation with an
- * empty message.
- */
-function withProbe(
-  property: Property,
-  onFalse: (nodes: WatchedNodes, changed: number) => void,
-): Property {
-  return {
-    ...property,
-    monitor(nodes) {
-      const monitor = property.monitor(nodes)
-      // `changed` is called when a node's state changes, and `regrouped` when a node joins or
-      // leaves.
-      const probes = (['changed', 'regrouped'] as const).flatMap((name) => {
-        const notify = monitor[name]?.bind(monitor)
-        if (notify === undefined) return []
-        const probe: typeof notify = (node, now) => {
-          const message = notify(node, now)
-          if (message === '') onFalse(nodes, node.index)
-          return message
-        }
-        return [[name, probe] as const]
-      })
-      return Object.assign(monitor, Object.fromEntries(probes))
-    },
-  }
-}
-
-/**
  * Formats one line per node that is in the cluster (`isThere`). Of many nodes, it keeps the changed
  * one and the most unusual.
  */
-function formatStates(property: Property, nodes: WatchedNodes, changedIndex: number): string[] {
+function formatStates(property: Property, nodes: WatchedNodes, changed: string): string[] {
   const fields = findFieldsRead(property, nodes)
   const rows = nodes
     .filter(({ kind, isThere }) => isThere !== false && property.kinds.includes(kind))
-    .map(({ id, index, kind, up, state }) => ({
-      index,
+    .map(({ id, kind, up, state }) => ({
+      id,
       name: up ? id : `${id} (down)`,
       text: formatState(state, fields.get(kind)),
     }))
   const rowsByText = groupBy(rows, ({ text }) => text)
-  const rank = ({ index, text }: (typeof rows)[number]) =>
-    index === changedIndex ? 0 : rowsByText.get(text)!.length
-  const shown = sortBy(rows, rank)
-    .slice(0, rows.length > nodesMax ? nodesMax - 1 : nodesMax)
-    .sort((a, b) => a.index - b.index)
+  const ranked = sortBy(rows, ({ id, text }) => (id === changed ? 0 : rowsByText.get(text)!.length))
+  const chosen = ranked.slice(0, rows.length > nodesMax ? nodesMax - 1 : nodesMax)
+  const shown = rows.filter((row) => chosen.includes(row))
   const width = Math.max(0, ...shown.map(({ name }) => name.length))
   return [
     ...shown.map(({ name, text }) => `  ${name.padEnd(width)}  ${text}`),

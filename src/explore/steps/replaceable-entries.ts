@@ -12,6 +12,8 @@ import type { ShortestRun } from './shortest-run.ts'
 const workMax = 600_000
 /** The run may grow by this factor, and by this many steps. */
 const growthMax = { factor: 1.5, steps: 20 }
+/** A run that a report can print whole, even without a slice, stays so. */
+const printedStepsMax = 90
 
 /** Removes from the best plan the faults that others replace, and returns what it then needs. */
 export function removeReplaceableEntries(
@@ -21,7 +23,11 @@ export function removeReplaceableEntries(
   const { scenario } = best.limits
   const trials = new TrialRunner(scenario, best.current.run.violations[0]!, vitals)
   const isSpent = () => trials.cost > workMax || stop()
-  const lengthMax = growthMax.factor * best.current.steps.length + growthMax.steps
+  const { length } = best.current.steps
+  const lengthMax = Math.min(
+    growthMax.factor * length + growthMax.steps,
+    length <= printedStepsMax ? printedStepsMax : Infinity,
+  )
   const isShort = ({ steps }: RecordedSteps) => steps.length <= lengthMax
   const test = () => findNecessaryEntries(scenario, best.current.plan, null, trials, isSpent)
   let necessity = test()

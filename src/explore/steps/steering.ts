@@ -2,9 +2,11 @@
 // again, and are explained in the same way.
 
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { listScriptEntries } from '../explain/script.ts'
-import type { Necessity } from '../replay/necessity.ts'
+import { findNecessaryEntries, listTimingEntries, type Necessity } from '../replay/necessity.ts'
+import type { TrialRunner } from '../shrink/trial-runner.ts'
 
 /** Separates what a bug needs from what steering has added to its plan. */
 export interface Steering {
@@ -19,6 +21,32 @@ export interface Steering {
 export function toSteering({ necessary, unnecessary, isComplete }: Necessity): Steering {
   const shorteningLosses = unnecessary.filter((name) => name.startsWith('pin')).length
   return { necessary, shorteningLosses, isComplete }
+}
+
+/**
+ * Says what the plan of a recorded run needs, from its note if that was tested. The `harmless` entries
+ * are no faults: they set the timing within its range, or shorten the run.
+ */
+export function classifyEntries(
+  scenario: Scenario,
+  { plan, trace }: Run,
+  note: Steering | undefined,
+  trials: TrialRunner,
+  stop: () => boolean,
+): Steering & { readonly harmless: ReadonlySet<string> } {
+  const harmless = new Set(listTimingEntries(scenario, plan))
+  if (note === undefined) {
+    const necessity = findNecessaryEntries(scenario, plan, [...trace!.events], trials, stop)
+    return { ...necessity, shorteningLosses: 0, harmless }
+  }
+  const steering = plan.steering?.isTested
+    ? note
+    : toSteering(findNecessaryEntries(scenario, plan, null, trials, stop))
+  for (const index of listScriptEntries(plan).pin.keys()) {
+    const name = `pin#${index + 1}`
+    if (steering.isComplete && !steering.necessary.has(name)) harmless.add(name)
+  }
+  return { ...steering, harmless }
 }
 
 /** @param isMinimal Whether shrinking had finished before steering began. */

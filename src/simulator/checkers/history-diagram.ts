@@ -25,6 +25,8 @@ export interface DrawnLinearization {
         readonly minimal?: readonly DrawnOperation[]
         /** Set if some of `states` result from operations outside `minimal`. @internal */
         readonly hasOtherWrites?: true
+        /** For a read of a list: what is wrong with it, and the operations that show that. @internal */
+        readonly anomaly?: { readonly text: string; readonly operations: readonly DrawnOperation[] }
       })
     | null
 }

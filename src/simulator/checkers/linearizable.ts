@@ -1,9 +1,10 @@
+import { cutMiddle } from '../data/format.ts'
 import * as is from '../options/checks.ts'
 import { warnOfAssumption } from './assumption-warnings.ts'
 import type { History, Operation } from './history.ts'
 import type { DrawnLinearization, HistoryPicture } from './history-diagram.ts'
 import { checkBudget, checkLinearizability, checkModel } from './linearizability/check.ts'
-import { describeOperation, describeState } from './linearizability/format.ts'
+import { describeOperation, describeState, shortOperationLength } from './linearizability/format.ts'
 import {
   countCheckedOperations,
   type Model,
@@ -103,6 +104,10 @@ function createDiagram(history: History, model: UntypedModel): HistoryPicture | 
     place: indexByInvocation.get(operation.invoked)!,
     text: describeOperation(operation, model),
   })
+  const toShortOperation = (operation: Operation) => {
+    const { place, text } = toDrawnOperation(operation)
+    return { place, text: cutMiddle(text, shortOperationLength) }
+  }
   const result = checkLinearizability(history, model, { budget: explanationBudget, witness: true })
   if (result.verdict === 'unknown') return null
   const linearizations: DrawnLinearization[] = []
@@ -114,7 +119,7 @@ function createDiagram(history: History, model: UntypedModel): HistoryPicture | 
         stuck: null,
       })
   else if (result.violation) {
-    const { key, stuck, partials, minimal } = result.violation
+    const { key, stuck, partials, minimal, anomaly } = result.violation
     const states = [...new Set(partials.map(({ state }) => describeState(state, model)))]
     const alone = checkLinearizability(minimal, model, { budget: explanationBudget })
     const ownPartials = alone.verdict === 'not-linearizable' ? alone.violation?.partials : []
@@ -129,6 +134,9 @@ function createDiagram(history: History, model: UntypedModel): HistoryPicture | 
         states,
         minimal: minimal.map(toDrawnOperation),
         ...(hasOtherWrites && { hasOtherWrites }),
+        ...(anomaly && {
+          anomaly: { ...anomaly, operations: anomaly.operations.map(toShortOperation) },
+        }),
       },
     })
   }

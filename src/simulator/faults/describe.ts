@@ -61,7 +61,9 @@ export function describeFault(fault: Fault): string {
       return `set the clock of ${fault.node} ${formatTime(Math.abs(fault.by))} ${fault.by < 0 ? 'back' : 'forward'}`
     case 'clockDrift': {
       // The drift is in parts per million; `runs true` means none.
-      const size = `${Math.abs(fault.drift)} millionths too ${fault.drift < 0 ? 'slow' : 'fast'}`
+      const parts = Math.abs(fault.drift)
+      const rate = parts < 1_000 ? `${parts} millionths` : `${parts / 10_000} %`
+      const size = `${rate} too ${fault.drift < 0 ? 'slow' : 'fast'}`
       return `clock of ${fault.node} runs ${fault.drift === 0 ? 'true' : size}${formatDuration(fault.lasts)}`
     }
     case 'writeBack':

@@ -84,7 +84,7 @@ function readSimpleLatency(reader: Scanner): Latency {
   return { type: 'uniform', min: first, max: reader.readTime() }
 }
 
-function toPerMillion(percentage: string): PerMillion {
+export function toPerMillion(percentage: string): PerMillion {
   return Math.round(Number(percentage) * 10_000)
 }
 

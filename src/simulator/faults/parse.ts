@@ -8,7 +8,7 @@ import type { DiskFaultKind } from '../storage/disk.ts'
 import { atCall } from './call-fault.ts'
 import type { CallAction, Disconnect, Fault, FaultType, TimedFault } from './fault.ts'
 import { getActionTraits, messageActions } from './message-actions.ts'
-import { parseLinkChange } from './parse-link-change.ts'
+import { parseLinkChange, toPerMillion } from './parse-link-change.ts'
 
 type MatchGroups = Readonly<Record<string, string | undefined>>
 
@@ -209,12 +209,11 @@ const rulesByType: Readonly<Record<Exclude<FaultType, 'call'>, GrammarRule | Gra
   ),
   clockDrift: defineRule(
     'clock of n1 runs 200 millionths too fast',
-    `clock of (?<node>\\S+) runs (?:true|(?<size>${numberPattern}) millionths too (?<direction>fast|slow))${optionalDuration}`,
-    ({ node, size = '0', direction }) => ({
-      type: 'clockDrift',
-      node: node!,
-      drift: direction === 'slow' ? -Number(size) : Number(size),
-    }),
+    `clock of (?<node>\\S+) runs (?:true|(?<size>${numberPattern})(?: millionths| ?(?<percent>%)) too (?<direction>fast|slow))${optionalDuration}`,
+    ({ node, size = '0', percent, direction }) => {
+      const parts = percent ? toPerMillion(size) : Number(size)
+      return { type: 'clockDrift', node: node!, drift: direction === 'slow' ? -parts : parts }
+    },
   ),
   writeBack: defineRule(
     'write log of n1 back',

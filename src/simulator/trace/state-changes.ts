@@ -1,6 +1,6 @@
 import type { Change, PathKey } from '../data/change.ts'
 import { equal } from '../data/equal.ts'
-import { classify, isObject } from '../data/kind.ts'
+import { classify, getField, isObject } from '../data/kind.ts'
 import type { ParentState } from '../node/parts/part-kind.ts'
 import { abbreviate } from './abbreviate.ts'
 import { listNamedChildren } from './named-children.ts'
@@ -68,14 +68,14 @@ export function formatPath(path: readonly PathKey[]): string {
   return path
     .map((key, index) => {
       if (typeof key === 'string') return `${index === 0 ? '' : '.'}${formatFieldName(key)}`
-      return `[${getKeyName(key)}]`
+      return `[${getKeyName(key) || '""'}]`
     })
     .join('')
 }
 
-/** Quotes a name that would look like a path. */
+/** Quotes a name that is empty, or would look like a path. */
 export function formatFieldName(name: string): string {
-  return /[.["]/.test(name) ? JSON.stringify(name) : name
+  return /^$|[.["]/.test(name) ? JSON.stringify(name) : name
 }
 
 export function getKeyName(key: PathKey): string {
@@ -118,7 +118,7 @@ function listChanges(before: unknown, after: unknown, field: Field): Change[] {
       isNestedProtocolState(before[key]) &&
       isNestedProtocolState(after[key])
         ? listNestedChanges(before[key], after[key], field)
-        : listChanges(before[key], after[key], descend(field, key)),
+        : listChanges(getField(before, key), getField(after, key), descend(field, key)),
     )
   }
   return equal(before, after) ? [] : [{ kind: 'set', path, before, after }]
@@ -130,6 +130,10 @@ function isShortByteArray(value: unknown): value is Uint8Array {
 
 function listAdditions(items: readonly unknown[], { path }: Field): Change[] {
   return items.map((after) => ({ kind: 'add', path, before: undefined, after }))
+}
+
+function listRemovals(items: readonly unknown[], { path }: Field): Change[] {
+  return items.map((before) => ({ kind: 'remove', path, before, after: undefined }))
 }
 
 function listSetChanges(
@@ -153,6 +157,12 @@ function listArrayChanges(before: unknown[], after: unknown[], field: Field): Ch
   if (after.length === 0) return [{ kind: 'set', path, before, after }]
   if (start === after.length)
     return [{ kind: 'splice', path, before: before.slice(start), after: [], start }]
+  const shift = start === 0 ? findShift(before, after) : 0
+  if (shift > 0)
+    return [
+      ...listRemovals(before.slice(0, shift), field),
+      ...listAdditions(after.slice(before.length - shift), field),
+    ]
   if (before.length === after.length && depth < depthMax)
     return before.flatMap((item, index) => listChanges(item, after[index], descend(field, index)))
   if (Math.max(before.length, after.length) <= itemsListedMax && !before.some(isObject))
@@ -162,8 +172,31 @@ function listArrayChanges(before: unknown[], after: unknown[], field: Field): Ch
   const removed = before.slice(start, before.length - suffix)
   const added = after.slice(start, after.length - suffix)
   return added.length === 0
-    ? removed.map((item) => ({ kind: 'remove', path, before: item, after: undefined }))
+    ? listRemovals(removed, field)
     : [{ kind: 'splice', path, before: removed, after: added, start }]
+}
+
+/**
+ * Counts the items that have left the front of a list while others joined its end, as in a log that
+ * is compacted. Returns 0 if the items may as well have changed in place.
+ */
+function findShift(before: readonly unknown[], after: readonly unknown[]): number {
+  if (!isObject(before[0]) && typeof before[0] !== 'string') return 0
+  const changedCount = after.filter((item, index) => !equal(item, before[index])).length
+  for (let shift = 1; shift < before.length; shift++) {
+    const addedCount = after.length - (before.length - shift)
+    if (addedCount < 1 || addedCount >= changedCount) continue
+    if (before.slice(shift).every((item, index) => equal(item, after[index]))) return shift
+  }
+  const isReplaced = (item: unknown, index: number) => isOtherRecord(item, after[index])
+  return before.length === after.length && before.every(isReplaced) ? before.length : 0
+}
+
+/** Whether two records differ in a field that says what they are. */
+function isOtherRecord(a: unknown, b: unknown): boolean {
+  return (
+    isRecord(a) && isRecord(b) && ['type', 'id', 'index'].some((name) => !equal(a[name], b[name]))
+  )
 }
 
 /**
@@ -184,7 +217,7 @@ function listNestedChanges(
       return listChanges(before[kind], after[kind], descend(descend(parent, 'parts'), kind))
     return [...ids].flatMap((id) => {
       const field = { ...descend(parent, id === '' ? kind : `${kind} ${id}`), depth: 0 }
-      return listChanges(earlier[id]?.state, instances[id]?.state, field)
+      return listChanges(getField(earlier, id)?.state, getField(instances, id)?.state, field)
     })
   })
 }

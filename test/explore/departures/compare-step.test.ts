@@ -187,7 +187,7 @@ describe('the report', () => {
     expect(explanationText(explanation)).toMatch(/^◆ .* s crashes/m)
   })
 
-  it('prints every marked step of a slice beyond its limit, and a repeated difference once', {
+  it('counts marked steps towards the limit of a slice, and prints a repeated difference once', {
     tags: 'slow',
   }, () => {
     const server = defineVariant(counter, {
@@ -199,9 +199,12 @@ describe('the report', () => {
       },
     })
     const holds = [always('small', counter, ([state]) => state!.log.length < 100)]
-    const { marks, ending } = report(server(), 100, { holds })
+    const { marks, ending, explanation } = report(server(), 100, { holds })
     expect(ending.at(-1)).toMatch(/^Not shown/)
-    expect(marks).toHaveLength(100)
+    const { steps, departures } = explanation.overview
+    expect(steps).toHaveLength(90)
+    expect(steps.at(-1)!.departure).toBeDefined()
+    expect(departures![0]).toContain(`, and in ${100 - marks.length} other steps.`)
     expect(new Set(marks).size).toBe(2)
   })
 

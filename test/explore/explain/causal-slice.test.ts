@@ -6,8 +6,6 @@ import {
 } from '../../../src/explore/explain/causal-slice.ts'
 import { shrink } from '../../../src/explore/shrink/shrink.ts'
 import { restrictToProperty } from '../../../src/explore/shrink/trial-runner.ts'
-import { recordSteps } from '../../../src/explore/steps/record-steps.ts'
-import { sliceSteps } from '../../../src/explore/steps/slice.ts'
 import { always } from '../../../src/simulator/checkers/always.ts'
 import { at, crash } from '../../../src/simulator/faults/fault.ts'
 import { ms, seconds } from '../../../src/simulator/kernel/time.ts'
@@ -81,7 +79,7 @@ describe('the causal slice of a failure', () => {
   })
 
   it.each([
-    ['a value that is handed on', failing(forwarding, 'small')],
+    ['a value that is handed on', failing(forwarding, 'small'), []],
     [
       'two leaders',
       failing(
@@ -89,34 +87,32 @@ describe('the causal slice of a failure', () => {
         leaders,
         shrink(forgetfulVoters, planOf(forgetfulVoters, 11), leaders).plan,
       ),
+      ['n1 ← n3 ask', 'n3 ← n1 grant'],
     ],
     [
       'a lock that is lent twice',
       failing(lock, mutualExclusion.name, { ...planOf(lock, 1), faults }),
+      ['server ← c2 release'],
     ],
-  ])('is sufficient, and minimal unless it keeps effects: %s', (_name, failure) => {
-    const { restricted, plan, events, violation } = failure
-    const listNames = (indexes: ReadonlySet<number>) =>
-      listSuppressibleEvents(restricted, events).flatMap(({ index, name }) =>
-        indexes.has(index) ? [name] : [],
+  ])(
+    'is sufficient, and minimal but for steps that others need for their effects: %s',
+    (_name, failure, extra) => {
+      const { restricted, plan, events, violation } = failure
+      const listNames = (indexes: ReadonlySet<number>) =>
+        listSuppressibleEvents(restricted, events).flatMap(({ index, name }) =>
+          indexes.has(index) ? [name] : [],
+        )
+      const { at: until, node, message } = violation
+      const same = expect.objectContaining({ at: until, node, message })
+      const runWith = (kept: readonly string[]) =>
+        runWithSuppression(restricted, plan, until, (name) => kept.includes(name)).violationFound
+      const printed = computeCausalSlice(restricted, plan, events, violation)!.events
+      const names = listNames(printed)
+      expect(runWith(names)).toEqual(same)
+      const removable = names.filter((left) =>
+        same.asymmetricMatch(runWith(names.filter((name) => name !== left))),
       )
-    const { at: until, node, message } = violation
-    const same = expect.objectContaining({ at: until, node, message })
-    const runWith = (kept: readonly string[]) =>
-      runWithSuppression(restricted, plan, until, (name) => kept.includes(name)).violationFound
-    const printed = computeCausalSlice(restricted, plan, events, violation)!.events
-    expect(runWith(listNames(printed))).toEqual(same)
-
-    const recorded = recordSteps(restricted, plan)!
-    const slice = sliceSteps(restricted, recorded, { budget: 200_000 })!
-    const steps = recorded.steps.filter(({ kind }) => kind !== 'boot')
-    const needed = events
-      .filter(({ kind }) => kind === 'deliver' || kind === 'timeout')
-      .filter((_, nth) => slice.includes(steps[nth]!))
-    const names = listNames(new Set(needed.map(({ index }) => index)))
-    expect(runWith(names)).toEqual(same)
-    expect(names.length).toBeGreaterThan(0)
-    for (const left of names)
-      expect(runWith(names.filter((name) => name !== left))).not.toEqual(same)
-  })
+      expect(removable.map((name) => name.replace(/ \d+ #\d+$/, ''))).toEqual(extra)
+    },
+  )
 })

@@ -63,9 +63,11 @@ export function expectComplete(scenario: Scenario, explanation: Explanation): vo
 
   const picture = restricted.holds[0]?.depict?.(history)
   const offending = [
-    ...(picture?.linearizations.flatMap(({ stuck }) => stuck?.minimal ?? []) ?? []).map(
-      ({ place }) => place,
-    ),
+    ...(
+      picture?.linearizations.flatMap(
+        ({ stuck }) => stuck?.anomaly?.operations ?? stuck?.minimal ?? [],
+      ) ?? []
+    ).map(({ place }) => place),
     ...(picture?.cycles[0]?.operations ?? []),
   ]
   const invocations = events.filter(({ kind }) => kind === 'invoke')
@@ -91,8 +93,7 @@ function expectCompleteOverview(
   wanted: readonly TraceEvent[],
 ): void {
   const { steps, ending, conflict = [] } = overview
-  // Departures from the base do not count towards the limit (docs/report-notation.md).
-  expect(steps.filter(({ departure }) => departure === undefined).length).toBeLessThanOrEqual(90)
+  expect(steps.length).toBeLessThanOrEqual(90)
 
   const invocations = new Set(wanted.filter(({ kind }) => kind === 'invoke'))
   const [, earlier = 1] = /^… (\d+) earlier operations/.exec(conflict[0] ?? '') ?? []

@@ -100,6 +100,14 @@ it.each([
     expect(introduce(createStream(forbidden), { ...fixedPlan, ...losses })[0]).toMatch(expected)
 })
 
+it('the messages that one link holds until the end are one fault', () => {
+  const pins = [2, 3].map((nth) => ({ from: 'a', to: 'b', nth, arrivals: [ms(900)] }))
+  const plan = { ...fixedPlan, network: { latency: ms(1), pins } }
+  expect(introduce(createStream('14'), plan)[0]).toBe(
+    'This run needs 1 fault: 2 undelivered messages on a → b (item; 20 ms to 30 ms).',
+  )
+})
+
 it('two holds of one message are one fault', () => {
   const faults = [10, 15].map((by) => atItem(1, { type: 'hold', by: ms(by) }))
   const { plan } = explain(createStream('231'), { ...fixedPlan, faults }, 'allowed')

@@ -98,6 +98,8 @@ test.each<[Fault, string]>([
     clockDrift('n1', 200, { lasts: seconds(3) }),
     'clock of n1 runs 200 millionths too fast for 3 s',
   ],
+  [clockDrift('n1', 100_000), 'clock of n1 runs 10 % too fast'],
+  [clockDrift('n1', -12_345), 'clock of n1 runs 1.2345 % too slow'],
   [clockDrift('n1', -200), 'clock of n1 runs 200 millionths too slow'],
   [clockDrift('n1', 0), 'clock of n1 runs true'],
   [replayMessage(), 'replay the last message'],

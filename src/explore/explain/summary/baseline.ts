@@ -1,10 +1,11 @@
 // Compares the calls of a failing run with those of the same run without its faults.
 
 import { countBy, groupBy, increment } from '../../../simulator/data/collections.ts'
+import { cutMiddle } from '../../../simulator/data/format.ts'
 import type { Call, CallPart } from '../../../simulator/trace/calls/call.ts'
 import type { Analysis } from '../analysis.ts'
 import { type DescribedCall, formatPart, formatRequest, isExchange } from '../described-calls.ts'
-import { cutMiddle, formatRoundedTime, truncateLine } from '../event-text.ts'
+import { formatRoundedTime, truncateLine } from '../event-text.ts'
 import { isFaultStep } from '../timeline/steps.ts'
 import { requestLength } from './call-text.ts'
 

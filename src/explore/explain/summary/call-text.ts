@@ -1,11 +1,12 @@
 // Formats a call of real code: its request, its reply, and what became of each.
 
+import { cutMiddle } from '../../../simulator/data/format.ts'
 import type { CallPhase } from '../../../simulator/faults/fault.ts'
 import { ms } from '../../../simulator/kernel/time.ts'
 import { parseConnection } from '../../../simulator/node/connection.ts'
 import type { CallPart } from '../../../simulator/trace/calls/call.ts'
 import type { DescribedCall } from '../described-calls.ts'
-import { cutMiddle, formatRoundedTime } from '../event-text.ts'
+import { formatRoundedTime } from '../event-text.ts'
 import { formatShortBytes, formatShortMessage, overrunMax } from '../timeline/payload-text.ts'
 import { listLocalEffects } from '../timeline/step-text.ts'
 import type { TextContext } from '../timeline/text-context.ts'

@@ -1,7 +1,7 @@
 // Makes a summary show the steps in which a variant or a planted bug departs from its base, and
 // names them.
 
-import { groupBy, sumBy } from '../../../simulator/data/collections.ts'
+import { groupBy, sortBy, sumBy } from '../../../simulator/data/collections.ts'
 import { pluralize } from '../../../simulator/kernel/number-format.ts'
 import type { Analysis } from '../analysis.ts'
 import { formatRanges } from '../event-text.ts'
@@ -38,11 +38,19 @@ export function includeSomeDeparture(rows: readonly Row[], analysis: Analysis): 
   return sortRows([...new Set([...rows, ...chosen])])
 }
 
-/** In a run that could not be made small, a heartbeat may depart hundreds of times. */
-export function omitRepeatedDepartures(marked: readonly Row[]): Row[] {
-  return [...groupBy(marked, ({ shape }) => shape).values()].flatMap((all) =>
-    all.filter((_, index) => index < repeatsAtEachEnd || index >= all.length - repeatsAtEachEnd),
-  )
+/**
+ * Returns up to `count` marked rows: the first and last of each shape, then their neighbours. In a run
+ * that could not be made small, a heartbeat may depart hundreds of times.
+ */
+export function takeDepartures(rows: readonly Row[], count: number): Row[] {
+  const ranked = [...groupBy(rows.filter(isMarked), ({ shape }) => shape).values()]
+    .flatMap((all) =>
+      all.map((row, index) => ({ row, depth: Math.min(index, all.length - 1 - index) })),
+    )
+    .filter(({ depth }) => depth < repeatsAtEachEnd)
+  return sortBy(ranked.reverse(), ({ depth }) => depth)
+    .slice(0, count)
+    .map(({ row }) => row)
 }
 
 function addRows(rows: readonly Row[], steps: readonly Step[], analysis: Analysis): Row[] {
@@ -71,7 +79,11 @@ export function formatDepartures(
 
 /** Returns sentences that name the marked steps, and those that could not be compared. */
 export function describeDepartures(
-  { rows, isSlice }: { readonly rows: readonly Row[]; readonly isSlice: boolean },
+  {
+    rows,
+    omitted,
+    isSlice,
+  }: Readonly<Record<'rows' | 'omitted', readonly Row[]> & { isSlice: boolean }>,
   analysis: Analysis,
   isNumbered: boolean,
 ): string[] {
@@ -83,7 +95,8 @@ export function describeDepartures(
   const marked = rows.filter(isMarked)
   if (marked.length > 0) {
     const count = listUnprinted(rows, analysis).length
-    const others = `${pluralize(count, 'other step')} ${isSlice ? 'that the failure does not need' : 'of the same kinds'}`
+    const areUnneeded = isSlice && !omitted.some(isMarked)
+    const others = `${pluralize(count, 'other step')}${areUnneeded ? ' that the failure does not need' : ''}`
     sentences.push(
       `◆ The code departs from its base in ${name(marked)}${count === 0 ? '' : `, and in ${others}`}.`,
     )

@@ -12,12 +12,12 @@ import { formatWait } from '../final-states.ts'
 import { findOutliers } from '../timeline/anchors.ts'
 import { listDifferences } from '../timeline/named-values.ts'
 import { formatReads } from '../timeline/state-text.ts'
+import { formatNodes } from '../timeline/step-text.ts'
 import { requestLength } from './call-text.ts'
 
 /** A wait that began in the last tenth of a run more likely belongs to a loop that polls. */
 const recentShare = 0.1
 const waitsMax = 3
-const nodesListedMax = 7
 
 /** Describes the nodes of real code that are stuck or idle at the failure, the idle ones first. */
 export function describeWaits(analysis: Analysis, failingNode: string | null): string[] {
@@ -107,9 +107,8 @@ export function describePropertyReads({ findings: { propertyReads } }: Analysis)
     const shown = new Set([...unusual.slice(0, 2), ...all.slice(-2)])
     return [...(all.length > shown.size ? ['…'] : []), ...shown].join(', ')
   })
-  const texts = [...byFields].map(([fields, group]) => {
-    const nodes = group.map(([node]) => node)
-    return `${nodes.length > nodesListedMax ? `${nodes.length} nodes` : nodes.join(', ')} {${fields}}`
-  })
+  const texts = [...byFields].map(
+    ([fields, group]) => `${formatNodes(group.map(([node]) => node))} {${fields}}`,
+  )
   return texts.length === 0 ? [] : [`The property read ${texts.join('; ')}.`]
 }

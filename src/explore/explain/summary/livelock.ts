@@ -9,7 +9,7 @@ import { formatPath, listStateChanges } from '../../../simulator/trace/state-cha
 import type { Analysis } from '../analysis.ts'
 import { getMessage } from '../effect-recorder.ts'
 import { formatRoundedTime, joinPhrases } from '../event-text.ts'
-import { isRecurring } from '../timeline/anchors.ts'
+import { createStuckTest, isRecurring } from '../timeline/anchors.ts'
 import { getDeparture, hasEffect, isIdleTimer, type Step } from '../timeline/steps.ts'
 import { isMarked } from './departure-rows.ts'
 import type { Row } from './row.ts'
@@ -39,6 +39,7 @@ const fieldsListedMax = 4
 export function findLivelock(analysis: Analysis, rowsMax: number): Livelock {
   const { steps, outcomes } = analysis.graph
   const seriesByStep = findSeries(steps)
+  const isStuck = createStuckTest(analysis.findings)
   const followed = new Set<Series>()
   const follow = (step: Step): Step[] => {
     const series = seriesByStep.get(step)
@@ -46,10 +47,12 @@ export function findLivelock(analysis: Analysis, rowsMax: number): Livelock {
     followed.add(series)
     return [step, ...followAll(step.sends.flatMap((send) => outcomes.get(send) ?? []))]
   }
-  // The same exchange with another peer is omitted only as a whole, so that none has a gap.
+  // The same exchange with another peer is omitted only as a whole, so that none has a gap. That
+  // of a stuck node is the one to stay.
   const followAll = (starts: readonly Step[]): Step[] => {
     const keys = new Set<string>()
-    return starts.map(follow).flatMap((exchange) => {
+    const exchanges = sortBy(starts.map(follow), (exchange) => Number(!exchange.some(isStuck)))
+    return exchanges.flatMap((exchange) => {
       const { size } = keys
       for (const step of exchange) keys.add(seriesByStep.get(step)!.key)
       return keys.size > size ? exchange : []

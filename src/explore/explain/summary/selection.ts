@@ -1,6 +1,6 @@
 // Chooses the rows of a summary. A slice that is proved to suffice is printed whole. Ranking is the
 // last resort: for real code, for liveness, and for runs that could not be made small. Steps
-// that depart from their base do not count towards either limit.
+// that depart from their base come first, and take up to half of the room of a slice.
 
 import { increment, sortBy, sumBy } from '../../../simulator/data/collections.ts'
 import { type Analysis, hasRealCode } from '../analysis.ts'
@@ -11,7 +11,7 @@ import {
   includeDepartures,
   includeSomeDeparture,
   isMarked,
-  omitRepeatedDepartures,
+  takeDepartures,
 } from './departure-rows.ts'
 import { findLivelock } from './livelock.ts'
 import type { Row } from './row.ts'
@@ -48,8 +48,8 @@ export function selectRows(analysis: Analysis, limits: SelectionLimits): Selecti
   const isRecent = ({ at }: Row) => at >= since
   if (isSliceProved) {
     const rows = includeSomeDeparture(listSliceRows(analysis), analysis).filter(isRecent)
-    const others = rank(rows.filter((row) => !isMarked(row))).slice(0, sliceRowsMax)
-    const parts = partition(rows, [...rows.filter(isMarked), ...others])
+    const marked = takeDepartures(rows, sliceRowsMax / 2)
+    const parts = partition(rows, [...new Set([...marked, ...rank(rows)])].slice(0, sliceRowsMax))
     return {
       ...parts,
       omittedStepCount: countSteps(parts.omitted),
@@ -68,10 +68,11 @@ export function selectRows(analysis: Analysis, limits: SelectionLimits): Selecti
   const related = candidates.filter(
     (row) => !isMarked(row) && (row.standsForFault || !subject?.unrelated.has(row.steps[0]!)),
   )
-  const { rows, omitted } = partition(candidates, [
-    ...omitRepeatedDepartures(candidates.filter(isMarked)),
+  const chosen = [
+    ...takeDepartures(candidates, sliceRowsMax / 2),
     ...takeVaried(rank(related), repeating.length > 0 ? rankedRowsMax / 2 : rankedRowsMax),
-  ])
+  ]
+  const { rows, omitted } = partition(candidates, chosen.slice(0, sliceRowsMax))
   return {
     rows: sortRows([...separateLateReplies(rows, analysis), ...repeating]),
     omitted: omitted.filter((row) => !isMarked(row)),

@@ -4,8 +4,8 @@ import type { Analysis } from '../analysis.ts'
 import { truncateLine } from '../event-text.ts'
 import { foldSteps, type Line } from '../timeline/lines.ts'
 import { listChangedPaths, type Step, WriterIndex } from '../timeline/steps.ts'
-import { describeCounters, foldCountingTimers } from './counting-timers.ts'
 import { addFaultRows } from './fault-rows.ts'
+import { createTimeoutRow, groupIdleTimeouts } from './idle-timeouts.ts'
 import type { Row } from './row.ts'
 import { listStepsUpToFailure, sortRows, unlistedKinds } from './rows.ts'
 import { createStepRow } from './step-rows.ts'
@@ -26,7 +26,7 @@ export function listSliceRows(analysis: Analysis): Row[] {
   const included =
     continuous.size <= continuousStepsMax ? continuous : addCauses(needed, listSender)
   const listed = steps.filter((step) => included.has(step) && !unlistedKinds.has(step.event.kind))
-  const lines = foldCountingTimers(foldSteps(graph, listed, relevance.required, findings), analysis)
+  const lines = foldSteps(graph, listed, relevance.required, findings)
   const losses = lines.filter(([step]) => step!.event.kind === 'lost' && !step!.origin?.hitBy)
   const describeGaps = (line: Line) => {
     const isOmitted = (writer: Step | undefined) => writer !== undefined && !included.has(writer)
@@ -36,11 +36,11 @@ export function listSliceRows(analysis: Analysis): Row[] {
     const names = truncateLine([...new Set(fields)].join(', '))
     return names === '' ? [] : [`an omitted step changed ${names}`]
   }
-  const rows = lines
-    .filter((line) => losses.length <= lossRowsMax || !losses.includes(line))
-    .map((line) =>
-      createStepRow(line, analysis, [...describeCounters(line), ...describeGaps(line)]),
-    )
+  const printed = lines.filter((line) => losses.length <= lossRowsMax || !losses.includes(line))
+  const rows = groupIdleTimeouts(printed, analysis).map((line) => {
+    const createRow = lines.includes(line) ? createStepRow : createTimeoutRow
+    return createRow(line, analysis, describeGaps(line))
+  })
   return sortRows(addFaultRows(rows, steps, analysis))
 }
 

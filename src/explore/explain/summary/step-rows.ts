@@ -60,12 +60,15 @@ export function listArrows({ event: { index, at, node, kind }, origin, content }
 }
 
 function formatLabel(step: Step, context: TextContext): string {
-  if (step.origin === undefined) {
-    const trigger = formatTrigger(step, labelLength).replace(/^\S+ /, '')
-    const lost = new Set(step.changes.map(({ path }) => formatPath(path.slice(0, 1))))
-    const losesFields = step.event.kind === 'crash' && lost.size > 0
-    return losesFields ? `${trigger}, loses ${[...lost].join(', ')}` : trigger
-  }
-  if (step.changesRole) return `becomes ${step.role}`
-  return listLocalEffects(step, { ...context, changesMax: 1, valueLength: labelLength })[0] ?? ''
+  const [effect = ''] = step.changesRole
+    ? [`becomes ${step.role}`]
+    : listLocalEffects(step, { ...context, changesMax: 1, valueLength: labelLength })
+  if (step.origin !== undefined) return effect
+  const trigger = formatTrigger(step, labelLength).replace(/^\S+ /, '')
+  const fields = new Set(step.changes.map(({ path }) => formatPath(path.slice(0, 1))))
+  if (fields.size === 0 || (step.description && step.event.kind !== 'crash')) return trigger
+  if (step.event.kind === 'crash') return `${trigger}, loses ${[...fields].join(', ')}`
+  return step.event.kind === 'timeout'
+    ? `${trigger}: ${truncateLine(effect, labelLength)}`
+    : trigger
 }

@@ -180,6 +180,7 @@ function listEnding(
   { rows }: Selection,
 ): string[] {
   const { nodes, findings } = analysis
+  const named = `${violation.message} ${findings.propertyReads.stuckNodes}`
   const states =
     findings.isLiveness && !hasRealCode(analysis)
       ? formatFinalStates(
@@ -194,7 +195,7 @@ function listEnding(
     ...describeChangedCall(analysis),
     ...describeMissingCall(analysis),
     ...describeWaits(analysis, violation.stack === undefined ? null : violation.node),
-    ...sortBy(states, ({ id }) => Number(!violation.message.includes(id))).map(
+    ...sortBy(states, ({ id }) => Number(!named.includes(id))).map(
       ({ id, text }) => `${id} ends with ${text}`,
     ),
   ]

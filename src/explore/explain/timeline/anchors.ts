@@ -3,7 +3,7 @@
 // its message, and its `scriptEntries` are the injected faults and delays behind it. Only a Node.js
 // program's steps have a `description`: its runtime's own account of the event.
 
-import type { History } from '../../../simulator/checkers/history.ts'
+import { getClientName, type History } from '../../../simulator/checkers/history.ts'
 import { appendTo, groupBy, sortBy } from '../../../simulator/data/collections.ts'
 import { isObject } from '../../../simulator/data/kind.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
@@ -125,19 +125,35 @@ export function findRequiredSteps(
     add(step, 'stuck')
   for (const index of findPendingOperations(history).slice(0, stuckStepsMax))
     add(operationSteps.get(index)?.[0], 'stuck')
-  for (const [step] of findRetries(steps, propertyReads).slice(0, stuckStepsMax)) add(step, 'stuck')
+  for (const [step] of findRetries(steps, findings).slice(0, stuckStepsMax)) add(step, 'stuck')
   return required
 }
 
 /**
- * Finds the deliveries that recur unchanged until the end of the run, after the last change of what
- * the property reads. Those that their recipient ignores come first, then the rarest, because
- * heartbeats recur too.
+ * Returns a test of whether a step is at a stuck node, or handles its message. If the property reads
+ * no state, that is the client that has waited longest.
  */
-export function findRetries(steps: readonly Step[], reads: PropertyReads): Step[][] {
-  const isWatched = createWatchTest(reads)
+export function createStuckTest({ propertyReads, history }: Findings): (step: Step) => boolean {
+  const oldest = history[Math.min(...findPendingOperations(history))]
+  const { last, stuckNodes } = propertyReads
+  const nodes = oldest && last.size === 0 ? [getClientName(oldest.process)] : stuckNodes
+  return ({ event }) => nodes.some((node) => node === event.node || node === event.peer)
+}
+
+/**
+ * Finds the deliveries that recur unchanged until the end of the run, after the last change of what
+ * the property reads. Those of stuck nodes come first, then those that their recipient ignores, then
+ * the rarest, because heartbeats recur too.
+ */
+export function findRetries(steps: readonly Step[], findings: Findings): Step[][] {
+  const isWatched = createWatchTest(findings.propertyReads)
+  const isStuck = createStuckTest(findings)
+  const { stuckNodes } = findings.propertyReads
+  const mayBeStuck = ({ event }: Step) =>
+    stuckNodes.length === 0 || stuckNodes.includes(event.node!)
   const start = steps.findLastIndex(
-    (step) => step.event.kind === 'heal' || listChangedPaths(step).some(isWatched),
+    (step) =>
+      step.event.kind === 'heal' || (mayBeStuck(step) && listChangedPaths(step).some(isWatched)),
   )
   const groups = new Map<string, Step[]>()
   for (const step of steps.slice(start + 1)) {
@@ -146,9 +162,10 @@ export function findRetries(steps: readonly Step[], reads: PropertyReads): Step[
     if (isCandidate) appendTo(groups, `${peer} ${node} ${step.content}`, step)
   }
   const end = steps.at(-1)?.event.at ?? 0
-  return [...groups.values()]
-    .filter((group) => isRecurring(group, end))
+  const retries = [...groups.values()]
+    .filter((group) => isRecurring(group, end) && (stuckNodes.length === 0 || isStuck(group[0]!)))
     .sort((a, b) => Number(hasEffect(a[0]!)) - Number(hasEffect(b[0]!)) || a.length - b.length)
+  return sortBy(retries, ([step]) => Number(!isStuck(step!)))
 }
 
 /** Whether a series of similar steps goes on until about the time `end`. */

@@ -112,6 +112,7 @@ function getBehaviourKey(step: Step, graph: StepGraph): string {
     event.kind,
     content,
     step.source,
+    step.unread.length,
     shortJson(getDeparture(step), Infinity),
     // A late copy of a message is not a repetition.
     event.kind === 'deliver' && isLate(step, graph) ? step.origin!.step : '',

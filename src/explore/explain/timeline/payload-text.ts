@@ -2,12 +2,12 @@
 // what remains has every field and the values that the failure names.
 
 import { groupAdjacent, mapValues } from '../../../simulator/data/collections.ts'
+import { cutMiddle } from '../../../simulator/data/format.ts'
 import { classify, type Fields, isObject } from '../../../simulator/data/kind.ts'
 import type { AnyMessage } from '../../../simulator/node/context.ts'
 import { formatMessage } from '../../../simulator/trace/message-text.ts'
 import { formatTcpData, quoteBytes } from '../../../simulator/trace/packet-text.ts'
 import { FormattedValue, shortJson } from '../../../simulator/trace/short-json.ts'
-import { cutMiddle } from '../event-text.ts'
 import { contentLength } from './steps.ts'
 
 export interface PayloadLimit {

@@ -21,13 +21,14 @@ const fewReads = 2
 /**
  * Formats a step's changes, and names a record once for all of its changed fields:
  * `term: 1 → 2, slots.7 {ballot: 5 → 8, value = "a"}`. Of too many, it keeps those with a value that
- * the failure names, then those that the property reads, then the outermost.
+ * the failure names, then those of its subject, those that the property reads, and the outermost.
  */
 export function formatChanges(step: Step, context: TextContext): string {
   const changes = omitFormerVariants(step.changes)
   const { findings, isWatched, changesMax, valueLength } = context
   const rank = (change: Change) => {
-    if (involvesAny(change, findings.values)) return -1
+    if (involvesAny(change, findings.values)) return -2
+    if (change.path.some((key) => key === findings.subject?.value)) return -1
     return isWatched(formatPath(change.path)) ? 0 : change.path.length
   }
   const chosen = new Set(sortBy(changes, rank).slice(0, changesMax))

@@ -3,7 +3,9 @@
 // Node.js program's steps have a `description`: its runtime's own account of the event.
 
 import { groupBy, sortBy } from '../../../simulator/data/collections.ts'
+import { cutMiddle } from '../../../simulator/data/format.ts'
 import { isObject } from '../../../simulator/data/kind.ts'
+import { describeUnreadable, findUnsupported } from '../../../simulator/data/validate.ts'
 import { describeFault } from '../../../simulator/faults/describe.ts'
 import type { Fault } from '../../../simulator/faults/fault.ts'
 import { ms } from '../../../simulator/kernel/time.ts'
@@ -18,13 +20,7 @@ import type { TraceEvent } from '../../../simulator/trace/journal.ts'
 import { formatMessage, formatOutput } from '../../../simulator/trace/message-text.ts'
 import { formatTcpData } from '../../../simulator/trace/packet-text.ts'
 import { getMessage, type Send } from '../effect-recorder.ts'
-import {
-  cutMiddle,
-  formatEventSummary,
-  formatRoundedTime,
-  joinPhrases,
-  removeColors,
-} from '../event-text.ts'
+import { formatEventSummary, formatRoundedTime, joinPhrases, removeColors } from '../event-text.ts'
 import { annotateReadings } from './clock-readings.ts'
 import { type Line, listDistinctRecipients } from './lines.ts'
 import {
@@ -52,7 +48,7 @@ import type { TextContext } from './text-context.ts'
 
 const timersListedMax = 4
 const sendsListedMax = 4
-const recipientsListedMax = 6
+const nodesListedMax = 7
 /** In characters. */
 const timersLength = 50
 const outputLength = 100
@@ -219,6 +215,7 @@ function listEffects(line: Line, context: TextContext, listsCalls: boolean): str
     ...listLocalEffects(step, context, listsCalls),
     description && listsCalls ? '' : formatSends(step, context),
     description ? '' : formatTimers(line, context),
+    description ? '' : describeUnread(step),
     describeOutcome(step, context),
     formatGiven(line, context),
   ]
@@ -248,6 +245,16 @@ export function listLocalEffects(step: Step, context: TextContext, listsCalls = 
   ].filter((text) => text !== '')
 }
 
+function describeUnread({ event, unread }: Step): string {
+  if (unread.length === 0) return ''
+  if (event.kind === 'deliver') return 'it waits unread in the mailbox'
+  const texts = unread
+    .slice(0, sendsListedMax)
+    .map(({ from, message }) => `${formatMessage(message, outputLength, abbreviate)} from ${from}`)
+  if (unread.length > texts.length) texts.push(`${unread.length - texts.length} more`)
+  return `discards the unread ${joinPhrases(texts)}`
+}
+
 /** Says that a step threw or did nothing, if so. */
 function describeOutcome(step: Step, { graph, findings }: TextContext): string {
   const { event, description, reads, hasKnownChanges, timersSet, timersCancelled } = step
@@ -265,8 +272,11 @@ function describeOutcome(step: Step, { graph, findings }: TextContext): string {
   if (event.kind === 'boot')
     return findings.isLiveness && timersSet.length === 0 ? 'sends nothing and sets no timer' : ''
   // A generator, whose reads are unknown, may have changed its variables.
-  const isHandled = reads !== undefined && ['deliver', 'timeout'].includes(event.kind)
-  return isHandled ? 'changes nothing and sends nothing' : ''
+  if (reads === undefined || !['deliver', 'timeout'].includes(event.kind)) return ''
+  const isOpaque = [...reads.values()].some(({ value }) =>
+    findUnsupported(value, describeUnreadable),
+  )
+  return `changes ${isOpaque ? 'no visible field' : 'nothing'} and sends nothing`
 }
 
 function formatChild(
@@ -293,10 +303,6 @@ function formatSends(step: Step, context: TextContext): string {
   const sends = step.sends.filter(({ to, call }) => !description || (to !== null && call === 0))
   const getOutcomes = (send: Send) => graph.outcomes.get(send) ?? []
   const getRecipient = (send: Send) => send.to ?? getOutcomes(send)[0]?.event.node ?? 'a connection'
-  const list = (all: Send[]) => {
-    const nodes = [...new Set(all.map(getRecipient))]
-    return nodes.length > recipientsListedMax ? `${nodes.length} nodes` : nodes.join(', ')
-  }
   const isReply = (copies: Send[]) => copies.length === 1 && getRecipient(copies[0]!) === event.peer
   // A property of the trace may object to the message itself.
   const isChecked = relevance.required.has(step) && findings.propertyReads.events.length > 0
@@ -319,14 +325,26 @@ function formatSends(step: Step, context: TextContext): string {
     const remark = (verb: string, some: Send[]) => {
       if (some.length === 0) return ''
       if (some.length === copies.length) return ` (${verb})`
-      const hit = new Set(some.map(getRecipient))
-      const count = copies.filter((send) => hit.has(getRecipient(send))).length
-      return ` (${count > some.length ? `${some.length} of ${count} ` : ''}${verb} to ${list(some)})`
+      const hit = [...groupBy(copies, getRecipient)].flatMap(([node, all]) => {
+        const { length } = all.filter((send) => some.includes(send))
+        return length === 0
+          ? []
+          : { node, share: length < all.length ? `${length} of ${all.length} ` : '' }
+      })
+      const phrases = [...groupBy(hit, ({ share }) => share)].map(
+        ([share, group]) => `${share}${verb} to ${formatNodes(group.map(({ node }) => node))}`,
+      )
+      return ` (${phrases.join('; ')})`
     }
-    return `${text} to ${list(copies)}${remark('lost', lost)}${remark('delayed', held)}`
+    return `${text} to ${formatNodes(copies.map(getRecipient))}${remark('lost', lost)}${remark('delayed', held)}`
   })
   if (groups.length > texts.length) texts.push(`${groups.length - texts.length} more`)
   return texts.length === 0 ? '' : `sends ${texts.join(' and ')}`
+}
+
+export function formatNodes(all: readonly string[]): string {
+  const nodes = [...new Set(all)]
+  return nodes.length > nodesListedMax ? `${nodes.length} nodes` : nodes.join(', ')
 }
 
 /**

@@ -1,6 +1,7 @@
-import { formatValue } from '../../data/format.ts'
+import { cutMiddle, formatValue } from '../../data/format.ts'
 import { formatTime } from '../../kernel/time.ts'
 import type { History, Operation } from '../history.ts'
+import type { ListAnomaly } from './list-anomaly.ts'
 import { type Key, type Model, mutatingSteps, mutationAdvice } from './model.ts'
 
 /** Why a history is not linearizable. */
@@ -37,9 +38,14 @@ export interface Violation<State, Input, Output> {
   readonly minimal: History<Input, Output>
   /** False if the budget ran out during minimization. `minimal` is still not linearizable. */
   readonly isMinimal: boolean
+  /** @internal Set if `stuck` reads a list, and one item explains the violation. */
+  readonly anomaly?: ListAnomaly<Input, Output>
   /** A human-readable description of several lines. */
   readonly explanation: string
 }
+
+/** The characters to spend on an operation, if the item that is wrong is named beside it. */
+export const shortOperationLength = 80
 
 /** Formats an operation with the model's formatter, or as JSON. */
 export function describeOperation<State, Input, Output>(
@@ -66,7 +72,9 @@ export function describeViolation<State, Input, Output>(
   violation: Omit<Violation<State, Input, Output>, 'explanation'>,
   model: Model<State, Input, Output>,
 ): string {
-  const { key, stuck, partials, minimal, isMinimal } = violation
+  const { key, stuck, partials, minimal, isMinimal, anomaly } = violation
+  const describe = (operation: Operation<Input, Output>) =>
+    cutMiddle(describeOperation(operation, model), anomaly ? shortOperationLength : Infinity)
   const object =
     key === undefined || key === null || key === ''
       ? model.name
@@ -75,26 +83,32 @@ export function describeViolation<State, Input, Output>(
   const position = `position ${stuck.returned}`
   const returnTime =
     stuck.returnedAt === undefined ? position : `${formatTime(stuck.returnedAt)} (${position})`
+  const reasons = anomaly
+    ? [`The read ${anomaly.text}:`]
+    : [
+        `The operations that returned earlier are linearizable, and leave ${states.join(', or ')}.`,
+        isMinimal
+          ? 'The smallest part of the history that fails:'
+          : 'A part of the history that fails (perhaps not the smallest):',
+      ]
   return [
     `Not linearizable (${object}): no order of the operations explains ` +
-      `"${describeOperation(stuck, model)}" by ${stuck.process}, which returned at ${returnTime}.`,
-    `The operations that returned earlier are linearizable, and leave ${states.join(', or ')}.`,
-    isMinimal
-      ? 'The smallest part of the history that fails:'
-      : 'A part of the history that fails (perhaps not the smallest):',
-    ...formatRows(minimal, model),
+      `"${describe(stuck)}" by ${stuck.process}, which returned at ${returnTime}.`,
+    ...reasons,
+    ...formatRows(anomaly?.operations ?? minimal, describe),
     ...(mutatingSteps.has(model.step) ? [`This may be wrong, because ${mutationAdvice}`] : []),
   ].join('\n')
 }
 
 /** Formats one line per operation: process, description and interval. */
-function formatRows<State, Input, Output>(
+function formatRows<Input, Output>(
   operations: readonly Operation<Input, Output>[],
-  model: Model<State, Input, Output>,
+  describe: (operation: Operation<Input, Output>) => string,
 ): string[] {
-  const descriptions = operations.map((operation) => describeOperation(operation, model))
+  const descriptions = operations.map(describe)
+  const lengths = descriptions.map(({ length }) => length)
   const processWidth = Math.max(0, ...operations.map(({ process }) => process.length))
-  const descriptionWidth = Math.max(0, ...descriptions.map((description) => description.length))
+  const descriptionWidth = Math.min(shortOperationLength + 1, Math.max(0, ...lengths))
   return operations.map(({ process, outcome, invoked, returned }, i) => {
     const end =
       outcome === 'indeterminate'

@@ -1,6 +1,7 @@
 import type { Operation } from '../history.ts'
 import { decide, type NotLinearizable } from './decision.ts'
 import { describeViolation, type Violation } from './format.ts'
+import { findListAnomaly } from './list-anomaly.ts'
 import { minimize, weaken } from './minimal-history.ts'
 import type { Model } from './model.ts'
 import { type Limits, LinearizationSearch, type PartialLinearization } from './search.ts'
@@ -39,6 +40,7 @@ export function explainViolation<State, Input, Output>(
   // Operations that probably cause the violation, which minimization tries first.
   const suspects = decision.suspects?.map((index) => timeline.operations[index]!)
   const { operations: minimal, isMinimal } = minimize(prefix, stuck, suspects, unkeyedModel, limits)
+  const anomaly = findListAnomaly(stuck, minimal, prefix)
   const violation = {
     key: timeline.key,
     stuck,
@@ -46,6 +48,7 @@ export function explainViolation<State, Input, Output>(
     partials,
     minimal,
     isMinimal,
+    ...(anomaly && { anomaly }),
   }
   const caveat = decision.ignoresOrder
     ? "\nIf the model's step depends on the order of keys, a Map or a Set, this may be wrong; give the model an identity."

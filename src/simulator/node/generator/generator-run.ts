@@ -59,6 +59,11 @@ export class GeneratorRun {
     this.instance = instance
   }
 
+  /** The messages that wait for `ctx.receive`. The list is live. */
+  get unread(): readonly Received[] {
+    return this.mailbox
+  }
+
   get mailboxSize(): number {
     return this.mailbox.length
   }

@@ -84,3 +84,32 @@ it('each step is counted once, by a row or as not shown', () => {
   // Each worker polls 20 times.
   expect(ending.at(-1)).toBe(`Not shown: ${2 * 2 * 20 - counts[0]! - counts[1]!} steps.`)
 })
+
+it.each(['c1', 'c2', 'c9'])('the heading and the round are about %s, if it is stuck', (stuck) => {
+  const client = defineNode('client', {
+    initial: () => ({ isDone: false }),
+    boot: (_state, ctx) => ctx.after(ms(10), 'poll'),
+    on: {
+      refuse(state, _message, ctx) {
+        if (ctx.self !== stuck) state.isDone = true
+      },
+    },
+    timeout: {
+      poll(_state, ctx) {
+        ctx.send('a', { type: 'want' })
+        ctx.after(ms(10), 'poll')
+      },
+    },
+  })
+  const world = scenario({
+    title: 'All clients poll, and one is never done',
+    nodes: { a: server({ refuses: true }), ...cluster(9, client(), 'c') },
+    network: { latency: constant(ms(1)) },
+    until: ms(105),
+    holds: [eventually('done', client, (all) => all.every(({ isDone }) => isDone))],
+  })
+  const { message, steps, ending } = explain(world, planOf(world, 1), 'done').overview
+  expect(message).toContain(`it fails because of ${stuck}; a keeps sending refuse to ${stuck}`)
+  expect(steps.slice(-3).map(({ node }) => node)).toEqual([stuck, 'a', stuck])
+  expect(ending[0]).toContain(`${stuck} ends with {isDone: false}`)
+})

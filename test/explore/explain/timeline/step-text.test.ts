@@ -6,6 +6,7 @@ import {
   defineProgram,
   ms,
   type NodeSpec,
+  pause,
   planOf,
   scenario,
 } from 'lightcone'
@@ -131,5 +132,36 @@ describe("a source line is the step's own", () => {
       },
     })
     expect(getLines(listSteps({ s: server(), c: client() }), 'c')).toEqual([line + 1, line + 2])
+  })
+})
+
+describe('a crash names the unread messages that it discards', () => {
+  const discarded = 'discards the unread ping from pinger and pong from pinger'
+  const crashes = [50, 70].map((time) => at(ms(time), crash('s', { lasts: ms(5) })))
+  const sleeper = defineProgram<object, Message, { sleep: number }>('sleeper', {
+    initial: () => ({}),
+    *run(_state, ctx) {
+      yield* ctx.sleep(ms(ctx.options.sleep))
+      for (;;) yield* ctx.receive()
+    },
+  })
+  const listUnread = (sleep: number, faults = crashes) =>
+    listSteps({ s: sleeper({ sleep }), pinger: pinger() }, { faults }).flatMap(
+      ({ text }) => /waits unread|discards.*/.exec(text) ?? [],
+    )
+
+  it('in a mailbox', () => {
+    expect(listUnread(90)).toEqual(['waits unread', 'waits unread', discarded])
+  })
+
+  it('at a paused node', () => {
+    expect(listUnread(1, [at(ms(5), pause('s', { lasts: ms(60) })), ...crashes])).toEqual([
+      discarded,
+    ])
+  })
+
+  it('but none that was read', () => {
+    expect(listUnread(20)).toEqual(['waits unread', 'waits unread'])
+    expect(listUnread(1)).toEqual([])
   })
 })

@@ -1,0 +1,52 @@
+// Finds the nodes to which a failed predicate objects, by giving nodes the state of a peer. A state is
+// good if the predicate holds when all nodes of its kind have it. A node fails if the predicate is
+// false when only that node keeps its own state.
+
+import { groupBy, sortBy } from '../data/collections.ts'
+import type { Answer, NodeView, WatchedNodes } from './property.ts'
+
+/** The work grows with the square of a kind's nodes, and with the good states that are tried. */
+const peersMax = 200
+const goodStatesMax = 3
+
+/**
+ * Returns the ids of the failing nodes. There are none if the predicate holds, or singles out no
+ * node: it may fail for all, or only require two to agree.
+ * @param bind Binds the predicate to some nodes.
+ */
+export function findFailingNodes(
+  nodes: WatchedNodes,
+  bind: (nodes: WatchedNodes) => () => Answer,
+): string[] {
+  const holdsWith = (replaced: readonly NodeView[], state: unknown) => {
+    const chosen = new Set(replaced)
+    const views = nodes.map((node) =>
+      chosen.has(node) ? Object.create(node, { state: { value: state } }) : node,
+    )
+    try {
+      return bind(views)() === true
+    } catch {
+      // The predicate need not accept states that no run has.
+      return false
+    }
+  }
+  if (holdsWith([], undefined)) return []
+  const members = nodes.filter(({ isThere }) => isThere !== false)
+  return [...groupBy(members, ({ kind }) => kind).values()].flatMap((peers) => {
+    if (peers.length > peersMax) return []
+    const candidates = peers
+      .filter(({ state }) => holdsWith(peers, state))
+      .slice(0, goodStatesMax)
+      .map(({ state }) => ({
+        state,
+        failing: peers.filter((_, index) => !holdsWith(peers.toSpliced(index, 1), state)),
+      }))
+      .filter(({ failing, state }) => holdsWith(failing, state))
+      .map(({ failing }) => failing.map(({ id }) => id))
+    const [fewest = [], ...others] = sortBy(candidates, ({ length }) => length)
+    const isTied = others.some(
+      (ids) => ids.length === fewest.length && ids.some((id) => !fewest.includes(id)),
+    )
+    return isTied ? [] : fewest
+  })
+}
