@@ -147,8 +147,7 @@ export function investigate(
     thrown: annotated.thrown,
     historyEvidence,
     neededFaults:
-      describeNeededFaults(variant, plan, analysis, necessity.isComplete) +
-      describeUnusualTimers(analysis),
+      describeNeededFaults(variant, plan, analysis, necessity) + describeUnusualTimers(analysis),
     shorteningLosses: necessity.shorteningLosses,
   }
   return {

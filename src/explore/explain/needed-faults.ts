@@ -8,6 +8,7 @@ import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import type { Necessity } from '../replay/necessity.ts'
 import type { Analysis } from './analysis.ts'
 import type { Send } from './effect-recorder.ts'
 import { formatCountRemark, formatRoundedTime, truncateLine } from './event-text.ts'
@@ -23,17 +24,14 @@ interface PlannedFault {
 
 const faultsNamedMax = 12
 
-/** @param isComplete Whether the necessary faults are known to suffice. */
 export function describeNeededFaults(
   scenario: Scenario,
   plan: Plan,
   analysis: Analysis,
-  isComplete: boolean,
+  { isComplete, isStopped }: Pick<Necessity, 'isComplete' | 'isStopped'>,
 ): string {
-  const {
-    graph,
-    findings: { necessary, harmless },
-  } = analysis
+  const { graph } = analysis
+  const { necessary, harmless } = analysis.findings
   const faults = listFaults(scenario, plan, analysis).filter(({ name }) => !harmless.has(name))
   const isRandom = !plan.network
   if (faults.length === 0) {
@@ -47,9 +45,9 @@ export function describeNeededFaults(
   const groups = groupBy(needed, ({ name, send }) => (send && periods.get(send)) ?? name)
   const phrases = [...groups.values()].map((group) => describeGroup(group, graph))
   if (phrases.length === 0)
-    return isComplete
-      ? 'No single fault or delay of the counterexample is necessary; they may only change the timing.'
-      : 'No single fault was shown to be necessary: the faults replace each other, or time ran out.'
+    return isStopped
+      ? 'Time ran out before any fault was shown to be necessary; a larger budget may find out.'
+      : `No single fault or delay of the counterexample is necessary; they ${isComplete ? 'may only change the timing' : 'replace each other'}.`
   const { length } = phrases.splice(faultsNamedMax)
   if (length > 0) phrases.push('and more')
   // Removing any fault changes the later draws of a random network, which may hide the failure.
@@ -74,18 +72,21 @@ export function describeUnusualTimers({ graph }: Analysis): string {
 
 /**
  * Maps each message that never arrives to the first of its period. A period ends when its link
- * delivers a later message of the type that it lost last.
+ * delivers a later message of the type that it lost last, or loses next.
  */
 function findLossPeriods(graph: StepGraph): Map<Send, Send> {
   const periods = new Map<Send, Send>()
-  const lastLosses = new Map<string, Send>()
-  for (const send of graph.steps.flatMap(({ sends }) => sends)) {
-    const link = `${send.from} ${send.to}`
-    const last = lastLosses.get(link)
-    if (send.to !== null && (isLost(send, graph) || !graph.outcomes.has(send))) {
-      periods.set(send, last ? periods.get(last)! : send)
-      lastLosses.set(link, send)
-    } else if (send.message.type === last?.message.type) lastLosses.delete(link)
+  const all = graph.steps.flatMap(({ sends }) => sends).filter(({ to }) => to !== null)
+  for (const sends of groupBy(all, ({ from, to }) => `${from} ${to}`).values()) {
+    const delivered = new Set<string>()
+    let last: Send | undefined
+    for (const send of sends)
+      if (isLost(send, graph) || !graph.outcomes.has(send)) {
+        const hasRecovered = [last, send].some((each) => !each || delivered.has(each.message.type))
+        periods.set(send, hasRecovered ? send : periods.get(last!)!)
+        last = send
+        delivered.clear()
+      } else delivered.add(send.message.type)
   }
   return periods
 }

@@ -1,5 +1,5 @@
 // Tests what a report says about a plan, on that plan, as `replay --without` would. An entry is
-// necessary if the plan passes without it. The necessary faults are complete if the plan still fails
+// necessary if the failure needs it to recur. The necessary faults are complete if the plan still fails
 // without all the others at once, which it does not if two of those replace each other.
 
 import { appendTo, sortBy } from '../../simulator/data/collections.ts'
@@ -55,6 +55,8 @@ export interface Necessity {
   readonly unnecessary: readonly string[]
   /** Faults that can each be removed alone, but not together with `unnecessary`. */
   readonly replaceable: readonly string[]
+  /** Whether the tests of faults were cut short. None then counts as replaceable. */
+  readonly isStopped: boolean
   /** Whether there was time to test every fault, and none is replaceable. */
   readonly isComplete: boolean
 }
@@ -122,13 +124,15 @@ export function findNecessaryEntries(
   const removable = faults.filter((name) => tested.has(name) && !necessary.has(name))
   const unnecessary = removeTogether(removable, failsWithout, stop)
   const isComplete = necessary.size + unnecessary.length === faults.length
+  const isStopped = !isComplete && stop()
   // Time may run out. Operations matter least.
   if (events !== null) testEach(ordered.filter((name) => timing.has(name)))
   testEach(listNames(plan, 'operation'))
   return {
     necessary: new Set(names.filter((name) => necessary.has(name))),
     unnecessary,
-    replaceable: removable.filter((name) => !unnecessary.includes(name)),
+    replaceable: isStopped ? [] : removable.filter((name) => !unnecessary.includes(name)),
+    isStopped,
     isComplete,
   }
 }
@@ -145,7 +149,7 @@ function removeTogether(
   return removed
 }
 
-function listNames(plan: Plan, ...kinds: (keyof ScriptEntries)[]): string[] {
+export function listNames(plan: Plan, ...kinds: (keyof ScriptEntries)[]): string[] {
   const entries = listScriptEntries(plan)
   return kinds.flatMap((kind) => entries[kind].map((_, index) => `${kind}#${index + 1}`))
 }

@@ -41,7 +41,7 @@ export function removeReplaceableEntries(
     }
     if (removed.length === 0) return necessity
     const next = test()
-    if (!next.isComplete && isSpent()) {
+    if (next.isStopped) {
       best.current = tested
       return necessity
     }

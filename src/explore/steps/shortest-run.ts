@@ -139,7 +139,11 @@ export class ShortestRun {
    * Returns the steered run of a list, if it shows the failure.
    * @param disturbed The keys of the only messages that may be lost, late or duplicated.
    */
-  steer(list: StepList, timing: Timing, disturbed?: ReadonlySet<string>): SteeredRun | null {
+  private steer(
+    list: StepList,
+    timing: Timing,
+    disturbed?: ReadonlySet<string>,
+  ): SteeredRun | null {
     const { limits, until, eventsMax } = this
     const { vitals } = this.work
     const result = this.attempt(() => {

@@ -5,7 +5,12 @@ import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { listScriptEntries } from '../explain/script.ts'
-import { findNecessaryEntries, listTimingEntries, type Necessity } from '../replay/necessity.ts'
+import {
+  findNecessaryEntries,
+  listNames,
+  listTimingEntries,
+  type Necessity,
+} from '../replay/necessity.ts'
 import type { TrialRunner } from '../shrink/trial-runner.ts'
 
 /** Separates what a bug needs from what steering has added to its plan. */
@@ -24,7 +29,7 @@ export function toSteering({ necessary, unnecessary, isComplete }: Necessity): S
 }
 
 /**
- * Says what the plan of a recorded run needs, from its note if that was tested. The `harmless` entries
+ * Says what the plan of a recorded run needs, from its note if that is complete. The `harmless` entries
  * are no faults: they set the timing within its range, or shorten the run.
  */
 export function classifyEntries(
@@ -33,20 +38,24 @@ export function classifyEntries(
   note: Steering | undefined,
   trials: TrialRunner,
   stop: () => boolean,
-): Steering & { readonly harmless: ReadonlySet<string> } {
+): Steering & { readonly isStopped: boolean; readonly harmless: ReadonlySet<string> } {
   const harmless = new Set(listTimingEntries(scenario, plan))
   if (note === undefined) {
     const necessity = findNecessaryEntries(scenario, plan, [...trace!.events], trials, stop)
     return { ...necessity, shorteningLosses: 0, harmless }
   }
-  const steering = plan.steering?.isTested
-    ? note
-    : toSteering(findNecessaryEntries(scenario, plan, null, trials, stop))
-  for (const index of listScriptEntries(plan).pin.keys()) {
-    const name = `pin#${index + 1}`
+  const tested = plan.steering?.isTested ? note : undefined
+  const retested = tested?.isComplete
+    ? undefined
+    : findNecessaryEntries(scenario, plan, null, trials, stop)
+  const isStopped = retested?.isStopped === true
+  const steering =
+    retested === undefined || (tested && isStopped && retested.necessary.size < note.necessary.size)
+      ? note
+      : toSteering(retested)
+  for (const name of listNames(plan, 'pin'))
     if (steering.isComplete && !steering.necessary.has(name)) harmless.add(name)
-  }
-  return { ...steering, harmless }
+  return { ...steering, isStopped, harmless }
 }
 
 /** @param isMinimal Whether shrinking had finished before steering began. */

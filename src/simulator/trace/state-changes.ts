@@ -111,7 +111,10 @@ function listChanges(before: unknown, after: unknown, field: Field): Change[] {
     if (changes.length > 0) return changes
   }
   if (isRecord(before) && isRecord(after) && depth < depthMax) {
-    const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])]
+    const keys = [
+      ...Object.keys(before).filter((key) => before[key] !== getField(after, key)),
+      ...Object.keys(after).filter((key) => !Object.hasOwn(before, key)),
+    ]
     return keys.flatMap((key) =>
       depth === 0 &&
       key === 'parts' &&
@@ -185,8 +188,9 @@ function findShift(before: readonly unknown[], after: readonly unknown[]): numbe
   const changedCount = after.filter((item, index) => !equal(item, before[index])).length
   for (let shift = 1; shift < before.length; shift++) {
     const addedCount = after.length - (before.length - shift)
-    if (addedCount < 1 || addedCount >= changedCount) continue
-    if (before.slice(shift).every((item, index) => equal(item, after[index]))) return shift
+    if (addedCount < 0 || addedCount >= changedCount || !equal(before[shift], after[0])) continue
+    if (before.slice(shift).every((item, index) => equal(item, after[index])))
+      return addedCount === 0 ? 0 : shift
   }
   const isReplaced = (item: unknown, index: number) => isOtherRecord(item, after[index])
   return before.length === after.length && before.every(isReplaced) ? before.length : 0

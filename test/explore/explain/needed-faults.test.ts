@@ -55,25 +55,25 @@ it.each([
 })
 
 /** `a` sends the numbers 1 to 6, one every 10 ms, and `b` must not get them as in `forbidden`. */
-function createStream(forbidden: string) {
+function createStream(forbidden: string, getType = (_number: number) => 'item') {
   const sender = defineNode('sender', {
     initial: () => ({ sent: 0 }),
     boot: (_state, ctx) => ctx.after(ms(10), 'next'),
     timeout: {
       next(state, ctx) {
-        ctx.send('b', { type: 'item', number: ++state.sent })
+        const number = ++state.sent
+        ctx.send('b', { type: getType(number), number })
         if (state.sent < 6) ctx.after(ms(10), 'next')
       },
     },
   })
+  const receive = (state, { number }) => {
+    state.got += number
+  }
   const receiver = defineNode('receiver', {
     initial: () => ({ got: '' }),
     persistent: ['got'],
-    on: {
-      item(state, { number }) {
-        state.got += number
-      },
-    },
+    on: { first: receive, item: receive },
   })
   return scenario({
     title: 'A stream has gaps',
@@ -135,6 +135,7 @@ it('a shortened plan keeps one of two faults that replace each other, and needs 
     necessary: new Set(['pin#1', 'pin#2']),
     unnecessary: ['pin#3'],
     replaceable: [],
+    isStopped: false,
     isComplete: true,
   })
   expect(best.current.plan.faults).toEqual([])
@@ -147,5 +148,21 @@ it('a stored note on what a plan needs is tested, unless it has been', () => {
   const plan = addSteeringNote(run, untrue, true)
   const { isTested: _, ...steering } = plan.steering
   expect(introduce(world, plan)[0]).toBe('It needs no fault.')
-  expect(introduce(world, { ...plan, steering }).join(' ')).toMatch(/needs 2 faults.* 1 message /)
+  for (const note of [steering, { ...plan.steering, isComplete: false }])
+    expect(introduce(world, { ...plan, steering: note }).join(' ')).toMatch(
+      /needs 2 faults.* 1 message /,
+    )
+})
+
+it('a loss starts another period if its type was delivered since the last loss', () => {
+  const world = createStream('24', (number) => (number === 1 ? 'first' : 'item'))
+  const plan = { ...fixedPlan, network: pinLosses('a', 'b', 1, 3) }
+  expect(introduce(world, plan)[0]).toMatch(/^This run needs 2 faults/)
+})
+
+it('a report says why it names no fault', () => {
+  const world = createStream('13')
+  const { overview } = explain(world, redundantPlan, 'allowed', { stop: () => true })
+  expect(overview.introduction[0]).toMatch(/^Time ran out/)
+  expect(introduce(world, redundantPlan)[0]).toMatch(/they replace each other/)
 })
