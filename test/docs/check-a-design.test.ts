@@ -30,24 +30,57 @@ test("the guide's code follows its model, until it is changed", { tags: 'slow' }
   expect(changed.failureMessages[0]).toContain('to be undefined')
 })
 
-test("the guide's actions are fair, unless they are offered as unfair", {
+const toggle = '() => (s.x = 1 - s.x)'
+const finish = '() => (s.y = 1)'
+/** By name: the offers in the state `s`, and the verdict on whether it eventually finishes. */
+const actionCases = {
+  fair: [`offer('a', ${toggle}); offer('b', ${finish})`, 'verified'],
+  unfair: [`offer('b', ${finish}, { isFair: false })`, 'violated'],
+  'same-name': [`offer('a', ${toggle}); offer('a', ${finish})`, 'violated'],
+  'same-name-reversed': [`offer('a', ${finish}); offer('a', ${toggle})`, 'violated'],
+  group: [
+    `offer('a', ${toggle}, { group: 'g' }); offer('b', ${finish}, { group: 'g' })`,
+    'violated',
+  ],
+  'group-stays-enabled': [
+    `offer('a', ${toggle}); offer('b' + s.x, ${finish}, { group: 'g' })`,
+    'verified',
+  ],
+  'two-groups': [
+    `offer('a', ${toggle}, { group: 'g' }); for (const group of ['g', 'b']) offer('b', ${finish}, { group })`,
+    'verified',
+  ],
+  weak: [`offer('a', ${toggle}); if (s.x) offer('b', ${finish})`, 'violated'],
+  strong: [`offer('a', ${toggle}); if (s.x) offer('b', ${finish}, { isStrong: true })`, 'verified'],
+  'mixed-group': [`offer('b', ${finish}); offer('b', ${finish}, { isStrong: true })`, 'violated'],
+}
+
+test("the guide's actions have the fairness with which they are offered", {
   tags: 'slow',
 }, async () => {
   const project = new BuiltCommand()
   onTestFinished(() => project.remove())
   const page = readManual().find(({ path }) => path === 'docs/tla-and-quint.md')
   project.write('actions.ts', extractExamples(page, 'independent')[0].files['actions.ts'])
-  project.write(
-    'stops.ts',
-    `import { eventually, scenario, seconds } from 'lightcone'
+  for (const [name, [offers]] of Object.entries(actionCases))
+    project.write(
+      `${name}.ts`,
+      `import { eventually, scenario, seconds } from 'lightcone'
 import { defineActions } from './actions.js'
-const design = defineActions(() => ({ fair: false, unfair: false }), (state, offer) => {
-  if (!state.fair) offer('fair', () => (state.fair = true))
-  if (!state.unfair) offer('unfair', () => (state.unfair = true), { isFair: false })
-})
-const holds = ['fair', 'unfair'].map((name) => eventually(name, design, ([state]) => state[name]))
-export default scenario({ title: 'Stops', nodes: { design: design() }, until: seconds(1), verify: {}, holds })`,
-  )
-  const { out } = await project.run(['verify', 'stops.ts', '--json', '--jobs', '1'])
-  expect(JSON.parse(out).verdicts).toMatchObject({ fair: 'verified', unfair: 'violated' })
+const design = defineActions(() => ({ x: 0, y: 0 }), (s, offer) => { ${offers} })
+const holds = [eventually('finishes', design, ([{ y }]) => y === 1)]
+const verify = { stronglyFair: ['strong'] }
+export default scenario({ title: '${name}', nodes: { design: design() }, until: seconds(1), verify, holds })`,
+    )
+  const files = Object.keys(actionCases).map((name) => `${name}.ts`)
+  const { out } = await project.run(['verify', ...files, '--json', '--jobs', '1'])
+  const results = out
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line))
+  for (const [name, [, verdict]] of Object.entries(actionCases))
+    expect(
+      results.find(({ scenario }) => scenario === name),
+      name,
+    ).toMatchObject({ verdict })
 })
