@@ -12,7 +12,12 @@ import {
   preparedNodesDecide,
 } from './commit-properties.ts'
 import { appendResource, auditor, boundedWorker, worker } from './commit-workload.ts'
-import { defineSuite, getProtocolKind, type SuiteOptions, suiteShape } from './suite.ts'
+import {
+  defineSuite,
+  getProtocolKind,
+  type VerifiableSuiteOptions,
+  verifiableSuiteShape,
+} from './suite.ts'
 
 /** The roles of a commit protocol. They may be the same node kind. */
 export interface CommitProtocol {
@@ -23,7 +28,7 @@ export interface CommitProtocol {
 }
 
 /** The options of {@link atomicCommitSuite}. */
-export interface AtomicCommitSuiteOptions extends SuiteOptions {
+export interface AtomicCommitSuiteOptions extends VerifiableSuiteOptions {
   /**
    * Whether the running participants must decide while a minority of the nodes, which may include
    * the coordinator, stays down.
@@ -37,7 +42,7 @@ const checkProtocol = is.options<CommitProtocol>(
   ['coordinator', 'participant'],
 )
 const checkOptions = is.options<AtomicCommitSuiteOptions>({
-  ...suiteShape,
+  ...verifiableSuiteShape,
   nonBlocking: is.boolean(),
 })
 

@@ -12,9 +12,14 @@ import type { NodeSpec } from '../simulator/node/definition.ts'
 import * as is from '../simulator/options/checks.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { clientsMakeProgress } from './client-progress.ts'
-import { defineSuite, getProtocolKind, type SuiteOptions, suiteShape } from './suite.ts'
+import {
+  defineSuite,
+  getProtocolKind,
+  type VerifiableSuiteOptions,
+  verifiableSuiteShape,
+} from './suite.ts'
 
-const checkOptions = is.options<SuiteOptions>(suiteShape)
+const checkOptions = is.options<VerifiableSuiteOptions>(verifiableSuiteShape)
 
 /**
  * The conformance suite for agreement on one value, as in Paxos. Clients repeat
@@ -25,7 +30,10 @@ const checkOptions = is.options<SuiteOptions>(suiteShape)
  * @example
  * export default consensusSuite(() => paxos({ values: [] }))
  */
-export function consensusSuite(server: () => NodeSpec, options: SuiteOptions = {}): Scenario {
+export function consensusSuite(
+  server: () => NodeSpec,
+  options: VerifiableSuiteOptions = {},
+): Scenario {
   checkOptions(options, 'consensusSuite()')
   const kind = getProtocolKind(server, server, 'the server of consensusSuite()')
   return defineSuite(

@@ -12,6 +12,7 @@ import { formatTime, type Micros, ms } from '../simulator/kernel/time.ts'
 import { uniform } from '../simulator/network/latency.ts'
 import type { NodeId } from '../simulator/node/context.ts'
 import * as is from '../simulator/options/checks.ts'
+import { withoutUndefined } from '../simulator/options/defaults.ts'
 import { defineRoughScenario, scenario } from '../simulator/simulation/scenario/define-scenario.ts'
 import { hasExternalNodes } from '../simulator/simulation/scenario/event-cost.ts'
 import { roughDefaults } from '../simulator/simulation/scenario/rough-runs.ts'
@@ -71,6 +72,24 @@ export const suiteShape: is.Shape<SuiteOptions> = {
   deadline: is.time(),
   tolerates: checkTolerance,
   servers: is.list(is.nodeCount(), { min: 1 }),
+}
+
+/** The options of a suite that `verify` can check. */
+export interface VerifiableSuiteOptions extends SuiteOptions {
+  /**
+   * Overrides single bounds of `verify`, such as `{ timeouts: 5 }` for a protocol that counts ticks.
+   * @defaultValue one timeout at each node, and one crash if the protocol tolerates crashes
+   */
+  readonly verify?: Omit<VerifyBounds, 'parameters'>
+}
+
+export const verifiableSuiteShape: is.Shape<VerifiableSuiteOptions> = {
+  ...suiteShape,
+  // The bounded variant checks the fields, as it knows the nodes.
+  verify: is.satisfying(
+    'bounds without parameters, such as { timeouts: 5 }',
+    (value) => is.isObject(value) && !('parameters' in value),
+  ),
 }
 
 /** The settings of one variant of a suite. Times are in µs. */
@@ -136,7 +155,7 @@ const denseTimeoutsMax = 15
 /** The default number of seeds for external programs, whose runs are much slower. */
 const externalSeedsMax = 100
 
-export function defineSuite(problem: Problem, options: SuiteOptions): Scenario {
+export function defineSuite(problem: Problem, options: VerifiableSuiteOptions): Scenario {
   const { title = problem.title, timeout = ms(300), tolerates = {} } = options
   const { servers: sizes = problem.servers, deadline = 20 * timeout } = options
   is.ensure(
@@ -176,7 +195,11 @@ export function defineSuite(problem: Problem, options: SuiteOptions): Scenario {
     if (profile === 'bounded') {
       const { nodes, holds, ...ownBounds } = problem.buildBounded!(servers)
       const bounds = { ...createBounds(nodes, tolerates), ...ownBounds }
-      const verify = { ...bounds, parameters: boundedParameters }
+      const verify = {
+        ...bounds,
+        ...withoutUndefined(options.verify),
+        parameters: boundedParameters,
+      }
       return { title, nodes, holds, verify, until: deadline }
     }
     // `none` promises that nothing fails, and the faults of `minority-down` never end.

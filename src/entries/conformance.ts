@@ -20,5 +20,5 @@ export {
   type ReplicatedLogSuiteOptions,
   replicatedLogSuite,
 } from '../conformance/replicated-log.ts'
-export type { SuiteOptions } from '../conformance/suite.ts'
+export type { SuiteOptions, VerifiableSuiteOptions } from '../conformance/suite.ts'
 export type { ConsensusRequest, ConsensusResponse } from '../problems/consensus.ts'

@@ -1,6 +1,7 @@
 import { type Diagnostic, DiagnosticSet } from '../simulator/kernel/diagnostics.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import type { VerifyBounds } from '../simulator/simulation/scenario/verify-bounds.ts'
+import { describeIdleTimers, listTimerUses } from './advice/idle-timers.ts'
 import { blockedBy, StepGraph } from './liveness/step-graph.ts'
 import { type Fingerprint, FingerprintSet } from './order/fingerprints.ts'
 import { GrowingInts, sumBytes } from './order/growing-ints.ts'
@@ -70,6 +71,8 @@ export class Search implements SuccessorVisitor {
   private readonly unreachedLabels: Set<string>
   /** The id of the state being expanded, or -1 while initial states are generated. */
   private parent = -1
+  /** Set when the search is complete, before a liveness check fires timers beyond the bounds. */
+  private idleTimers: Diagnostic[] = []
   private successorCount = 0
   private expandedCount = 0
   /** The graph that records the current state's steps; `null` if they need no recording. */
@@ -115,7 +118,7 @@ export class Search implements SuccessorVisitor {
   }
 
   get vacuityWarnings(): Diagnostic[] {
-    return listVacuityWarnings(this.scenario, this.system)
+    return [...listVacuityWarnings(this.scenario, this.system), ...this.idleTimers]
   }
 
   get progress(): VerifyProgress {
@@ -134,6 +137,11 @@ export class Search implements SuccessorVisitor {
         this.exhausted = order.exhaustedBound
         if (this.exhausted === 'depth') this.depth = this.bounds.depth!
         this.isComplete = this.exhausted === null
+        if (this.isComplete)
+          this.idleTimers = describeIdleTimers(
+            listTimerUses(system.local, this.bounds),
+            this.bounds,
+          )
         this.isOver = true
         return
       }

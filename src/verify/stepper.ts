@@ -46,7 +46,7 @@ export class Stepper implements SuccessorVisitor {
   /** @throws UsageError if the scenario cannot be model-checked. */
   constructor(original: Scenario, seed: Seed = 1) {
     // The checked variant is the scenario rebuilt with its `verify.parameters`, if any.
-    const setup = prepareSearch(original, seed)
+    const setup = prepareSearch(original, seed, { reductions: { symmetry: false } })
     // The properties that must hold, and those expected to fail.
     const properties = [...setup.scenario.holds, ...setup.scenario.violates]
     // `layout: false` keeps states apart that differ only in key order or aliasing.

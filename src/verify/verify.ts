@@ -1,6 +1,7 @@
 import { equal } from '../simulator/data/equal.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { describeWidestField } from './advice/widest-field.ts'
 import { Audit, type UnsoundReduction } from './audit/audit.ts'
 import type { Gap } from './audit/calls.ts'
 import { hasReorderedInputs } from './audit/log-orders.ts'
@@ -19,7 +20,6 @@ import { createVerification, restsOnAllStates, type Verification } from './verif
 import { checkVerifyOptions, type VerifyOptions } from './verify-options.ts'
 import { decodeState } from './visited-state.ts'
 import { resetWarnings } from './warnings.ts'
-import { describeWidestField } from './widest-field.ts'
 
 interface SearchOptions extends VerifyOptions {
   readonly reductions?: SearchReductions
@@ -120,7 +120,7 @@ export function createShardedSearch(original: Scenario, options: SearchOptions):
     throw new UsageError(
       `Expected a single-threaded search, because '${original.title}' has a liveness property; use one worker.`,
     )
-  const setup = prepareSearch(original, options.seed ?? 1, options.bounds)
+  const setup = prepareSearch(original, options.seed ?? 1, options)
   const { scenario, seed } = setup
   const shard = new Shard(setup, options.reductions)
   const levels = new LevelCoordinator(setup, shard)
@@ -132,7 +132,7 @@ export function createShardedSearch(original: Scenario, options: SearchOptions):
       if (shard.shardCount > 1 && hasReorderedInputs(shard.system.local))
         return {
           repeated:
-            'threads may have given a generator one message in two orders of keys, so the search was repeated on one',
+            'threads may have given a generator one message or state in two orders of keys, so the search was repeated on one',
           ...runSearch(scenario, options),
         }
     }
@@ -143,7 +143,7 @@ export function createShardedSearch(original: Scenario, options: SearchOptions):
     const witnesses = levels.reached.map(({ property, states }) =>
       createWitness(setup, shard.model, property, states),
     )
-    noteWidestField(levels, shard.system)
+    noteWidestField(levels, shard.system, scenario)
     const verification = createVerification(
       scenario,
       levels,
@@ -191,7 +191,7 @@ function searchExactly(
 
 function verifyInOrder(order: OrderName, original: Scenario, options: SearchOptions): Verification {
   const { walks = defaultWalks, reductions = {} } = options
-  const setup = prepareSearch(original, options.seed ?? 1, options.bounds)
+  const setup = prepareSearch(original, options.seed ?? 1, options)
   const { scenario, bounds, seed } = setup
   const search = new Search(setup, reductions, (self) =>
     createOrder(order, self, bounds.depth, { seed, count: walks }),
@@ -217,7 +217,7 @@ function verifyInOrder(order: OrderName, original: Scenario, options: SearchOpti
     createWitness(setup, search.model, finding.property, search.traceToFinding(finding)),
   )
   const gaps = new Set(audit.gaps)
-  noteWidestField(search, search.system)
+  noteWidestField(search, search.system, scenario)
   const verification = createVerification(
     scenario,
     search,
@@ -240,9 +240,10 @@ function claimsAnything({ exhausted, violations, reached }: LevelCoordinator | S
 function noteWidestField(
   { exhausted, diagnostics }: LevelCoordinator | Search,
   system: TransitionSystem,
+  scenario: Scenario,
 ): void {
   if (exhausted === 'states' || exhausted === 'memory' || exhausted === 'time')
-    for (const note of describeWidestField(system)) diagnostics.add(note)
+    for (const note of describeWidestField(system, scenario)) diagnostics.add(note)
 }
 
 /**

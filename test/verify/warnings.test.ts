@@ -169,7 +169,9 @@ test.for(['breadth', 'depth'])('an expected violation leaves no-crash undecided 
     warnings: [expect.stringContaining("undecided: 'no-crash'")],
   })
   expect(check({ holds: [noCrash] }).verdict).toBe('violated')
-  expect(check({ holds: [noCrash], verify: { timeouts: 2 } }).warnings).toBeUndefined()
+  expect(check({ holds: [noCrash], verify: { timeouts: 2 } }).warnings).toEqual([
+    expect.stringContaining("periodic timer 'tick'"),
+  ])
 })
 
 test.for([

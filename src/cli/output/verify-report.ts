@@ -19,13 +19,13 @@ import { formatCount, pluralize } from '../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { expectsViolation, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { formatMessageSuffix } from '../../simulator/trace/violation-text.ts'
+import { adviseOnTimeouts } from '../../verify/advice/retries.ts'
 import type { Counterexample } from '../../verify/counterexample.ts'
 import { isDrawnWorkloadNote } from '../../verify/drawn-workload.ts'
 import { estimateStateCount } from '../../verify/order/estimate.ts'
 import type { VerifyProgress } from '../../verify/progress.ts'
 import { deadlock } from '../../verify/states/checked-model.ts'
 import type { Verification } from '../../verify/verification.ts'
-import { adviseOnRetries } from '../../verify/widest-field.ts'
 import { colorize, formatMark } from './colors.ts'
 import { quoteNames } from './quote.ts'
 import { formatTrace, hasChoices } from './verify-trace.ts'
@@ -163,10 +163,7 @@ function formatUndecided(scenario: Scenario, verification: Verification): string
     return `undecided: the search needed states that within excludes${suffix}`
   if (exhausted === 'synchronous')
     return `undecided: the search needed timers that synchronous mode delays behind shorter ones${suffix}`
-  const advice =
-    exhausted === 'timeouts'
-      ? `; raise it, or if the timers only retry, remove it and ${adviseOnRetries(scenario.verify?.network === 'ordered')}`
-      : ''
+  const advice = exhausted === 'timeouts' ? `; ${adviseOnTimeouts(scenario)}` : ''
   return `undecided: the bound on ${exhausted} ran out${suffix}${advice}`
 }
 

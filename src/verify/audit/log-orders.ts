@@ -118,15 +118,19 @@ export class LogOrders {
 }
 
 /**
- * Whether a message to a generator was seen in two orders of keys. Logs hold the order that their
- * thread saw first, so threads would disagree on the fingerprints of states.
+ * Whether a message to a generator, or a state from which one restarts, was seen in two orders of
+ * keys. Logs hold the order that their thread saw first, so threads would disagree on the
+ * fingerprints of states.
  */
-export function hasReorderedInputs({ generatorNodes, envelopes }: LocalStates): boolean {
-  const { values, layouts } = envelopes
-  const isReordered = (id: number) => layouts.getShapes(id).length < layouts.get(id).length
+export function hasReorderedInputs({ generatorNodes, envelopes, locals }: LocalStates): boolean {
+  if (generatorNodes.length === 0) return false
+  const isReordered = ({ layouts }: typeof envelopes | typeof locals, id: number) =>
+    layouts.getShapes(id).length < layouts.get(id).length
   return (
-    generatorNodes.length > 0 &&
-    values.some(({ to }, id) => generatorNodes.includes(to) && isReordered(id))
+    envelopes.values.some(
+      ({ to }, id) => generatorNodes.includes(to) && isReordered(envelopes, id),
+    ) ||
+    locals.values.some(({ up, calls }, id) => !up && calls !== undefined && isReordered(locals, id))
   )
 }
 

@@ -51,11 +51,7 @@ export class Symmetry {
     bounds: VerifyBounds,
     system: TransitionSystem,
   ) {
-    const { local, histories } = system
-    if (histories !== null)
-      throw new UsageError(
-        'Expected no symmetry with a history property or a property over outputs, because it distinguishes the nodes; leave symmetry out.',
-      )
+    const { local } = system
     const mappings = listPermutations(groups, local.ids)
     if (mappings.length >= permutationLimit)
       throw new UsageError(

@@ -2,10 +2,12 @@ import { sumBy } from '../../simulator/data/collections.ts'
 import { type Diagnostic, DiagnosticSet } from '../../simulator/kernel/diagnostics.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { VerifyBounds } from '../../simulator/simulation/scenario/verify-bounds.ts'
+import { describeIdleTimers } from '../advice/idle-timers.ts'
 import { Audit, type LayoutBatch, type UnsoundReduction } from '../audit/audit.ts'
 import type { Gap } from '../audit/calls.ts'
 import type { Fingerprint } from '../order/fingerprints.ts'
 import type { VerifyProgress } from '../progress.ts'
+import type { LogLayouts } from '../states/generators/log-layouts.ts'
 import type { StepViolation } from '../states/nodes/local-state.ts'
 import type { SearchSetup } from '../states/transition-system.ts'
 import { type ExhaustedBound, isOutOfMemory, isVerdictCertain } from '../termination.ts'
@@ -60,6 +62,8 @@ export interface SavedLevels {
   readonly findsAllDeadlocks?: true
   /** Absent in older checkpoints, whose searches ignored paused nodes. */
   readonly findsBacklogs?: true
+  /** See `LogLayouts`; absent in older checkpoints. */
+  readonly hasCanonicalLogs?: boolean
 }
 
 /**
@@ -140,6 +144,10 @@ export class LevelCoordinator {
     return this.queued === 0 && this.exhausted === null
   }
 
+  private get logLayouts(): LogLayouts {
+    return this.firstShard.system.local.locals.logLayouts
+  }
+
   private get known(): KnownFindings {
     const levelSize = this.levelSizes.at(-1) ?? 0
     return { levelSize, violated: listNames(this.violations), reached: listNames(this.reached) }
@@ -178,10 +186,12 @@ export class LevelCoordinator {
   /** @param mayResume Whether a checkpoint may follow; see `RoundScheduler.audit`. */
   private *audit(mayResume: boolean): Coordination<void> {
     this.hasCheckpoint ||= mayResume
-    const { unsound, gaps, vacuityWarnings, diagnostics } = yield* this.scheduler.audit(mayResume)
+    const { unsound, gaps, vacuityWarnings, timerUses, diagnostics } =
+      yield* this.scheduler.audit(mayResume)
     this.unsound ??= unsound
+    const idleTimers = this.isComplete ? describeIdleTimers(timerUses, this.bounds) : []
     // What exercised a property may lie before the checkpoint.
-    if (!this.isResumed) this.vacuityWarnings = vacuityWarnings
+    if (!this.isResumed) this.vacuityWarnings = [...vacuityWarnings, ...idleTimers]
     for (const diagnostic of diagnostics) this.diagnostics.add(diagnostic)
     for (const gap of gaps) this.addGap(gap)
   }
@@ -205,6 +215,7 @@ export class LevelCoordinator {
       count,
       table,
       level,
+      hasCanonicalLogs: this.logLayouts.isCanonical,
     }))
   }
 
@@ -253,6 +264,7 @@ export class LevelCoordinator {
       isAudited: this.unsound === null,
       findsAllDeadlocks: true,
       findsBacklogs: true,
+      hasCanonicalLogs: this.logLayouts.isCanonical,
     }
   }
 
@@ -279,6 +291,11 @@ export class LevelCoordinator {
     Object.assign(this, this.restoredCounts, { states, queued, depth, level, isLevelDone })
     this.hasCheckpoint = true
     this.isResumed = true
+    // The saved fingerprints are valid only with the keys from which they were computed.
+    this.logLayouts.isCanonical =
+      saved.hasCanonicalLogs ??
+      (saved.isAudited === true &&
+        saved.layouts!.locals.every(({ generator }) => this.logLayouts.keepsOlderKey(generator)))
     for (const gap of saved.gaps ?? []) this.addGap(gap)
     if (saved.isAudited) this.firstShard.audit.resume(saved.layouts!)
     else this.gaps.add('resumed')

@@ -2,6 +2,7 @@
 // one thread's part of the model checker's search, and a level is all states of one depth.
 
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
+import type { TimerUse } from '../advice/idle-timers.ts'
 import type { AuditResult, LayoutBatch } from '../audit/audit.ts'
 import { type Fingerprint, isFingerprintLess } from '../order/fingerprints.ts'
 import type { StepViolation } from '../states/nodes/local-state.ts'
@@ -44,6 +45,8 @@ export interface JoinRequest {
   readonly count: number
   readonly table: VisitedTable
   readonly level: LevelStart
+  /** See `LogLayouts`. */
+  readonly hasCanonicalLogs: boolean
 }
 
 /**
@@ -103,6 +106,7 @@ export interface ShardReply {
 
 export interface ShardAudit extends AuditResult {
   readonly vacuityWarnings: readonly Diagnostic[]
+  readonly timerUses: readonly TimerUse[]
   /** What handlers and properties emitted. */
   readonly diagnostics: readonly Diagnostic[]
 }

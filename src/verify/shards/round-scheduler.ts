@@ -89,6 +89,7 @@ export class RoundScheduler {
         return {
           unsound,
           gaps: audits.flatMap(({ gaps }) => gaps),
+          timerUses: audits.flatMap(({ timerUses }) => timerUses),
           vacuityWarnings: audits
             .map(({ vacuityWarnings }) => vacuityWarnings)
             .reduce((common, each) =>

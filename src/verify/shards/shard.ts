@@ -1,6 +1,7 @@
 import { sumBy } from '../../simulator/data/collections.ts'
 import { DiagnosticSet } from '../../simulator/kernel/diagnostics.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { listTimerUses } from '../advice/idle-timers.ts'
 import { Audit, type LayoutBatch } from '../audit/audit.ts'
 import { hasReorderedInputs } from '../audit/log-orders.ts'
 import type { Fingerprint } from '../order/fingerprints.ts'
@@ -125,7 +126,8 @@ export class Shard implements SuccessorVisitor {
   }
 
   /** Joins a search that another shard has begun. */
-  join({ index, count, table, level }: JoinRequest, memory: SharedMemory): void {
+  join({ index, count, table, level, hasCanonicalLogs }: JoinRequest, memory: SharedMemory): void {
+    this.system.local.locals.logLayouts.isCanonical = hasCanonicalLogs
     this.index = index
     this.shardCount = count
     this.visited.share(table, memory)
@@ -260,6 +262,7 @@ export class Shard implements SuccessorVisitor {
       gaps: this.audit.gaps,
       layouts: this.audit.exportLayouts(),
       diagnostics: this.diagnostics.list(),
+      timerUses: listTimerUses(this.system.local, this.scenario.verify!),
       vacuityWarnings: listVacuityWarnings(this.scenario, this.system),
     }
   }

@@ -1,15 +1,16 @@
-import { type Property, requireAnswer } from '../../simulator/checkers/property.ts'
-import { UsageError } from '../../simulator/kernel/errors.ts'
-import type { VerifyBounds } from '../../simulator/simulation/scenario/verify-bounds.ts'
+import type { Property } from '../../simulator/checkers/property.ts'
+import type { UsageError } from '../../simulator/kernel/errors.ts'
+import { createRefusal } from '../advice/refusal.ts'
 import type { CallLog } from '../audit/calls.ts'
 import { sumBytes } from '../order/growing-ints.ts'
 import { Symmetry } from '../reduction/symmetry.ts'
 import type { NextState } from './next-state.ts'
 import {
+  compileCondition,
   compileGoals,
   compileStateProperties,
   type Goal,
-  StateProperty,
+  type StateProperty,
 } from './properties/state-properties.ts'
 import {
   type Reductions,
@@ -47,6 +48,12 @@ export class CheckedModel {
     // The properties that must hold, and those expected to fail.
     const checked: readonly Property[] = [...scenario.holds, ...scenario.violates]
     this.system = new TransitionSystem(setup, checked, reductions)
+    // A refusal may pass through several nested transitions, as under symmetry.
+    let refusal: UsageError | undefined
+    this.system.local.extendRefusal = (error) => {
+      if (error !== refusal) refusal = createRefusal([error], setup)
+      return refusal
+    }
     const { symmetry } = bounds
     // Renaming nodes changes the order of keys, so symmetry needs the `layout` reduction, which
     // merges states that differ only in key order.
@@ -66,27 +73,12 @@ export class CheckedModel {
       }
     }
     this.goals = compileGoals(checked, this.system)
-    if (this.goals.length > 0 && this.symmetry !== null)
-      throw new UsageError(
-        `Expected no symmetry with a liveness property ('${this.goals[0]!.property.name}'), because fairness applies to each node separately; leave symmetry out.`,
-      )
     this.reachTargets = compileStateProperties(scenario.reaches, configurations)
     this.labels = scenario.reaches.flatMap(({ name, rule }) =>
       rule?.type === 'note' ? [name] : [],
     )
-    const compileCondition = (name: string, holds: VerifyBounds['within']) =>
-      holds === undefined
-        ? null
-        : new StateProperty(
-            name,
-            null,
-            configurations,
-            ({ states }) =>
-              () =>
-                requireAnswer(holds(states as never) || false, name),
-          )
-    this.within = compileCondition('within', bounds.within)
-    this.mayEnd = compileCondition('mayEnd', bounds.mayEnd)
+    this.within = compileCondition('within', bounds.within, configurations)
+    this.mayEnd = compileCondition('mayEnd', bounds.mayEnd, configurations)
   }
 
   /** The properties and conditions whose results the search reuses. */

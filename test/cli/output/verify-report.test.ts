@@ -4,7 +4,6 @@ import {
   defineNode,
   defineProgram,
   eventually,
-  ms,
   type Scenario,
   scenario,
   seconds,
@@ -31,27 +30,6 @@ const silent = defineNode<{ parity: number }, Message>('silent', {
 })
 const never = eventually('never', silent, () => false)
 const common = { title: 'A model', until: seconds(1) }
-
-describe('the advice on unbounded retries', () => {
-  const retrier = defineProgram<object, Message>('retrier', {
-    initial: () => ({}),
-    *loop(_state, ctx) {
-      ctx.send('s', { type: 'ask' })
-      yield* ctx.sleep(ms(1))
-    },
-  })
-
-  it.each([{ timeouts: 1 }, { states: 40 }])('keeps the order of FIFO links, with %j', (bounds) => {
-    const nodes = { s: silent(), c: retrier() }
-    const holds = 'timeouts' in bounds ? [never] : []
-    const [unordered, ordered] = (['unordered', 'ordered'] as const).map((network) =>
-      report(scenario({ ...common, nodes, holds, verify: { ...bounds, network } })),
-    )
-    expect(unordered).toContain("use network: 'set'")
-    expect(ordered).not.toContain("network: 'set'")
-    expect(ordered).toContain('queues of limited length')
-  })
-})
 
 it('names the seed only if a node has operations', () => {
   const client = defineNode('client', { initial: () => ({}), operations: () => [1] })

@@ -103,6 +103,28 @@ it.each<VerifyBounds>([{}, { stronglyFair: ['flush'] }])(
   },
 )
 
+it('a postponement that depends on the order of keys is found', () => {
+  const ordered = defineNode<Store & { keys: object }, Message, object, 'flush'>('store', {
+    initial: () => ({ ...initial(), keys: {} }),
+    boot(state, ctx) {
+      state.keys = ctx.random.chance(1, 2) ? { b: 1, a: 1 } : { a: 1, b: 1 }
+      ctx.after(ms(50), 'flush')
+    },
+    on: {
+      write({ keys, hasFlushed }, _message, ctx) {
+        if (!hasFlushed && Object.keys(keys)[0] === 'b') ctx.after(ms(50), 'flush')
+        ctx.send(ctx.from, { type: 'ack' })
+      },
+    },
+    timeout: {
+      flush(state) {
+        state.hasFlushed = true
+      },
+    },
+  })
+  expect(verify(createFlush(ordered({}))).verdict).toBe('violated')
+})
+
 describe('heartbeats in a set of messages', () => {
   type Beat = { type: 'beat' }
 

@@ -1,5 +1,4 @@
 import type { Scenario } from 'lightcone'
-import { requireBounds } from '../../../src/verify/requirements.ts'
 import { actions } from '../../../src/verify/states/action.ts'
 import type { NextState, SuccessorVisitor } from '../../../src/verify/states/next-state.ts'
 import { TransitionSystem } from '../../../src/verify/states/transition-system.ts'
@@ -91,7 +90,7 @@ class StateGraph implements SuccessorVisitor {
   constructor(scenario: Scenario, areCrashesPermanent: boolean) {
     this.areCrashesPermanent = areCrashesPermanent
     this.system = new TransitionSystem(
-      { scenario, bounds: requireBounds(scenario), operations: {} },
+      { scenario, bounds: scenario.verify!, operations: {} },
       scenario.holds,
     )
     this.system.visitInitial(this)

@@ -9,6 +9,7 @@ import { invalid, invalidValue, locate } from '../../options/messages.ts'
  * - `unordered`: each message is delivered once, in any order.
  * - `ordered`: each message is delivered once, in FIFO order per link.
  * - `set`: sent messages are never removed, and may be delivered any number of times (as in TLA+).
+ *   For a liveness property, none is ever lost.
  * - `duplicating`: like `set`, but messages can be dropped.
  */
 export type VerifyNetwork = 'unordered' | 'ordered' | 'set' | 'duplicating'
@@ -193,13 +194,20 @@ export function validateVerifyBounds(
     states: count,
     memory: count,
   })(bounds, where)
-  validateCombination(bounds, (key) => locate(where, key))
+  const conflicts = [...listConflicts(bounds, (key) => locate(where, key))]
+  if (conflicts.length > 0) throw invalid(formatObjections(conflicts))
 }
 
-function validateCombination(
+/** Joins the reasons why a scenario cannot be model-checked into one message. */
+export function formatObjections(objections: readonly string[]): string {
+  if (objections.length === 1) return objections[0]!
+  return [`verify has ${objections.length} objections:`, ...objections].join('\n- ')
+}
+
+function* listConflicts(
   bounds: VerifyBounds,
   formatPath: (key: keyof VerifyBounds) => string,
-): void {
+): Generator<string> {
   const {
     network = 'unordered',
     drops = 0,
@@ -209,28 +217,20 @@ function validateCombination(
     symmetry = [],
   } = bounds
   if (synchronous && redelivers(bounds))
-    throw invalid(
-      `Expected no ${formatPath('synchronous')} in a network '${network}', where messages stay in flight for ever and no timer would fire; write network: 'unordered' or 'ordered'.`,
-    )
+    yield `Expected no ${formatPath('synchronous')} in a network '${network}', where messages stay in flight for ever and no timer would fire; write network: 'unordered' or 'ordered', with duplicates.`
   if (clock && clock.until < clock.tick)
-    throw invalidValue(
+    yield invalidValue(
       formatPath('clock'),
       'at least one tick long, such as { tick: ms(50), until: ms(500) }',
       clock,
-    )
+    ).message
   if (clock && synchronous)
-    throw invalid(
-      `Expected no ${formatPath('synchronous')} with a clock, by which timers fire when they are due; leave one of them out.`,
-    )
+    yield `Expected no ${formatPath('synchronous')} with a clock, by which timers fire when they are due; leave one of them out.`
   if (network === 'set' && drops > 0)
-    throw invalid(
-      `Expected no ${formatPath('drops')} in a network that is a set, as a message that is never delivered is as good as lost there; leave drops out, or write network: 'duplicating'.`,
-    )
+    yield `Expected no ${formatPath('drops')} in a network that is a set, which loses nothing; write network: 'duplicating', or if a generator receives messages, network: 'unordered' with duplicates.`
   if (redelivers(bounds) && duplicates > 0)
-    throw invalid(
-      `Expected no ${formatPath('duplicates')} in a network '${network}', where everything may be delivered again anyway; leave duplicates out, or write network: 'unordered'.`,
-    )
+    yield `Expected no ${formatPath('duplicates')} in a network '${network}', where everything may be delivered again anyway; write network: 'unordered'.`
   const symmetric = symmetry.flat()
   if (new Set(symmetric).size < symmetric.length)
-    throw invalidValue(formatPath('symmetry'), 'groups of nodes, each named once', symmetry)
+    yield invalidValue(formatPath('symmetry'), 'groups of nodes, each named once', symmetry).message
 }

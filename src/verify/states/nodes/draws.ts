@@ -71,7 +71,8 @@ export interface Chooser {
    * @param call The call as the user wrote it, for error messages.
    */
   choose(call: string, count: number, describe: (index: number) => DrawResult): number
-  refuseDraw(feature: string): never
+  /** Throws, unless the step only looks for objections. */
+  refuseDraw(feature: string): void
 }
 
 /** The `ctx.random` of the model checker. Its words must agree with the arithmetic of `Random`. */
@@ -84,7 +85,8 @@ export class ChoosingRandom extends Random {
   }
 
   override word(): number {
-    return this.chooser.refuseDraw('ctx.random.bits or ctx.random.word')
+    this.chooser.refuseDraw('ctx.random.bits or ctx.random.word')
+    return 0
   }
 
   override int(min: number, max: number): number {

@@ -87,6 +87,8 @@ export class LocalStates {
     _input,
     stimulus,
   ) => this.runner.run(this.locals.values[local]!, stimulus)
+  /** Adds the other objections to the model to the error of a refused step. */
+  extendRefusal = (error: UsageError): UsageError => error
   /** The names of the timers whose handlers have run. */
   readonly firedTimers = new Set<string>()
 
@@ -161,7 +163,12 @@ export class LocalStates {
   /** Returns the id of the transition from a local state on an input, or of its first outcome. */
   transition(local: number, input: number): number {
     const known = this.transitionIds.get(local, input)
-    return known >= 0 ? known : this.computeTransition(local, input)
+    if (known >= 0) return known
+    try {
+      return this.computeTransition(local, input)
+    } catch (error) {
+      throw error instanceof UsageError ? this.extendRefusal(error) : error
+    }
   }
 
   /** Makes a stimulus repeat the choices of a transition. */

@@ -128,6 +128,16 @@ export class NodeRunner {
     return this.specs[node]!.definition.run !== null
   }
 
+  /** See `RecordingContext.onUnsupported`. */
+  tolerateUnsupported(report: (objection: UsageError) => void): void {
+    for (const ctx of this.contexts) ctx.onUnsupported = report
+  }
+
+  /** Returns the draws of a node's latest step, even if it was refused. */
+  getLastDraws(node: number): Effects['draws'] {
+    return this.contexts[node]!.effects.draws
+  }
+
   /** Creates the local state of a node before its first boot, with some fields overridden. */
   createInitial(node: number, fields: Fields): LocalState {
     const spec = this.specs[node]!

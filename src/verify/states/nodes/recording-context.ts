@@ -80,6 +80,9 @@ export interface Effects {
   hasReadCaller: boolean
 }
 
+/** The most unsupported calls after which one step goes on; see `onUnsupported`. */
+const toleratedMax = 16
+
 /** The `Context` that handlers get under model checking. It only records their effects. */
 export class RecordingContext implements Context, SameKindCheck, Chooser {
   readonly self: NodeId
@@ -96,6 +99,8 @@ export class RecordingContext implements Context, SameKindCheck, Chooser {
   effects: Effects
   /** The error for an unsupported feature, kept here because the handler may swallow it. */
   unsupportedError: UsageError | null = null
+  /** If set, it gets the errors for the time and for wide draws, and the step goes on with 0. */
+  onUnsupported: ((objection: UsageError) => void) | null = null
   /** The node's clock in µs; `null` if time is not modelled. */
   time: Micros | null = null
   /** The node's disk; `null` if disks are not modelled. */
@@ -106,6 +111,7 @@ export class RecordingContext implements Context, SameKindCheck, Chooser {
   recordsOutputs = false
   /** How this kind of node waits for a random time, for error messages. */
   protected readonly randomDelayCall: string = 'ctx.after([min, max], …)'
+  private toleratedCount = 0
   private readonly spec: NodeSpec
   private readonly specs: readonly NodeSpec[]
   private readonly locations: readonly Location[]
@@ -137,6 +143,7 @@ export class RecordingContext implements Context, SameKindCheck, Chooser {
     this.connection = ''
     this.callId = 0
     this.unsupportedError = null
+    this.toleratedCount = 0
   }
 
   isSameKind(node: NodeId): boolean {
@@ -164,15 +171,19 @@ export class RecordingContext implements Context, SameKindCheck, Chooser {
 
   private requireTime(feature: string): Micros {
     if (this.time !== null) return this.time
-    throw this.reportUnsupported(
+    this.refuse(
       feature,
-      'no time passes: any timer may fire at any moment. Decide by timers or sleeps alone, or let time pass with verify: { clock: { tick: ms(50), until: ms(500) } }',
+      'no time passes: any timer may fire at any moment. Decide by timers or sleeps alone, or let time pass with verify: { clock: { tick: ms(50), until: ms(500) } }, whose tick must divide every delay, and which leaves liveness properties to run',
     )
+    return 0
   }
 
   choose(call: string, count: number, describe: (index: number) => DrawResult): number {
     const { draws, results } = this.effects
-    if (count > outcomesMax) this.refuseDraw(`ctx.random.${call}`)
+    if (count > outcomesMax) {
+      this.refuseDraw(`ctx.random.${call}`)
+      return 0
+    }
     const position = draws.filter(isChoice).length
     if (position >= choicesMax)
       throw this.reportUnsupported(
@@ -185,8 +196,8 @@ export class RecordingContext implements Context, SameKindCheck, Chooser {
     return index
   }
 
-  refuseDraw(feature: string): never {
-    throw this.reportUnsupported(
+  refuseDraw(feature: string): void {
+    this.refuse(
       feature,
       `every result is explored, and a step may have at most ${formatCount(outcomesMax)}. For a random delay write ${this.randomDelayCall}; for an id use a counter; otherwise pick from a few values`,
     )
@@ -210,7 +221,7 @@ export class RecordingContext implements Context, SameKindCheck, Chooser {
     if (this.files !== null) return this.files
     throw this.reportUnsupported(
       'ctx.disk',
-      'files are searched only where any timer may fire at any moment, and nodes are not exchanged. Leave out clock, synchronous and symmetry, or keep what must survive in fields named by persistent',
+      'files are searched only where any timer may fire at any moment, and nodes are not exchanged. Leave out clock, synchronous and symmetry, or use run',
     )
   }
 
@@ -358,6 +369,15 @@ export class RecordingContext implements Context, SameKindCheck, Chooser {
       outcome,
       ...(output !== undefined && { output: clone(output) }),
     })
+  }
+
+  /** @throws UsageError unless `onUnsupported` takes it. */
+  private refuse(feature: string, reason: string): void {
+    const error = this.reportUnsupported(feature, reason)
+    // A loop may wait for another value than 0.
+    if (this.onUnsupported === null || ++this.toleratedCount > toleratedMax) throw error
+    this.unsupportedError = null
+    this.onUnsupported(error)
   }
 
   private reportUnsupportedWork(feature: string): UsageError {

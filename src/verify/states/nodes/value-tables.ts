@@ -6,6 +6,7 @@ import type { NodeId } from '../../../simulator/node/context.ts'
 import { describeLayout, Layouts } from '../../audit/layouts.ts'
 import { GrowingInts } from '../../order/growing-ints.ts'
 import { actions } from '../action.ts'
+import { LogLayouts } from '../generators/log-layouts.ts'
 import { Interned } from '../interned.ts'
 import { canTick, decodeTimer } from './clock.ts'
 import { isDiskTimer } from './files.ts'
@@ -46,6 +47,7 @@ export class LocalStateTable extends Interned<LocalState> {
   readonly isTickEnabled = new GrowingInts()
   /** The variants of each state that differ only in key order or aliasing. */
   readonly layouts = new Layouts<LocalState>(({ state }) => state)
+  readonly logLayouts = new LogLayouts()
   /** Set if another table identifies values and tracks their objects (`reachable-layouts.ts`). */
   identify: ((local: LocalState) => string) | null = null
   private readonly nodeIds: readonly NodeId[]
@@ -125,7 +127,7 @@ export class LocalStateTable extends Interned<LocalState> {
   private describeGenerator({ node, calls, generator }: LocalState): string {
     if (calls === undefined) return ''
     const text = stateFingerprint([generator], () => `the inputs of ${this.nodeIds[node]}`)
-    return ` ${calls} ${text}${describeLayout(generator)}`
+    return ` ${calls} ${text}${this.logLayouts.describe(generator)}`
   }
 
   /** Returns the duration of a timer that is set in a local state, in µs. */

@@ -2,9 +2,11 @@ import {
   type Answer,
   type GroupPredicate,
   type Property,
+  requireAnswer,
   toViolationMessage,
   type WatchedNodes,
 } from '../../../simulator/checkers/property.ts'
+import type { VerifyBounds } from '../../../simulator/simulation/scenario/verify-bounds.ts'
 import type { Call, CallLog } from '../../audit/calls.ts'
 import { FingerprintSet } from '../../order/fingerprints.ts'
 import { GrowingInts } from '../../order/growing-ints.ts'
@@ -177,5 +179,22 @@ export function compileStateProperties(
     rule?.type === 'state' && type !== 'eventually'
       ? [new StateProperty(name, kinds, configurations, ({ nodes }) => rule.begin(nodes))]
       : [],
+  )
+}
+
+/** Compiles the bound `within` or `mayEnd`, if it is set. */
+export function compileCondition(
+  name: string,
+  holds: VerifyBounds['within'],
+  configurations: Configurations,
+): StateProperty | null {
+  if (holds === undefined) return null
+  return new StateProperty(
+    name,
+    null,
+    configurations,
+    ({ states }) =>
+      () =>
+        requireAnswer(holds(states as never) || false, name),
   )
 }

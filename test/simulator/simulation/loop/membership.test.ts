@@ -357,7 +357,7 @@ it('the model checker rejects membership changes', () => {
   const searched = (nodes: Nodes) => () =>
     verify(scenario({ title: 'Searched', nodes, until: seconds(1), verify: { crashes: 1 } }))
   expect(searched(three)).toThrow(
-    "Expected the nodes of 'Searched' to be there from the beginning when it is verified, because the model checker cannot add or remove nodes, but c is declared with later(…); leave it out, or declare it without.",
+    "Expected the nodes of 'Searched' to be there from the beginning when it is verified, because the model checker cannot add or remove nodes, but c is declared with later(…); keep it for run",
   )
   const leaver = defineNode<object, never>('leaver', {
     initial: () => ({}),

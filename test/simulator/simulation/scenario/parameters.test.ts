@@ -109,7 +109,7 @@ it('gives the same scenario whether values are fixed at once or one after the ot
 })
 
 it('keeps a declared bound whose override is undefined', () => {
-  expect(prepareSearch(limits, 1, { crashes: undefined }).bounds.crashes).toBe(3)
+  expect(prepareSearch(limits, 1, { bounds: { crashes: undefined } }).bounds.crashes).toBe(3)
 })
 
 it('rebuilds a property that a copy has renamed', () => {

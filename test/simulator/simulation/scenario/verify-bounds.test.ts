@@ -33,10 +33,7 @@ describe("a scenario's bounds for verify", () => {
     ],
     [{ drops: 0.5 }, /drops of .* to be a whole number/],
     [{ network: 'unorderd' }, /network of .* to be one of .* Did you mean 'unordered'/],
-    [
-      { network: 'set', drops: 1 },
-      /as good as lost there; leave drops out, or write network: 'duplicating'/,
-    ],
+    [{ network: 'set', drops: 1 }, /loses nothing; write network: 'duplicating'/],
     [{ network: 'duplicating', duplicates: 1 }, /everything may be delivered again anyway/],
     [{ synchronous: 1 }, /synchronous of .* to be true or false, got 1/],
     [

@@ -1,12 +1,15 @@
 // Explains a search that ran out of room, by naming the part of the state that took most values.
 
-import { getOrCreate, groupBy, sortBy } from '../simulator/data/collections.ts'
-import { stateFingerprint } from '../simulator/data/fingerprint.ts'
-import { classify, type Fields, isObject } from '../simulator/data/kind.ts'
-import type { Diagnostic } from '../simulator/kernel/diagnostics.ts'
-import { formatCount } from '../simulator/kernel/number-format.ts'
-import type { LocalState } from './states/nodes/local-state.ts'
-import type { TransitionSystem } from './states/transition-system.ts'
+import { getOrCreate, groupBy, sortBy } from '../../simulator/data/collections.ts'
+import { stateFingerprint } from '../../simulator/data/fingerprint.ts'
+import { classify, type Fields, isObject } from '../../simulator/data/kind.ts'
+import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
+import { formatCount } from '../../simulator/kernel/number-format.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { redelivers } from '../../simulator/simulation/scenario/verify-bounds.ts'
+import type { LocalState } from '../states/nodes/local-state.ts'
+import type { TransitionSystem } from '../states/transition-system.ts'
+import { adviseOnRetries } from './retries.ts'
 
 interface Candidate {
   readonly subject: string
@@ -19,7 +22,7 @@ interface Candidate {
 const valuesMax = 100_000
 
 /** Returns a note on the field with the most distinct values, unless none has changed. */
-export function describeWidestField(system: TransitionSystem): Diagnostic[] {
+export function describeWidestField(system: TransitionSystem, scenario: Scenario): Diagnostic[] {
   const { ids, locals, envelopes } = system.local
   const byNode = groupBy(locals.values.slice(0, valuesMax), ({ node }) => node)
   const messages = envelopes.values.slice(0, valuesMax).map(({ message }) => message)
@@ -28,7 +31,7 @@ export function describeWidestField(system: TransitionSystem): Diagnostic[] {
     ...[...groupBy(messages, ({ type }) => type)].flatMap(([type, all]) =>
       findWidestField(type, all, 'the message field '),
     ),
-    findLongestQueue(system),
+    findLongestQueue(system, scenario),
   ]
   // The sort is stable, and the order of the tables depends on the number of threads.
   const byMessage = candidates.sort((a, b) => (a.message < b.message ? -1 : 1))
@@ -45,6 +48,10 @@ function listNodeCandidates(
   const fields = findWidestField(id, states, '')
   const { run, loops } = local.getSpec(locals[0]!.node).definition
   if (run === null) return fields
+  if (local.rules.isSet && local.envelopes.values.some(({ to }) => local.ids[to] === id)) {
+    const message = `the inputs of ${id} have the most values (${formatCount(locals.length)}): this network delivers a message to a generator again and again; use network: 'unordered' with duplicates`
+    return [...fields, { subject: id, count: locals.length, message }]
+  }
   // A counter in the state makes the inputs differ too, and is then the better explanation.
   const count = new Set(locals.map(({ calls }) => calls)).size
   const generator = loops
@@ -77,22 +84,16 @@ function findWidestField(path: string, values: readonly unknown[], prefix: strin
 }
 
 /** It names no node, because each thread knows only its own queues. */
-function findLongestQueue({ configurations, local }: TransitionSystem): Candidate {
+function findLongestQueue({ configurations }: TransitionSystem, scenario: Scenario): Candidate {
   let longest = 0
   for (let id = 0; id < configurations.size; id++)
     if (configurations.messageCount(id) > configurations.messageCount(longest)) longest = id
+  const alternative = redelivers(scenario.verify!) ? '' : `, or ${adviseOnRetries(scenario)}`
   return {
     subject: 'network',
     count: configurations.messageCount(longest) - 1,
-    message: `the messages in flight have the most values, as they pile up; bound timeouts, or ${adviseOnRetries(local.rules.isOrdered)}`,
+    message: `the messages in flight have the most values, as they pile up; bound timeouts${alternative}`,
   }
-}
-
-/** Says how to make a model with unbounded retries finite. A set would lose the order of FIFO links. */
-export function adviseOnRetries(isOrdered: boolean | undefined): string {
-  return isOrdered
-    ? `model the links as queues of limited length in one node's state, as in the guide "Check a design"`
-    : "use network: 'set'"
 }
 
 function countDistinct(values: readonly unknown[]): number {
