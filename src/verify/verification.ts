@@ -88,7 +88,7 @@ export interface Verification extends VerifyProgress {
   /** The messages of `diagnostics` other than notes, if the search has passed. */
   readonly warnings?: readonly string[]
   /**
-   * What the verified liveness properties need besides weak fairness, and a run does not guarantee:
+   * What the verified liveness properties need besides weak fairness:
    * `'redelivery'`, `'strong fairness'` or `'timer expiry'`. Absent if they need nothing. For each,
    * a note in `diagnostics` gives its meaning and the properties.
    */

@@ -58,7 +58,9 @@ export function formatVerification(
     ? `, for the workload of seed ${seed} only`
     : ''
   const condition =
-    verdict === 'verified' && assumptions ? `, assuming ${assumptions.join(' and ')}` : ''
+    STATUS_BY_VERDICT[verdict] === 'passed' && assumptions
+      ? `, assuming ${assumptions.join(' and ')}`
+      : ''
   const lines = [
     `${formatMark(STATUS_BY_VERDICT[verdict])} ${file.name}  ${formatVerdict(scenario, verification)}${scope}${condition}`,
     ...formatPropertyVerdicts(verification),

@@ -34,7 +34,7 @@ export const diagnosticCodes = {
     'Runs spent much time on a persistent collection whose entries seem never to change. Declaring it in `logs` makes them faster.',
   'not-explored':
     'A result covers less than the scenario describes: `verify` searched one drawn workload, or runs did not start in the states of `verify.initial`.',
-  assumed: 'A liveness verdict of `verify` needs more than weak fairness, so a run may still fail.',
+  assumed: 'A liveness verdict of `verify` needs an assumption besides weak fairness.',
   'unanswered-call': 'In `verify`, a generator waited for ever in a call without a timeout.',
   'many-values':
     'A search ran out of states, memory or time, and this part of the state had the most values.',

@@ -1,5 +1,4 @@
-// What a liveness check may assume beyond weak fairness. A run guarantees none of it, so a verdict
-// names the assumptions that it needs.
+// What a liveness check may assume beyond weak fairness. A verdict names what it needs.
 
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { redelivers, type VerifyBounds } from '../../simulator/simulation/scenario/verify-bounds.ts'

@@ -25,7 +25,7 @@ export class FairComponents {
    * none.
    */
   blockingBound: BlockingBound | null = null
-  /** By bound, a state of each such component in which the goal holds throughout. */
+  /** By bound, a state at which it cuts off each component in which the goal could hold for ever. */
   readonly cutOffStates = { within: [] as number[], timeouts: [] as number[] }
 
   private readonly graph: StepGraph
@@ -137,19 +137,34 @@ export class FairComponents {
       this.splitWithout(exits, members, steps)
       return
     }
+    if (!members.some((state) => stems.fails(state))) {
+      this.recordCutOff(members)
+      return
+    }
     // The user's state constraint (`within`), the timeout limit, or a timer that is not yet due.
     const bound = (['within', 'timeouts', 'synchronous'] as const).find((name) =>
       [...unavoidable, ...avoidable].some((action) =>
         this.hasStep(members, action, (target) => target === blockedBy[name]),
       ),
     )
-    if (!members.some((state) => stems.fails(state))) {
-      if (bound && bound !== 'synchronous') this.cutOffStates[bound].push(members[0]!)
-    } else if (bound) {
+    if (bound) {
       this.blockingBound ??= bound
       // A run that never needs the blocked actions is a counterexample, whatever the bound.
       if (unavoidable.length === 0) this.splitWithout(avoidable, members, steps)
     } else this.fair.add(component)
+  }
+
+  /** A blocked action may undo the goal, even if it need not be taken, like a postponed timeout. */
+  private recordCutOff(members: readonly number[]): void {
+    for (const bound of ['within', 'timeouts'] as const) {
+      const isBlocked = (target: number) => target === blockedBy[bound]
+      const cutOff = members.find((state) =>
+        [...this.fairness.listEnabled(state)].some((action) =>
+          this.hasStep([state], action, isBlocked),
+        ),
+      )
+      if (cutOff !== undefined) this.cutOffStates[bound].push(cutOff)
+    }
   }
 
   /** Queues a component to be split again, without the steps that require one of the actions. */

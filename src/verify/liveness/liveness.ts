@@ -58,14 +58,13 @@ export function checkLiveness(
       }
       const components = findComponents(stems, granted)
       const lasso = findShortestLasso(graph, stems, components, heartbeat)
-      let { blockingBound } = components
-      for (const bound of ['within', 'timeouts'] as const)
-        if (
-          !lasso &&
-          !blockingBound &&
-          failsBeyondBounds(graph, components.cutOffStates[bound], check, heartbeat, bytes)
-        )
-          blockingBound = bound
+      const findBlockingBound = (found: FairComponents) =>
+        found.blockingBound ??
+        (['within', 'timeouts'] as const).find((bound) =>
+          failsBeyondBounds(graph, found.cutOffStates[bound], check, heartbeat, bytes),
+        ) ??
+        null
+      const blockingBound = lasso ? null : findBlockingBound(components)
       const canRelapse =
         requirement === 'once' &&
         !starts &&
@@ -73,7 +72,7 @@ export function checkLiveness(
         findComponents(new StemPaths(graph, holds, 'recurring'), granted).fair.size > 0
       const holdsUnder = (subset: readonly Assumption[]) => {
         const relaxed = findComponents(stems, subset)
-        return relaxed.fair.size === 0 && relaxed.blockingBound === null
+        return relaxed.fair.size === 0 && findBlockingBound(relaxed) === null
       }
       const assumptions = lasso || blockingBound ? [] : minimizeAssumptions(granted, holdsUnder)
       return { property, type, check, lasso, blockingBound, canRelapse, assumptions }

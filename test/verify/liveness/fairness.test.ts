@@ -2,6 +2,7 @@ import {
   defineNode,
   defineProgram,
   eventually,
+  eventuallyAlways,
   ms,
   type NodeSpec,
   scenario,
@@ -87,6 +88,18 @@ describe('a timer that each write sets again', () => {
       assumptions: ['strong fairness'],
       diagnostics: [{ code: 'assumed', subject: 'strong fairness', level: 'note' }],
     })
+  })
+
+  it('can still undo a lasting goal, which is undecided if a bound blocks it', () => {
+    const holds = [eventuallyAlways('unflushed', store, ([one]) => one!.isDirty)]
+    const model = createFlush(store({ postpones: true }), { timeouts: 1 })
+    expect(verify({ ...model, holds }).unsettled).toEqual({ unflushed: 'timeouts' })
+  })
+
+  it('leaves the goal undecided if the assumption is made an error', () => {
+    const model = createFlush(store({ postpones: true }), { stronglyFair: ['flush'] })
+    const diagnostics = { 'assumed:strong fairness': 'error' } as const
+    expect(verify({ ...model, diagnostics }).verdict).toBe('undecided')
   })
 
   it('leaves the goal undecided if it is strongly fair, but a bound blocks it', () => {

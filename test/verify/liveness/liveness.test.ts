@@ -677,7 +677,9 @@ function formatStep({ type, node, from, message, timer }: Named): string {
 
 /** Names a step, and the timeouts that it postpones. */
 function listServed(step: Counterexample['steps'][number]): string[] {
-  const postponed = step.settings.map((timer) => ({ type: 'timeout', node: step.node, timer }))
+  // These protocols send finitely often, so any delivery in a cycle is of a stale message.
+  const settings = step.type === 'deliver' ? [] : step.settings
+  const postponed = settings.map((timer) => ({ type: 'timeout', node: step.node, timer }))
   return [step, ...postponed].map(formatStep)
 }
 
