@@ -120,9 +120,22 @@ export function findNecessaryEntries(
     ...listNames(plan, 'timer'),
   ]
   const faults = ordered.filter((name) => !timing.has(name))
-  testEach(faults)
-  const removable = faults.filter((name) => tested.has(name) && !necessary.has(name))
-  const unnecessary = removeTogether(removable, failsWithout, stop)
+  const links = events === null ? groupPinsByLink(plan, faults) : []
+  const pins = links.flat()
+  const listOthers = () => faults.filter((name) => !necessary.has(name))
+  testEach(faults.filter((name) => !pins.includes(name)))
+  // Pins count messages, so the removal of one shifts the others, which may hide a failure that needs
+  // none of them. Those of a shortened run are also removed all at once, and link by link.
+  const needsNoPin = pins.length > 1 && !stop() && failsWithout(listOthers())
+  if (!needsNoPin) testEach(faults.filter((name) => pins.includes(name)))
+  const removable = listOthers().filter((name) => tested.has(name))
+  let unnecessary = needsNoPin ? listOthers() : removeTogether(removable, failsWithout, stop)
+  for (const link of links) {
+    const more = [...new Set([...unnecessary, ...link])]
+    if (more.length === unnecessary.length || stop() || !failsWithout(more)) continue
+    unnecessary = more
+    for (const name of link) necessary.delete(name)
+  }
   const isComplete = necessary.size + unnecessary.length === faults.length
   const isStopped = !isComplete && stop()
   // Time may run out. Operations matter least.
@@ -152,6 +165,16 @@ function removeTogether(
 export function listNames(plan: Plan, ...kinds: (keyof ScriptEntries)[]): string[] {
   const entries = listScriptEntries(plan)
   return kinds.flatMap((kind) => entries[kind].map((_, index) => `${kind}#${index + 1}`))
+}
+
+/** Groups the pins among some entries. */
+function groupPinsByLink(plan: Plan, names: readonly string[]): string[][] {
+  const links = new Map<string, string[]>()
+  for (const [index, { from, to }] of listScriptEntries(plan).pin.entries()) {
+    const name = `pin#${index + 1}`
+    if (names.includes(name)) appendTo(links, `${from} ${to}`, name)
+  }
+  return [...links.values()]
 }
 
 /** Among hundreds of pins, an early one is often needed only because it changes the rest of the run. */

@@ -103,3 +103,42 @@ it('if time runs out, the pins that act last have been tested', () => {
   const result = findNecessaryEntries(world, plan, events, trials, () => trials.count >= 4)
   expect(result).toMatchObject({ necessary: new Set(['pin#2']), isComplete: false })
 })
+
+it.each([
+  ['alone', 0, []],
+  ['beside one that is', 1, ['pin#3']],
+])('losses that only make up for each other are not necessary, %s', (_, lostAtLast, expected) => {
+  const counter = defineNode('counter', {
+    initial: () => ({ count: 0, isDone: false }),
+    boot(_state, ctx) {
+      if (ctx.self === 'n1') for (let i = 0; i < 2; i++) ctx.broadcast({ type: 'add' })
+      ctx.after(ms(500), 'end')
+    },
+    on: {
+      add(state) {
+        state.count++
+      },
+    },
+    timeout: {
+      end(state) {
+        state.isDone = true
+      },
+    },
+  })
+  const odd = always(
+    'odd',
+    counter,
+    ([, second, last]) => !last.isDone || second.count === 1 || last.count !== 2 - lostAtLast,
+  )
+  const world = scenario({
+    title: 'Parity',
+    nodes: cluster(3, counter()),
+    until: seconds(1),
+    holds: [odd],
+  })
+  const lose = (to: string, nth: number) => ({ from: 'n1', to, nth, arrivals: [] })
+  const pins = [lose('n2', 1), lose('n2', 2), lose('n3', 1)].slice(0, 2 + lostAtLast)
+  const plan = { ...planOf(world, 1), pins }
+  const result = findNecessaryEntries(world, plan, null, new TrialRunner(world, 'odd'), () => false)
+  expect(result).toMatchObject({ necessary: new Set(expected), isComplete: true })
+})
