@@ -15,6 +15,13 @@ export const regressions: Readonly<Record<string, Regression>> = {
     stages: ['campaign'],
     knownAlarms: ['a search is left out without a note'],
   },
+  'a pinned timer does not keep an irrelevant node in the plan': {
+    protocol: 'lock',
+    depth: 3,
+    faults: ['crashes', 'deploy'],
+    features: ['drawnOperations', 'busyNodes'],
+    stages: ['verify'],
+  },
   'a postponed timer need not fire': {
     protocol: 'buffer',
     depth: 1,

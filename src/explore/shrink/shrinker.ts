@@ -282,7 +282,10 @@ export class Shrinker {
       keepsServers && !this.context.scenario.nodes[id]!.definition.client
     const withNodes = (subset: readonly string[]) => {
       const kept = new Set(subset)
-      return { ...plan, nodes: nodes.filter((id) => isNeeded(id) || kept.has(id)) }
+      const remains = (id: string) => isNeeded(id) || kept.has(id)
+      // A plan may not pin the timer of an absent node.
+      const timers = plan.timers?.filter(({ node }) => remains(node))
+      return { ...plan, nodes: nodes.filter(remains), ...(timers && { timers }) }
     }
     const others = nodes.filter((id) => !isNeeded(id))
     this.minimizeEntries('nodes', others, withNodes)

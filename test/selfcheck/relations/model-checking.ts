@@ -50,7 +50,7 @@ export function measureBounds(
     drops,
     duplicates: duplicates + (stats.faults.replay ?? 0),
     states: statesMax,
-    ...(usesConnections && { breaks: drops + count('fault') }),
+    ...(usesConnections && { breaks: drops + (stats.messages.disconnected?.sent ?? 0) }),
     ...(!protocols[protocol].needsEndlessRun && {
       timeouts: mapValues(scenario.nodes, (_node, id) => count('timeout', id)),
     }),
