@@ -49,7 +49,6 @@ export const regressions: Readonly<Record<string, Regression>> = {
     faults: [],
     features: ['privateState'],
     stages: ['explain'],
-    knownAlarms: ['a step that changes its state is said to change nothing'],
   },
   'shrinking does not replace paused heartbeats by lost ones': {
     protocol: 'failover',

@@ -46,7 +46,7 @@ async function* checkRelations(input: ServiceCase): AsyncGenerator<Alarm> {
   if (result !== undefined) {
     const { callCoverage } = result
     if (!callCoverage?.skipped.singleFaults)
-      yield { name: 'the bug passes, and no fault is said to be left out', detail: callCoverage }
+      yield { name: 'the bug passes, although the budget sufficed', detail: callCoverage }
     return
   }
   const [saved] = readCorpus(corpus).saved
@@ -90,19 +90,18 @@ test.for(Object.keys(services) as ServiceCase['service'][])(
   },
 )
 
-const knownAlarm = 'the bug passes, and no fault is said to be left out'
-
-test('a later write to one path gets each fault after its effect', { tags: 'slow' }, async () => {
-  expect(await checkService({ service: 'documents', depth: 2, features: [] })).toMatchObject([
-    { name: knownAlarm },
-  ])
+test.for<[string, ServiceCase]>([
+  ['a later write to one path', { service: 'documents', depth: 2, features: [] }],
+  [
+    'a reply that waits for the network card',
+    { service: 'documents', depth: 1, features: ['networkCard', 'handling'] },
+  ],
+])('a callee is killed after %s', { tags: 'slow' }, async ([_title, input]) => {
+  expect(await checkService(input)).toEqual([])
 })
 
 test.for(listCaseSeeds(20))(
   'the service of seed %i raises no alarm',
   { tags: 'slow', timeout: 0 },
-  (seed) =>
-    requireNoAlarm(serviceCases, seed, async (input) =>
-      (await checkService(input)).filter(({ name }) => input.depth === 1 || name !== knownAlarm),
-    ),
+  (seed) => requireNoAlarm(serviceCases, seed, checkService),
 )
