@@ -6,11 +6,7 @@ import { join } from 'node:path'
 import { beforeAll, describe, expect, inject, it } from 'vitest'
 import { extractExamples } from '../docs/examples.ts'
 import { extractFiles, readManual } from '../docs/pages.ts'
-import {
-  createGuardProject,
-  importOrders,
-  runners,
-} from '../inline/globals/import-forms/project.ts'
+import { createGuardProject, importOrders, runners } from '../inline/globals/guard-project.ts'
 import { Consumer } from './consumer.ts'
 
 const nodeVersions = ['24', 'latest']

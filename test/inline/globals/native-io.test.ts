@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'
 import { BuiltCommand } from '../../cli/built-command.ts'
 import { builtPackage } from '../../cli/built-package.ts'
-import { createGuardProject, importOrders, runners } from './import-forms/project.ts'
+import { createGuardProject, importOrders, runners } from './guard-project.ts'
 
 describe.each(['node', 'vitest'])('under %s', { tags: ['slow', 'posix'] }, (runner) => {
   test.for(importOrders)(

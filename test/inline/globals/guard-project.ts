@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { listCalls } from './probe.cjs'
+import { listCalls } from './guard-probe.cjs'
 
 export const importOrders = ['before', 'after'] as const
 
@@ -32,14 +32,14 @@ export function createGuardProject(preamble: string, hasSqlite: boolean): Record
     else lines.reverse()
     return `${preamble}
       ${lines.join('\n')}
-      import { listEscapes } from './probe.cjs'
+      import { listEscapes } from './guard-probe.cjs'
       test('no call escapes', async () => {
         const escapes = await listEscapes(simulated, forms)
         if (escapes.length > 0) throw new Error(escapes.join(', '))
       }, 600_000)`
   }
   return {
-    'probe.cjs': readFileSync(new URL('probe.cjs', import.meta.url), 'utf8'),
+    'guard-probe.cjs': readFileSync(new URL('probe.cjs', import.meta.url), 'utf8'),
     'forms.mjs': `import { createRequire } from 'node:module'
       const require = createRequire(import.meta.url)
       export const forms = { named: {}, default: {}, namespace: {}, required: {}, copied: {} }
