@@ -3,7 +3,7 @@
 // removes whole periods instead: it draws a cut, splices what followed it to what preceded it, and
 // keeps the result if that shows the same failure in fewer events.
 
-import { Random } from '../../simulator/kernel/random.ts'
+import type { Random } from '../../simulator/kernel/random.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import { getEventCost } from '../../simulator/simulation/scenario/event-cost.ts'
@@ -26,7 +26,7 @@ interface CutterOptions {
 }
 
 /** The search ends after the work of this many runs of the best plan without progress. */
-const patience = 300
+const patience = 400
 /** A cut is progress if at most this fraction of the events remains. */
 const progressFraction = 0.95
 /** The most work in events, unless that is less than `runsMin` runs of the original plan. */
@@ -56,10 +56,9 @@ export class TimeCutter {
   }
 
   /** Returns a plan with the same failure in fewer events; `null` if no period can go. */
-  shorten(plan: Plan): Plan | null {
+  shorten(plan: Plan, random: Random): Plan | null {
     const original = this.confirm(plan)
     if (original === null) return null
-    const random = new Random(`${plan.seed}/cuts`)
     const budget = Math.max(workMax / getEventCost(this.limits.scenario), runsMin * original.events)
     let best = original
     let progressCost = this.cost

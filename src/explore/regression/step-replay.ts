@@ -147,7 +147,8 @@ export class StepReplay {
     }
     const options = { eventLimit: eventsMax, vitals }
     const silence = new SilenceTest(scenario, plan, run.violations[0]!, options)
-    return hasAddedLosses && silence.failsBySilence() ? null : run
+    if (!hasAddedLosses || !silence.failsBySilence()) return run
+    return silence.allowsLosses() && new SteeringLimits(scenario, true).allowsPins(run) ? run : null
   }
 
   private get eventsMax(): number {

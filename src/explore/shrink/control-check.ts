@@ -43,6 +43,7 @@ export class ControlCheck {
   private readonly isPrefixClosed: boolean
   private readonly controls: TrialRunner
   readonly silence: SilenceTest
+  private readonly inheritedCost: number
 
   constructor(scenario: Scenario, original: Plan, violation: Violation, options: ControlOptions) {
     const { network, eventLimit, vitals } = options
@@ -55,6 +56,7 @@ export class ControlCheck {
     this.isPrefixClosed = holds.some(({ depict }) => depict !== undefined)
     this.controls = new TrialRunner(scenario, violation, vitals, eventLimit)
     this.silence = options.silence ?? new SilenceTest(scenario, original, violation, options)
+    this.inheritedCost = this.silence.probes.cost
   }
 
   /**
@@ -95,7 +97,7 @@ export class ControlCheck {
 
   /** The cost of all runs so far, in events. */
   getCost(): number {
-    return this.controls.cost + this.silence.probes.cost
+    return this.controls.cost + this.silence.probes.cost - this.inheritedCost
   }
 
   /** Lists the words of a message, without data and node names. An error is identified by its place. */

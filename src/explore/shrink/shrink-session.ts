@@ -1,3 +1,4 @@
+import { Random } from '../../simulator/kernel/random.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
@@ -13,6 +14,7 @@ import { measurePlan, type PlanSize } from './plan-size.ts'
 import type { RunCache } from './run-cache.ts'
 import { ScenarioLimits } from './scenario-limits.ts'
 import { Shrinker } from './shrinker.ts'
+import type { SilenceTest } from './silence.ts'
 import { createRecurrenceError, restrictToProperty, TrialLog, TrialRunner } from './trial-runner.ts'
 
 /**
@@ -77,6 +79,7 @@ export class ShrinkSession {
   private readonly isAlreadyShrunk: boolean
   private steeringTrials = 0
   private cuttingTrials = 0
+  private cutRandom: Random | undefined
   private readonly violation: Violation
   private readonly options: ShrinkOptions
   private readonly context: ShrinkContext
@@ -85,8 +88,17 @@ export class ShrinkSession {
   readonly originalSize: PlanSize
   private best: BestPlan
 
-  /** @throws UsageError when the plan does not violate the property. */
-  constructor(declared: Scenario, plan: Plan, property: string, options: ShrinkOptions) {
+  /**
+   * @param silence The test of the plan that this one was cut from.
+   * @throws UsageError when the plan does not violate the property.
+   */
+  constructor(
+    declared: Scenario,
+    plan: Plan,
+    property: string,
+    options: ShrinkOptions,
+    silence?: SilenceTest,
+  ) {
     const { stop, vitals, cache } = options
     // Rebuild the scenario with the parameter values that the plan (the run's inputs) records.
     const scenario = selectVariant(declared, plan)
@@ -117,7 +129,13 @@ export class ShrinkSession {
       eventsMax: options.mustNotLengthen ? violation.event : Infinity,
       fixedLatencies,
       trials: new TrialRunner(scenario, violation, vitals).useCache(cache),
-      control: new ControlCheck(scenario, plan, violation, { network, eventLimit, stop, vitals }),
+      control: new ControlCheck(scenario, plan, violation, {
+        network,
+        eventLimit,
+        silence,
+        stop,
+        vitals,
+      }),
       trialLog: new TrialLog(),
       onImproved: (better) => options.progress?.(this.measure(better), this.trialCount),
     }
@@ -160,8 +178,11 @@ export class ShrinkSession {
     return { original: this.violation.event, current: (current ?? this.violation).event }
   }
 
-  /** Returns the current plan with periods cut out of its run; `null` if none can go. */
-  cutTime(): Plan | null {
+  /**
+   * Returns a session for the current plan with periods cut out of its run; `null` if none can go.
+   * Each call tries other cuts.
+   */
+  cutTime(): ShrinkSession | null {
     const { scenario, control, onImproved } = this.context
     const { stop = () => false, stopCutting = stop, mustNotLengthen, vitals } = this.options
     if (this.isAlreadyShrunk || mustNotLengthen || stopCutting()) return null
@@ -169,9 +190,15 @@ export class ShrinkSession {
     if (!control.silence.allowsWaiting()) return null
     const options = { control, stop: stopCutting, vitals, onImproved }
     const cutter = new TimeCutter(scenario, this.violation, options)
-    const plan = cutter.shorten(this.best.plan)
+    this.cutRandom ??= new Random(`${this.best.plan.seed}/cuts`)
+    const plan = cutter.shorten(this.best.plan, this.cutRandom)
     this.cuttingTrials += cutter.trialCount
-    return plan
+    // It uses the budget of cutting first, so that enough is left to shrink the uncut plan too.
+    const inherited = { ...this.options, stop: () => stopCutting() && stop() }
+    return (
+      plan &&
+      new ShrinkSession(this.declared, plan, this.violation.property, inherited, control.silence)
+    )
   }
 
   getResult(): Shrunk {

@@ -4,7 +4,7 @@ import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { recordSteps } from '../steps/record-steps.ts'
-import { printableSteps, sliceSteps } from '../steps/slice.ts'
+import { sliceSteps } from '../steps/slice.ts'
 import { supportsSteps } from '../steps/step.ts'
 import { type ShrinkOptions, ShrinkSession, type Shrunk } from './shrink-session.ts'
 import { restrictToProperty } from './trial-runner.ts'
@@ -62,7 +62,8 @@ export function shrink(
     for (let round = 0; round < cutRounds; round++) {
       const cut = session.cutTime()
       if (cut === null) break
-      session = createSession(cut)
+      session = cut
+      sessions.push(session)
       session.resume(firstRoundBudget)
       if (session.events.current <= longRunEvents) break
     }
@@ -82,6 +83,8 @@ const longRunEvents = 250
 const cutRounds = 3
 /** The uncut plan is given up if its run is this many times longer than the result of cutting. */
 const hopelessRatio = 15
+/** A report has room for a slice of about this many steps: it omits most boots, and adds faults. */
+const printableSteps = 90
 /** The work for a slice that is only measured, in events. */
 const sliceBudget = 100_000
 
@@ -92,7 +95,7 @@ interface Attempt {
 }
 
 /** Shrinks in the more promising way. A run that was cut may still shrink less far than the original. */
-function shrinkFirstWay(
+export function shrinkFirstWay(
   events: ShrinkSession['events'],
   shrinkUncut: () => Shrunk,
   shrinkCut: () => Shrunk | null,
@@ -102,11 +105,14 @@ function shrinkFirstWay(
   const cut = shrinkCut()
   if (cut === null) return { first: shrinkUncut() }
   const isHopeless = events.current >= hopelessRatio * cut.run.events
-  return { first: cut, ...(!isHopeless && { fallback: shrinkUncut }) }
+  return { first: cut, fallback: isHopeless ? shrinkCut : shrinkUncut }
 }
 
 /** Takes the fallback if the first result does not fit into a report, and the fallback's is shorter. */
-function selectShorter({ first, fallback }: Attempt, measure: (result: Shrunk) => number): Shrunk {
+export function selectShorter(
+  { first, fallback }: Attempt,
+  measure: (result: Shrunk) => number,
+): Shrunk {
   const length = fallback ? measure(first) : 0
   const second = length > printableSteps ? fallback?.() : null
   return second && measure(second) < length ? second : first

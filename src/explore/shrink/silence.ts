@@ -5,7 +5,7 @@
 //
 // Cutting off nodes may also trigger the bug itself. That is taken to be so if the failure needs a
 // fault, and a partition as short as those that the scenario generates suffices: correct code has to
-// tolerate that one.
+// tolerate that one. It may still fail in a longer silence.
 
 import { getOrCreate, groupBy } from '../../simulator/data/collections.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
@@ -32,6 +32,11 @@ export interface SilenceOptions {
 /** Who is silent: all nodes, one client, one server, or all until the end of the whole run. */
 type Silence = 'network' | 'client' | 'server' | 'outage'
 
+const allSilences: readonly Silence[] = ['outage', 'network', 'client', 'server']
+
+/** What a silence does: nothing, trigger the bug, or violate the property by itself. */
+type Effect = 'none' | 'trigger' | 'cause'
+
 interface Isolation {
   readonly start: Micros
   readonly silent: readonly NodeId[]
@@ -51,7 +56,7 @@ export class SilenceTest {
   private readonly violation: Violation
   private readonly nodes: readonly NodeId[]
   private readonly stop: () => boolean
-  private readonly results = new Map<Silence, boolean>()
+  private readonly results = new Map<Silence, Effect>()
   private allowed: AllowedFaults | undefined
 
   /**
@@ -75,17 +80,22 @@ export class SilenceTest {
   }
 
   /**
-   * Whether silence alone causes the failure, or brings it about sooner. A further loss, or the
-   * removal of a server or of the end of a fault, may then cause it by itself.
+   * Whether an unlimited silence leads to the failure, or brings it about sooner. The removal of a
+   * server or of the end of a fault may then cause it by itself, and so may a series of losses.
    */
   failsBySilence(): boolean {
     const isLiveness = this.scenario.holds.some(({ type }) => type === 'eventually')
-    return isLiveness || this.failsByAny('outage', 'network', 'client', 'server')
+    return isLiveness || allSilences.some((silence) => this.findEffect(silence) !== 'none')
+  }
+
+  /** Whether losses may be added, at least within the outages that the scenario generates. */
+  allowsLosses(): boolean {
+    return !this.isCausedByAny(...allSilences)
   }
 
   /** Whether a slice may omit deliveries. It neither takes a node down nor outlasts its run. */
   allowsSlicing(): boolean {
-    return !this.failsByAny('network', 'client', 'server')
+    return !this.isCausedByAny('network', 'client', 'server')
   }
 
   /**
@@ -97,63 +107,69 @@ export class SilenceTest {
     return (
       supportsSteps(scenario) &&
       !dependsOnEnd(scenario, violation) &&
-      !this.failsByAny('network', 'client')
+      !this.isCausedByAny('network', 'client')
     )
   }
 
-  private failsByAny(...silences: Silence[]): boolean {
-    return silences.some((silence) => getOrCreate(this.results, silence, () => this.probe(silence)))
+  private isCausedByAny(...silences: Silence[]): boolean {
+    return silences.some((silence) => this.findEffect(silence) === 'cause')
   }
 
-  private probe(silence: Silence): boolean {
-    if (this.stop()) return true
+  private findEffect(silence: Silence): Effect {
+    return getOrCreate(this.results, silence, () => this.probe(silence))
+  }
+
+  private probe(silence: Silence): Effect {
+    if (this.stop()) return 'cause'
     const hasWorkload = (id: NodeId) => this.isClient(id) || id in this.faultless.operations
     switch (silence) {
       case 'network':
-        return this.failsWithoutNetwork()
+        return this.isolateAll()
       case 'client':
-        return this.failsWithoutOneOf(this.nodes.filter(hasWorkload))
+        return this.isolateEach(this.nodes.filter(hasWorkload))
       case 'server':
-        return this.failsWithoutOneOf(this.nodes.filter((id) => !hasWorkload(id)))
+        // Single servers are cut off at too few times to tell a trigger from a cause as well.
+        if (this.findEffect('network') === 'trigger') return 'trigger'
+        return this.isolateEach(this.nodes.filter((id) => !hasWorkload(id)))
       case 'outage':
-        return this.failsInOutage()
+        return this.failsInOutage() ? 'cause' : 'none'
       default:
         return silence satisfies never
     }
   }
 
   /** All nodes fall silent at a time at which a message is sent. */
-  private failsWithoutNetwork(): boolean {
+  private isolateAll(): Effect {
     const { probes, violation } = this
     const isolation = this.nodes.map((id) => isolate(id))
-    if (probes.fails(this.createProbe(0, isolation))) return true
+    if (probes.fails(this.createProbe(0, isolation))) return 'cause'
     const { sent = [] } = probes.simulate(this.createProbe(0, []), { recordSent: true }) ?? {}
     const times = sent.map(({ at }) => at).filter((time) => time < violation.at)
     const starts = sampleEvenly([...new Set([0, ...times])], startsMax)
-    return this.failsInAny(starts.map((start) => ({ start, silent: this.nodes })))
+    return this.tryIsolations(starts.map((start) => ({ start, silent: this.nodes })))
   }
 
   /** One node falls silent, from the start or from halfway. */
-  private failsWithoutOneOf(nodes: readonly NodeId[]): boolean {
+  private isolateEach(nodes: readonly NodeId[]): Effect {
     const kinds = groupBy(nodes, (id) => this.scenario.nodes[id]!.kind)
     const sample = [...kinds.values()].flatMap((peers) => sampleEvenly(peers, nodesMax))
-    return this.failsInAny(
+    return this.tryIsolations(
       [0, this.halfway].flatMap((start) => sample.map((id) => ({ start, silent: [id] }))),
     )
   }
 
-  /** Whether one of the isolations causes the failure, and none shows that it triggers the bug. */
-  private failsInAny(isolations: readonly Isolation[]): boolean {
+  /** If one of the isolations triggers the bug, the others that fail are taken to do so too. */
+  private tryIsolations(isolations: readonly Isolation[]): Effect {
     let fails = false
     for (const isolation of isolations) {
-      if (this.stop()) return true
+      if (this.stop()) return 'cause'
       if (!this.failsSooner(isolation)) continue
       const lasts = this.findLongestPartition(isolation.silent)
-      if (lasts === undefined || this.findControlTime() < Infinity) return true
-      if (this.failsSooner(isolation, lasts)) return false
+      if (lasts === undefined || this.findControlTime() < Infinity) return 'cause'
+      if (this.failsSooner(isolation, lasts)) return 'trigger'
       fails = true
     }
-    return fails
+    return fails ? 'cause' : 'none'
   }
 
   /** For how long the scenario's generators may cut off these nodes, if they may. */
@@ -161,8 +177,12 @@ export class SilenceTest {
     const allowed = (this.allowed ??= new AllowedFaults(this.scenario))
     const servers = silent.filter((id) => !this.isClient(id))
     if (servers.length > 1 && allowed.deliveries.limitsPartitions) return undefined
-    const [template] = silent.flatMap((id) => allowed.listTemplates('partition', id))
-    return template?.limits.outage.durationMax
+    const durations = (servers.length > 0 ? servers : silent).map((id) =>
+      allowed
+        .listTemplates('partition', id)
+        .reduce((longest, { limits }) => Math.max(longest, limits.outage.durationMax), 0),
+    )
+    return Math.min(...durations) || undefined
   }
 
   /** All messages are lost, or all servers are down, for as long as the plan runs. */

@@ -71,7 +71,9 @@ export class ShortestRun {
       wantsLosses &&
       (this.limits.canDisturbMessages || this.limits.canOutlastTimers(start)) &&
       this.until === undefined &&
-      !this.control.silence.failsBySilence()
+      this.control.silence.allowsLosses()
+    if (this.mayAddLosses && this.control.silence.failsBySilence())
+      this.limits = new SteeringLimits(scenario, true)
   }
 
   /** False if the current run has pins that steering is not allowed to repeat. */

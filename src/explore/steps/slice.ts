@@ -29,9 +29,6 @@ import { SliceRun } from './slice-run.ts'
 import { dependsOnEnd, type Step, toStepKey } from './step.ts'
 import { hasSameEffects, type StepEffects } from './step-effects.ts'
 
-/** A report has room for a slice of this many steps beside its faults. */
-export const printableSteps = 80
-
 export interface SliceOptions {
   /** The most work, in events. If it runs out, the slice is sufficient but not minimal. */
   readonly budget: number

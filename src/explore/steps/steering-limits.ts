@@ -93,6 +93,7 @@ function listDegradations({ faults, healAt }: Scenario): Degradation[] {
 export class SteeringLimits {
   readonly scenario: Scenario
   readonly declared: ScenarioLimits
+  private readonly boundsLosses: boolean
   private readonly allowed: AllowedFaults
   private readonly nodes: readonly NodeId[]
   private readonly network: Network
@@ -100,8 +101,12 @@ export class SteeringLimits {
   private readonly links = new Map<number, LinkTraits>()
   private readonly messageClasses = new Map<string, number>()
 
-  /** @param scenario The variant for a plan's parameters. */
-  constructor(scenario: Scenario) {
+  /**
+   * @param scenario The variant for a plan's parameters.
+   * @param boundsLosses Whether a link with `loss` keeps to the generated outages too.
+   */
+  constructor(scenario: Scenario, boundsLosses = false) {
+    this.boundsLosses = boundsLosses
     this.scenario = scenario
     this.declared = new ScenarioLimits(scenario)
     this.allowed = new AllowedFaults(scenario)
@@ -150,6 +155,7 @@ export class SteeringLimits {
     const to = this.nodes.indexOf(route.to)
     const link = this.degrade(this.getLink(from, to), route, sentAt)
     const { latencyMax } = link
+    const losesFreely = link.isLossy && !this.boundsLosses
     const limits = this.allowed.deliveries.getLimits(from, to)
     const messageClass = getOrCreate(this.messageClasses, type, () => this.messageClasses.size)
     const sent = { from, to, messageClass, sentAt }
@@ -160,11 +166,11 @@ export class SteeringLimits {
     const canDuplicate = link.duplicates || (timeToHeal > 0 && limits.canDuplicate)
     return {
       link,
-      canLose: link.isLossy || (timeToHeal > 0 && outages.canLose(sent)),
+      canLose: losesFreely || (timeToHeal > 0 && outages.canLose(sent)),
       delayMax: outages.canDelay(sent) ? longest : latencyMax,
       copyDelayMax: canDuplicate ? longest : -1,
       use([first]) {
-        if (first === undefined) outages.addMessage(sent, link.isLossy ? undefined : [])
+        if (first === undefined) outages.addMessage(sent, losesFreely ? undefined : [])
         else outages.addMessage(sent, first > latencyMax ? [first] : undefined)
       },
     }

@@ -12,7 +12,6 @@ import { type Pin, toPin } from '../../simulator/simulation/transport/pinned-net
 import { getSteeredEventCost } from '../run-costs.ts'
 import { findShrinks } from '../shrink/generated-operations.ts'
 import { minimize } from '../shrink/minimize.ts'
-import { fewEntriesMax } from '../shrink/plan-size.ts'
 import { ScenarioLimits } from '../shrink/scenario-limits.ts'
 import { SilenceTest } from '../shrink/silence.ts'
 import { restrictToProperty } from '../shrink/trial-runner.ts'
@@ -25,7 +24,7 @@ import {
 } from './reduce-steps.ts'
 import { removeReplaceableEntries } from './replaceable-entries.ts'
 import { ShortestRun, type StepWork } from './shortest-run.ts'
-import { printableSteps, sliceSteps } from './slice.ts'
+import { sliceSteps } from './slice.ts'
 import {
   listEarlierStarts,
   listFaultRemovals,
@@ -54,8 +53,6 @@ const readablePinCount = 3
 const sliceBudget = 30_000
 /** Steering is kept only if at most this fraction of the steps remains, or the inputs are smaller. */
 const remainingFractionMax = 0.8
-/** A needed fault is as hard to read as this many steps. */
-const stepsPerFault = 2
 /** Another round follows only if less than this fraction of the steps remains. */
 const progressFraction = 0.95
 /** Each removed step adds to the budget, so that work goes where it has an effect. In events. */
@@ -109,10 +106,6 @@ export function minimizeSteps(
   if (!isWorthwhile) minimizer.best.current = retimed
   minimizer.removePins()
   const steering = toSteering(removeReplaceableEntries(minimizer.best, options))
-  // Each pin that the failure now needs has to be understood too.
-  const neededPins = [...steering.necessary].filter((name) => name.startsWith('pin')).length
-  const addsManyFaults = isPlain && isLong && length <= printableSteps && neededPins > fewEntriesMax
-  if (addsManyFaults && measure(shortest) + stepsPerFault * neededPins > length) return null
   return { plan: minimizer.best.current.plan, steering, trials: minimizer.work.trials }
 }
 
@@ -176,7 +169,7 @@ class StepMinimizer {
     )
     this.options = options
     this.work = { cost: 0, trials: 0, vitals: options.vitals }
-    this.best = this.createShortestRun(start, plan)
+    this.best = this.createShortestRun(start, plan, silence)
     this.needsDisturbance =
       plan.faults.some(({ fault }) => affectsOnlyMessages(fault)) ||
       plan.network!.pins.some((pin) => this.best.limits.isDisturbance(pin))
@@ -341,9 +334,9 @@ class StepMinimizer {
     }
   }
 
-  private createShortestRun(start: RecordedSteps, plan: Plan): ShortestRun {
+  private createShortestRun(start: RecordedSteps, plan: Plan, silence?: SilenceTest): ShortestRun {
     const scenario = restrictToProperty(selectVariant(this.declared, plan), this.property)
-    return new ShortestRun(scenario, start, plan, this.work, this.isLong, this.silence)
+    return new ShortestRun(scenario, start, plan, this.work, this.isLong, silence)
   }
 
   /** Adopts the first of the changes that gives a smaller run. */

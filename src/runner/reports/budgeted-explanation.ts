@@ -42,8 +42,8 @@ interface Phase {
 }
 
 const shrinking: Phase = { endsAt: 0.6, work: 4_000_000, runsMin: 300 }
-/** Cutting limits its own work, and leaves time to shrink its result. */
-const cutting: Phase = { endsAt: 0.4, work: Infinity, runsMin: 0 }
+/** Cutting periods out of a run, and shrinking the result. */
+const cutting: Phase = { endsAt: 0.4, work: 8_000_000, runsMin: 300 }
 /** The minimizer of steps limits its own work. */
 const steering: Phase = { endsAt: 0.75, work: Infinity, runsMin: 0 }
 const analysis: Phase = { endsAt: 0.85, work: 2_000_000, runsMin: 60 }

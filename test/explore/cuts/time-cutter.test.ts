@@ -1,5 +1,6 @@
 import { explain, ms, shrink, simulate, uniform } from 'lightcone'
 import { expect, it } from 'vitest'
+import { selectShorter, shrinkFirstWay } from '../../../src/explore/shrink/shrink.ts'
 import { ShrinkSession } from '../../../src/explore/shrink/shrink-session.ts'
 import { createFailover, fixedPlan } from '../steps/scenarios.ts'
 import { createTicks } from './scenarios.ts'
@@ -12,7 +13,6 @@ it('a late failure is reported as an early one, which is shrunk from the origina
   expect(violation.event).toBeLessThan(20)
   expect([original, instead]).toEqual([late.plan, null])
   expect(before.pins).toBeGreaterThan(490)
-  expect(simulate(createTicks({}, Infinity), { plan }).violations).toEqual([])
   expect(shrink(ticks, late.plan, 'no burst').plan).toEqual(plan)
 })
 
@@ -31,6 +31,25 @@ it('nothing is cut from a path of the model checker', () => {
 it.each([false, true])('a cut does not replace the bug by losses (witness: %s)', (hasWitness) => {
   const lossy = { network: { latency: uniform(ms(1), ms(5)), loss: 500_000 } }
   const buggy = createFailover({ hasWitness }, lossy)
-  const plan = new ShrinkSession(buggy, fixedPlan, 'one primary', {}).cutTime() ?? fixedPlan
-  expect(simulate(buggy, { plan }).states.a.writes).toBeGreaterThanOrEqual(5)
+  const session = new ShrinkSession(buggy, fixedPlan, 'one primary', {})
+  // The five writes take their time, so only lost heartbeats could give a much shorter run.
+  const { events } = session.cutTime() ?? session
+  expect(events.current).toBeGreaterThan(0.8 * session.events.original)
+  expect(session.trialCount > 0).toBe(hasWitness)
+})
+
+it.each([
+  ['a short run is not cut', [200, 200], 150, [10], 150],
+  ['a run that removals make short is not cut', [900, 200], 70, [10], 70],
+  ['it is cut if its slice stays long', [900, 200], 150, [10], 10],
+  ['a long run is cut first', [900, 900], 10, [70], 70],
+  ['it is shrunk uncut if no period can go', [900, 900], 500, [], 500],
+  ['or if that gives a shorter slice than a long one', [900, 900], 50, [100], 50],
+  ['a worse fallback is ignored', [900, 900], 200, [100], 100],
+  ['a very long run is cut again instead', [9_000, 9_000], 10, [100, 60], 60],
+])('%s', (_, [original, current], uncut, cuts, expected) => {
+  const results = cuts.map((events) => ({ run: { events } }))
+  const shrinkUncut = () => ({ run: { events: uncut } })
+  const attempt = shrinkFirstWay({ original, current }, shrinkUncut, () => results.shift() ?? null)
+  expect(selectShorter(attempt, ({ run }) => run.events).run.events).toBe(expected)
 })

@@ -4,7 +4,9 @@ import { addSchedule } from '../../../src/explore/regression/record-schedule.ts'
 import { StepReplay } from '../../../src/explore/regression/step-replay.ts'
 import { createRecordFromExplanation } from '../../../src/explore/replay/create-failure-record.ts'
 import { SilenceTest } from '../../../src/explore/shrink/silence.ts'
-import { createFailover, fixedPlan } from '../steps/scenarios.ts'
+import { recordSteps } from '../../../src/explore/steps/record-steps.ts'
+import { ShortestRun } from '../../../src/explore/steps/shortest-run.ts'
+import { createFailover, fixedPlan, pinLosses } from '../steps/scenarios.ts'
 
 const lossy = { network: { latency: uniform(ms(1), ms(5)), loss: 1_000 } }
 
@@ -31,12 +33,27 @@ describe('cutting off one server', () => {
   }
 
   it('is the trigger of the bug if a partition that the scenario generates suffices', () => {
-    expect(createTest(ms(300)).failsBySilence()).toBe(false)
+    const silence = createTest(ms(300))
+    expect([silence.allowsLosses(), silence.allowsSlicing()]).toEqual([true, true])
+    expect(silence.failsBySilence()).toBe(true)
   })
 
   it('is a silence if it must last longer, or if the bug needs no fault', () => {
-    expect(createTest(ms(50)).failsBySilence()).toBe(true)
-    expect(createTest(ms(300), false).failsBySilence()).toBe(true)
+    expect(createTest(ms(50)).allowsLosses()).toBe(false)
+    expect(createTest(ms(300), false).allowsLosses()).toBe(false)
+  })
+
+  it('limits the losses on a lossy link to such a partition, if it is the trigger', () => {
+    const faults = [partitions({ every: ms(300), lastFor: [ms(10), ms(300)] })]
+    const world = createFailover({ hasWitness: true, isFixed: true }, { ...lossy, faults })
+    const plan = { ...fixedPlan, faults: [cut] }
+    const work = { cost: 0, trials: 0 }
+    const { limits } = new ShortestRun(world, recordSteps(world, plan), plan, work, true)
+    const allows = (...positions) => {
+      const lost = { ...fixedPlan, network: pinLosses('a', 'b', ...positions) }
+      return limits.allowsPins(simulate({ ...world, holds: [] }, { plan: lost, recordSent: true }))
+    }
+    expect([allows(1, 2, 3, 4), allows(1, 2, 3, 4, 5, 6, 7, 8)]).toEqual([true, false])
   })
 
   it('does not keep a client from waiting, and is tried once', () => {

@@ -1,6 +1,6 @@
 // Each test offers a candidate that fails, and that only one guard refuses.
 
-import { at, crash, crashes, ms, percent, simulate, uniform } from 'lightcone'
+import { at, crash, crashes, delayMessages, ms, percent, simulate, uniform } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { recordSteps } from '../../../src/explore/steps/record-steps.ts'
 import { ShortestRun } from '../../../src/explore/steps/shortest-run.ts'
@@ -102,6 +102,16 @@ describe('a shorter run is refused', () => {
     const fixed = createFailover({ isFixed: true }, lossy)
     expect(simulate(fixed, { plan: best.current.plan }).violations).toEqual([])
   })
+})
+
+it('a message that a fault delays keeps its own latency when steered', () => {
+  const late = (state, _message, ctx) => {
+    if (ctx.now >= ms(34)) state.error = 'late'
+  }
+  const faults = [at(0, delayMessages({ by: ms(20) }))]
+  const world = createScripted([[10, 'late']], { on: { late } }, { network: { latency }, faults })
+  const network = { latency: ms(1), pins: [{ from: 'c', to: 's', nth: 1, arrivals: [ms(5)] }] }
+  expect(start(world, { ...fixedPlan, faults, network }).canSteer()).toBe(true)
 })
 
 it('messages are held back on a reliable link only if it can outlast a timer', () => {
