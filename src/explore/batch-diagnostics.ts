@@ -78,8 +78,20 @@ export function listCheckDiagnostics(batch: Batch): readonly Diagnostic[] {
   return [
     ...diagnostics,
     ...searchKinds.flatMap((kind) => describeUndecidedRuns(batch, kind)),
+    ...describeIgnoredViolations(batch),
     ...(batch.failed === 0 ? describeUndeclaredLogs(logCandidates, batch.events) : []),
   ]
+}
+
+function describeIgnoredViolations({ ignoredViolations = {}, failures }: Batch): Diagnostic[] {
+  const hasFailed = (name: string) => failures.some(({ property }) => property === name)
+  return Object.entries(ignoredViolations)
+    .filter(([property]) => !hasFailed(property))
+    .map(([property, count]) => ({
+      code: 'ignored-violation',
+      subject: property,
+      message: `the searches violated '${property}' in ${pluralize(count, 'run')}, but only beside an expected violation, which may be the cause. To see such a run, remove violates, or test that property alone with toUphold(property).`,
+    }))
 }
 
 /**

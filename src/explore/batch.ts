@@ -92,6 +92,8 @@ export interface Batch extends Tally {
   readonly passed: number
   /** Number of runs that did not fail, but ended early or exhausted a checker's budget. */
   readonly undecided: number
+  /** @internal By property: the runs of searches that violated it beside an expected violation. */
+  readonly ignoredViolations?: Readonly<Record<string, number>>
   /** What the systematic runs covered, if there were any. */
   readonly callCoverage?: CallCoverage
   /** @internal In how many of the first seeds a variant departed from its base. */
@@ -250,6 +252,7 @@ export function mergeBatches(...batches: readonly Batch[]): Batch {
   const sum = (a: number, b: number) => a + b
   // A systematic search that is continued counts its earlier runs too.
   const callCoverage = batches.findLast((batch) => batch.callCoverage)?.callCoverage
+  const ignored = batches.map((batch) => batch.ignoredViolations).filter((it) => it !== undefined)
   const departures = batches.flatMap((batch) => batch.departures ?? [])
   const logCandidates = batches.flatMap((batch) => batch.logCandidates ?? [])
   const commonHash = findCommonHash(batches)
@@ -257,6 +260,7 @@ export function mergeBatches(...batches: readonly Batch[]): Batch {
     ...addTallies(...batches),
     passed: sumBy(batches, ({ passed }) => passed),
     undecided: sumBy(batches, ({ undecided }) => undecided),
+    ...(ignored.length > 0 && { ignoredViolations: mergeRecords(ignored, sum) }),
     ...(callCoverage && { callCoverage }),
     ...(departures.length > 0 && { departures: addDepartureCounts(departures) }),
     hash: hash.digest(),

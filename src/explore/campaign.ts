@@ -2,7 +2,8 @@
 // Every front end is a policy on top of it: the test matchers, `check`, `simulated`, the grader,
 // and each worker of `lightcone run`, whose campaigns cover one range of seeds and are merged.
 
-import { type Diagnostic, DiagnosticSet } from '../simulator/kernel/diagnostics.ts'
+import { fromKeys } from '../simulator/data/collections.ts'
+import { DiagnosticSet } from '../simulator/kernel/diagnostics.ts'
 import { HandlerCoverage } from '../simulator/node/own-handlers.ts'
 import { showsSharedObject } from '../simulator/simulation/isolation/shared-objects.ts'
 import { type Plan, planOf, type Seed } from '../simulator/simulation/scenario/plan.ts'
@@ -61,7 +62,10 @@ export type RunExecutor = (
 ) => Run
 
 export interface CampaignPolicy
-  extends Pick<CampaignRequest, 'failuresMax' | 'endsAtFailure' | 'isOfOneProperty'> {
+  extends Pick<
+    CampaignRequest,
+    'failuresMax' | 'endsAtFailure' | 'isOfOneProperty' | 'withOneSeed'
+  > {
   readonly seeds: Iterable<Seed>
   /** The number of the first guided run; `null` for no runs besides the seeds. */
   readonly firstGuidedRun: number | null
@@ -87,7 +91,7 @@ export function runCampaign(scenario: Scenario, policy: CampaignPolicy): Campaig
   const campaign = new Campaign(scenario, policy.execute)
   campaign.checksOnlySample = policy.checksOnlySample ?? false
   if (policy.countsDepartures) campaign.countDepartures()
-  const { firstGuidedRun, failuresMax, isOfOneProperty } = policy
+  const { firstGuidedRun, failuresMax, isOfOneProperty, withOneSeed } = policy
   const seeds = [...policy.seeds]
   const isLight = policy.effort === 'light'
   const endsAtFailure = policy.endsAtFailure && mayEndAtFailure(scenario)
@@ -99,6 +103,7 @@ export function runCampaign(scenario: Scenario, policy: CampaignPolicy): Campaig
     effort: isLight ? 'light' : 'quick',
     turns: !isLight && (endsAtFailure || failuresMax === 1) ? 'all' : 'real-code',
     isOfOneProperty,
+    withOneSeed,
     endsAtFailure,
     failuresMax,
   })
@@ -249,8 +254,9 @@ export class Campaign implements CampaignResult {
     const counted = { ...result, failingRun, isUndecided }
     this.add(batchFromSearchRun(scenario, this.empty, kind, counted), failingRun, kind)
     if (failingRun !== null) return 'violated'
-    for (const name of unexpected) this.diagnostics.add(describeIgnoredViolation(name, kind))
-    return isUndecided || unexpected.length > 0 ? 'undecided' : 'passed'
+    if (unexpected.length === 0) return isUndecided ? 'undecided' : 'passed'
+    this.add({ ...this.empty, ignoredViolations: fromKeys(unexpected, () => 1) }, null, kind)
+    return 'undecided'
   }
 
   /** For a pass: adds a diagnostic for the searches that the schedule has left out. */
@@ -340,11 +346,6 @@ export class Campaign implements CampaignResult {
     )!
     this.distinctFailures.add(run, violation, kind)
   }
-}
-
-function describeIgnoredViolation(property: string, kind: SearchKind): Diagnostic {
-  const message = `'${property}' was violated in a ${kind} run, which does not count because it also shows an expected violation. To see that run, remove violates.`
-  return { code: 'not-searched', subject: `${property}/ignored`, message }
 }
 
 function createRepetition(scenario: Scenario, plan: Plan): Repetition {

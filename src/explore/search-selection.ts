@@ -1,5 +1,6 @@
 // Decides which searches a scenario gets besides its seeds, for every front end.
 
+import { groupBy } from '../simulator/data/collections.ts'
 import { isServiceFaults } from '../simulator/faults/service-faults.ts'
 import type { Diagnostic } from '../simulator/kernel/diagnostics.ts'
 import { allowsRoughRuns, listReplacedFields } from '../simulator/simulation/scenario/rough-runs.ts'
@@ -18,6 +19,8 @@ export interface SearchRequest {
   readonly systematicNumber?: number
   /** Whether the scenario is a copy with only the property that a test names. */
   readonly isOfOneProperty?: boolean | undefined
+  /** What a campaign of one seed keeps of its searches: by default all, or those of `serviceFaults()`. */
+  readonly withOneSeed?: 'all' | 'service' | 'none' | undefined
   /** Why the front end can make no search this time. */
   readonly obstacle?: OmissionReason | null
 }
@@ -43,8 +46,14 @@ const expectedViolation: OmissionReason = {
   text: 'the scenario expects a violation. To include them, test the properties of holds in a scenario without violates, or one by one with toUphold(property)',
 }
 
+const oneSeed: OmissionReason = {
+  code: 'not-searched',
+  subject: 'one-seed',
+  text: 'there is only one seed. To include them, run two or more',
+}
+
 export function selectSearches(scenario: Scenario, request: SearchRequest): SearchSelection {
-  const candidates = (hasPropertyToSearch(scenario, request) ? request.offered : [])
+  const candidates = request.offered
     .filter((kind) => isRequested(kind, scenario, request) && isApplicable(kind, scenario, request))
     .map((kind) => ({ kind, reason: findOmissionReason(kind, scenario, request) }))
   return {
@@ -53,16 +62,25 @@ export function selectSearches(scenario: Scenario, request: SearchRequest): Sear
   }
 }
 
-function hasPropertyToSearch({ holds, violates }: Scenario, request: SearchRequest): boolean {
-  // Any other scenario also requires that no handler throws.
-  const checksOnlyHolds = request.isOfOneProperty || violates.length > 0
-  // Searches are biased, so they say nothing about a distribution, which has a `judge`.
-  return !checksOnlyHolds || holds.some(({ judge }) => judge === undefined)
+/** Returns one diagnostic for each reason. */
+export function describeOmittedSearches(omissions: SearchSelection['omissions']): Diagnostic[] {
+  return [...groupBy(omissions, ({ reason }) => reason)].map(([{ text, ...key }, group]) => {
+    const kinds = group.map(({ kind }) => kind).join(' and ')
+    return { ...key, message: `the ${kinds} runs were left out, because ${text}.` }
+  })
 }
 
-/** One seed asks for a quick check, but `serviceFaults()` asks for its searches by itself. */
-function isRequested(kind: SearchStage, { faults }: Scenario, request: SearchRequest): boolean {
-  return request.seedCount > 1 || (serviceSearches.includes(kind) && faults.some(isServiceFaults))
+function isRequested(
+  kind: SearchStage,
+  { holds, violates, faults }: Scenario,
+  { isOfOneProperty, seedCount, withOneSeed = 'all' }: SearchRequest,
+): boolean {
+  // Searches are biased, so they say nothing about a distribution, which has a `judge`.
+  const hasSearchableProperty = holds.some(({ judge }) => judge === undefined)
+  if (isOfOneProperty && !hasSearchableProperty) return false
+  if (serviceSearches.includes(kind) && faults.some(isServiceFaults)) return true
+  const onlyDemonstratesBug = violates.length > 0 && !hasSearchableProperty
+  return !onlyDemonstratesBug && (seedCount > 1 || withOneSeed === 'all')
 }
 
 function isApplicable(kind: SearchStage, scenario: Scenario, request: SearchRequest): boolean {
@@ -81,8 +99,9 @@ function isApplicable(kind: SearchStage, scenario: Scenario, request: SearchRequ
 function findOmissionReason(
   kind: SearchStage,
   scenario: Scenario,
-  { isOfOneProperty, obstacle = null }: SearchRequest,
+  { isOfOneProperty, seedCount, withOneSeed, obstacle = null }: SearchRequest,
 ): OmissionReason | null {
+  if (seedCount === 1 && withOneSeed === 'none') return oneSeed
   if (scenario.violates.length > 0 && !isOfOneProperty && !serviceSearches.includes(kind))
     return expectedViolation
   const replaced = kind === 'rough' ? listReplacedFields(scenario) : []

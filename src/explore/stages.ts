@@ -8,7 +8,7 @@
 //
 // All decisions depend on counts of runs and events alone, and so not on threads or machines.
 
-import { groupBy, sumBy } from '../simulator/data/collections.ts'
+import { sumBy } from '../simulator/data/collections.ts'
 import type { Diagnostic } from '../simulator/kernel/diagnostics.ts'
 import { listServiceJitter } from '../simulator/simulation/scenario/jitter.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
@@ -22,7 +22,12 @@ import {
 import { countAffordableRoughRuns, countEarlyRoughRuns, getRoughShare } from './rough-run-budget.ts'
 import { runOverheads } from './run-costs.ts'
 import { countRuns, type SearchKind, type SearchStage, searchTraits } from './run-kinds.ts'
-import { type SearchRequest, type SearchSelection, selectSearches } from './search-selection.ts'
+import {
+  describeOmittedSearches,
+  type SearchRequest,
+  type SearchSelection,
+  selectSearches,
+} from './search-selection.ts'
 import { hasRealCode } from './systematic/systematic-search.ts'
 
 /** The budgets of the searches, by the effort of a campaign. */
@@ -130,11 +135,7 @@ type BatchedSearch = Exclude<SearchStage, 'systematic'>
 type BatchSizer = (schedule: CampaignSchedule, kind: BatchedSearch, tally: Tally) => number
 
 /** Lists the searches that have turns between the seeds. */
-export function listEarlySearches({
-  scenario,
-  searches,
-  turns,
-}: CampaignSchedule): BatchedSearch[] {
+function listEarlySearches({ scenario, searches, turns }: CampaignSchedule): BatchedSearch[] {
   if (turns === 'all') return searches.filter((kind) => kind === 'guided' || kind === 'rough')
   return turns === 'real-code' && hasRealCode(scenario)
     ? searches.filter((kind) => kind === 'guided')
@@ -143,6 +144,12 @@ export function listEarlySearches({
 
 /** A frequent bug fails one of this many seeds, and must not wait for a search. */
 const seedsBeforeTurns = 2 * firstBlockLength
+
+/** For a caller that runs whole blocks: the seeds before the first turn; `Infinity` without turns. */
+export function countSeedsBeforeTurns(schedule: CampaignSchedule): number {
+  if (listEarlySearches(schedule).length === 0) return Infinity
+  return hasRealCode(schedule.scenario) ? firstBlockLength : seedsBeforeTurns
+}
 
 function countEarlyRuns(schedule: CampaignSchedule, kind: BatchedSearch, tally: Tally): number {
   const { scenario, seedCount, effort } = schedule
@@ -183,13 +190,7 @@ export function describeOmissions(schedule: CampaignSchedule, tally: Tally): Dia
   const missed = schedule.omissions.filter(
     ({ kind }) => kind === 'systematic' || countFinalRuns(schedule, kind, tally) > 0,
   )
-  return Array.from(
-    groupBy(missed, ({ reason }) => reason),
-    ([{ text, ...key }, omissions]) => {
-      const kinds = omissions.map(({ kind }) => kind).join(' and ')
-      return { ...key, message: `the ${kinds} runs were left out, because ${text}.` }
-    },
-  )
+  return describeOmittedSearches(missed)
 }
 
 /** Estimates the fraction of a pass that is done, in the costs by which budgets are counted. */
@@ -199,16 +200,13 @@ export function estimateProgress(schedule: CampaignSchedule, tally: Tally): numb
   const effort = efforts[schedule.effort]
   const getSpent = (kind: SearchKind) =>
     runOverheads.seed * countRuns(tally, kind) + (tally[searchTraits[kind].counters.events] ?? 0)
-  const ifSelected = (kind: SearchStage, cost: number) => (searches.includes(kind) ? cost : 0)
   const projected = { ...tally, seeds, events: (tally.events * seeds) / tally.seeds }
   const costPerSeed = runOverheads.seed + tally.events / tally.seeds
-  const seedsAndGuided =
-    seeds * costPerSeed +
-    ifSelected('guided', computeGuidedBudget(scenario, projected, effort.guided))
-  const planned =
-    seedsAndGuided +
-    ifSelected('jitter', countJitterRuns(scenario, projected) * costPerSeed) +
-    ifSelected('rough', getRoughShare(seeds, effort.rough) * seedsAndGuided)
+  let planned = seeds * costPerSeed
+  if (searches.includes('guided'))
+    planned += computeGuidedBudget(scenario, projected, effort.guided)
+  if (searches.includes('rough')) planned += getRoughShare(seeds, effort.rough) * planned
+  if (searches.includes('jitter')) planned += countJitterRuns(scenario, projected) * costPerSeed
   const spent = estimateCost(tally) + sumBy(['jitter', 'rough'] as const, getSpent)
   const beforeSeeds = sumBy(['systematic', 'dense'] as const, getSpent)
   return Math.min(1, (beforeSeeds + spent) / (beforeSeeds + planned))

@@ -155,6 +155,7 @@ export class InlineCampaign {
       seedCount: limits.isTimed ? Infinity : seedCount,
       firstNumber: firstSearchedRun,
       systematicNumber: firstSeed,
+      withOneSeed: 'service',
       effort: 'quick',
       turns: options.fails === undefined ? turns : 'none',
       // An unexpected failure throws, and an expected one must not hide others.

@@ -78,7 +78,11 @@ const [header, _rule, ...rows] = /^\| Front end \| Systematic.*?\n\n/ms
 
 it('the table has every front end and every search', () => {
   expect(rows.map(([name]) => name)).toEqual(Object.keys(frontEnds))
-  expect(header!.slice(1).map((name) => name.toLowerCase())).toEqual([...searchKinds, 'turns'])
+  expect(header!.slice(1).map((name) => name.toLowerCase())).toEqual([
+    ...searchKinds,
+    'turns',
+    'searches with one seed',
+  ])
 })
 
 describe.each(rows)('%s', { tags: 'slow' }, (name, ...cells) => {
@@ -98,8 +102,10 @@ describe.each(rows)('%s', { tags: 'slow' }, (name, ...cells) => {
 
   describe('with one seed', () => {
     const log = register(true, 1)
-    it('has only those of serviceFaults()', () => {
-      const kinds = listed.filter((kind) => kind !== 'guided' && kind !== 'rough')
+    it('keeps its searches if that is listed', () => {
+      const kept = cells.at(-1) === 'no' ? [] : listed
+      // One seed pays for no guided or rough run.
+      const kinds = kept.filter((kind) => kind !== 'guided' && kind !== 'rough')
       expect(new Set(log.order)).toEqual(new Set(['seed', ...kinds]))
     })
   })
@@ -108,7 +114,7 @@ describe.each(rows)('%s', { tags: 'slow' }, (name, ...cells) => {
     const log = register(false, 40)
     it('has turns if they are listed', () => {
       const hasTurns = log.order.indexOf('guided') < log.order.lastIndexOf('seed')
-      expect(hasTurns ? 'yes' : 'no').toBe(cells.at(-1))
+      expect(hasTurns ? 'yes' : 'no').toBe(cells.at(-2))
     })
   })
 })

@@ -52,7 +52,8 @@ describe.each(searchKinds)('a %s run', (kind) => {
   it('that shows an expected violation blames no other property, and says so', () => {
     const { batch } = runInTest(createSubject('flaw', 'bug'))
     expect(batch.failed).toBe(0)
-    expect(listKeys(batch.diagnostics)).toEqual(['not-searched:correct/ignored'])
+    expect(batch.ignoredViolations).toEqual({ correct: countRuns(batch, kind) })
+    expect(listKeys(listCheckDiagnostics(batch))).toEqual(['ignored-violation:correct'])
   })
 
   it('that shows an expected violation can still be undecided', () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { listCheckDiagnostics } from '../../src/explore/batch-diagnostics.ts'
 import '../../src/testing/vitest.ts'
 import { ms, noCrash, withParameters } from '../../src/engine.ts'
 import { check } from '../../src/testing/fast-check.ts'
@@ -62,9 +63,17 @@ describe('lightcone run', () => {
     expect(batch.callCoverage).toEqual((await runInTasks(scenario, seeds)).batch.callCoverage)
   })
 
+  it('fails at a seed with both violations, and then calls none ignored', async () => {
+    const { scenario, flawless } = createProbe({ behave: () => ['flaw', 'bug'] })
+    const { batch } = await runInTasks({ ...scenario, violates: [flawless] }, seeds)
+    expect(batch).toMatchObject({ failed: seeds, ignoredViolations: { correct: 1 } })
+    expect(listCheckDiagnostics(batch)).toEqual([])
+  })
+
   it('notes the omissions that were not asked for', async () => {
     const copy = { ...createProbe().scenario, until: ms(200) }
     expect(await listNotes(createKnownFlaw().scenario, seeds)).toEqual(['not-searched:violates'])
+    expect(await listNotes(copy, 1)).toEqual(['not-searched:one-seed'])
     expect(await listNotes(copy, seeds)).toEqual(['not-searched:scenario-copy'])
   })
 
@@ -72,19 +81,21 @@ describe('lightcone run', () => {
     const { scenario } = createKnownFlaw()
     const smooth = withParameters(createProbe().scenario, { rough: false })
     expect(await listNotes(scenario, seeds, { strategy: 'random' })).toEqual([])
-    expect(await listNotes(scenario, 1)).toEqual([])
     expect(await listNotes(smooth, seeds)).toEqual([])
   })
 
-  it('has nothing to search for if all properties are under violates', async () => {
+  it('has only the searches of serviceFaults() if all properties are under violates', async () => {
     const { scenario, log } = createKnownFlaw()
     expect(await listNotes({ ...scenario, holds: [] }, seeds)).toEqual([])
-    expect(log.order).toEqual(['seed'])
+    expect(log.order).toEqual(['systematic', 'seed'])
   })
 })
 
 it('toUphold runs a seed alone that a range names', () => {
   const { scenario, log } = createProbe()
-  expect(scenario).toUphold({ ...options, seeds: [7, 7] })
+  expect({ ...scenario, diagnostics: { 'not-searched': 'error' } }).toUphold({
+    ...options,
+    seeds: [7, 7],
+  })
   expect([...log.labels]).toEqual(['7'])
 })

@@ -50,6 +50,7 @@ export function runTrials(
     seeds: Array.from({ length: seeds }, (_, index) => deriveSeed(index + 1, salt)),
     // Further failures only serve to find a short one to explain. A lab's runs are too long for that.
     failuresMax: effort === 0 || part !== undefined ? 1 : maxFailures,
+    // Such an exercise has always been graded on its seeds alone, and grades must not change.
     firstGuidedRun: guided && scenario.violates.length === 0 ? 1 : null,
     effort: 'light',
     // Correct answers share log entries and ballots, and grading has a time limit.

@@ -13,10 +13,10 @@ import type { StrategyName } from '../../explore/guided/strategy-names.ts'
 import { type SearchStage, searchStages } from '../../explore/run-kinds.ts'
 import {
   type CampaignSchedule,
+  countSeedsBeforeTurns,
   describeOmissions,
   estimateProgress,
   firstBlockLength,
-  listEarlySearches,
   listWork,
   mayEndAtFailure,
   type SearchWork,
@@ -231,6 +231,7 @@ export class ParallelCampaign {
       seedCount: countSeeds(seeds),
       firstNumber: firstGuidedRun ?? 0,
       systematicNumber: systematic?.resumeFrom?.number ?? seeds.first,
+      withOneSeed: isFirst ? 'none' : 'all',
       effort: 'full',
       turns: isFirst ? turns : 'none',
       endsAtFailure,
@@ -243,9 +244,9 @@ export class ParallelCampaign {
    * because workers idle at the end of each.
    */
   listBlocks(generation: Generation): SeedRange[] {
-    const blocks = splitByDoubling(generation.seeds, firstBlockLength)
-    if (this.isKnownToFail) return blocks.slice(0, 1)
-    return listEarlySearches(this.schedule(generation)).length > 0 ? blocks : [generation.seeds]
+    return this.isKnownToFail
+      ? splitByDoubling(generation.seeds, firstBlockLength).slice(0, 1)
+      : splitByDoubling(generation.seeds, countSeedsBeforeTurns(this.schedule(generation)))
   }
 
   /**
@@ -361,7 +362,10 @@ export class ParallelCampaign {
     const batch = mergeBatches(emptyBatch(this.loaded.scenario), ...this.partialSums)
     return {
       ...this.loaded,
-      batch: { ...batch, diagnostics: [...batch.diagnostics!, ...this.describeOmissions(batch)] },
+      batch: {
+        ...batch,
+        diagnostics: [...batch.diagnostics!, ...this.describeOmissions(batch, requestedSeeds)],
+      },
       slowProperty: this.slowProperty,
       runError:
         this.runError === null
@@ -373,8 +377,8 @@ export class ParallelCampaign {
     }
   }
 
-  private describeOmissions(batch: Batch): Diagnostic[] {
-    const [first] = splitIntoGenerations({ first: 1, last: batch.seeds })
+  private describeOmissions(batch: Batch, seedCount: number): Diagnostic[] {
+    const [first] = splitIntoGenerations({ first: 1, last: seedCount })
     return first && isPassing({ batch, runError: this.runError })
       ? describeOmissions(this.schedule(first), batch)
       : []

@@ -26,8 +26,9 @@ export const diagnosticCodes = {
   'coverage-gap':
     'Generated faults never hit a risky moment, such as a write to disk. Only the command line measures this.',
   'never-ran': 'Handlers or timers of your own nodes were called in no run.',
-  'not-searched':
-    'A search was left out although no option asked for that, or it ignored a violation that an expected one may have caused.',
+  'not-searched': 'A search was left out although no option asked for that.',
+  'ignored-violation':
+    'The run of a search violated a property, but did not fail, because it also showed an expected violation.',
   'identical-runs':
     'All seeds had the same events at the same times, as when a test calls only in-memory fakes.',
   'undeclared-log':
@@ -50,6 +51,7 @@ export type DiagnosticCode = keyof typeof diagnosticCodes
  */
 export const noteCodes: readonly DiagnosticCode[] = [
   'not-searched',
+  'ignored-violation',
   'not-explored',
   'assumed',
   'unanswered-call',

@@ -25,7 +25,8 @@ export interface CheckOptions extends ReportOptions {
   /**
    * The only property to check, or a synchronous function of each run. The function fails by
    * throwing or by returning `false`, and may call `fc.pre`. By default, a run must not violate
-   * any property except those that the scenario expects to fail (`violates`).
+   * any property except those that the scenario expects to fail (`violates`). The run of a search
+   * does not fail if it also shows one of those.
    */
   // biome-ignore lint/suspicious/noConfusingVoidType: a bare `void` would admit async functions
   readonly assert?: Property | ((run: Run) => boolean | void)

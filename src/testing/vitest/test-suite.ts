@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { listSeeds } from '../../explore/campaign.ts'
-import { selectSearches } from '../../explore/search-selection.ts'
+import { describeOmittedSearches, selectSearches } from '../../explore/search-selection.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { pinParameters } from '../../simulator/simulation/scenario/parameters.ts'
 import { isScenario, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { corpusChecks, explanationChecks } from '../failure-options.ts'
 import { plainPalette } from '../palette.ts'
+import { reportDiagnostics } from '../report-diagnostics.ts'
 import { locateScenario } from '../scenario-file.ts'
 import { testScenario } from '../scenario-test.ts'
 import type { ExplainedOptions } from './uphold.ts'
@@ -70,9 +71,8 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
         check(pinParameters(withoutGoals, { faults: profile }), Math.ceil(share * seeds)),
       )
     }
-    // Like each profile, rough runs get their test however few the seeds are.
-    const rough = selectSearches(suite, { offered: ['rough'], seedCount: Infinity, firstNumber: 1 })
-    for (const { reason } of rough.omissions) it.skip(`with rough runs: ${reason.text}`)
+    const rough = selectSearches(suite, { offered: ['rough'], seedCount: seeds, firstNumber: 1 })
+    reportDiagnostics(suite, describeOmittedSearches(rough.omissions))
     if (rough.searches.length > 0)
       it('with rough runs', noTimeout, () =>
         check(

@@ -232,6 +232,7 @@ function checkScenario(
   const { verdict, violated, text } = testScenario(test, {
     seeds: listSeeds(first, last),
     firstGuidedRun: namesOneSeed ? null : first,
+    withOneSeed: 'none',
     // A test that expects a violation must not end at another one.
     endsAtFailure: options.seeds === undefined && !state.isNot,
     isOfOneProperty: property !== null,

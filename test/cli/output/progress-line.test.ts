@@ -47,9 +47,9 @@ describe('in a terminal, a long run', () => {
     expect(counts).toEqual([...counts].sort((a, b) => a - b))
     // The progress line is cleared before the report.
     const report = screen.slice(screen.lastIndexOf('\r\x1b[2K'))
-    expect(report).not.toMatch(/runs, \d+\/s/)
+    expect(report).not.toMatch(/seeds, .*\/s/)
     expect(stripVTControlCharacters(report)).toMatch(/ball .*stopped/)
-    expect(report).toMatch(/Stopped: \d+ of 100000000 seeds were done\./)
+    expect(report).toMatch(/Stopped: \d+ of 100000000 runs were done\./)
   })
 
   it('truncates the progress line to the terminal width', { tags: ['slow', 'posix'] }, async () => {

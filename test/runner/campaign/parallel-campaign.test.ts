@@ -56,7 +56,9 @@ it('ends at a failing turn, with any number of threads', { tags: 'slow' }, async
   expect(await readFailure('2')).toEqual(alone)
 })
 
-it('runs a named seed without systematic runs', { tags: 'slow' }, async () => {
+it('notes that one seed has no systematic runs, unless --seed names it', {
+  tags: 'slow',
+}, async () => {
   command.write(
     'idle.ts',
     `
@@ -65,9 +67,7 @@ const nodes = { a: defineNode('idle', { initial: () => ({}) })() }
 export default scenario({ title: 'Idle', nodes, faults: [serviceFaults()], until: seconds(1) })
 `,
   )
-  const run = async (...flags: string[]) =>
-    JSON.parse((await command.run(['run', 'idle.ts', '--json', ...flags])).out.split('\n')[0]!)
-  expect(await run('--seeds', '1')).toHaveProperty('callCoverage')
-  expect(await run('--seed', '1')).not.toHaveProperty('callCoverage')
-  expect(await run('--seeds', '7..7')).not.toHaveProperty('callCoverage')
+  const run = async (...flags: string[]) => (await command.run(['run', 'idle.ts', ...flags])).out
+  expect(await run('--seeds', '1')).toContain('not-searched:one-seed')
+  expect(await run('--seed', '1')).not.toContain('not-searched')
 })

@@ -26,13 +26,12 @@ export async function runCommand(
   // With `--for`, the report shows the campaign log instead of a single run.
   const session = new RunSession(isTimed ? { ...options, report: undefined } : options)
   const strategy = parseStrategy(options.strategy)
-  // `--seed 17` and `--seeds 17..17` name one run, whereas `--seeds 1` is a count.
-  const namesOneSeed = countSeeds(seeds) === 1 && options.seeds !== '1'
   const settings = {
     endsAtFailure: !hasGivenSeeds && !needsAllSeeds(options),
     stall: session.stall,
     signal: session.signal,
-    strategy: namesOneSeed ? 'random' : strategy,
+    // `--seed` asks for one run.
+    strategy: options.seed === undefined ? strategy : 'random',
     // Stop once the probability of new coverage falls below this.
     untilQuiet: parseUntilQuiet(options.untilQuiet),
     checkDeterminism: options.checkDeterminism ?? false,

@@ -55,7 +55,7 @@ export class RunProgress {
         ...(searched > 0 ? [`${searched} other runs`] : []),
         `${rate.toFixed(rate < 1 ? 2 : 0)}/s`,
         `${failed} failed`,
-        ...(advanced > 0 && remainingMs > 0 ? [`${formatLeft()} left`] : []),
+        ...(advanced > 0 && remainingMs >= 1000 ? [`${formatLeft()} left`] : []),
         `${faultCount} faults fired`,
       ].join(', ')
     }
