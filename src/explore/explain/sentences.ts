@@ -79,7 +79,7 @@ export function listSymptoms(
   const idleSince = lastActive?.event.at ?? 0
   const clauses = [
     findMessage(violation),
-    stuckNodes.length > 0 && `it fails because of ${formatNodes(stuckNodes)}`,
+    stuckNodes.length > 0 && `it would hold if ${formatNodes(stuckNodes)} had a peer's state`,
     describePendingOperations(findings.history),
     wait && `${stuckNode} still waits for ${formatWait(wait)}`,
     retry,

@@ -2,7 +2,7 @@
 // necessary if the failure needs it to recur. The necessary faults are complete if the plan still fails
 // without all the others at once, which it does not if two of those replace each other.
 
-import { appendTo, sortBy } from '../../simulator/data/collections.ts'
+import { appendTo, groupBy, sortBy } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Delay, NodeId } from '../../simulator/node/context.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
@@ -114,18 +114,26 @@ export function findNecessaryEntries(
   // The failing run sets the event limit of the others, any of which may be a livelock.
   if (names.length > 0 && !stop()) trials.fails(plan)
   const timing = new Set(listTimingEntries(scenario, plan))
+  const { pin } = listScriptEntries(plan)
+  const run = pin.length > 1 && !stop() ? trials.run(plan, { recordSent: true }) : null
+  const outcomes = listPinOutcomes(plan, run)
   const ordered = [
     ...listNames(plan, 'condition', 'fault'),
-    ...listLatestPinsFirst(plan, trials, stop),
+    // Among hundreds of pins, an early one is often needed only because it changes the rest of the run.
+    ...sortBy(outcomes, ({ at }) => -at).map(({ name }) => name),
     ...listNames(plan, 'timer'),
   ]
   const faults = ordered.filter((name) => !timing.has(name))
-  const links = events === null ? groupPinsByLink(plan, faults) : []
+  const losses =
+    events === null ? outcomes.filter(({ name, arrives }) => !arrives && !timing.has(name)) : []
+  const links = [...groupBy(losses, ({ link }) => link).values()].map((all) =>
+    all.map(({ name }) => name),
+  )
   const pins = links.flat()
   const listOthers = () => faults.filter((name) => !necessary.has(name))
   testEach(faults.filter((name) => !pins.includes(name)))
   // Pins count messages, so the removal of one shifts the others, which may hide a failure that needs
-  // none of them. Those of a shortened run are also removed all at once, and link by link.
+  // none of them. The losses of a shortened run are also removed all at once, and link by link.
   const needsNoPin = pins.length > 1 && !stop() && failsWithout(listOthers())
   if (!needsNoPin) testEach(faults.filter((name) => pins.includes(name)))
   const removable = listOthers().filter((name) => tested.has(name))
@@ -167,31 +175,25 @@ export function listNames(plan: Plan, ...kinds: (keyof ScriptEntries)[]): string
   return kinds.flatMap((kind) => entries[kind].map((_, index) => `${kind}#${index + 1}`))
 }
 
-/** Groups the pins among some entries. */
-function groupPinsByLink(plan: Plan, names: readonly string[]): string[][] {
-  const links = new Map<string, string[]>()
-  for (const [index, { from, to }] of listScriptEntries(plan).pin.entries()) {
-    const name = `pin#${index + 1}`
-    if (names.includes(name)) appendTo(links, `${from} ${to}`, name)
-  }
-  return [...links.values()]
+interface PinOutcome {
+  readonly name: string
+  readonly link: string
+  /** When it last acts in the run: the arrival of its message, or its loss. */
+  readonly at: Micros
+  readonly arrives: boolean
 }
 
-/** Among hundreds of pins, an early one is often needed only because it changes the rest of the run. */
-function listLatestPinsFirst(plan: Plan, trials: TrialRunner, stop: () => boolean): string[] {
-  const { pin } = listScriptEntries(plan)
-  const run = pin.length > 1 && !stop() ? trials.run(plan, { recordSent: true }) : null
-  const times = listPinTimes(pin, run)
-  return sortBy(pin.keys(), (index) => -times[index]!).map((index) => `pin#${index + 1}`)
-}
-
-/** Returns when each pin last acts in the run, in µs: the arrival of its message, or its loss. */
-function listPinTimes(pins: readonly Pin[], run: Run | null): Micros[] {
+function listPinOutcomes(plan: Plan, run: Run | null): PinOutcome[] {
   const identify = ({ from, to, nth, over }: Pin) => `${from} ${to} ${nth} ${over}`
-  const times = new Map<string, Micros>()
-  for (const sent of run?.sent ?? []) {
-    const delays = sent.arrivals.filter((delay) => sent.at + delay <= run!.endedAt)
-    times.set(identify(sent), sent.at + Math.max(0, ...delays))
-  }
-  return pins.map((pin) => times.get(identify(pin)) ?? 0)
+  const sent = new Map(run?.sent?.map((each) => [identify(each), each]))
+  return listScriptEntries(plan).pin.map((pin, index) => {
+    const { at = 0, arrivals = [] } = sent.get(identify(pin)) ?? {}
+    const delays = arrivals.filter((delay) => at + delay <= run!.endedAt)
+    return {
+      name: `pin#${index + 1}`,
+      link: `${pin.from} ${pin.to}`,
+      at: at + Math.max(0, ...delays),
+      arrives: delays.length > 0,
+    }
+  })
 }

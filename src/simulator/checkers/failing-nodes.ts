@@ -7,7 +7,7 @@ import type { Answer, NodeView, WatchedNodes } from './property.ts'
 
 /** The work grows with the square of a kind's nodes, and with the good states that are tried. */
 const peersMax = 200
-const goodStatesMax = 3
+const goodStatesMax = 5
 
 /**
  * Returns the ids of the failing nodes. There are none if the predicate holds, or singles out no
@@ -34,15 +34,16 @@ export function findFailingNodes(
   const members = nodes.filter(({ isThere }) => isThere !== false)
   return [...groupBy(members, ({ kind }) => kind).values()].flatMap((peers) => {
     if (peers.length > peersMax) return []
-    const candidates = peers
-      .filter(({ state }) => holdsWith(peers, state))
-      .slice(0, goodStatesMax)
-      .map(({ state }) => ({
-        state,
-        failing: peers.filter((_, index) => !holdsWith(peers.toSpliced(index, 1), state)),
-      }))
-      .filter(({ failing, state }) => holdsWith(failing, state))
-      .map(({ failing }) => failing.map(({ id }) => id))
+    const candidates: string[][] = []
+    let good = peers.filter(({ state }) => holdsWith(peers, state))
+    for (let count = 0; good.length > 0; count++) {
+      if (count === goodStatesMax) return []
+      const { state } = good[0]!
+      const failing = peers.filter((_, index) => !holdsWith(peers.toSpliced(index, 1), state))
+      if (holdsWith(failing, state)) candidates.push(failing.map(({ id }) => id))
+      // The state of a node that passes beside this one would give the same result.
+      good = good.filter((node) => failing.includes(node))
+    }
     const [fewest = [], ...others] = sortBy(candidates, ({ length }) => length)
     const isTied = others.some(
       (ids) => ids.length === fewest.length && ids.some((id) => !fewest.includes(id)),

@@ -186,7 +186,9 @@ function listArrayChanges(before: unknown[], after: unknown[], field: Field): Ch
 function findShift(before: readonly unknown[], after: readonly unknown[]): number {
   if (!isObject(before[0]) && typeof before[0] !== 'string') return 0
   const changedCount = after.filter((item, index) => !equal(item, before[index])).length
-  for (let shift = 1; shift < before.length; shift++) {
+  // One equal string may be chance, as in a list of the roles of nodes.
+  const overlapMin = isObject(before[0]) ? 1 : 2
+  for (let shift = 1; shift <= before.length - overlapMin; shift++) {
     const addedCount = after.length - (before.length - shift)
     if (addedCount < 0 || addedCount >= changedCount || !equal(before[shift], after[0])) continue
     if (before.slice(shift).every((item, index) => equal(item, after[index])))
@@ -198,9 +200,7 @@ function findShift(before: readonly unknown[], after: readonly unknown[]): numbe
 
 /** Whether two records differ in a field that says what they are. */
 function isOtherRecord(a: unknown, b: unknown): boolean {
-  return (
-    isRecord(a) && isRecord(b) && ['type', 'id', 'index'].some((name) => !equal(a[name], b[name]))
-  )
+  return isRecord(a) && isRecord(b) && ['type', 'id'].some((name) => !equal(a[name], b[name]))
 }
 
 /**

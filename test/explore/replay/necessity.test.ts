@@ -115,8 +115,8 @@ it.each([
       ctx.after(ms(500), 'end')
     },
     on: {
-      add(state) {
-        state.count++
+      add(state, _message, ctx) {
+        if (ctx.now < ms(400)) state.count++
       },
     },
     timeout: {
@@ -141,4 +141,15 @@ it.each([
   const plan = { ...planOf(world, 1), pins }
   const result = findNecessaryEntries(world, plan, null, new TrialRunner(world, 'odd'), () => false)
   expect(result).toMatchObject({ necessary: new Set(expected), isComplete: true })
+
+  // A late message that arrives is a step of the report, so it is tested alone.
+  const late = { ...plan, pins: pins.map((pin) => ({ ...pin, arrivals: [ms(450)] })) }
+  const { necessary } = findNecessaryEntries(
+    world,
+    late,
+    null,
+    new TrialRunner(world, 'odd'),
+    () => false,
+  )
+  expect(necessary.size).toBe(pins.length)
 })

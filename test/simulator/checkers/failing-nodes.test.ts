@@ -11,6 +11,8 @@ const throwIfEqual = (all: number[]) => {
 it.each([
   ['each must meet the goal', allDone, [1, 0, 2, 0], ['n2', 'n4']],
   ['one differs from the majority', agree, [1, 2, 2], ['n1']],
+  ['the first ones do', agree, [1, 1, 1, 2, 2, 2, 2], ['n1', 'n2', 'n3']],
+  ['two halves differ', agree, [1, 1, 1, 2, 2, 2], []],
   ['two differ from each other', agree, [1, 2], []],
   ['none meets the goal', allDone, [0, 0], []],
   ['all meet the goal', allDone, [1, 2], []],

@@ -115,7 +115,8 @@ export function createTimeoutRow(line: Line, analysis: Analysis, remarks: readon
     ([text, timers], index) =>
       `${text} at ${formatNodes(timers.map(([step]) => step!.event.node!))}${index < byEffects.size - 1 ? ';' : ''}`,
   )
-  const format = () => ({ clauses: [`${label}:`, ...clauses], label })
+  const opening = `${label}${remarks.map((remark) => ` (${remark})`).join('')}:`
+  const format = () => ({ clauses: [opening, ...clauses], label })
   return { ...createStepRow(line, analysis), node: null, source: null, format }
 }
 

@@ -6,6 +6,7 @@ import { equal } from '../../data/equal.ts'
 import { formatValue } from '../../data/format.ts'
 import { pluralize } from '../../kernel/number-format.ts'
 import type { History, Operation } from '../history.ts'
+import { impossible, type Model } from './model.ts'
 
 export interface ListAnomaly<Input, Output> {
   /** What is wrong with the read, such as `lacks "x", whose append was acknowledged …`. */
@@ -34,11 +35,14 @@ const readNames: readonly unknown[] = ['read', 'get']
  * and if some operation may have removed the item.
  * @param minimal A failing part of the history, which ends with the return of `read`.
  * @param history All operations that began before that return.
+ * @param states Some that the operations before that return can leave.
  */
-export function findListAnomaly<Input, Output>(
+export function findListAnomaly<State, Input, Output>(
   read: Operation<Input, Output>,
   minimal: History<Input, Output>,
   history: History<Input, Output>,
+  model: Model<State, Input, Output>,
+  states: readonly State[],
 ): ListAnomaly<Input, Output> | undefined {
   const { f: readName, key } = Object(read.input)
   if (!readNames.includes(readName)) return undefined
@@ -56,11 +60,18 @@ export function findListAnomaly<Input, Output>(
   if (additions.length === 0 || !reads.includes(read)) return undefined
   const positions = new Set(minimal.map(({ invoked }) => invoked))
   const isInMinimal = ({ invoked }: Operation) => positions.has(invoked)
-  const suspects = [additions.filter(isInMinimal), reads.filter(isInMinimal)] as const
+  const legalReads = listLegalReads(read, model, states)
+  if (legalReads === undefined) return undefined
+  // A model may store an addition in another form, or drop it later.
+  const isStored = ({ value }: Addition) => legalReads.every((legal) => findItem(legal, value) >= 0)
+  const isOnlyAddition = ({ value }: Addition) =>
+    additions.filter((other) => equal(other.value, value)).length === 1
+  const suspects = additions.filter(isInMinimal).filter(isStored)
+  const otherReads = reads.filter(isInMinimal)
   const finding =
-    findMissing(read, ...suspects) ??
-    findRepeated(read, additions) ??
-    findMisplaced(read, ...suspects)
+    findMissing(read, suspects, otherReads) ??
+    findRepeated(read, additions, legalReads) ??
+    findMisplaced(read, suspects.filter(isOnlyAddition), otherReads)
   if (finding === undefined) return undefined
   const mayInterfere = (other: Operation) =>
     !finding.evidence.every((each) => precedes(other, each))
@@ -68,6 +79,21 @@ export function findListAnomaly<Input, Output>(
   const shown = new Set([read, ...finding.evidence].map(({ invoked }) => invoked))
   const operations = history.filter(({ invoked }) => shown.has(invoked))
   return { text: finding.text, operations }
+}
+
+/** Returns the read with each state as its result; `undefined` unless the model allows those. */
+function listLegalReads<State, Input, Output>(
+  read: Operation<Input, Output>,
+  model: Model<State, Input, Output>,
+  states: readonly State[],
+): Operation[] | undefined {
+  // A set keeps every element, but the built-in model encodes its state.
+  if (model.name === 'set') return []
+  const legalReads = states.map((output) => ({ ...read, output }))
+  const isLegal = (legal: (typeof legalReads)[number]) =>
+    typeof listItems(legal) === typeof read.output &&
+    model.step(legal.output, read.input, legal.output as unknown as Output) !== impossible
+  return legalReads.every(isLegal) ? legalReads : undefined
 }
 
 function findMissing(
@@ -91,13 +117,22 @@ function findMissing(
   return undefined
 }
 
-function findRepeated({ output }: Operation, additions: readonly Addition[]): Finding | undefined {
+function findRepeated(
+  { output }: Operation,
+  additions: readonly Addition[],
+  legalReads: readonly Operation[],
+): Finding | undefined {
   if (!Array.isArray(output)) return undefined
   const counts = countBy(output, formatValue)
+  // A write or the initial list may have supplied further copies.
+  const legalCounts = legalReads.map((legal) => countBy([...listItems(legal)!], formatValue))
   const appends = additions.filter(({ name }) => name === 'append')
   for (const [item, evidence] of groupBy(appends, ({ value }) => formatValue(value))) {
     const count = counts.get(item) ?? 0
-    if (count > evidence.length)
+    if (
+      count > evidence.length &&
+      legalCounts.every((legal) => (legal.get(item) ?? 0) <= evidence.length)
+    )
       return {
         evidence,
         text: `has ${item} ${count} times, after ${pluralize(evidence.length, 'append')} of it`,

@@ -40,7 +40,8 @@ export function explainViolation<State, Input, Output>(
   // Operations that probably cause the violation, which minimization tries first.
   const suspects = decision.suspects?.map((index) => timeline.operations[index]!)
   const { operations: minimal, isMinimal } = minimize(prefix, stuck, suspects, unkeyedModel, limits)
-  const anomaly = findListAnomaly(stuck, minimal, prefix)
+  const states = partials.map(({ state }) => state)
+  const anomaly = findListAnomaly(stuck, minimal, prefix, model, states)
   const violation = {
     key: timeline.key,
     stuck,

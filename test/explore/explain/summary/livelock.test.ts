@@ -109,7 +109,9 @@ it.each(['c1', 'c2', 'c9'])('the heading and the round are about %s, if it is st
     holds: [eventually('done', client, (all) => all.every(({ isDone }) => isDone))],
   })
   const { message, steps, ending } = explain(world, planOf(world, 1), 'done').overview
-  expect(message).toContain(`it fails because of ${stuck}; a keeps sending refuse to ${stuck}`)
+  expect(message).toContain(
+    `it would hold if ${stuck} had a peer's state; a keeps sending refuse to ${stuck}`,
+  )
   expect(steps.slice(-3).map(({ node }) => node)).toEqual([stuck, 'a', stuck])
   expect(ending[0]).toContain(`${stuck} ends with {isDone: false}`)
 })

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { findHistoryEvidence } from '../../../../src/explore/explain/history-evidence.ts'
 import { checkLinearizability } from '../../../../src/simulator/checkers/linearizability/check.ts'
+import { impossible } from '../../../../src/simulator/checkers/linearizability/model.ts'
 import { linearizable } from '../../../../src/simulator/checkers/linearizable.ts'
 import { keyValue } from '../../../../src/simulator/checkers/models/key-value.ts'
 import { set } from '../../../../src/simulator/checkers/models/set.ts'
@@ -63,4 +64,41 @@ it('no item is named if a write may have removed it', () => {
   const write = { ...unanswered(''), input: { f: 'write', value: ['w'] } }
   const history = inSequence([write, appends[0], read([])])
   expect(checkLinearizability(history, keyValue()).violation.explanation).not.toContain('lacks')
+})
+
+const append = (value: unknown) => ({ input: { f: 'append', value }, output: null })
+const createList = (add, view = (list) => list) => ({
+  name: 'list',
+  initial: () => [],
+  step(list, { f, value }, output) {
+    if (f === 'append') return add(list, value)
+    return output === undefined || `${output}` === `${view(list)}` ? list : impossible
+  },
+})
+const concat = (list, value) => list.concat(value)
+
+it.each([
+  ['a list of its own', createList(concat), [append(1), read([])], 'lacks 1'],
+  ['batches', createList(concat), [append([1, 2]), append([3]), read([1, 2])], undefined],
+  [
+    'a view',
+    createList(concat, (list) => list.map((item) => -item)),
+    [append(1), append(2), read([-2, -1])],
+    undefined,
+  ],
+  [
+    'a value that is appended twice',
+    keyValue(),
+    [...[1, 2, 1].map(append), read([1, 2])],
+    undefined,
+  ],
+  [
+    'an initial item',
+    keyValue({ initial: [1] }),
+    [...[1, 2, 3].map(append), read([1, 1, 3, 2])],
+    'has 3 before 2',
+  ],
+])('only what the model confirms is named, with %s', (_, model, operations, expected) => {
+  const { anomaly } = checkLinearizability(inSequence(operations), model).violation
+  expect(anomaly?.text.split(',')[0]).toBe(expected)
 })
