@@ -123,7 +123,7 @@ describe('the order of keys in the inputs of a generator', { tags: 'slow' }, () 
       forbidden,
       *run(state, ctx) {
         const records = []
-        for (let round = 0; round < 7; round++) records.push(yield* list(ctx))
+        for (let round = 0; round < 8; round++) records.push(yield* list(ctx))
         state.first = records.map(joinKeys)[0]
       },
     })
