@@ -124,15 +124,21 @@ function describeIdleGenerators({ faults }: Scenario, batch: Batch): Diagnostic[
 }
 
 /** Equal hashes show equal events, but a value that a node drew and kept may still differ. */
-function describeIdenticalRuns({ nodes, faults }: Scenario, batch: Batch): Diagnostic[] {
+function describeIdenticalRuns(
+  { nodes, faults, drawOperations }: Scenario,
+  batch: Batch,
+): Diagnostic[] {
   const { seeds, failed, undecided, shown, commonHash, callCoverage, games, roughRuns } = batch
   const hasOtherRuns = Boolean(callCoverage?.singleFaults || games || roughRuns)
   if (commonHash === undefined || seeds < 2 || hasOtherRuns) return []
   if (failed + undecided + shown.length > 0) return []
   // A script is meant to give one schedule.
   if (faults.some((source) => 'script' in source)) return []
-  const advice = Object.values(nodes).some(({ definition }) => definition.isDriver)
-    ? 'Seeds vary the traffic between nodes, but not the order of promises within one. Make an in-memory fake a node with sim.node, and reach it with sim.call (see docs/recipes/mocks.md). If one schedule is intended, pass seeds: 1.'
+  const driver = Object.values(nodes).find(({ definition }) => definition.isDriver)?.definition
+  // Each seed has then tested another input.
+  if (drawOperations || driver?.operations) return []
+  const advice = driver
+    ? 'Seeds vary the traffic between nodes, but not the order of promises within one. Make an in-memory fake a node with sim.node, and reach it with sim.call (see docs/recipes/mocks.md). If one schedule is intended, turn this note off with the option diagnostics.'
     : 'To vary it, add faults, or give the latency or a timer a range.'
   const message = `all ${pluralize(seeds, 'seed')} gave the same run of events, so only one schedule was tested. ${advice}`
   return [{ code: 'identical-runs', subject: 'seeds', message }]

@@ -31,3 +31,8 @@ export function parseShard(text: string, where = '--shard'): Shard {
 export function isInShard(position: number, { index, count }: Shard): boolean {
   return position % count === index - 1
 }
+
+/** Returns how many of `total` items a shard is dealt; all of them without a shard. */
+export function countInShard(total: number, shard: Shard | undefined): number {
+  return shard ? Math.floor((total + shard.count - shard.index) / shard.count) : total
+}

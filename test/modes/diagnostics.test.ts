@@ -61,7 +61,10 @@ const mistakes = [
   'unhandled-message:node/ping',
 ]
 const codes = Object.keys(diagnosticCodes) as DiagnosticCode[]
-const everyError = Object.fromEntries(codes.map((code) => [`${code}:s`, 'error']))
+const everyError = {
+  ...Object.fromEntries(codes.map((code) => [code, 'error'])),
+  'identical-runs:seeds': 'off',
+}
 const everyCode = codes.map((code) => `${code}:s`).sort()
 
 function emitEveryCode() {

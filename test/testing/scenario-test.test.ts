@@ -246,6 +246,7 @@ const capped = scenario({ cap: 10, size: 1 }, ({ cap }) => ({
   title: 'Capped', nodes: { a: counter() }, until: 1, swarm: { size: [2] },
   holds: [always('cap', counter, ([{ count }]) => count <= cap)],
   reaches: [sometimes('counts', counter, () => true)],
+  diagnostics: { 'identical-runs': 'off' },
 }))
 const lowered = withParameters(capped, { cap: 9 })
 it('a property of the base scenario', () => expect(lowered).toUphold(capped.holds[0], { seeds: 2 }))
@@ -255,7 +256,7 @@ it('a rebuilt property', () => {
   const twice = scenario({ size: 1 }, () => ({ title: 'Twice', nodes: { a: counter() }, until: 1, holds }))
   expect(withParameters(twice, { size: 2 })).toUphold(holds[0], { seeds: 1 })
   expect(simulate(lowered, { seed: 1 })).toHaveExercised(lowered.reaches[0])
-  expect(lowered).toUphold(lowered.holds[0], { seeds: 1 })
+  expect(lowered).toUphold(lowered.holds[0], { seeds: 2 })
   expect(simulate(lowered, { seed: 1 })).toUphold(lowered.holds[0])
 })
 it('a sound script', () => expect(scripted(true)).toUphold(anyTrace(), { seeds: 2 }))

@@ -20,6 +20,7 @@ export interface CallCoverage {
   /**
    * The single faults that the scenario allows at the calls of the run without faults: the sum of
    * `singleFaults`, `inconclusiveFaults`, `skipped.singleFaults` and `omittedFaults`. Absent if none.
+   * A shard counts only its share of them.
    */
   readonly possibleFaults?: number
   /** The single faults that took no effect, or whose run did not pass. Absent if none. */
@@ -75,16 +76,11 @@ export function addCallCoverage(a: CallCoverage, b: CallCoverage): CallCoverage 
   }
 }
 
-/** Adds up the shards of one workload. The run without faults and the omitted faults count once. */
+/** Adds up the shards of one workload. Their common run without faults counts once. */
 export function mergeShardCoverage(shards: readonly CallCoverage[]): CallCoverage {
-  const sum = shards.reduce((total, shard) => {
-    const { runs, possibleFaults = 0, omittedFaults = 0, omittedRepeats: _, ...own } = shard
-    return addCallCoverage(total, {
-      ...own,
-      runs: runs - 1,
-      possibleFaults: possibleFaults - omittedFaults,
-    })
-  })
+  const sum = shards.reduce((total, { omittedRepeats: _, runs, ...shard }) =>
+    addCallCoverage(total, { ...shard, runs: runs - 1 }),
+  )
   // The calls were dealt out in turn.
   const dealt = sortBy(
     shards.flatMap(({ calls }) => [...calls.entries()]),
@@ -114,11 +110,13 @@ function formatRemainder(coverage: CallCoverage): string {
   const { possibleFaults, inconclusiveFaults, omittedFaults = 0, skipped } = coverage
   const leftOut = omittedFaults + skipped.singleFaults
   const formatSubject = (count: number) => `${formatCount(count)} ${count === 1 ? 'was' : 'were'}`
-  const portion = omittedFaults === leftOut ? '' : `, ${formatCount(omittedFaults)} of them`
-  const reason = omittedFaults > 0 ? `${portion} because repeated calls get fewer` : ''
+  const reason =
+    skipped.singleFaults === 0
+      ? ' at repeated calls'
+      : `: ${formatCount(omittedFaults)} at repeated calls, and the rest by the budget`
   const clauses = [
     inconclusiveFaults && `${formatSubject(inconclusiveFaults)} inconclusive`,
-    leftOut > 0 && `${formatSubject(leftOut)} left out${reason}`,
+    leftOut > 0 && `${formatSubject(leftOut)} left out${omittedFaults > 0 ? reason : ''}`,
   ].filter(Boolean)
   // The parts that older releases wrote have no total.
   if (possibleFaults === undefined || clauses.length === 0) return ''

@@ -15,9 +15,10 @@ const goldenRatio = (1 + Math.sqrt(5)) / 2
 /** Many APIs have one path, and name the operation elsewhere in the request. */
 const operationPatterns = [
   // The JSON protocol of AWS, as in `X-Amz-Target: DynamoDB_20120810.PutItem`, and SOAP.
-  /\r\n(?:x-amz-target|soapaction):[^\r]*?([\w-]+)"?[ \t]*\r\n/i,
-  // The query protocol of AWS.
-  /[?&\n]Action=(\w+)/,
+  /^(?:.+\r\n)+?(?:x-amz-target|soapaction):[^\r]*?([\w-]+)"?[ \t]*\r\n/i,
+  // The query protocol of AWS, in the URL or in a form.
+  /^\w+ \S*[?&]Action=(\w+)/,
+  /^(?:.+\r\n)+\r\n(?:[\w.]+=[^\s&]*&)*Action=(\w+)/,
 ]
 
 /** JSON-RPC, GraphQL and similar APIs. Such a key may also hold the application's data. */

@@ -33,8 +33,12 @@ export const firstModes: readonly RankedMode[] = failureModes.filter(({ rank }) 
 
 const modesByKind = groupBy(failureModes, ({ kind }) => kind)
 
-/** Returns the rank of a kind's likeliest mode. */
-export function getKindRank(kind: CallFaultKind): number {
+/** Code handles a status apart from a lost reply, which most other kinds resemble. */
+const errorReplyRank = 0.25
+
+/** At a later write, one mode stands for its kind, and has the rank of the kind's likeliest. */
+export function getLaterWriteRank({ kind }: RankedMode): number {
+  if (kind === 'error-reply') return errorReplyRank
   return modesByKind.get(kind)![0]!.rank
 }
 

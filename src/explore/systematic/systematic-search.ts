@@ -20,7 +20,7 @@ import type { Run } from '../../simulator/simulation/simulation.ts'
 import type { Call } from '../../simulator/trace/calls/call.ts'
 import { formatSystematicSeed } from '../guided/run-name.ts'
 import { runOverheads } from '../run-costs.ts'
-import type { Shard } from '../shard.ts'
+import { countInShard, type Shard } from '../shard.ts'
 import { addFaultCounts, type CallCoverage, type FaultCounts, omitZeros } from './call-coverage.ts'
 import { describeFailedBaseline, describeUntestedCalls } from './call-diagnostics.ts'
 import { ChaosModel } from './chaos-model.ts'
@@ -84,6 +84,7 @@ export class SystematicSearch {
   private survived = summarizeTrials([])
   private runCount = 0
   private triedSingles = 0
+  private shard: Shard | undefined
   private singlesOfOtherShards = 0
 
   /**
@@ -123,6 +124,7 @@ export class SystematicSearch {
     if (this.hasFailed) return
     this.baselineCalls = listOpenCalls(baseline)
     planner.addSingleFaults(this.baselineCalls)
+    this.shard = shard
     if (shard !== undefined) this.singlesOfOtherShards = planner.queue.keepShard(shard)
     if (resumeFrom !== undefined) this.resume(resumeFrom)
     if (seedCount < Infinity)
@@ -198,8 +200,10 @@ export class SystematicSearch {
   get coverage(): CallCoverage {
     const skipped = summarizeTrials(this.planner.queue.listRemaining())
     const totals = this.planner.countFaults(this.baselineCalls)
-    const { omittedFaults, omittedRepeats } = totals
-    const possibleFaults = totals.possibleFaults - this.singlesOfOtherShards
+    const { omittedRepeats } = totals
+    const omittedFaults = countInShard(totals.omittedFaults, this.shard)
+    const omittedByOthers = totals.omittedFaults - omittedFaults
+    const possibleFaults = totals.possibleFaults - this.singlesOfOtherShards - omittedByOthers
     assert(
       this.triedSingles + skipped.singleFaults + omittedFaults === possibleFaults,
       'every possible single fault is either tried or counted as left out',

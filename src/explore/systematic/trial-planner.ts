@@ -29,7 +29,7 @@ import {
   basicModes,
   failureModes,
   firstModes,
-  getKindRank,
+  getLaterWriteRank,
   lossModes,
   outageModes,
   raceModes,
@@ -237,8 +237,7 @@ export class TrialPlanner {
     const trials = modes.flatMap((mode) => this.createTrials(stage, call, mode, parent))
     for (const trial of trials) {
       const group = `${stage} ${failureModes.indexOf(trial.mode)}`
-      // At a later write, one mode stands for its whole kind.
-      const modeRank = stage === 'laterWrite' ? getKindRank(trial.mode.kind) : trial.mode.rank
+      const modeRank = stage === 'laterWrite' ? getLaterWriteRank(trial.mode) : trial.mode.rank
       this.queue.addToGroup(pool, group, rank * modeRank, trial)
     }
     return trials.length > 0

@@ -64,7 +64,7 @@ test('the summary counts the faults that repeated calls do not get', () => {
     omittedRepeats: 6,
   })
   expect(formatCallCoverage(coverage)).toContain(
-    'Of 20 possible single faults, 12 were left out because repeated calls get fewer.',
+    'Of 20 possible single faults, 12 were left out at repeated calls.',
   )
   expect(addCallCoverage(coverage, coverage)).toMatchObject({
     possibleFaults: 40,
@@ -76,7 +76,7 @@ test('it tells them from those that the budget left out, and from inconclusive o
   const service = { ...createService('GET', 10), events: 15 }
   const coverage = cover(service, 10, { isOutOfTime: () => true })
   expect(formatCallCoverage(coverage)).toMatch(
-    /survived 0 single .* Of \d+ possible single faults, 1 was inconclusive and \d+ were left out, \d+ of them because .* left out 7 single/,
+    /survived 0 single .* Of \d+ possible single faults, 1 was inconclusive and \d+ were left out: \d+ at repeated calls, .* left out 7 single/,
   )
 })
 

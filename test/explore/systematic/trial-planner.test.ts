@@ -87,6 +87,8 @@ test.each([
   'POST / HTTP/1.1\r\nx-amz-target: PutItem\r\n\r\n',
   'POST / HTTP/1.1\r\nSOAPAction: "urn:shop/PutItem"\r\n\r\n',
   'POST / HTTP/1.1\r\n\r\nAction=PutItem&Version=1',
+  'POST / HTTP/1.1\r\n\r\nVersion=1&Action=PutItem',
+  'POST / HTTP/1.1\r\n\r\n{"method":"PutItem","url":"/?a=1&Action=view"}',
   'POST /?Version=1&Action=PutItem HTTP/1.1\r\n\r\n',
 ])('%j names an operation, which stays out of the stored fault', (bytes) => {
   const calls = createCalls(['user api POST'])

@@ -31,6 +31,12 @@ test('there is no note for one seed, for runs that differ, or for an expected fa
   ).resolves.toHaveLength(3)
 })
 
+test('there is none if the seeds draw operations', async () => {
+  await expect(run(useFake, { operations: (random) => [random.int(1, 99)] })).resolves.toHaveLength(
+    3,
+  )
+})
+
 test('merged batches have the note only if all their seeds agree, and no search varied the run', () => {
   const idle = defineNode('idle', { initial: () => ({}) })
   const createWorld = (size: number) =>
