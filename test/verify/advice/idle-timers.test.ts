@@ -10,6 +10,7 @@ import {
 } from 'lightcone'
 import { atomicCommitSuite, consensusSuite } from 'lightcone/conformance'
 import { expect, it } from 'vitest'
+import { describeIdleTimers } from '../../../src/verify/advice/idle-timers.ts'
 import { verifyWithShards } from '../shards/in-process.ts'
 
 /** On its third tick it makes its peers decide a value that nobody proposed, or stops silently. */
@@ -80,6 +81,16 @@ it('a tick that repeats a decision still gets a warning for the states in which 
 
 it('a timer that ends by itself gets no warning', () => {
   expect(findIdleNodes(verifyWithShards(3, createModel({ timeouts: 3 }, true)))).toBeUndefined()
+})
+
+it('a timer was stopped in a state only if no shard fired it there', () => {
+  const timer = { node: 'n1', kind: 'ticker', name: 'tick', firings: new Set(['counts'] as const) }
+  const warn = (...stateByShard: number[]) => {
+    const uses = stateByShard.map((state) => ({ ...timer, stoppedIn: new Set([state]) }))
+    return describeIdleTimers(uses, { timeouts: 1 })
+  }
+  expect(warn(1, 1)).toHaveLength(1)
+  expect(warn(1, 2)).toEqual([])
 })
 
 it('the look beyond the bounds does not count as exercising a timer', () => {
