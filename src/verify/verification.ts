@@ -89,7 +89,7 @@ export interface Verification extends VerifyProgress {
   readonly warnings?: readonly string[]
   /**
    * What the verified liveness properties need besides weak fairness:
-   * `'redelivery'`, `'strong fairness'` or `'timer expiry'`. Absent if they need nothing. For each,
+   * names such as `'redelivery'` and `'strong fairness'`. Absent if they need nothing. For each,
    * a note in `diagnostics` gives its meaning and the properties.
    */
   readonly assumptions?: readonly string[]

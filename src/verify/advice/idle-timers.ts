@@ -71,13 +71,13 @@ function classifyFiring(local: LocalStates, transition: number, label: string): 
 /** @param uses Those of all shards of a complete search. */
 export function describeIdleTimers(
   uses: readonly TimerUse[],
-  { timeouts, clock }: VerifyBounds,
+  { timeouts, clock, within }: VerifyBounds,
 ): Diagnostic[] {
   const idle = [...groupBy(uses, ({ node, name }) => `${node} ${name}`).values()]
     .filter(isStoppedIdle)
     .map(([first]) => first!)
   const limits = [timeouts !== undefined && 'verify.timeouts', clock && 'verify.clock.until']
-  const bound = limits.filter(Boolean).join(' or ')
+  const bound = limits.filter(Boolean).join(' or ') + (within ? ', or widen verify.within' : '')
   return [...groupBy(idle, ({ kind, name }) => `${kind}/${name}`)].map(([subject, group]) => {
     const nodes = group.map(({ node }) => node).sort()
     return createNotExercised(

@@ -9,6 +9,7 @@
  * - `redelivery`: every message in a set must be delivered. Otherwise only those that the steps
  *   send must be, since the others may have arrived before the cycle.
  * - `timer expiry`: the delivery of a stale message, which the steps do not send, postpones nothing.
+ * - `finite postponement`: a timer must fire even if a bound has stopped the steps that postpone it.
  */
 import { actions as kinds } from '../states/action.ts'
 import type { Assumption } from './assumptions.ts'
@@ -26,6 +27,7 @@ export class Fairness {
   private readonly graph: StepGraph
   private readonly assumptions: readonly Assumption[]
   private readonly mustRestart: boolean
+  private postponable: ReadonlySet<number> | undefined
 
   /** @param mustRestart Whether a crashed node eventually restarts. */
   constructor(graph: StepGraph, assumptions: readonly Assumption[], mustRestart: boolean) {
@@ -66,6 +68,7 @@ export class Fairness {
     if (starved.size === 0) return { unavoidable: [], avoidable: [...avoidable] }
     for (const step of this.omitStale(steps))
       for (const timeout of this.listPostponed(step)) starved.delete(timeout)
+    if (!this.assumptions.includes('finite postponement')) this.omitPostponable(starved, states[0]!)
     if (!this.assumptions.includes('redelivery'))
       for (const action of starved) {
         if (!graph.isRedeliverable(action)) continue
@@ -113,6 +116,26 @@ export class Fairness {
       (step) => !this.needsSender(step) || sent.has(graph.actions.items[step]!),
     )
     return rest.length === steps.length ? steps : this.omitStale(rest)
+  }
+
+  /** If a bound blocks a starved action, removes the timeouts that it might go on postponing. */
+  private omitPostponable(starved: Set<number>, state: number): void {
+    const cutOff = this.graph.listCutOff(state)
+    if (!cutOff.some((action) => starved.has(action))) return
+    this.postponable ??= this.findPostponable()
+    for (const timeout of this.postponable) if (!cutOff.includes(timeout)) starved.delete(timeout)
+  }
+
+  /** Finds the timeouts whose timers some step sets while they are pending. */
+  private findPostponable(): Set<number> {
+    const { graph } = this
+    const found = new Set<number>()
+    for (let state = 0; state < graph.size; state++)
+      for (let step = graph.getFirstStep(state); step < graph.getStepsEnd(state); step++)
+        for (const timeout of this.listPostponed(step))
+          if (timeout !== graph.actions.items[step] && graph.isEnabled(state, timeout))
+            found.add(timeout)
+    return found
   }
 
   private isFair(action: number): boolean {

@@ -1,3 +1,4 @@
+import { assert } from '../../simulator/kernel/errors.ts'
 import type { FairComponents } from './fair-components.ts'
 import { createFairCycleFinder } from './shortest-fair-cycles.ts'
 import type { StemPaths } from './stem-paths.ts'
@@ -61,6 +62,7 @@ function buildFairCycle(
     (state) => componentByState[state] === component,
   )
   const freshSteps = new Set(fairness.omitStale(components.listInnerSteps(members)))
+  const satisfied = new Set<number>()
 
   // The way back to `entry` may enable further strongly fair actions.
   for (;;) {
@@ -72,6 +74,8 @@ function buildFairCycle(
 
   /** Extends the cycle until it is fair to an action. */
   function satisfy(action: number): void {
+    assert(!satisfied.has(action), 'a longer cycle stays fair to an action')
+    satisfied.add(action)
     const takesOrDisables = (step: number) =>
       actions.items[step] === action ||
       (!fairness.isStrong(action) && !graph.isEnabled(targets.items[step]!, action))

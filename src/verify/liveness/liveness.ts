@@ -58,11 +58,17 @@ export function checkLiveness(
       }
       const components = findComponents(stems, granted)
       const lasso = findShortestLasso(graph, stems, components, heartbeat)
+      // Looking ahead runs handlers, so it is not repeated for each set of assumptions.
+      const passedStates = new Set<number>()
+      const failsBeyond = (cutOffStates: readonly number[]) => {
+        const states = cutOffStates.filter((state) => !passedStates.has(state))
+        if (failsBeyondBounds(graph, states, check, heartbeat, bytes)) return true
+        for (const state of states) passedStates.add(state)
+        return false
+      }
       const findBlockingBound = (found: FairComponents) =>
         found.blockingBound ??
-        (['within', 'timeouts'] as const).find((bound) =>
-          failsBeyondBounds(graph, found.cutOffStates[bound], check, heartbeat, bytes),
-        ) ??
+        (['within', 'timeouts'] as const).find((bound) => failsBeyond(found.cutOffStates[bound])) ??
         null
       const blockingBound = lasso ? null : findBlockingBound(components)
       const canRelapse =

@@ -159,6 +159,17 @@ export class StepGraph {
     return type === actions.deliver && !consumes && !local.envelopes.isLoopback(detail)
   }
 
+  /** Lists the actions that `timeouts`, `mayFire` or `within` blocks in a state. */
+  listCutOff(state: number): number[] {
+    const cutOff: number[] = []
+    for (let step = this.getFirstStep(state); step < this.getStepsEnd(state); step++) {
+      const target = this.targets.items[step]!
+      if (target === blockedBy.timeouts || target === blockedBy.within)
+        cutOff.push(this.actions.items[step]!)
+    }
+    return cutOff
+  }
+
   /** Lists the timeouts whose timers a step sets, as actions. */
   listTimersSet(step: number): number[] {
     const { timers, transitionEffects } = this.system.local

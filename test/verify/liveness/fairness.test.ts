@@ -116,6 +116,29 @@ it.each<VerifyBounds>([{}, { stronglyFair: ['flush'] }])(
   },
 )
 
+it.each([
+  ['a handler', store({ postpones: true }), ['finite postponement']],
+  ['a generator', generatorStore(), ['finite postponement']],
+  ['nothing', store({ postpones: false }), undefined],
+])(
+  'if a bound stops the writer, the verdict says whether %s postpones the flush',
+  (_, node, needed) => {
+    const periodic = defineProgram<object, Message>('periodic', {
+      initial: () => ({}),
+      *loop(_state, ctx) {
+        yield* ctx.sleep(ms(10))
+        ctx.send('store', { type: 'write' })
+      },
+    })
+    const model = {
+      ...createFlush(node, { timeouts: 2 }),
+      nodes: { store: node, writer: periodic() },
+    }
+    const { verdict, assumptions } = verify(model)
+    expect([verdict, assumptions]).toEqual(['verified', needed])
+  },
+)
+
 it('a postponement that depends on the order of keys is found', () => {
   const ordered = defineNode<Store & { keys: object }, Message, object, 'flush'>('store', {
     initial: () => ({ ...initial(), keys: {} }),

@@ -229,7 +229,7 @@ function* listConflicts(
   if (network === 'set' && drops > 0)
     yield `Expected no ${formatPath('drops')} in a network that is a set, which loses nothing; write network: 'duplicating', or if a generator receives messages, network: 'unordered' with duplicates.`
   if (redelivers(bounds) && duplicates > 0)
-    yield `Expected no ${formatPath('duplicates')} in a network '${network}', where everything may be delivered again anyway; write network: 'unordered'.`
+    yield `Expected no ${formatPath('duplicates')} in a network '${network}', where everything may be delivered again anyway; leave duplicates out, or if a generator receives messages, write network: 'unordered'.`
   const symmetric = symmetry.flat()
   if (new Set(symmetric).size < symmetric.length)
     yield invalidValue(formatPath('symmetry'), 'groups of nodes, each named once', symmetry).message

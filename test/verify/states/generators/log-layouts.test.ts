@@ -67,5 +67,7 @@ it('an older checkpoint of one thread resumes with the exact count', () => {
 })
 
 it('an older checkpoint of several threads resumes with its own keys', () => {
-  expect(resumeOlder(6)).toMatchObject({ verdict: 'verified', isCanonical: false })
+  const resumed = resumeOlder(6)
+  expect(resumed.states).toBeGreaterThanOrEqual(verify(model).states)
+  expect(resumed).toMatchObject({ verdict: 'verified', isCanonical: false })
 })
