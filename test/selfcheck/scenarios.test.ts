@@ -18,6 +18,9 @@ test.for(listCaseSeeds())(
   { tags: 'slow', timeout: 0 },
   (seed) =>
     requireNoAlarm(scenarioCases, seed, (input) =>
-      checkScenario(input).filter(({ name }) => !known.includes(name)),
+      checkScenario(input).filter(
+        ({ name }) =>
+          !(known.includes(name) && input.features.some((it) => it.endsWith('KnownBug'))),
+      ),
     ),
 )

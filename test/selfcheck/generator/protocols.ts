@@ -31,7 +31,7 @@ interface Protocol {
   readonly tolerates: readonly FaultName[]
   /** The fix relies on the durations of timers, which `verify` ignores. */
   readonly needsTiming?: true
-  /** The bug is a cycle of timeouts, which a bound on them would exclude. */
+  /** The bug is a cycle of timeouts, so `verify` also searches without a bound on them. */
   readonly needsEndlessRun?: true
 }
 

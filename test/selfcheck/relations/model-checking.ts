@@ -34,7 +34,7 @@ export const searches = {
 export type SearchName = keyof typeof searches
 
 export function measureBounds(
-  { protocol, usesConnections }: Specification,
+  { usesConnections }: Specification,
   scenario: Scenario,
   { plan }: Run,
 ): VerifyBounds {
@@ -51,22 +51,31 @@ export function measureBounds(
     duplicates: duplicates + (stats.faults.replay ?? 0),
     states: statesMax,
     ...(usesConnections && { breaks: drops + (stats.messages.disconnected?.sent ?? 0) }),
-    ...(!protocols[protocol].needsEndlessRun && {
-      timeouts: mapValues(scenario.nodes, (_node, id) => count('timeout', id)),
-    }),
+    timeouts: mapValues(scenario.nodes, (_node, id) => count('timeout', id)),
   }
 }
 
 export function* checkVerify(original: Specification, search: SearchName): Alarms {
   const specification = filterFeatures(original, ({ isUnverifiable }) => !isUnverifiable)
   const scenario = buildScenario(specification, 'bug')
-  const property = getPropertyName(scenario)
   const [run] = listFailingRuns(scenario).sort((a, b) => a.events - b.events)
   if (run === undefined) return
   const isRefused = search === 'duplicating' && specification.usesConnections
   const chosen: VerifyOptions = isRefused ? {} : searches[search]
   const bounds = { ...measureBounds(specification, scenario, run), ...chosen.bounds }
   const options = { ...chosen, bounds, seed: run.plan.seed }
+  yield* checkSearch(specification, scenario, options)
+  if (!protocols[specification.protocol].needsEndlessRun) return
+  const { timeouts: _timeouts, ...endless } = bounds
+  yield* checkSearch(specification, scenario, { ...options, bounds: endless })
+}
+
+function* checkSearch(
+  specification: Specification,
+  scenario: Scenario,
+  options: VerifyOptions,
+): Alarms {
+  const property = getPropertyName(scenario)
   const result = verify(scenario, options)
   const passes =
     result.verdicts[property] === 'verified' || ['verified', 'shown'].includes(result.verdict)
@@ -74,7 +83,7 @@ export function* checkVerify(original: Specification, search: SearchName): Alarm
   const isExcluded =
     scenario.holds[0]!.type === 'eventually' && result.assumptions?.includes('redelivery')
   if (passes && !isExcluded) yield { name: 'verify passes what a run fails', detail: options }
-  yield* checkTraces(specification, scenario, result, bounds)
+  yield* checkTraces(specification, scenario, result, options.bounds!)
   if (protocols[specification.protocol].needsTiming) return
   const { verdicts, violations } = verify(buildScenario(specification, 'fix'), options)
   if (verdicts[property] === 'violated')

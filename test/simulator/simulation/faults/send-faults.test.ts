@@ -14,6 +14,9 @@ import {
   traceProperty,
 } from 'lightcone'
 import { expect, test } from 'vitest'
+import { readFailure } from '../../../../src/corpus/corpus.ts'
+import { replaySaved } from '../../../../src/corpus/replay-saved.ts'
+import store from '../../../released/send-trigger/store.mjs'
 
 interface SenderOptions {
   readonly connects?: boolean
@@ -123,4 +126,12 @@ test('a copy of a run has its own waiting fault', () => {
   const { copy } = original.copy()
   expect(copy.run().triggered).toEqual([at(ms(15), crash('a'))])
   expect(original.run().triggered).toEqual([at(ms(15), crash('a'))])
+})
+
+test.each([
+  ['shrunk', 'reproduced'],
+  ['unshrunk', 'drifted'],
+])('the %s failure of a release whose fault came early still fails', (name, outcome) => {
+  const path = `test/released/send-trigger/${name}.json`
+  expect(replaySaved(store, { path, failure: readFailure(path) })).toMatchObject({ outcome })
 })
