@@ -1,19 +1,13 @@
 import type { ScenarioCase } from './scenario-cases.ts'
 
-interface Regression extends ScenarioCase {
-  /** The alarms that it still raises. Random cases may raise them too. */
-  readonly knownAlarms?: readonly string[]
-}
-
 /** Cases that have shown a fault of lightcone, by the fact that they test. */
-export const regressions: Readonly<Record<string, Regression>> = {
+export const regressions: Readonly<Record<string, ScenarioCase>> = {
   'an expected violation turns off no search in silence': {
     protocol: 'transfer',
     depth: 3,
     faults: ['serviceFaults', 'crashes'],
     features: ['earlyKnownBug'],
     stages: ['campaign'],
-    knownAlarms: ['a search is left out without a note'],
   },
   'a pinned timer does not keep an irrelevant node in the plan': {
     protocol: 'lock',

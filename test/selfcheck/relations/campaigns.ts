@@ -78,9 +78,7 @@ export function* checkCampaign(specification: Specification, version: Version): 
       detail: { counted, expected },
     }
   if (failed > 0) return
-  const hasNote = listBatchDiagnostics(scenario, batch).some(
-    ({ code }) => `${code}` === 'omitted-search',
-  )
+  const hasNote = listBatchDiagnostics(scenario, batch).some(({ code }) => code === 'not-searched')
   const counts = { guided: batch.games, systematic: batch.callCoverage?.runs ?? 0 }
   for (const { search } of specification.faults.map((name) => faults[name]))
     if (search !== undefined && counts[search] === 0 && !hasNote)
