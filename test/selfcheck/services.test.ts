@@ -97,7 +97,8 @@ test.for<[string, ServiceCase]>([
     { service: 'documents', depth: 1, features: ['networkCard', 'handling'] },
   ],
 ])('a callee is killed after %s', { tags: 'slow' }, async ([_title, input]) => {
-  expect(await checkService(input)).toEqual([])
+  const { report } = await runTest(input, 'bug', { seeds, budget: 0 })
+  expect(report).toContain(failureMessage)
 })
 
 test.for(listCaseSeeds(20))(

@@ -2,7 +2,7 @@
 // and leaves out no search without a note.
 
 import 'lightcone/vitest'
-import { type Run, type Scenario, simulate } from 'lightcone'
+import { noCrash, type Run, type Scenario, simulate } from 'lightcone'
 import { check } from 'lightcone/fast-check'
 import type { UpholdOptions } from 'lightcone/vitest'
 import { expect } from 'vitest'
@@ -78,10 +78,14 @@ export function* checkCampaign(specification: Specification, version: Version): 
       detail: { counted, expected },
     }
   if (failed > 0) return
-  const hasNote = listBatchDiagnostics(scenario, batch).some(({ code }) => code === 'not-searched')
+  const notes = listBatchDiagnostics(scenario, batch).filter(({ code }) => code === 'not-searched')
   const counts = { guided: batch.games, systematic: batch.callCoverage?.runs ?? 0 }
   for (const { search } of specification.faults.map((name) => faults[name]))
-    if (search !== undefined && counts[search] === 0 && !hasNote)
+    if (
+      search !== undefined &&
+      counts[search] === 0 &&
+      !notes.some(({ message }) => message.includes(search))
+    )
       yield { name: 'a search is left out without a note', detail: search }
 }
 
@@ -108,6 +112,10 @@ export function* checkFastCheck(specification: Specification, version: Version):
     check(scenario, { runs: seedCount, seed: 1, corpus: false, budget: 0 }),
   )
   if (version === 'fix' && failure !== null) yield { name: 'check fails the fix', detail: failure }
+  const subject =
+    scenario.holds[0] === noCrash ? 'The invariant is violated' : getPropertyName(scenario)
+  if (failure !== null && !failure.includes(subject))
+    yield { name: 'check fails for another reason', detail: failure }
   if (failure === null && watch.hasSeenViolation && scenario.violates.length === 0)
     yield { name: 'check passes although one of its runs failed' }
 }

@@ -7,7 +7,7 @@ import { createCorpus } from '../../testing/temporary-corpus.ts'
 import { buildScenario, type Specification } from '../generator/specification.ts'
 import type { Alarms } from './alarm.ts'
 import { callToUphold } from './campaigns.ts'
-import { runProperty, seedCount } from './seeds.ts'
+import { findFailingRun, runProperty, seedCount } from './seeds.ts'
 
 export function* checkSavedFailure(specification: Specification): Alarms {
   const bug = buildScenario(specification, 'bug')
@@ -15,7 +15,10 @@ export function* checkSavedFailure(specification: Specification): Alarms {
   const { corpus } = createCorpus()
   const location = { corpus, file: import.meta.filename }
   const found = callToUphold(bug, { ...location, seeds: seedCount, save: true })
-  if (found.pass) return
+  if (found.pass) {
+    if (findFailingRun(bug, seedCount)) yield { name: 'toUphold passes a failing seed' }
+    return
+  }
   const [saved] = readCorpus(corpus).saved
   if (saved === undefined) {
     yield { name: 'a failure is not saved', detail: found.message() }
