@@ -19,6 +19,9 @@ import { fails, getPropertyName, listFailingRuns, runProperty } from './seeds.ts
 
 const statesMax = 2_000
 
+/** A run need not meet these assumptions about liveness. */
+const assumptionsBeyondRuns = ['redelivery', 'finite postponement']
+
 /** None of these options hides a violation. */
 export const searches = {
   breadthFirst: {},
@@ -79,9 +82,9 @@ function* checkSearch(
   const result = verify(scenario, options)
   const passes =
     result.verdicts[property] === 'verified' || ['verified', 'shown'].includes(result.verdict)
-  // A run does not deliver old messages again and again, as this assumption about liveness has it.
   const isExcluded =
-    scenario.holds[0]!.type === 'eventually' && result.assumptions?.includes('redelivery')
+    scenario.holds[0]!.type === 'eventually' &&
+    result.assumptions?.some((it) => assumptionsBeyondRuns.includes(it))
   if (passes && !isExcluded) yield { name: 'verify passes what a run fails', detail: options }
   yield* checkTraces(specification, scenario, result, options.bounds!)
   if (protocols[specification.protocol].needsTiming) return
