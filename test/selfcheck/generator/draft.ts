@@ -46,7 +46,7 @@ export interface Draft extends Design {
   /** What the predicate returns in place of `false`. */
   violationMessage?: string
   /** The predicate throws if shrinking has removed a node that it reads. */
-  assumesAllNodes?: true
+  assumesAllNodes?: boolean
   hasParameters?: true
 }
 
