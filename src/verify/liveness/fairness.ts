@@ -126,14 +126,24 @@ export class Fairness {
     for (const timeout of this.postponable) if (!cutOff.includes(timeout)) starved.delete(timeout)
   }
 
-  /** Finds the timeouts whose timers some step sets while they are pending. */
+  /**
+   * Finds the timeouts whose timers some step sets while they are pending. A bound of one timeout
+   * may stop the second such step, so then the first suffices.
+   */
   private findPostponable(): Set<number> {
     const { graph } = this
+    const { timeouts } = graph.bounds
+    const hidesRepeats = (
+      typeof timeouts === 'object' ? Object.values(timeouts) : [timeouts]
+    ).includes(1)
     const found = new Set<number>()
     for (let state = 0; state < graph.size; state++)
       for (let step = graph.getFirstStep(state); step < graph.getStepsEnd(state); step++)
         for (const timeout of this.listPostponed(step))
-          if (timeout !== graph.actions.items[step] && graph.isEnabled(state, timeout))
+          if (
+            timeout !== graph.actions.items[step] &&
+            (hidesRepeats || graph.isEnabled(state, timeout))
+          )
             found.add(timeout)
     return found
   }

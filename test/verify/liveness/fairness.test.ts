@@ -136,6 +136,11 @@ it.each([
     }
     const { verdict, assumptions } = verify(model)
     expect([verdict, assumptions]).toEqual(['verified', needed])
+    // One write cannot show whether a second would postpone the flush.
+    for (const timeouts of [1, { writer: 1, store: 2 }])
+      expect(verify({ ...model, verify: { ...model.verify, timeouts } }).assumptions).toEqual([
+        'finite postponement',
+      ])
   },
 )
 
