@@ -53,7 +53,9 @@ function isXml(start: string, path: string): boolean {
   const text = readTextFile(path)
     .replace(/<!--.*?-->|<!DOCTYPE[^>]*>/gs, '')
     .trim()
-  return /^<([\w:.-]+)(?:[^>]*\/>|[\s>].*<\/\1\s*>)$/is.test(text)
+  return /^<(?!(?:html|script|template|div|p)[\s>])([\w:.-]+)(?:[^>]*\/>|[\s>].*<\/\1\s*>)$/is.test(
+    text,
+  )
 }
 
 function isJson(_start: string, path: string): boolean {

@@ -43,8 +43,9 @@ describe('an existing file', () => {
     ['short.cjs', 'const a = f(1,2);\nconst b = f(3,4);\n', []],
     ['notes.txt', 'First, this\nThen, that\n', []],
     ['README.md', '<img src="a.png"/>\n\n# Title\n', []],
-    ['centred.md', '<p>A</p>\n\n# Title\n\n<p>B</p>\n', []],
+    ['centred.md', '<h1>A</h1>\n\n# Title\n\n<h1>B</h1>\n', []],
     ['dates.csv', 'export date,points\n', ['CSV']],
+    ['layout.ejs', '<html><%= body %></html>\n', []],
     ['page.html', '<!DOCTYPE html>\n<html></html>\n', []],
     ['database.csv', 'SQLite format 3\0', []],
   ])('%s is replaced only by its own format', (name, content, expected) => {

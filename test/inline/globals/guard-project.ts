@@ -39,7 +39,7 @@ export function createGuardProject(preamble: string, hasSqlite: boolean): Record
       }, 600_000)`
   }
   return {
-    'guard-probe.cjs': readFileSync(new URL('probe.cjs', import.meta.url), 'utf8'),
+    'guard-probe.cjs': readFileSync(new URL('guard-probe.cjs', import.meta.url), 'utf8'),
     'forms.mjs': `import { createRequire } from 'node:module'
       const require = createRequire(import.meta.url)
       export const forms = { named: {}, default: {}, namespace: {}, required: {}, copied: {} }
