@@ -72,7 +72,9 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
       )
     }
     const rough = selectSearches(suite, { offered: ['rough'], seedCount: seeds, firstNumber: 1 })
-    reportDiagnostics(suite, describeOmittedSearches(rough.omissions))
+    if (rough.omissions.length > 0)
+      it('without rough runs', () =>
+        reportDiagnostics(suite, describeOmittedSearches(rough.omissions)))
     if (rough.searches.length > 0)
       it('with rough runs', noTimeout, () =>
         check(
