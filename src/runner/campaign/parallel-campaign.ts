@@ -116,7 +116,7 @@ export interface ScenarioOutcome extends LoadedScenario {
 export interface GenerationResult {
   readonly systematic?: RangeFindings | undefined
   readonly seeds: RangeFindings
-  /** With the jitter and rough runs; `null` if there were none. */
+  /** With the jitter and rough runs; `null` if none were requested. */
   readonly guided: RangeFindings | null
   /** Set if a search failed before the last seed, as it would even if all seeds were requested. */
   readonly isCutShort?: true
@@ -189,7 +189,7 @@ export class ParallelCampaign {
     let result: GenerationResult = {
       systematic: stored?.systematic,
       seeds: concatFindings(scenario, []),
-      guided: null,
+      guided: schedule.offered.includes('guided') ? concatFindings(scenario, []) : null,
     }
     const getTally = () => addTallies(...listFindings(result).map(({ batch }) => batch))
     for (const work of listWork(schedule, this.listBlocks(generation), getTally)) {
