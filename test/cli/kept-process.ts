@@ -89,7 +89,8 @@ class OutputCapture {
         .removeAllListeners('data')
         .on('data', (chunk: string) => {
           this.text += chunk
-          const mark = /\0(\d+)\0$/.exec(this.text)
+          // A timer of an earlier command may still write, also just after the marker.
+          const mark = /\0(\d+)\0/.exec(this.text)
           if (mark === null) return
           this.text = this.text.slice(0, mark.index)
           done(Number(mark[1]))
