@@ -105,9 +105,9 @@ const requiredOptions = {
 }
 
 /**
- * Functions whose parameter has optional keys, but is a state or a job that was validated before.
+ * Functions whose parameter has optional keys, but is a result, a state or a validated job.
  */
-const withoutOptions = ['UsageError', 'masterUntil', 'runSequentially']
+const withoutOptions = ['UsageError', 'describeViolation', 'masterUntil', 'runSequentially']
 
 /** These are node kinds for properties to refer to. Only their cluster's factory calls them. */
 const kinds =

@@ -146,7 +146,10 @@ export default scenario({ size: 1 }, ({ size }) => ({
   expect(err).toContain("with size=3, 'small' does not hold")
   expect(err).toMatch(/with size=9, \d+ of \d+ runs are undecided/)
   expect(err).toContain("with size=3, no seed reaches 'tiny'")
-  expect(err.match(/size=1.*/g)).toEqual([expect.stringContaining('[not-exercised:done]')])
+  expect(err.match(/size=1.*/g)).toEqual([
+    expect.stringContaining('[identical-runs:seeds]'),
+    expect.stringContaining('[not-exercised:done]'),
+  ])
   const replayed = await command.run(['replay', 'bounded.ts', '--seed', '1', '--expect-pass'])
   expect(replayed.err).toContain("'small' is not checked")
 })

@@ -93,7 +93,9 @@ describe('an inline test with fake timers', { tags: 'slow' }, () => {
   })
 
   it('warns of a stopped clock, and shows its time in the timeline', () => {
-    expect(printed).toMatch(/releases it\nWarning: vi.setSystemTime stops Date/)
+    expect(printed).toMatch(
+      /releases it\nNote: .*\[identical-runs:seeds\]\nWarning: vi.setSystemTime stops Date/,
+    )
     expect(printed).toMatch(/returns 1,?234,?567/)
   })
 })
