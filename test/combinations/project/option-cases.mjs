@@ -8,12 +8,13 @@ const shared = {
   tolerates: { pauses: false, duplicates: false, clockDrift: 10_000 },
   servers: [2],
 }
+const verifiable = { ...shared, verify: { states: 5_000_000 } }
 
 const batchSizes = Array.from({ length: 100 }, (_, index) => 50 + index)
 
 /** By suite and case: the suite's options, those of its servers, and the number of seeds. */
 export const optionCases = {
-  consensusSuite: { 'all options': [shared] },
+  consensusSuite: { 'all options': [verifiable] },
   replicatedLogSuite: {
     'a relaxed contract': [
       { ...shared, queries: false, ordered: true, indexGaps: true, endsEarly: true },
@@ -33,7 +34,7 @@ export const optionCases = {
     ],
   },
   // Two-phase commit blocks unless it has too few nodes for a minority to stay down.
-  atomicCommitSuite: { 'all options': [{ ...shared, nonBlocking: true, servers: [1] }] },
+  atomicCommitSuite: { 'all options': [{ ...verifiable, nonBlocking: true, servers: [1] }] },
   placementSuite: {
     except: [{ title: shared.title, except: ['balance'] }, { isUnbalanced: true }],
     imbalance: [{ imbalance: 100 }, { isUnbalanced: true }],
