@@ -73,8 +73,10 @@ export function listRunDiagnostics(
 /** Lists what the runs emitted, the searches whose checks were incomplete, and slow logs. */
 export function listCheckDiagnostics(batch: Batch): readonly Diagnostic[] {
   const { diagnostics = [], logCandidates = [] } = batch
-  // An undecided seed already keeps the scenario from passing, for the same reasons.
-  if (batch.undecided > 0) return diagnostics
+  // An undecided seed already keeps the scenario from passing, and explains the searches after it.
+  const beforeSeeds = ['systematic', 'dense'] as const
+  if (batch.undecided > 0)
+    return [...diagnostics, ...beforeSeeds.flatMap((kind) => describeUndecidedRuns(batch, kind))]
   return [
     ...diagnostics,
     ...searchKinds.flatMap((kind) => describeUndecidedRuns(batch, kind)),

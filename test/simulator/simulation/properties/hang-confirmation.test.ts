@@ -11,6 +11,7 @@ import {
 import { check } from 'lightcone/fast-check'
 import { simulated } from 'lightcone/inline'
 import { expect, test } from 'vitest'
+import { listBatchDiagnostics } from '../../../../src/explore/batch-diagnostics.ts'
 import { listSeeds, runCampaign } from '../../../../src/explore/campaign.ts'
 
 /** Two peers send a greeting periodically. The run takes 4 s. */
@@ -84,6 +85,9 @@ test('an inline test with a goal gets a later end', async () => {
 })
 
 test('systematic runs that reach the limit on events are reported', () => {
-  const { diagnostics } = run({ ...slow, events: 6 }).batch
-  expect(diagnostics).toMatchObject([{ code: 'not-checked', subject: 'systematic-runs' }])
+  const limited = { ...slow, events: 6 }
+  const diagnostics = listBatchDiagnostics(limited, run(limited).batch)
+  expect(diagnostics).toContainEqual(
+    expect.objectContaining({ code: 'not-checked', subject: 'systematic-runs' }),
+  )
 })
