@@ -158,7 +158,7 @@ function listIntroduction(
     sentences.push(
       `To shorten the run, ${pluralize(shorteningLosses, 'message')} that the bug does not need ${shorteningLosses === 1 ? 'is' : 'are'} lost or held back.`,
     )
-  if (shorteningLosses > 1) sentences.push('The plan also fails if all of those pins are removed.')
+  if (shorteningLosses > 1) sentences.push('The plan also fails if none of that is forced.')
   if (isSlice && omitted.length === 0) sentences.push('These steps suffice for the failure:')
   if (repeating.length > 0) {
     const numbers = formatRanges(rows.map((row) => repeating.includes(row)))
