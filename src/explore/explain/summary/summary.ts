@@ -158,7 +158,8 @@ function listIntroduction(
     sentences.push(
       `To shorten the run, ${pluralize(shorteningLosses, 'message')} that the bug does not need ${shorteningLosses === 1 ? 'is' : 'are'} lost or held back.`,
     )
-  if (shorteningLosses > 1) sentences.push('The plan also fails if none of that is forced.')
+  if (shorteningLosses > 1)
+    sentences.push('The plan also fails without all those losses and delays.')
   if (isSlice && omitted.length === 0) sentences.push('These steps suffice for the failure:')
   if (repeating.length > 0) {
     const numbers = formatRanges(rows.map((row) => repeating.includes(row)))
