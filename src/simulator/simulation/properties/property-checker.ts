@@ -1,9 +1,6 @@
-import { clockReads } from '../../checkers/clock-reads.ts'
-import { nodeViewGuard } from '../../checkers/node-view-guard.ts'
 import { type Ending, type Property, readsEveryStep, undecided } from '../../checkers/property.ts'
-import type { TraceMonitor } from '../../checkers/trace-monitor.ts'
 import { describeErrorOrigin } from '../../kernel/error-origin.ts'
-import { UnavailableStateError, UsageError } from '../../kernel/errors.ts'
+import { UsageError } from '../../kernel/errors.ts'
 import { mapPacked } from '../../kernel/map-packed.ts'
 import type { Micros } from '../../kernel/time.ts'
 import { UnknownNodeError } from '../../node/argument-checks.ts'
@@ -13,7 +10,22 @@ import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { describeCrash } from '../../node/step.ts'
 import { isFrozenWriteError } from '../isolation/message-mutation.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import { InstanceView } from './instance-view.ts'
+import {
+  allDirty,
+  alwaysDirty,
+  groupSubscribers,
+  type SubscriberGroup,
+  selectTracker,
+} from './subscriber-groups.ts'
 import { type SimulationClock, TimedPredicate } from './timed-predicate.ts'
+import {
+  callMonitor,
+  needsUpdates,
+  notifyMonitor,
+  type TrackedProperty,
+  toPropertyError,
+} from './tracked-property.ts'
 import { type Violation, withLazyMessage } from './violation.ts'
 
 /**
@@ -46,51 +58,6 @@ export interface UnmetGoal {
   /** Counts it as violated. */
   readonly report: () => void
 }
-
-interface TrackedProperty {
-  readonly property: Property
-  /** The property's per-run checker. */
-  readonly monitor: TraceMonitor
-  /** Whether a violation is expected, and so does not stop the run. */
-  readonly expected: boolean
-  /**
-   * A bitmask of the parts of a node's state that it reads. Evaluation is skipped if none of them
-   * has changed.
-   */
-  readonly readMask: number
-  /**
-   * 1 if a skipped evaluation counts towards `exercised` (checks that could have failed), otherwise
-   * 0.
-   */
-  readonly exercisedPerSkip: 0 | 1
-  /** Number of skipped evaluations that count as exercising the property. */
-  skipped: number
-  violated: boolean
-  /** Whether it still needs to be notified of state changes. */
-  isActive: boolean
-  /** Whether a state change can make it inactive. */
-  mayDeactivate: boolean
-  /** Whether its monitor has read a node's clock. */
-  readsClock: boolean
-  timedPredicate: TimedPredicate | null
-}
-
-/**
- * Properties that share a node kind and a dirty tracker, whose `of(state)` returns a bitmask of the
- * parts that changed since its last call.
- */
-interface SubscriberGroup {
-  readonly properties: readonly TrackedProperty[]
-  /** Creates the dirty tracker for a node; `null` if every event counts as a change. */
-  readonly createTracker: (() => DirtyTracker) | null
-  /** Whether any of its properties is active. */
-  isActive: boolean
-}
-
-const allDirty = -1
-
-/** The tracker for properties that declare none. */
-const alwaysDirty: DirtyTracker = { of: () => allDirty }
 
 /**
  * Checks a scenario's properties incrementally. A property is evaluated only when a node of a kind
@@ -441,151 +408,3 @@ export class PropertyChecker {
 
 /** Property types that cannot be decided on a partial run. */
 const needsWholeRun: ReadonlySet<Property['type']> = new Set(['eventually', 'distribution'])
-
-function groupSubscribers(kind: string, properties: readonly TrackedProperty[]): SubscriberGroup[] {
-  const interested = properties.filter(
-    ({ property, monitor }) => monitor.changed && property.kinds.includes(kind),
-  )
-  return mapPacked(
-    [...new Set(mapPacked(interested, ({ property }) => property.news))],
-    (createTracker) => ({
-      properties: interested.filter(({ property }) => property.news === createTracker),
-      createTracker: createTracker ?? null,
-      isActive: true,
-    }),
-  )
-}
-
-/**
- * Returns the tracker of the only active group; `alwaysDirty` if several are active, and `null` if
- * none is.
- */
-function selectTracker(
-  groups: readonly SubscriberGroup[],
-  trackers: readonly DirtyTracker[],
-): DirtyTracker | null {
-  let selected: DirtyTracker | null = null
-  for (let i = 0; i < groups.length; i++)
-    if (groups[i]!.isActive) selected = selected === null ? trackers[i]! : alwaysDirty
-  return selected
-}
-
-/** Whether a state change could still affect a property's result. */
-function needsUpdates({ violated, monitor }: TrackedProperty): boolean {
-  return !violated && (monitor.isAttentive === undefined || monitor.isAttentive())
-}
-
-function notifyMonitor(view: InstanceView, tracked: TrackedProperty, now: Micros): string | null {
-  const readCount = clockReads.count
-  try {
-    const message = tracked.monitor.changed!(view, now)
-    if (clockReads.count !== readCount) tracked.readsClock = true
-    return message
-  } catch (error) {
-    if (error instanceof UnavailableStateError) return null
-    throw toPropertyError(tracked, error)
-  }
-}
-
-/** @throws UsageError naming the property, if its monitor throws. */
-function callMonitor<Result>(
-  tracked: { readonly property: Property; readsClock?: boolean },
-  call: () => Result,
-): Result {
-  const readCount = clockReads.count
-  try {
-    const result = call()
-    if (clockReads.count !== readCount) tracked.readsClock = true
-    return result
-  } catch (error) {
-    throw toPropertyError(tracked, error)
-  }
-}
-
-function toPropertyError(
-  { property }: Pick<TrackedProperty, 'property'>,
-  error: unknown,
-): UsageError {
-  if (error instanceof UsageError) return error
-  return new UsageError(
-    `Expected the property '${property.name}' to return a result for every state, but it threw ${String(error)}; states can be anything a handler leaves, and nodes that are down count with what a restart would begin with.`,
-    { cause: error },
-  )
-}
-
-/** The view of a node that properties get, with its subscribers. */
-class InstanceView {
-  static {
-    Object.setPrototypeOf(InstanceView.prototype, nodeViewGuard)
-  }
-
-  readonly id: string
-  readonly index: number
-  readonly kind: string
-  readonly instance: NodeInstance
-  groups: readonly SubscriberGroup[] = []
-  /** One dirty tracker for each group. */
-  trackers: readonly DirtyTracker[] = []
-  private readonly checker: PropertyChecker
-
-  constructor(instance: NodeInstance, checker: PropertyChecker) {
-    this.checker = checker
-    this.instance = instance
-    this.id = instance.id
-    this.index = instance.index
-    this.kind = instance.spec.kind
-  }
-
-  get up(): boolean {
-    return this.instance.up
-  }
-
-  /** Whether the node is currently a member of the cluster. */
-  get isThere(): boolean {
-    return this.instance.isMember
-  }
-
-  get isHealthy(): boolean {
-    return this.instance.isHealthy
-  }
-
-  get state(): unknown {
-    return this.instance.state
-  }
-
-  get options(): unknown {
-    return this.instance.spec.options
-  }
-
-  get now(): Micros {
-    this.recordClockRead()
-    return this.instance.localNow
-  }
-
-  get steadyNow(): Micros {
-    this.recordClockRead()
-    return this.instance.environment.steadyNow(this.instance)
-  }
-
-  private recordClockRead(): void {
-    clockReads.count++
-    this.checker.isClockRead = true
-  }
-
-  inspectClock() {
-    const { environment, clock } = this.instance
-    return {
-      steadyNow: environment.steadyNow(this.instance),
-      uptime: clock?.readMonotonic(environment.now) ?? environment.now,
-      driftMax: clock?.driftMax ?? 0,
-    }
-  }
-
-  get tracksChanges(): boolean {
-    return this.instance.tracking?.tracksState === true
-  }
-
-  trackChanges(): void {
-    this.instance.trackChanges()
-  }
-}
