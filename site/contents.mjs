@@ -32,7 +32,7 @@ export function readContents(repository, page = INDEX) {
   return parts.filter(({ items }) => items.length > 0)
 }
 
-/** Returns the paths of the pages in a part, a group or an overview, at any depth. */
-export function listPages({ path, items = [] }) {
-  return [...(path === undefined ? [] : [path]), ...items.flatMap(listPages)]
+/** Returns the titles and paths of the pages in a part, a group or an overview, at any depth. */
+export function listPages({ text, path, items = [] }) {
+  return [...(path === undefined ? [] : [{ text, path }]), ...items.flatMap(listPages)]
 }

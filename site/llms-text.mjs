@@ -1,7 +1,7 @@
 // Writes llms.txt, an index of the manual for language models, with the Markdown of its pages.
 import { cpSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { readContents } from './contents.mjs'
+import { listPages, readContents } from './contents.mjs'
 
 const INTRODUCTION = `# lightcone
 
@@ -13,7 +13,7 @@ The cheat sheet is enough to begin. The package has the same pages in node_modul
 /** `base` is the path under which the site is served, with both slashes. */
 export function writeLlmsText(repository, dist, base) {
   const sections = readContents(repository).map((part) => {
-    const pages = listEntries(part)
+    const pages = listPages(part)
     for (const { path } of pages) cpSync(join(repository, path), join(dist, path))
     const links = pages.map(({ text, path }) => `- [${text}](${base}${path})\n`)
     return `## ${part.text}\n\n${links.join('')}`
@@ -21,8 +21,4 @@ export function writeLlmsText(repository, dist, base) {
   // The pages link to the generated reference, which the index does not list page by page.
   cpSync(join(repository, 'docs'), join(dist, 'docs'), { recursive: true })
   writeFileSync(join(dist, 'llms.txt'), [INTRODUCTION, ...sections].join('\n'))
-}
-
-function listEntries({ text, path, items = [] }) {
-  return [...(path === undefined ? [] : [{ text, path }]), ...items.flatMap(listEntries)]
 }

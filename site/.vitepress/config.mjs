@@ -49,7 +49,7 @@ function slugify(heading) {
 }
 
 const pageWeights = [...parts, { text: 'Course', items: chapters }].flatMap((part) =>
-  listPages(part).map((path) => [toLink(path), SEARCH_WEIGHTS[part.text]]),
+  listPages(part).map(({ path }) => [toLink(path), SEARCH_WEIGHTS[part.text]]),
 )
 
 /** VitePress copies this function to the browser as text, so the text must contain the weights. */

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { extractExamples } from './examples.ts'
+import { expectExcerpt } from './excerpt.ts'
 import { readManual } from './pages.ts'
 import { createVitestProject } from './vitest-project.ts'
 
@@ -15,7 +16,6 @@ test.for(Object.entries({ tickets, charge, seats }))(
   { tags: 'slow' },
   ([name, { files, failure }]) => {
     const [{ assertionResults }] = createVitestProject()(files, name).testResults
-    for (const part of failure.split('…'))
-      expect(assertionResults[0].failureMessages[0]).toContain(part.trim())
+    expectExcerpt(assertionResults[0].failureMessages[0], failure)
   },
 )

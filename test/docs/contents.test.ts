@@ -9,6 +9,7 @@ import { listChapters, readCourse } from '../../src/learn/grading/course-folder.
 import { readManual } from './pages.ts'
 
 const parts = readContents('.')
+const pagePaths = parts.flatMap(listPages).map(({ path }) => path)
 
 test('the manual has six parts', () => {
   expect(parts.map(({ text }) => text)).toEqual([
@@ -24,9 +25,7 @@ test('the manual has six parts', () => {
 test('every written page is listed once, by the index or by an overview that it lists', () => {
   const isWritten = (path: string) => /^docs\/(?!reference\/|README\.md)/.test(path)
   const written = readManual().map(({ path }) => path)
-  expect(parts.flatMap(listPages).filter(isWritten).sort()).toEqual(
-    written.filter(isWritten).sort(),
-  )
+  expect(pagePaths.filter(isWritten).sort()).toEqual(written.filter(isWritten).sort())
 })
 
 test("the site's search gets the text of every chapter of the course", () => {
@@ -42,7 +41,7 @@ test('llms.txt links to the Markdown of every page, with the cheat sheet first',
   onTestFinished(() => rmSync(site, { recursive: true }))
   writeLlmsText('.', site, '/manual/')
   const paths = readFileSync(join(site, 'llms.txt'), 'utf8').match(/(?<=\]\(\/manual\/).*(?=\))/g)!
-  expect(paths).toEqual(parts.flatMap(listPages))
+  expect(paths).toEqual(pagePaths)
   expect(paths[0]).toBe('docs/cheat-sheet.md')
   for (const path of paths)
     expect(readFileSync(join(site, path), 'utf8')).toBe(readFileSync(path, 'utf8'))

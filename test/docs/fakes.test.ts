@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { extractExamples } from './examples.ts'
+import { expectExcerpt } from './excerpt.ts'
 import { readManual } from './pages.ts'
 import { createVitestProject } from './vitest-project.ts'
 
@@ -10,6 +11,6 @@ test("the guide's tests pass, and report the bugs that it plants", { tags: 'slow
   expect(runTests(correct.files)).toMatchObject({ success: true, numPassedTests: 2 })
   for (const [name, { files, failure }] of Object.entries({ revisions, visits })) {
     const [report] = runTests(files, name).testResults[0].assertionResults[0].failureMessages
-    for (const line of failure.split('…')) expect(report).toContain(line.trim())
+    expectExcerpt(report, failure)
   }
 })

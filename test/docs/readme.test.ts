@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest'
+import { test } from 'vitest'
 import { extractExamples } from './examples.ts'
+import { expectExcerpt } from './excerpt.ts'
 import { readManual } from './pages.ts'
 import { createVitestProject } from './vitest-project.ts'
 
@@ -8,5 +9,5 @@ test("the README's test fails with the report that it shows", { tags: 'slow' }, 
   const [{ files }] = extractExamples(page, 'independent')
   const [report] = createVitestProject()(files).testResults[0].assertionResults[0].failureMessages
   const shown = page.blocks.find(({ info }) => info === 'text failure')
-  for (const part of shown.text.split('…')) expect(report).toContain(part.trim())
+  expectExcerpt(report, shown.text)
 })
