@@ -105,7 +105,7 @@ describe('the option jobs', { tags: ['slow', 'posix'] }, () => {
       three = await project.runFile('results.mjs', 50)
     })
 
-    it.each(['service', 'generated', 'fake', 'guided', 'expected'])(
+    it.each(['service', 'accepted', 'generated', 'fake', 'guided', 'expected'])(
       'shares the runs: %s',
       (name) => {
         const countLocalRuns = ({ log }: Outcome) => Number(log.match(`${name} took (\\d+)`)![1])

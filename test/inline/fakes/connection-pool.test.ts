@@ -1,4 +1,4 @@
-import { chaos, crash, ms, races, seconds, serviceFaults } from 'lightcone'
+import { chaos, crash, ms, races, seconds, serviceFaults, wipe } from 'lightcone'
 import { type Sim, simulated } from 'lightcone/inline'
 import { expect, test } from 'vitest'
 import { catchFailure, listWarnings, runOnce } from '../run-once.ts'
@@ -75,24 +75,29 @@ test('an error of the fake keeps its class, and a test with only errors is warne
   await expect(test).rejects.toThrow('insert throws "DuplicateKey: a"')
 })
 
-test('a crash fails the calls of a fake, but keeps its state, timers and running methods', () =>
-  runOnce(async (sim) => {
-    const rows: string[] = []
-    const store = sim.fake('store', {
-      async add(row: string) {
-        await sleep(10_000)
-        return rows.push(row)
-      },
-    })
-    const interrupted = store.add('a').catch((error) => error.code)
-    await sim.sleep(seconds(1))
-    await sim.inject(crash('store', { lasts: ms(500) }))
-    expect(await interrupted).toBe('ECONNRESET')
-    await expect(store.add('refused')).rejects.toThrow('The connection to store failed during add')
-    await sim.sleep(seconds(1))
-    await store.add('b')
-    expect(rows).toEqual(['a', 'b'])
-  }))
+test.each(Object.entries({ crash, wipe }))(
+  'a %s fails the calls of a fake, but keeps its state, timers and running methods',
+  (_name, fault) =>
+    runOnce(async (sim) => {
+      const rows: string[] = []
+      const store = sim.fake('store', {
+        async add(row: string) {
+          await sleep(10_000)
+          return rows.push(row)
+        },
+      })
+      const interrupted = store.add('a').catch((error) => error.code)
+      await sim.sleep(seconds(1))
+      await sim.inject(fault('store', { lasts: ms(500) }))
+      expect(await interrupted).toBe('ECONNRESET')
+      await expect(store.add('refused')).rejects.toThrow(
+        'The connection to store failed during add',
+      )
+      await sim.sleep(seconds(1))
+      await store.add('b')
+      expect(rows).toEqual(['a', 'b'])
+    }),
+)
 
 test('under chaos, every call ends and runs at most once, also between fakes', () =>
   simulated({ seeds: 15, corpus: false, faults: [chaos()], healAt: seconds(10) }, async (sim) => {

@@ -21,12 +21,12 @@ async function record(name, options, body) {
   writeFileSync(`${name}.json`, JSON.stringify({ result, callCoverage, guidedRuns, failed }))
 }
 
-async function storeKeys(sim) {
+async function storeKeys(sim, acceptedFaults) {
   const keys = []
   sim.node('store', (node) => node.onMessage(({ type }) => keys.push(type)))
   const put = (type) => sim.call('store', { type }, ms(900)).catch(() => put(type))
   for (const key of 'abcdefgh') await put(key)
-  sim.knownFailure('a key may be stored twice', () => expect(keys).toHaveLength(8))
+  sim.knownFailure('a key may be stored twice', () => expect(keys).toHaveLength(8), acceptedFaults)
   console.assert(keys.length < 10)
 }
 
@@ -36,6 +36,11 @@ test('service', () => {
 })
 
 test('service', () => record('service', { seeds: 40, faults: [serviceFaults()] }, storeKeys))
+
+test('accepted', () =>
+  record('accepted', { seeds: 40, faults: [serviceFaults({ kinds: ['drop'] })] }, (sim) =>
+    storeKeys(sim, [{ phase: 'reply', kinds: ['drop'] }]),
+  ))
 
 test('generated', () => {
   const operations = fc.array(fc.nat(9), { minLength: 1 })
