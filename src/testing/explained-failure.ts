@@ -58,8 +58,8 @@ export interface ExplainedFailure {
   readonly record: FailureRecord
   /**
    * Formats the report: the violation, how often it occurs, the minimal counterexample, the
-   * relevant events, and how to replay it. Unless the failure is saved in a file, adds a regression
-   * test to paste.
+   * relevant events, and how to replay it. Unless the failure is saved in a file, adds an assertion
+   * to paste into a test.
    */
   readonly text: (palette?: Palette, saved?: SavedFile) => string
 }
@@ -147,15 +147,14 @@ function formatReplayHints(
       ? [token, placeholderFileName]
       : [token]
   const optionsText = bySeed ? `{ seeds: [${seed}, ${seed}] }` : `{ token: ${quote(token)} }`
-  const test = [
-    `  it(${quote(`${property}: regression test`)}, () => {`,
-    `    expect(scenario).toUphold(${isDeclared ? quote(property) : 'property'}, ${optionsText})`,
-    '  })',
-  ]
+  const assertion = `expect(myScenario).toUphold(${isDeclared ? quote(property) : 'myProperty'}, ${optionsText})`
   const replayHint = isDeclared
     ? formatReplayCommand(command, file)
     : `To see it again, event by event, add the property to the holds list of the scenario:\n  ${formatCommand('replay', ...command)}`
-  return [replayHint, `To keep it as a test:\n${test.join('\n')}`]
+  return [
+    replayHint,
+    `To keep it, add this line to a test, with the name of your scenario:\n  ${assertion}`,
+  ]
 }
 
 /** The file name shown for a scenario that has no file of its own. */

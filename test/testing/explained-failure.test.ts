@@ -33,7 +33,7 @@ it('a plan that is too long for a token is identified by its seed', { tags: 'slo
   const long = { ...failing, scenario: { ...lock, until: seconds(60) }, plan: seed, isOfSeed: true }
   const text = explainFailure(long, { budget: 0 }).text()
   expect(text).toContain('npx lightcone replay lock --seed 7\n')
-  expect(text).toContain("expect(scenario).toUphold('mutual exclusion', { seeds: [7, 7] })")
+  expect(text).toContain("expect(myScenario).toUphold('mutual exclusion', { seeds: [7, 7] })")
 })
 
 it('a long script is truncated to fit a screen, and a long trace keeps its last events', {
@@ -69,5 +69,5 @@ it('an undeclared property must be added for the command line, and is passed dir
   expect(text).toContain(
     'event by event, add the property to the holds list of the scenario:\n  npx lightcone replay lc1_',
   )
-  expect(text).toContain("expect(scenario).toUphold(property, { token: 'lc1_")
+  expect(text).toContain("expect(myScenario).toUphold(myProperty, { token: 'lc1_")
 })
