@@ -122,7 +122,8 @@ export class Viewer {
     this.steps = embedded.origin.told?.steps ?? []
     this.summarySteps = embedded.origin.told?.overview.steps ?? []
     this.hasSummary = this.summarySteps.length > 0
-    if (this.hasSummary) this.selectedSummaryStep.value = findOpeningStep(this.summarySteps)
+    if (this.hasSummary)
+      this.selectedSummaryStep.value = findOpeningStep(embedded.origin.told!.overview)
     this.panels = listPanels(embedded.live !== null, this.runs.original.recording)
     this.display.panel.value = this.panels[0]!
     this.showSummary()

@@ -262,7 +262,7 @@ test("clicking the diagram offers what-if changes, and the branch's differences 
   const banner = page.getByRole('region', { name: 'What-if branch' })
   expect(await banner.textContent()).toContain('What if n3 → n2 requestVote is lost?')
   expect(await banner.textContent()).toContain(
-    'Still election safety is violated, at 2.138928 s instead of 252.6 ms',
+    '“election safety” is still violated, at 2.138928 s instead of 252.6 ms',
   )
   await page.getByRole('button', { name: 'Undo' }).click()
   expect(await banner.count()).toBe(0)
@@ -547,12 +547,66 @@ test("the demo's marked step keeps its number, and a branch has one verdict and 
   await page.getByRole('button', { name: 'without' }).click()
   await page.getByRole('region', { name: 'What-if branch' }).waitFor()
   expect(await page.locator('.headline').count()).toBe(0)
+  expect(await page.locator('.steps h2').textContent()).toBe('Steps without your changes')
   await expect.poll(() => countOverflowing(page, '.track'), { timeout: 10_000 }).toBe(0)
   const names = await page
     .locator('.lane-names li, .track-name')
     .evaluateAll((all) => all.map((it) => it.getBoundingClientRect().toJSON()))
   names.sort((a, b) => a.top - b.top)
   expect(names.filter(({ top }, index) => top < names[index - 1]?.bottom)).toEqual([])
+  await page.close()
+})
+
+test('a stuck run opens on its fault, and has its numbers in order in the trace', async () => {
+  command.write(
+    'lost-job.ts',
+    `import { at, crash, defineNode, defineProgram, eventually, ms, scenario } from 'lightcone'
+    const queue = defineNode('queue', {
+      initial: () => ({ polls: 0, jobs: ['a'], isDone: false }),
+      on: {
+        take(state, _message, ctx) {
+          state.polls++
+          ctx.reply({ type: 'job', job: state.jobs.shift() ?? null })
+        },
+        finish: (state) => void (state.isDone = true),
+      },
+    })
+    const worker = defineProgram('worker', {
+      initial: () => ({}),
+      *run(_state, ctx) {
+        for (;;) {
+          const reply = yield* ctx.call('queue', { type: 'take' }, ms(100))
+          yield* ctx.sleep(ms(200))
+          if (reply?.job) ctx.send('queue', { type: 'finish' })
+        }
+      },
+    })
+    export default scenario({
+      title: 'A lost job',
+      nodes: { queue: queue(), worker: worker() },
+      faults: [at(ms(50), crash('worker', { lasts: ms(1) }))],
+      healAt: ms(500),
+      until: ms(2000),
+      holds: [eventually('done', queue, ([{ isDone }]) => isDone)],
+    })`,
+  )
+  const args = ['explain', 'lost-job.ts', '--seed', '1']
+  const { page } = await openReport(browser, command, args, { ...laptop, hash: '#' })
+  expect(await page.locator('[aria-current] .step-action').textContent()).toContain('crashes')
+  expect(await page.locator('.step-effect').first().textContent()).toContain('jobs: ["a"] → []')
+  await page.getByRole('button', { name: 'Show in the trace' }).click()
+  const listed = await page.locator('.steps .number:not(:empty)').allTextContents()
+  const drawn = await page
+    .locator('.step-markers g')
+    .evaluateAll((markers) =>
+      markers
+        .sort((a, b) => a.getBoundingClientRect().x - b.getBoundingClientRect().x)
+        .map(({ textContent }) => textContent),
+    )
+  for (const numbers of [listed.map(Number), drawn.map(Number)]) {
+    expect(numbers.length).toBeGreaterThan(8)
+    expect(numbers).toEqual(numbers.toSorted((a, b) => a - b))
+  }
   await page.close()
 })
 

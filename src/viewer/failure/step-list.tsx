@@ -11,7 +11,7 @@ const nextStepPeek = 56
 /** The steps that lead to the failure, as in the timeline of `lightcone explain`. */
 export function StepList(): JSX.Element | null {
   const viewer = useViewer()
-  const { currentStep, steps } = viewer
+  const { currentStep, steps, runs } = viewer
   const list = useRef<HTMLOListElement>(null)
   const current = currentStep.value
   useEffect(() => {
@@ -27,7 +27,7 @@ export function StepList(): JSX.Element | null {
   return (
     <nav class="steps" aria-label="Steps to the failure">
       <header>
-        <h2>Steps</h2>
+        <h2>{runs.branchRun.value === null ? 'Steps' : 'Steps without your changes'}</h2>
         <RunChoice />
       </header>
       <ol ref={list}>

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact'
 import { entryToX, type Scene } from '../diagram/scene.ts'
+import { findTraceStep } from '../model/summary-steps.ts'
 import { useViewer } from '../viewer-context.ts'
 
 /** The least distance between two markers on a lane, in pixels. */
@@ -7,12 +8,12 @@ const markerSpacing = 17
 
 /** Numbers the summary's steps in the diagram. Where markers collide, important steps win. */
 export function StepMarkers({ scene }: { scene: Scene }): JSX.Element | null {
-  const { runs, currentStep, steps, summaryIndexes } = useViewer()
+  const { runs, currentStep, steps, summarySteps, summaryIndexes } = useViewer()
   // The steps refer to one run only, usually the shrunk one.
   if (scene.run !== runs.explained) return null
-  const current = currentStep.value
-  const candidates = [...summaryIndexes.value.keys()].map((index) => {
-    const { entry, reasons } = steps[index]!
+  const current = summaryIndexes.value.get(currentStep.value ?? -1)
+  const candidates = summarySteps.map(({ event: entry }, index) => {
+    const reasons = steps[findTraceStep(steps, entry)]?.reasons ?? []
     const node = scene.run.timeline.entryNodes[entry]!
     const x = entryToX(scene, entry)
     const y = node < 0 ? scene.lanes.headroom + 6 : scene.lanes.y[node]! + 16
@@ -20,7 +21,7 @@ export function StepMarkers({ scene }: { scene: Scene }): JSX.Element | null {
   })
   const placed: typeof candidates = []
   const shown = candidates.filter(
-    ({ index }) => index === current || scene.focus?.[steps[index]!.entry] !== 0,
+    ({ index }) => index === current || scene.focus?.[summarySteps[index]!.event] !== 0,
   )
   for (const marker of shown.sort((a, b) => b.priority - a.priority))
     if (!placed.some(({ x, y }) => y === marker.y && Math.abs(x - marker.x) < markerSpacing))
@@ -34,7 +35,7 @@ export function StepMarkers({ scene }: { scene: Scene }): JSX.Element | null {
           transform={`translate(${x} ${y})`}
         >
           <circle r="8" />
-          <text y="3.5">{summaryIndexes.value.get(index)! + 1}</text>
+          <text y="3.5">{index + 1}</text>
         </g>
       ))}
     </g>

@@ -1,14 +1,18 @@
 // How the viewer presents the steps of a failure's summary, on its first screen and in the trace.
 
 import type { SummaryStep } from '../../explore/explain/summary/row.ts'
+import type { FailureSummary } from '../../explore/explain/summary/summary-text.ts'
 import type { FailureStep } from '../../explore/recording/report-origin.ts'
 import { formatMessageLabel } from '../../simulator/trace/message-text.ts'
 import type { Flight } from './flights.ts'
 
-/** Returns the index of the last marked step, or else of the last that is not incidental. */
-export function findOpeningStep(steps: readonly SummaryStep[]): number {
+/** Returns the index of the step that is selected at first. */
+export function findOpeningStep({ steps, isLiveness }: FailureSummary): number {
   const marked = steps.findLastIndex(({ departure }) => departure !== undefined)
   if (marked >= 0) return marked
+  // The last steps of a run that is stuck are only its retries and polls.
+  const fault = steps.findLastIndex(({ isFault }) => isFault)
+  if (isLiveness && fault >= 0) return fault
   const significant = steps.findLastIndex(({ isIncidental }) => !isIncidental)
   return significant >= 0 ? significant : steps.length - 1
 }
@@ -44,7 +48,7 @@ export function findTraceStep(steps: readonly FailureStep[], entry: number): num
 
 /**
  * Maps the indexes of the trace's steps to those of the same steps in the summary. One that stands
- * for several steps of the summary maps to the selected one, or else to the first.
+ * for several steps of the summary maps to the selected one, or else to the first at its time.
  */
 export function matchSummarySteps(
   steps: readonly FailureStep[],
@@ -52,9 +56,12 @@ export function matchSummarySteps(
   selected: number | null,
 ): Map<number, number> {
   const matches = new Map<number, number>()
-  for (const [index, { event }] of summary.entries()) {
+  for (const [index, { event, at }] of summary.entries()) {
     const inTrace = findTraceStep(steps, event)
-    if (inTrace >= 0 && (index === selected || !matches.has(inTrace))) matches.set(inTrace, index)
+    const step = steps[inTrace]
+    if (step === undefined) continue
+    const isSameStep = step.entry === event || step.at === at
+    if (index === selected || (isSameStep && !matches.has(inTrace))) matches.set(inTrace, index)
   }
   return matches
 }

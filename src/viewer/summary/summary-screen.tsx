@@ -28,10 +28,11 @@ export function SummaryScreen({
   // The screen opens with the failed assertion. Later, only the last step shows it: that step
   // throws, but may have begun elsewhere, as after a sleep.
   const isOpening = useRef(true)
-  isOpening.current &&= index === findOpeningStep(steps)
+  isOpening.current &&= index === findOpeningStep(overview)
   const isAtViolation =
     (isOpening.current || index === steps.length - 1) && step?.departure === undefined
-  const location = [isAtViolation ? overview : step, overview, ...steps.toReversed()].find(
+  const preferred = isAtViolation ? [overview, step] : [step, overview]
+  const location = [...preferred, ...steps.toReversed()].find(
     (each) => sources[each?.source ?? ''],
   )?.source
   const toggle = (clicked: number) => {

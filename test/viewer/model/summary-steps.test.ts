@@ -14,7 +14,20 @@ it.each([
   ['the last step that is not incidental', [{}, {}, { isIncidental: true }], 1],
   ['the last step if all are incidental', [{ isIncidental: true }, { isIncidental: true }], 1],
 ])('a summary opens on %s', (_name, steps, index) => {
-  expect(findOpeningStep(steps)).toBe(index)
+  expect(findOpeningStep({ steps })).toBe(index)
+})
+
+it('only a liveness failure opens on its last fault, if it has one', () => {
+  const steps = [{ isFault: true }, { isFault: true }, {}]
+  expect(findOpeningStep({ steps, isLiveness: true })).toBe(1)
+  expect(findOpeningStep({ steps })).toBe(2)
+  expect(findOpeningStep({ steps: [{}, {}], isLiveness: true })).toBe(1)
+})
+
+it('a repeated step of the trace does not take the number of a later repetition', () => {
+  const trace = [{ entry: 2, at: 10, events: [2, 3, 5] }]
+  expect([...matchSummarySteps(trace, [{ event: 5, at: 20 }], null)]).toEqual([])
+  expect([...matchSummarySteps(trace, [{ event: 3, at: 10 }], null)]).toEqual([[0, 0]])
 })
 
 it("a step of the trace that stands for several of the summary has the selected one's number", () => {
@@ -27,12 +40,13 @@ it("a step of the trace that stands for several of the summary has the selected 
   expect([...matchSummarySteps(trace, summary, 2)]).toEqual([[1, 2]])
 })
 
-it("the list and the diagram show a long change rather than a timestamp, and a timeout's output", () => {
+it('the list and the diagram hide no long change or output behind a timestamp or a counter', () => {
   const worker = defineNode('worker', {
-    initial: () => ({ renewedAt: 0, owned: {}, isDone: false }),
+    initial: () => ({ steps: 0, renewedAt: 0, owned: {}, isDone: false }),
     boot: (_state, ctx) => ctx.after(ms(1), 'balance'),
     timeout: {
-      balance(_state, ctx) {
+      balance(state, ctx) {
+        state.steps++
         ctx.output({ type: 'balances' })
         ctx.broadcast({ type: 'grant' })
       },
@@ -42,6 +56,7 @@ it("the list and the diagram show a long change rather than a timestamp, and a t
     },
     on: {
       grant(state, _message, ctx) {
+        state.steps++
         state.renewedAt = ctx.steadyNow
         state.owned.shard = { epoch: 1, offset: null, isDraining: false }
         ctx.after(ms(1), 'work')
@@ -56,6 +71,6 @@ it("the list and the diagram show a long change rather than a timestamp, and a t
   const notes = createSummaryDiagram(overview.steps, [], []).notes.map(({ label }) => label)
   for (const texts of [notes, titles.flatMap(({ action, effects }) => [action, ...effects])]) {
     expect(texts.join()).toContain('owned.shard = {epoch: 1, offset: null, isDraining: false}')
-    expect(texts.join()).toContain('timeout balance: outputs balances')
+    expect(texts.join()).toContain('timeout balance: steps: 0 → 1; outputs balances')
   }
 })

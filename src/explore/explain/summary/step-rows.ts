@@ -5,6 +5,7 @@ import type { Analysis } from '../analysis.ts'
 import { truncateLine } from '../event-text.ts'
 import { type Line, listDistinctRecipients } from '../timeline/lines.ts'
 import { findDistance } from '../timeline/relevance.ts'
+import { isIncrement } from '../timeline/state-text.ts'
 import { formatLine, formatTrigger, listLocalEffects } from '../timeline/step-text.ts'
 import { isFaulty, isIdleTimer, type Step } from '../timeline/steps.ts'
 import type { TextContext } from '../timeline/text-context.ts'
@@ -62,12 +63,14 @@ export function listArrows({ event: { index, at, node, kind }, origin, content }
 /** Formats the most important thing that a step did at its node; empty if there is none. */
 export function formatMainEffect(step: Step, context: TextContext): string {
   if (step.changesRole) return `becomes ${step.role}`
-  const [effect = ''] = listLocalEffects(step, {
+  const effects = listLocalEffects(step, {
     ...context,
     changesMax: 1,
     valueLength: labelLength,
   })
-  return truncateLine(effect, 2 * labelLength)
+  // A counter alone must not hide an output, or the result of an operation.
+  const onlyCounts = step.changes.length > 0 && step.changes.every(isIncrement)
+  return truncateLine(effects.slice(0, onlyCounts ? 2 : 1).join('; '), 2 * labelLength)
 }
 
 function formatLabel(step: Step, context: TextContext): string {

@@ -27,6 +27,8 @@ export interface FailureSummary {
   readonly ending: readonly string[]
   /** Set if `ending` gives the fields that the property read. @internal */
   readonly hasPropertyReads?: boolean
+  /** Set if a liveness property failed, so that no step is the violation. @internal */
+  readonly isLiveness?: boolean
 }
 
 /** Formats a summary in lines of 120 columns. `!` marks a fault or what it hit, `◆` a departure. */

@@ -99,6 +99,7 @@ export function createSummary(
     steps: formatRows(selection.rows, analysis, detail, { ...style, isNumbered }),
     ending: ending.map((sentence) => truncateLine(sentence, sentenceLength)),
     ...(reads.length > 0 && { hasPropertyReads: true }),
+    ...(analysis.findings.isLiveness && { isLiveness: true }),
   }
   return { summary, selection }
 }

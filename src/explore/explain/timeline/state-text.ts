@@ -24,7 +24,7 @@ const fewReads = 2
  * Formats a step's changes, and names a record once for all of its changed fields:
  * `term: 1 → 2, slots.7 {ballot: 5 → 8, value = "a"}`. Of too many, it keeps those with a value that
  * the failure names, then those of its subject, those that the property reads, and the outermost.
- * Other timestamps come last.
+ * Other timestamps come last, and so do counters if there is room for only one change.
  */
 export function formatChanges(step: Step, context: TextContext): string {
   const changes = omitFormerVariants(step.changes)
@@ -33,8 +33,9 @@ export function formatChanges(step: Step, context: TextContext): string {
     if (involvesAny(change, findings.values)) return -2
     if (change.path.some((key) => key === findings.subject?.value)) return -1
     if (isWatched(formatPath(change.path))) return 0
-    return isClockReading(change.after, step, context)
-      ? Number.MAX_SAFE_INTEGER
+    if (isClockReading(change.after, step, context)) return Number.MAX_SAFE_INTEGER
+    return changesMax === 1 && isIncrement(change)
+      ? Number.MAX_SAFE_INTEGER - 1
       : change.path.length
   }
   const chosen = new Set(sortBy(changes, rank).slice(0, changesMax))
@@ -55,6 +56,10 @@ export function formatChanges(step: Step, context: TextContext): string {
   })
   if (chosen.size < changes.length) texts.push(`… ${changes.length - chosen.size} more`)
   return texts.join(', ')
+}
+
+export function isIncrement({ before, after }: Change): boolean {
+  return typeof before === 'number' && after === before + 1
 }
 
 /** A record whose `type` changes is another variant of a union, so the old fields go without saying. */

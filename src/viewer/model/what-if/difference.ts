@@ -39,16 +39,18 @@ function compareViolations({ recording }: ShownRun, baseline: ShownRun): string[
       previous === undefined ? 'Nothing is violated either.' : 'Nothing is violated any more.',
     ]
   const headline = current.message.split('\n')[0]!.replace(/\.$/, '')
-  const violated = `${current.property} is violated`
+  const violated = `“${current.property}” is violated`
   if (previous === undefined) return [`Now ${violated}, at ${formatTime(current.at)}: ${headline}.`]
   if (current.property !== previous.property)
     return [
-      `Instead of ${previous.property}, ${violated}, at ${formatTime(current.at)}: ${headline}.`,
+      `Instead of “${previous.property}”, ${violated}, at ${formatTime(current.at)}: ${headline}.`,
     ]
   if (current.at === previous.at && current.message === previous.message)
     return [`As before, ${violated} in the same way.`]
   const instead = current.at === previous.at ? '' : ` instead of ${formatTime(previous.at)}`
-  return [`Still ${violated}, at ${formatTime(current.at)}${instead}: ${headline}.`]
+  return [
+    `“${current.property}” is still violated, at ${formatTime(current.at)}${instead}: ${headline}.`,
+  ]
 }
 
 /** Compares the first leader after the divergence or, if there is none, the final roles. */

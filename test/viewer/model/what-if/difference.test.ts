@@ -48,7 +48,7 @@ it('reports that a property now holds, and the change of leader', { tags: 'slow'
 it("reports a new violation and, without a leader, the nodes' final roles", () => {
   const [violated, ends, ...more] = differenceAfter(commitWorld, crash('alice', 1), 1)
   expect(violated).toMatch(
-    /^Now non-blocking is violated, at 200 ms: no decision within 30 ms: carol is/,
+    /^Now “non-blocking” is violated, at 200 ms: no decision within 30 ms: carol is/,
   )
   expect(ends).toBe(
     'In the end alice is idle instead of commit, bob is uncertain instead of commit, and 1 more.',
