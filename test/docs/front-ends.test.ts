@@ -1,4 +1,4 @@
-// Tests each cell of the table of front ends and their runs in docs/tests.md.
+// Tests each cell of the table of front ends and their runs in docs/combinations.md.
 
 import { readFileSync } from 'node:fs'
 import * as fc from 'fast-check'
@@ -71,7 +71,7 @@ const frontEnds: Record<string, FrontEnd> = {
 }
 
 const [header, _rule, ...rows] = /^\| Front end \| Systematic.*?\n\n/ms
-  .exec(readFileSync('docs/tests.md', 'utf8'))![0]
+  .exec(readFileSync('docs/combinations.md', 'utf8'))![0]
   .trim()
   .split('\n')
   .map((line) => line.slice(2, -2).split(' | '))
