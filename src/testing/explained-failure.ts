@@ -153,7 +153,7 @@ function formatReplayHints(
     : `To see it again, event by event, add the property to the holds list of the scenario:\n  ${formatCommand('replay', ...command)}`
   return [
     replayHint,
-    `To keep it, add this line to a test, with the name of your scenario:\n  ${assertion}`,
+    `To keep it, add this line to a test, with your own variable names:\n  ${assertion}`,
   ]
 }
 

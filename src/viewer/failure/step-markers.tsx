@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { entryToX, type Scene } from '../diagram/scene.ts'
-import { findTraceStep } from '../model/summary-steps.ts'
+import { findSummaryStep, findTraceStep } from '../model/summary-steps.ts'
 import { useViewer } from '../viewer-context.ts'
 
 /** The least distance between two markers on a lane, in pixels. */
@@ -8,11 +8,13 @@ const markerSpacing = 17
 
 /** Numbers the summary's steps in the diagram. Where markers collide, important steps win. */
 export function StepMarkers({ scene }: { scene: Scene }): JSX.Element | null {
-  const { runs, currentStep, steps, summarySteps, summaryIndexes } = useViewer()
+  const { runs, cursor, steps, summarySteps, selectedSummaryStep } = useViewer()
   // The steps refer to one run only, usually the shrunk one.
   if (scene.run !== runs.explained) return null
-  const current = summaryIndexes.value.get(currentStep.value ?? -1)
-  const candidates = summarySteps.map(({ event: entry }, index) => {
+  const current = findSummaryStep(summarySteps, cursor.value, selectedSummaryStep.value)
+  const candidates = summarySteps.flatMap(({ kind, event: entry, at }, index) => {
+    // A notice, such as the expiry of a key, has no event of its own, and names an earlier one.
+    if (kind === 'step' && scene.run.timeline.times[entry] !== at) return []
     const reasons = steps[findTraceStep(steps, entry)]?.reasons ?? []
     const node = scene.run.timeline.entryNodes[entry]!
     const x = entryToX(scene, entry)

@@ -10,8 +10,8 @@ import type { Flight } from './flights.ts'
 export function findOpeningStep({ steps, isLiveness }: FailureSummary): number {
   const marked = steps.findLastIndex(({ departure }) => departure !== undefined)
   if (marked >= 0) return marked
-  // The last steps of a run that is stuck are only its retries and polls.
-  const fault = steps.findLastIndex(({ isFault }) => isFault)
+  // The last steps of a run that is stuck are only its retries and polls, which faults may hit too.
+  const fault = steps.findIndex(({ isFault }) => isFault)
   if (isLiveness && fault >= 0) return fault
   const significant = steps.findLastIndex(({ isIncidental }) => !isIncidental)
   return significant >= 0 ? significant : steps.length - 1
@@ -38,6 +38,16 @@ export function formatTitle(
     action: `${route}: ${formatMessageLabel(flight.message)}`,
     effects: effect === '' ? [] : [effect],
   }
+}
+
+/** Returns the index of the summary's step at an entry, or -1. Of several, the selected one wins. */
+export function findSummaryStep(
+  summary: readonly SummaryStep[],
+  entry: number,
+  selected: number | null,
+): number {
+  if (selected !== null && summary[selected]?.event === entry) return selected
+  return summary.findIndex(({ event }) => event === entry)
 }
 
 /** Returns the index of the trace's step that has an entry of the event log, or -1. */

@@ -5,6 +5,7 @@ import { liveScenario } from '../../../src/explore/recording/live-scenario.ts'
 import { createShownRun } from '../../../src/viewer/model/shown-run.ts'
 import {
   findOpeningStep,
+  findSummaryStep,
   formatTitle,
   matchSummarySteps,
 } from '../../../src/viewer/model/summary-steps.ts'
@@ -17,11 +18,17 @@ it.each([
   expect(findOpeningStep({ steps })).toBe(index)
 })
 
-it('only a liveness failure opens on its last fault, if it has one', () => {
-  const steps = [{ isFault: true }, { isFault: true }, {}]
+it('only a liveness failure opens on its first fault, if it has one', () => {
+  const steps = [{}, { isFault: true }, { isFault: true }]
   expect(findOpeningStep({ steps, isLiveness: true })).toBe(1)
   expect(findOpeningStep({ steps })).toBe(2)
   expect(findOpeningStep({ steps: [{}, {}], isLiveness: true })).toBe(1)
+})
+
+it('the step at the cursor is the selected one only if it has that event', () => {
+  const summary = [{ event: 2 }, { event: 5 }, { event: 5 }]
+  expect([2, 3, 5].map((entry) => findSummaryStep(summary, entry, 2))).toEqual([0, -1, 2])
+  expect(findSummaryStep(summary, 5, null)).toBe(1)
 })
 
 it('a repeated step of the trace does not take the number of a later repetition', () => {
