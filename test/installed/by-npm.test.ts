@@ -128,7 +128,8 @@ describe('installed from its tarball with the latest dependencies', () => {
     consumer.run('npm', 'install', ...nodes)
     // On an older Node, npm installs an older vitest.
     consumer.useNode(getBinFolder('24'))
-    consumer.run('npm', 'install', tarball, 'vitest', 'fast-check', '@types/node')
+    const packages = ['vitest', '@vitest/coverage-v8', 'fast-check', '@types/node']
+    consumer.run('npm', 'install', tarball, ...packages)
   })
 
   it('has its command and its modules', () => expectCommandAndImport(consumer))
@@ -143,7 +144,7 @@ describe('installed from its tarball with the latest dependencies', () => {
     const root = copyRepository()
     mkdirSync(join(root, 'node_modules'))
     for (const name of readdirSync('node_modules').filter((it) => !it.startsWith('.'))) {
-      const owner = name === 'vitest' ? consumer.folder : '.'
+      const owner = ['vitest', '@vitest'].includes(name) ? consumer.folder : '.'
       symlinkSync(resolve(owner, 'node_modules', name), join(root, 'node_modules', name))
     }
     const args = ['node_modules/vitest/vitest.mjs', 'run', 'test/inline', 'test/entries/inline']
