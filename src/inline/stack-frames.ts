@@ -1,9 +1,11 @@
 // Finds the user's own frames in stack traces.
 
-import { findSourceLocation, findUserFrames } from '../simulator/kernel/stack-frames.ts'
+import {
+  deepStackLimit,
+  findSourceLocation,
+  findUserFrames,
+} from '../simulator/kernel/stack-frames.ts'
 
-/** Async callers follow the engine's frames in a stack trace, beyond the default limit of 10. */
-export const deepStackLimit = 100
 /** For polling loops, in which a deep stack trace costs far more than an iteration. */
 const shallowStackLimit = 14
 

@@ -9,8 +9,10 @@ import dns from 'node:dns'
 import { captureFrames } from '../../corpus/caller.ts'
 import { realWorldAdvice } from '../run/incarnation.ts'
 import { ignoreLeaks } from '../run/ownership.ts'
-import { deepStackLimit } from '../stack-frames.ts'
 import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
+
+/** A module loader that is further down the stack than this does not excuse real I/O. */
+const toolingFramesMax = 100
 
 /** Lists the names of a module's functions, without its classes. Reads no lazy getters. */
 export function listFunctions(module: object): string[] {
@@ -32,7 +34,7 @@ function refuseCalls(owner: object, prefix: string, names = listFunctions(owner)
 /** Whether `require` is loading a module, or the test runner is formatting a stack trace. */
 export function isCalledByTooling(): boolean {
   // Raw frames, because the test runner's formatter may itself read files.
-  return captureFrames(deepStackLimit, isCalledByTooling).some((frame) =>
+  return captureFrames(toolingFramesMax, isCalledByTooling).some((frame) =>
     /^node:internal\/modules\/|[\\/]vite[\\/].*module-runner|[\\/]jest-runtime[\\/]/.test(
       frame.getFileName() ?? '',
     ),

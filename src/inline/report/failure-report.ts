@@ -24,7 +24,7 @@ import { equal } from '../../simulator/data/equal.ts'
 import { applyLevels, formatDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { pluralize } from '../../simulator/kernel/number-format.ts'
-import { parseFrames } from '../../simulator/kernel/stack-frames.ts'
+import { deepStackLimit, parseFrames } from '../../simulator/kernel/stack-frames.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
@@ -41,7 +41,7 @@ import { jestFile } from '../jest/jest-state.ts'
 import { describeFailingFaults, type FailingTrial } from '../known/failing-faults.ts'
 import { type OutputLine, terminationName } from '../run/run-state.ts'
 import { testNodeName } from '../run/test-run.ts'
-import { deepStackLimit, listUserAndPackageFrames } from '../stack-frames.ts'
+import { listUserAndPackageFrames } from '../stack-frames.ts'
 import type { FailureFiles } from './failure-files.ts'
 import { describeLongerWait } from './longer-wait.ts'
 import {
@@ -50,6 +50,9 @@ import {
   listPendingAwaits,
   trackAwaits,
 } from './pending-awaits.ts'
+
+/** A stack overflow has far more. */
+const printedFramesMax = 100
 
 const wholeOutputLinesMax = 500
 const repetitionsMax = 5
@@ -217,7 +220,7 @@ function createError(
   const frames =
     property === terminationName
       ? listPendingAwaits(state).map(({ frame }) => frame)
-      : listUserAndPackageFrames(error)
+      : listUserAndPackageFrames(error).slice(0, printedFramesMax)
   const { failingTrials } = failure
   const faultList =
     (failingTrials !== undefined || state.knownFailures.size > 0) &&

@@ -5,15 +5,17 @@
 
 import { captureFrames } from '../../corpus/caller.ts'
 import { formatCount } from '../../simulator/kernel/number-format.ts'
-import { findUserFrames, type StackFrame } from '../../simulator/kernel/stack-frames.ts'
+import {
+  deepStackLimit,
+  findUserFrames,
+  type StackFrame,
+} from '../../simulator/kernel/stack-frames.ts'
 import type { NodeEnvironment } from '../../simulator/node/node-environment.ts'
 import { defaultContinuations } from '../../simulator/simulation/loop/real-code-loops.ts'
 import type { SimulatedEnvironment } from '../../simulator/simulation/loop/simulated-environment.ts'
 
 /** So many continuations before the limit are sampled, which covers most loops several times. */
 const sampledContinuations = 300
-/** In an async node, the awaiting callers follow all of the engine's frames. */
-const sampledFramesMax = 100
 
 /** An event costs as much as many continuations, above all in a recorded run. */
 const continuationsPerWakeUp = 10
@@ -81,7 +83,7 @@ export class ContinuationCounter {
 }
 
 function addSample(samples: Map<string, StackFrame[]>): void {
-  const sites = captureFrames(sampledFramesMax, addSample)
+  const sites = captureFrames(deepStackLimit, addSample)
   const positions = sites.map((site) => site.getPosition()).join()
   // Formatting costs far more, because it applies source maps.
   if (samples.has(positions)) return

@@ -18,6 +18,12 @@ export interface StackFrame {
   readonly location: string
 }
 
+/**
+ * Async callers follow all of lightcone's own frames, which number over 100 during shrinking. They
+ * may be an error's only place in the user's code, so a trace without them looks like another bug.
+ */
+export const deepStackLimit = 1_000
+
 /** While a program runs, the formatter that maps its frames, whatever the program has installed. */
 export const programStacks: { formatter: ((error: Error, sites: never) => string) | null } = {
   formatter: null,

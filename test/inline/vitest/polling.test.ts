@@ -1,5 +1,7 @@
+import { ms, serviceFaults } from 'lightcone'
+import { simulated } from 'lightcone/inline'
 import { describe, expect, it, vi } from 'vitest'
-import { listWarnings, runOnce } from '../run-once.ts'
+import { catchFailure, listWarnings, runOnce } from '../run-once.ts'
 
 type Poll = (read: () => number, options: { timeout: number; interval: number }) => Promise<unknown>
 
@@ -27,6 +29,21 @@ describe.each<[string, Poll, RegExp]>([
       expect(poll(() => 0, { timeout: 20, interval: 10 })).rejects.toThrow(message)
     await timeOut()
     await runOnce(timeOut)
+  })
+
+  it('has its failure in a systematic run shrunk and located', { tags: 'slow' }, async () => {
+    const options = { seeds: 2, corpus: false, faults: [serviceFaults({ kinds: ['drop'] })] }
+    const failure = await catchFailure(
+      simulated(options, async (sim) => {
+        let count = 0
+        sim.node('store', (node) => node.onMessage(() => ++count))
+        await sim.call('store', { type: 'add' }, ms(100)).catch(() => {})
+        await poll(() => count, { timeout: 20, interval: 10 })
+      }),
+    )
+    expect(failure.message).toContain('A systematic run with 1 fault fails.')
+    expect(failure.message).toMatch(/every message takes \d+ ms/)
+    expect(failure.message).toMatch(/^✗ .*polling\.test\.ts:\d+/m)
   })
 })
 
