@@ -96,7 +96,7 @@ export class EffectTracker {
     // The newest entries are the last, and the most likely to change.
     for (let index = length - 1; index >= first && spent < budget; index--) {
       const key = keys === null ? index : keys[index]
-      const entry = isMap ? value.get(key) : Reflect.get(elements ?? value, key)
+      const entry = elements ? elements[index] : isMap ? value.get(key) : value[key as keyof object]
       const child = this.getChild(field, key)
       if (child === field.entries) field.hash = combine(field.hash, hashPrimitive(key))
       spent += this.inspect(entry, child, (budget - spent) * partShare)
