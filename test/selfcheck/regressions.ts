@@ -1,6 +1,6 @@
 import type { ScenarioCase } from './scenario-cases.ts'
 
-/** Cases that have shown a fault of lightcone, by the fact that they test. */
+/** Cases that have shown a fault of lightcone or of the self-check, by the fact that they test. */
 export const regressions: Readonly<Record<string, ScenarioCase>> = {
   'an expected violation turns off no search in silence': {
     protocol: 'transfer',
@@ -50,5 +50,19 @@ export const regressions: Readonly<Record<string, ScenarioCase>> = {
     faults: ['rareLoss'],
     features: [],
     stages: ['explain', 'save'],
+  },
+  'the idle timeouts of two nodes share a row': {
+    protocol: 'lease',
+    depth: 1,
+    faults: ['lateMessages'],
+    features: [],
+    stages: ['explain'],
+  },
+  'a saved failure passes the fix although an early seed is vacuous': {
+    protocol: 'register',
+    depth: 1,
+    faults: ['chaos', 'triggeredCrash'],
+    features: ['withoutHealAt'],
+    stages: ['save'],
   },
 }

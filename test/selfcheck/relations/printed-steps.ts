@@ -83,10 +83,17 @@ function countRepetitions({ text }: PrintedStep): number {
   return Number(/(\d+) (?:times|idle timeouts)/.exec(text)?.[1] ?? 1)
 }
 
+/** A row for the timeouts of several timers names or counts its nodes only in its text. */
+function isAtNode(step: PrintedStep, node: string | null): boolean {
+  if (step.node !== null || !step.text.includes('idle timeouts')) return step.node === node
+  const [firstNode] = /(?<=\) at )[^,;]+/.exec(step.text) ?? ['']
+  return firstNode === node || /^\d+ nodes$/.test(firstNode)
+}
+
 function* checkEvent(step: PrintedStep, steps: readonly PrintedStep[], journal: Journal): Alarms {
   const detail = step.text
   const { at, node, peer, kind, cause } = journal.at(step.event)!
-  if (at !== step.at || node !== step.node)
+  if (at !== step.at || !isAtNode(step, node))
     yield { name: 'a printed step is not in the run', detail }
   const similar = [...journal].slice(step.event).filter((event) => event.kind === kind)
   if (similar.length < countRepetitions(step))

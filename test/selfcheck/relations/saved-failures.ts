@@ -1,5 +1,6 @@
 // Relation 5: a saved failure fails the bug, also after a harmless edit, and passes the fix.
 
+import type { Scenario } from 'lightcone'
 import { readCorpus } from '../../../src/corpus/corpus.ts'
 import { replaySaved } from '../../../src/corpus/replay-saved.ts'
 import { encodeToken } from '../../../src/explore/replay/token.ts'
@@ -27,7 +28,7 @@ export function* checkSavedFailure(specification: Specification): Alarms {
   const { path, failure } = saved
   if (replaySaved(bug, saved).outcome !== 'reproduced')
     yield { name: 'a saved failure gives another run', detail: found.message() }
-  const seed = [1, 2, 3].find((it) => runProperty(bug, { seed: it }).verdict === 'passed') ?? 1
+  const seed = findNeutralSeed(bug, fix)
   const replays = {
     file: { replay: path },
     token: { token: encodeToken(failure) },
@@ -47,4 +48,15 @@ export function* checkSavedFailure(specification: Specification): Alarms {
   )
   if (outcome === 'passes' && stale === undefined)
     yield { name: 'a saved failure passes the edited bug without a note', detail: found.message() }
+}
+
+/**
+ * Finds a seed that leaves the verdict to the saved failure. It exercises the property of the fix,
+ * because a vacuous test fails, and if possible it passes the bug.
+ */
+function findNeutralSeed(bug: Scenario, fix: Scenario): number {
+  const seeds = Array.from({ length: seedCount }, (_, index) => index + 1).filter(
+    (seed) => runProperty(fix, { seed }).properties[0]!.exercised > 0,
+  )
+  return seeds.find((seed) => runProperty(bug, { seed }).verdict === 'passed') ?? seeds[0] ?? 1
 }
