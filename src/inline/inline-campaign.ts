@@ -93,7 +93,7 @@ export class InlineCampaign {
   private readonly outerProperty: OuterProperty | undefined
   private readonly campaign: Campaign
   private readonly limits: CampaignLimits
-  private readonly deferred = new DeferredFailures()
+  private readonly deferred = new DeferredFailures(({ plan }) => this.execute({ plan }))
   /** The run of each seed, without its trace. */
   private readonly runs: Run[] = []
   private progress: TestProgress | undefined

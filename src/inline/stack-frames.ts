@@ -23,6 +23,17 @@ export function captureStack(isShallow = false): CapturedStack {
   return captured
 }
 
+/** Within `body`, the stack trace of an error reaches its async callers. */
+export function withDeepStacks<Result>(body: () => Result): Result {
+  const { stackTraceLimit } = Error
+  Error.stackTraceLimit = deepStackLimit
+  try {
+    return body()
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit
+  }
+}
+
 /** A loop captures the same stack again and again. */
 let lastParsed = { stack: '', frames: [] as readonly string[] }
 

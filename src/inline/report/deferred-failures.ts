@@ -1,28 +1,37 @@
 import { getOrCreate } from '../../simulator/data/collections.ts'
+import { listOwnFrames } from '../../simulator/kernel/error-origin.ts'
 import { getErrorMessage } from '../../simulator/kernel/errors.ts'
 import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import type { FailingTrial } from '../known/failing-faults.ts'
+import { withDeepStacks } from '../stack-frames.ts'
 
 /** The distinct failures of a test with the option `keepGoing`, which are reported when it ends. */
 export class DeferredFailures {
   private readonly byIdentity = new Map<string, { count: number; report(): Error }>()
   private readonly failingTrials = new Map<string, FailingTrial[]>()
+  private readonly identities = new WeakMap<Run, string>()
+  private readonly repeat: (run: Run) => Run
+
+  constructor(repeat: (run: Run) => Run) {
+    this.repeat = repeat
+  }
 
   /** Returns the growing list of the systematic runs that fail like this run. */
   getFailingTrials(run: Run): FailingTrial[] {
-    return getOrCreate(this.failingTrials, identifyRun(run), () => [])
+    return getOrCreate(this.failingTrials, this.identify(run), () => [])
   }
 
   has(run: Run): boolean {
-    return this.byIdentity.has(identifyRun(run))
+    return this.byIdentity.size > 0 && this.byIdentity.has(this.identify(run))
   }
 
   /** @param announce Is called for the first run of each failure, and returns its `report`. */
   add(run: Run, announce: () => () => Error): void {
-    const known = this.byIdentity.get(identifyRun(run))
-    if (known === undefined) this.byIdentity.set(identifyRun(run), { count: 1, report: announce() })
+    const known = this.byIdentity.get(this.identify(run))
+    if (known === undefined)
+      this.byIdentity.set(this.identify(run), { count: 1, report: announce() })
     else known.count++
   }
 
@@ -41,8 +50,15 @@ export class DeferredFailures {
     })
     throw new AggregateError(errors, [`${errors.length} distinct failures:`, ...lines].join('\n'))
   }
-}
 
-function identifyRun({ violations }: Run): string {
-  return identifyFailure(violations[0]!)
+  /** An error is identified by its place in the user's code, which a short stack trace may lack. */
+  private identify(run: Run): string {
+    const violation = run.violations[0]!
+    if (violation.stack === undefined || listOwnFrames(violation).length > 0)
+      return identifyFailure(violation)
+    return getOrCreate(this.identities, run, () => {
+      const repeated = withDeepStacks(() => this.repeat(run))
+      return identifyFailure(repeated.violations[0] ?? violation)
+    })
+  }
 }

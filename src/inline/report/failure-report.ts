@@ -24,7 +24,7 @@ import { equal } from '../../simulator/data/equal.ts'
 import { applyLevels, formatDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { pluralize } from '../../simulator/kernel/number-format.ts'
-import { deepStackLimit, parseFrames } from '../../simulator/kernel/stack-frames.ts'
+import { parseFrames } from '../../simulator/kernel/stack-frames.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
@@ -41,7 +41,7 @@ import { jestFile } from '../jest/jest-state.ts'
 import { describeFailingFaults, type FailingTrial } from '../known/failing-faults.ts'
 import { type OutputLine, terminationName } from '../run/run-state.ts'
 import { testNodeName } from '../run/test-run.ts'
-import { listUserAndPackageFrames } from '../stack-frames.ts'
+import { listUserAndPackageFrames, withDeepStacks } from '../stack-frames.ts'
 import type { FailureFiles } from './failure-files.ts'
 import { describeLongerWait } from './longer-wait.ts'
 import {
@@ -51,7 +51,7 @@ import {
   trackAwaits,
 } from './pending-awaits.ts'
 
-/** A stack overflow has far more. */
+/** Keeps the report of a stack overflow short. */
 const printedFramesMax = 100
 
 const wholeOutputLinesMax = 500
@@ -103,18 +103,15 @@ function withDiagnosticRuns<Result>(
   { violations }: Run,
   body: () => Result,
 ): Result {
-  const { stackTraceLimit } = Error
   const { isDiagnostic, exposesValues, keepsOutput, requiredAwaits } = inline
-  Error.stackTraceLimit = deepStackLimit
   inline.isDiagnostic = true
   inline.exposesValues = true
   const stopTracking = violations[0]!.property === terminationName ? trackAwaits() : null
   try {
-    return body()
+    return withDeepStacks(body)
   } finally {
     stopTracking?.()
     Object.assign(inline, { isDiagnostic, exposesValues, keepsOutput, requiredAwaits })
-    Error.stackTraceLimit = stackTraceLimit
   }
 }
 

@@ -29,7 +29,7 @@ export function describeErrorOrigin(error: unknown): string {
 }
 
 /** Returns the frames of the user's code, without those of packages. */
-function listOwnFrames({ stack, message }: Error): StackFrame[] {
+export function listOwnFrames({ stack, message }: Pick<Error, 'stack' | 'message'>): StackFrame[] {
   // The message may quote another stack.
   const text = typeof stack === 'string' ? stack.replace(message, '') : ''
   return findUserFrames(text).filter(({ path }) => !path.includes('/node_modules/'))

@@ -19,8 +19,8 @@ export interface StackFrame {
 }
 
 /**
- * Async callers follow all of lightcone's own frames, which number over 100 during shrinking. They
- * may be an error's only place in the user's code, so a trace without them looks like another bug.
+ * Async callers follow all of lightcone's own frames, which number over 100 during shrinking. Such
+ * a caller may be an error's only frame in the user's code, and that frame identifies the bug.
  */
 export const deepStackLimit = 1_000
 

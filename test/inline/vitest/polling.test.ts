@@ -47,6 +47,17 @@ describe.each<[string, Poll, RegExp]>([
   })
 })
 
+it('keepGoing tells equal errors of two polls apart', { tags: 'slow' }, async () => {
+  const options = { timeout: 20, interval: 10 }
+  const failure = await catchFailure(
+    simulated({ seeds: 8, corpus: false, keepGoing: true }, async () => {
+      if (Math.random() < 0.5) await expect.poll(() => 0, options).toBe(1)
+      else await expect.poll(() => 0, options).toBe(1)
+    }),
+  )
+  expect(failure.message).toMatch(/^2 distinct failures/)
+})
+
 it("an unawaited poll of the context's expect fails the test", { tags: 'slow' }, async ({
   expect,
 }) => {
