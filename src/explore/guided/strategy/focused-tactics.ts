@@ -31,6 +31,26 @@ export function drawFailovers(drawer: TacticDrawer): Tactics {
   }
 }
 
+/**
+ * Cuts off the probable leader at intervals, and pauses while clients are stalled. A failover that
+ * a step triggers may instead interrupt an election, before any client has found the leader.
+ */
+export function drawTimedFailovers(drawer: TacticDrawer): Tactics {
+  const outages = drawer.drawOutages(true)
+  const timedOutages: NemesisStrategy = {
+    ...outages,
+    // Without signals, `idleMax` triggers each fault.
+    steps: { ...outages.steps, signals: [] },
+    kinds: ['split'],
+    targets: ['busiest'],
+    delayMax: 0,
+    cooldown: 8 * drawer.timeScale,
+    faultsWithoutProgressMax: 1,
+    lastMessages: ['arrive'],
+  }
+  return { nemeses: [timedOutages] }
+}
+
 /** Cuts off one server after another, and delivers messages from earlier terms and requests. */
 export function drawStaleMessages(drawer: TacticDrawer): Tactics {
   return { nemeses: [drawIsolations(drawer)], staleMessages: drawer.drawStaleMessages() }

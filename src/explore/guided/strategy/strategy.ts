@@ -24,6 +24,7 @@ import {
   drawRestartsAtFailovers,
   drawRestartsDuringDelays,
   drawStaleMessages,
+  drawTimedFailovers,
   outageKinds,
 } from './focused-tactics.ts'
 import { TacticDrawer, type Tactics } from './tactic-drawer.ts'
@@ -51,9 +52,11 @@ interface Phase extends Tactics {
 /** Draws the tactics for a whole run; `mixed` draws them again for each phase. */
 export type StrategyKind = ((drawer: TacticDrawer) => Tactics) | 'mixed'
 
+const largeClusterSize = 5
+
 /**
  * Lists the kinds of strategy that can act on the scenario, in the order of their turns.
- * @param isSuite A suite has too few guided runs to spare turns for held messages.
+ * @param isSuite A suite has too few guided runs for held messages and timed failovers.
  */
 export function listTurns(
   allowedFaults: AllowedFaults,
@@ -61,7 +64,8 @@ export function listTurns(
   isSuite = false,
 ): StrategyKind[] {
   const crashes = allowedFaults.allows('crash')
-  const isCluster = allowedFaults.context.nodes.length > 1
+  const { nodes, clients = [] } = allowedFaults.context
+  const isCluster = nodes.length > 1
   const isolates = isCluster && allowedFaults.allows('isolation')
   const reorders = traffic.hasDatagrams && allowedFaults.deliveries.canDisturbMessages
   const holdsMessages =
@@ -69,6 +73,9 @@ export function listTurns(
   const { broadcasts, announcements, settlesEarly } = traffic
   const hasRounds = reorders && broadcasts.length > 0 && !allowedFaults.deliveries.limitsPartitions
   const hideDecisions = (drawer: TacticDrawer) => drawHiddenDecisions(drawer, traffic)
+  // Held messages reduce the share of failovers, of which a large cluster with clients needs many.
+  const needsMoreFailovers =
+    holdsMessages && !settlesEarly && nodes.length >= largeClusterSize && clients.length > 0
   // A bug in the recovery of a decision takes several rounds, so few runs hit it.
   const recoveryTurns = settlesEarly ? 60 : 14
   // Each entry has a kind, whether it applies, and its number of turns.
@@ -77,6 +84,7 @@ export function listTurns(
     [drawRestartsAtFailovers, crashes && isolates, reorders ? 4 : 3],
     [drawRestartsDuringDelays, crashes && reorders, 3],
     [drawFailovers, isCluster && outageKinds.some((kind) => allowedFaults.allows(kind)), 4],
+    [drawTimedFailovers, needsMoreFailovers && allowedFaults.allows('split'), 5],
     [drawStaleMessages, isolates && reorders, 2],
     [drawHeldMessages, holdsMessages, 5],
     [drawRepeatedMessages, holdsMessages, 5],

@@ -26,6 +26,7 @@ import {
   drawRacingQuorums,
   drawRepeatedMessages,
   drawRestartsDuringDelays,
+  drawTimedFailovers,
 } from '../../../../src/explore/guided/strategy/focused-tactics.ts'
 
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5']
@@ -47,6 +48,7 @@ const createMultiPaxos = (bug) =>
     holds: [multiPaxosStateMachineSafety],
   })
 const createPaxos = (name) => createPlainScenario({ protocol: 'paxos', name }, 3)
+const createRaft = (name) => createPlainScenario({ protocol: 'raft', name }, 5)
 const plantIn =
   (model) =>
   (bug = '') =>
@@ -56,6 +58,7 @@ const hide = (type) => (drawer) => drawHiddenDecisions(drawer, { announcements: 
 it.for([
   ['leader-learns-from-a-late-catch-up', drawMessagesAcrossCuts, createMultiPaxos],
   ['reuses-ballots', drawInterruptedBroadcasts, createPaxos],
+  ['reads-without-confirming', drawTimedFailovers, createRaft],
   ['refusal-not-saved', drawRestartsDuringDelays, plantIn(twoPhaseCommit)],
   ['accept-keeps-promise', drawRacingQuorums, plantIn(caspaxos)],
   ['old-release-accepted', drawRepeatedMessages, plantIn(quorumLock)],

@@ -3,6 +3,7 @@ import {
   cluster,
   crashes,
   defineNode,
+  lateMessages,
   ms,
   partitions,
   pauses,
@@ -28,12 +29,15 @@ const greeter = defineNode('greeter', {
 })
 
 /** Returns the names of the strategies, in the order of their turns. */
-function listNames(faults, { servers = 3, repeats = true, network = {} } = {}) {
-  const nodes = cluster(servers, greeter({ repeats }))
+function listNames(faults, options = {}) {
+  const { servers = 3, repeats = true, network = {}, clients = {}, isSuite } = options
+  const nodes = { ...cluster(servers, greeter({ repeats })), ...clients }
   const testScenario = scenario({ title: 'Greetings', nodes, network, faults, until: seconds(1) })
   const allowedFaults = new AllowedFaults(testScenario)
   const traffic = profileTraffic(testScenario, allowedFaults, { until: seconds(1) })
-  return listTurns(allowedFaults, traffic).map((kind) => (kind === 'mixed' ? kind : kind.name))
+  return listTurns(allowedFaults, traffic, isSuite).map((kind) =>
+    kind === 'mixed' ? kind : kind.name,
+  )
 }
 
 it('tries every strategy before it repeats one', () => {
@@ -59,6 +63,19 @@ it('holds no messages unless some fault delays them', () => {
   expect(listNames([partitions({ every: ms(200), lastFor: [ms(1), ms(50)] })])).not.toContain(
     'drawHeldMessages',
   )
+})
+
+it.each([
+  ['a large cluster with a client', true, {}],
+  ['a small cluster', false, { servers: 4 }],
+  ['a cluster without clients', false, { clients: {} }],
+  ['a cluster that falls silent', false, { repeats: false }],
+  ['a cluster without partitions', false, { faults: [lateMessages()] }],
+  ['a suite', false, { isSuite: true }],
+])('gives %s timed failovers: %s', (_name, expected, { faults = [chaos()], ...options }) => {
+  const client = defineNode('client', { client: true, initial: () => ({}), on: { hello() {} } })
+  const names = listNames(faults, { servers: 5, clients: { c1: client() }, ...options })
+  expect(names.includes('drawTimedFailovers')).toBe(expected)
 })
 
 it('partitions no rounds if the budget counts partitions', () => {
