@@ -51,14 +51,15 @@ export class DeferredFailures {
     throw new AggregateError(errors, [`${errors.length} distinct failures:`, ...lines].join('\n'))
   }
 
-  /** An error is identified by its place in the user's code, which a short stack trace may lack. */
+  /** Repeats the run with deep stack traces if its error lacks a source location. */
   private identify(run: Run): string {
     const violation = run.violations[0]!
     if (violation.stack === undefined || listOwnFrames(violation).length > 0)
       return identifyFailure(violation)
     return getOrCreate(this.identities, run, () => {
-      const repeated = withDeepStacks(() => this.repeat(run))
-      return identifyFailure(repeated.violations[0] ?? violation)
+      const [repeated] = withDeepStacks(() => this.repeat(run)).violations
+      // State in a module may make the repetition fail with another error.
+      return identifyFailure(repeated?.message === violation.message ? repeated : violation)
     })
   }
 }

@@ -64,3 +64,18 @@ it("an unawaited poll of the context's expect fails the test", { tags: 'slow' },
   const body = () => [expect.poll(() => 1, { timeout: 100 }).toBe(2)]
   await expect(runOnce(body, { budget: 0 })).rejects.toThrow(/expected 1 to be 2/)
 })
+
+it('keepGoing does not merge a poll that fails differently when it is repeated', {
+  tags: 'slow',
+}, async () => {
+  const seenDraws = new Set()
+  const failure = await catchFailure(
+    simulated({ seeds: 2, corpus: false, keepGoing: true }, async () => {
+      const draw = Math.random()
+      const isNewSeed = seenDraws.size === 1 && !seenDraws.has(draw)
+      seenDraws.add(draw)
+      await expect.poll(() => 0, { timeout: 20, interval: 10 }).toBe(isNewSeed ? null : 1)
+    }),
+  )
+  expect(failure.message).toMatch(/^2 distinct failures/)
+})

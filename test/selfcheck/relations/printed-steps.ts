@@ -83,11 +83,10 @@ function countRepetitions({ text }: PrintedStep): number {
   return Number(/(\d+) (?:times|idle timeouts)/.exec(text)?.[1] ?? 1)
 }
 
-/** A row for the timeouts of several timers names or counts its nodes only in its text. */
+/** A row for the timeouts of several timers names its nodes only in its text. */
 function isAtNode(step: PrintedStep, node: string | null): boolean {
   if (step.node !== null || !step.text.includes('idle timeouts')) return step.node === node
-  const [firstNode] = /(?<=\) at )[^,;]+/.exec(step.text) ?? ['']
-  return firstNode === node || /^\d+ nodes$/.test(firstNode)
+  return /\) at ([^,;]+)/.exec(step.text)?.[1] === node
 }
 
 function* checkEvent(step: PrintedStep, steps: readonly PrintedStep[], journal: Journal): Alarms {

@@ -51,8 +51,8 @@ export function* checkSavedFailure(specification: Specification): Alarms {
 }
 
 /**
- * Finds a seed that leaves the verdict to the saved failure. It exercises the property of the fix,
- * because a vacuous test fails, and if possible it passes the bug.
+ * Finds a seed that leaves the verdict to the saved failure. It must exercise the fix's property,
+ * because a vacuous test fails. A seed on which the bug passes is preferred.
  */
 function findNeutralSeed(bug: Scenario, fix: Scenario): number {
   const seeds = Array.from({ length: seedCount }, (_, index) => index + 1).filter(
