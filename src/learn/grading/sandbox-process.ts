@@ -49,6 +49,15 @@ const worker = new Worker(evaluator, {
 const initialPeak = process.resourceUsage().maxRSS
 let findExceededLimit = (): SandboxReply | null => null
 
+/**
+ * Returns the peak memory, or the current memory while the parent's peak hides it. Unlike the heap
+ * limit, both include buffers.
+ */
+function measureKilobytes(): number {
+  const { maxRSS } = process.resourceUsage()
+  return maxRSS > initialPeak ? maxRSS : process.memoryUsage.rss() / 1024
+}
+
 function reply(result: SandboxReply | null): void {
   if (result === null) return
   findExceededLimit = () => null
@@ -69,9 +78,7 @@ for await (const line of createInterface({ input: process.stdin })) {
   const { script, cpuSecondsMax, megabytesMax }: SandboxRequest = JSON.parse(line)
   const start = process.cpuUsage()
   findExceededLimit = () => {
-    // In kilobytes. Unlike the heap limit, this includes buffers.
-    if (process.resourceUsage().maxRSS > Math.max(initialPeak, megabytesMax * 1024))
-      return { exceeded: 'memory' }
+    if (measureKilobytes() > megabytesMax * 1024) return { exceeded: 'memory' }
     const { user, system } = process.cpuUsage(start)
     return user + system > cpuSecondsMax * 1e6 ? { exceeded: 'time' } : null
   }

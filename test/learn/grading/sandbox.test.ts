@@ -1,6 +1,8 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { GraderError, type Sandbox, startSandbox } from '../../../src/learn/grading/sandbox.ts'
 
+const largeAllocation = 'globalThis.buffer = new Uint8Array(1100 * 2 ** 20).fill(1)'
+
 async function start(): Promise<Sandbox> {
   const sandbox = await startSandbox()
   onTestFinished(() => sandbox.stop())
@@ -9,12 +11,20 @@ async function start(): Promise<Sandbox> {
 
 describe('a sandbox', { tags: 'slow' }, () => {
   it.each([
-    ['memory', 'new Uint8Array(1100 * 2 ** 20).fill(1).length', 60],
+    ['memory', largeAllocation, 60],
     ['CPU time', 'for (;;) {}', 0.1],
   ])('blames a script that exceeds its %s', async (limit, script, cpuSecondsMax) => {
     const error = await (await start()).run(script, cpuSecondsMax).catch((thrown) => thrown)
     expect(error.message).toContain(`of ${limit}`)
     expect(error).not.toBeInstanceOf(GraderError)
+  })
+
+  it('keeps the memory limit if the grader itself uses more', async () => {
+    const ballast = new Uint8Array(1500 * 2 ** 20).fill(1)
+    const sandbox = await start()
+    // Keeps the buffer alive until the process has started.
+    ballast.at(0)
+    await expect(sandbox.run(largeAllocation, 60)).rejects.toThrow('of memory')
   })
 
   it('does not blame the script if the system ends its process', async () => {
