@@ -64,7 +64,7 @@ function reply(result: SandboxReply | null): void {
   process.stdout.write(`${JSON.stringify(result)}\n`)
 }
 
-// The peak is also checked at the end, so that the result does not depend on when it is polled.
+// A check at the end catches a peak between two polls, unless the parent's peak hides it.
 worker.on('message', (result) => reply(findExceededLimit() ?? result))
 worker.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'ERR_WORKER_OUT_OF_MEMORY') throw error
