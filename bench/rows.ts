@@ -126,7 +126,7 @@ export const rows: readonly Row[] = [
     against: 'first-failure --seeds 16',
   },
   {
-    title: 'Seeds that pass: bare `run` / `--seeds 100`',
+    title: 'Seeds that pass: `run --strategy random` without / with `--seeds 100`',
     figure: 'pass',
     against: 'pass --seeds 100',
   },
