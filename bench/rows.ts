@@ -95,12 +95,12 @@ export const rows: readonly Row[] = [
     against: 'verify-threads raft-with-5-commands 1',
   },
   {
-    title: '`verify`, generators with `loop`, 90,047 states',
+    title: '`verify --jobs 1`, generators with `loop`, 90,047 states',
     figure: 'verify-threads manifests-loop 1',
     unit: 'ms',
   },
   {
-    title: '`verify`, generators with choices, 397,601 states',
+    title: '`verify --jobs 1`, generators with choices, 397,601 states',
     figure: 'verify-threads chosen-rows 1',
     unit: 'ms',
   },
