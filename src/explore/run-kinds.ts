@@ -2,12 +2,15 @@
 
 import { formatDenseSeed } from '../simulator/simulation/scenario/dense-runs.ts'
 import { formatJitterSeed } from '../simulator/simulation/scenario/jitter.ts'
-import { formatRoughSeed } from '../simulator/simulation/scenario/rough-runs.ts'
-import { formatGuidedSeed, formatSystematicSeed } from './guided/run-name.ts'
+import { formatRoughSeed, parseRoughNumber } from '../simulator/simulation/scenario/rough-runs.ts'
 
 interface SearchTraits {
   /** Returns the seed label of the run with this number. Saved failures store it. */
   readonly formatSeed: (number: number) => string
+  /** Returns the number in a seed label or a displayed name; `null` for that of another kind. */
+  readonly parseNumber: (seed: string | number) => number | null
+  /** Names the run with this number for display. */
+  readonly formatName: (number: number) => string
   /** Whether a failure is stored with its plan, and not replayed from its label. */
   readonly storesPlan: boolean
   /** The fields of a batch that count these runs. The parts of shards store them. */
@@ -21,7 +24,9 @@ interface SearchTraits {
 
 export const searchTraits = {
   systematic: {
-    formatSeed: formatSystematicSeed,
+    formatSeed: (number) => `systematic ${number}`,
+    parseNumber: createParser(/^systematic (-?\d+)$/),
+    formatName: () => 'a systematic run',
     storesPlan: true,
     counters: {
       runs: 'systematicRuns',
@@ -31,21 +36,29 @@ export const searchTraits = {
   },
   dense: {
     formatSeed: formatDenseSeed,
+    parseNumber: createParser(/^dense (?:run )?(-?\d+)$/),
+    formatName: (number) => `dense run ${number}`,
     storesPlan: true,
     counters: { runs: 'denseRuns', undecided: 'undecidedDense', events: 'eventsOfDenseRuns' },
   },
   jitter: {
     formatSeed: formatJitterSeed,
+    parseNumber: createParser(/^jitter (?:run )?(-?\d+)$/),
+    formatName: (number) => `jitter run ${number}`,
     storesPlan: true,
     counters: { runs: 'jitterRuns', undecided: 'undecidedJitter', events: 'eventsOfJitterRuns' },
   },
   guided: {
-    formatSeed: formatGuidedSeed,
+    formatSeed: (number) => `game ${number}`,
+    parseNumber: createParser(/^(?:game|guided run) (\d+)$/),
+    formatName: (number) => `guided run ${number}`,
     storesPlan: true,
     counters: { runs: 'games', undecided: 'undecidedGuided', events: 'eventsOfGames' },
   },
   rough: {
     formatSeed: formatRoughSeed,
+    parseNumber: parseRoughNumber,
+    formatName: formatRoughSeed,
     storesPlan: false,
     counters: { runs: 'roughRuns', undecided: 'undecidedRough', events: 'eventsOfRoughRuns' },
   },
@@ -69,6 +82,13 @@ export type SearchCounts = { readonly [Counter in SearchCounter]?: number }
 export const searchCounters: readonly SearchCounter[] = searchKinds.flatMap((kind) =>
   Object.values(searchTraits[kind].counters),
 )
+
+function createParser(pattern: RegExp): SearchTraits['parseNumber'] {
+  return (seed) => {
+    const digits = pattern.exec(`${seed}`)?.[1]
+    return digits === undefined ? null : Number(digits)
+  }
+}
 
 export function countRuns(counts: SearchCounts, kind: SearchKind): number {
   return counts[searchTraits[kind].counters.runs] ?? 0

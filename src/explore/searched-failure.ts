@@ -3,7 +3,7 @@ import { simulate } from '../simulator/simulation/simulate.ts'
 import type { Run } from '../simulator/simulation/simulation.ts'
 import { Campaign } from './campaign.ts'
 import { findGuidedFailure } from './guided/guided-search.ts'
-import { parseSystematicNumber } from './guided/run-name.ts'
+import { parseSystematicNumber } from './run-name.ts'
 
 /**
  * Repeats the guided run or the systematic runs that a seed label names, and returns the failing

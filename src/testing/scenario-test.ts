@@ -8,9 +8,9 @@ import { listBatchDiagnostics, listCheckDiagnostics } from '../explore/batch-dia
 import { evaluateBatch } from '../explore/batch-verdict.ts'
 import { type CampaignPolicy, type CampaignResult, runCampaign } from '../explore/campaign.ts'
 import type { DistinctFailure } from '../explore/distinct-failures.ts'
-import { formatRunName } from '../explore/guided/run-name.ts'
 import { addSchedule } from '../explore/regression/record-schedule.ts'
 import { createFailureRecord } from '../explore/replay/create-failure-record.ts'
+import { formatRunName } from '../explore/run-name.ts'
 import {
   describeSystematicFailure,
   formatCallCoverage,

@@ -1,8 +1,8 @@
 import type { Campaign } from '../explore/campaign.ts'
 import type { DistinctFailure } from '../explore/distinct-failures.ts'
 import { truncateLine } from '../explore/explain/event-text.ts'
-import { formatRunName } from '../explore/guided/run-name.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
+import { formatRunName } from '../explore/run-name.ts'
 import type { PlanSize } from '../explore/shrink/plan-size.ts'
 import {
   announcementDelayMs,

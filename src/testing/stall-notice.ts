@@ -3,7 +3,7 @@
 // them. It ends nothing, so no verdict depends on real time.
 
 import { threadId, Worker } from 'node:worker_threads'
-import { formatRunName } from '../explore/guided/run-name.ts'
+import { formatRunName } from '../explore/run-name.ts'
 import {
   callProbe,
   describeInterruptedCode,

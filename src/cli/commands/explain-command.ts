@@ -5,7 +5,6 @@ import { describeStaleFailure } from '../../corpus/stale-failure.ts'
 import { UnshrunkFailure } from '../../corpus/unshrunk-failure.ts'
 import { version } from '../../corpus/version.ts'
 import { explanationText } from '../../explore/explain/explanation-text.ts'
-import { formatRunName } from '../../explore/guided/run-name.ts'
 import { addSchedule } from '../../explore/regression/record-schedule.ts'
 import {
   createFailureRecord,
@@ -13,6 +12,7 @@ import {
 } from '../../explore/replay/create-failure-record.ts'
 import { replay } from '../../explore/replay/replay.ts'
 import { encodeToken } from '../../explore/replay/token.ts'
+import { formatRunName } from '../../explore/run-name.ts'
 import { formatExplanationHints } from '../../runner/reports/budgeted-explanation.ts'
 import { exportFailure } from '../../runner/reports/run-export.ts'
 import { runInWorker } from '../../runner/threads/thread-task.ts'

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { listBatchDiagnostics } from '../../explore/batch-diagnostics.ts'
 import { evaluateBatch } from '../../explore/batch-verdict.ts'
-import { formatRunName } from '../../explore/guided/run-name.ts'
+import { formatRunName } from '../../explore/run-name.ts'
 import { LocalWorkers } from '../../runner/campaign/local-workers.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/parallel-campaign.ts'
 import { runScenarios } from '../../runner/campaign/scenario-runner.ts'

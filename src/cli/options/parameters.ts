@@ -1,4 +1,4 @@
-import { formatSeedArgument } from '../../explore/guided/run-name.ts'
+import { formatSeedArgument } from '../../explore/run-name.ts'
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
 import type { LoadedScenario } from '../../runner/loader/scenario-loader.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'

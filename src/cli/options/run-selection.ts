@@ -3,9 +3,9 @@ import { extname } from 'node:path'
 import { readFailure } from '../../corpus/corpus.ts'
 import { formatTestCommand } from '../../corpus/inline-failure.ts'
 import { isFile } from '../../corpus/project.ts'
-import { parseGuidedRunNumber, parseSystematicNumber } from '../../explore/guided/run-name.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { isToken, parseToken } from '../../explore/replay/token.ts'
+import { parseGuidedRunNumber, parseSystematicNumber } from '../../explore/run-name.ts'
 import { findScenarioFiles } from '../../runner/loader/scenario-files.ts'
 import {
   type LoadedScenario,

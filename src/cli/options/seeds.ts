@@ -1,4 +1,4 @@
-import { parseGuidedRunNumber } from '../../explore/guided/run-name.ts'
+import { parseGuidedRunNumber } from '../../explore/run-name.ts'
 import type { SeedRange } from '../../runner/campaign/generations.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { parseRoughNumber } from '../../simulator/simulation/scenario/rough-runs.ts'

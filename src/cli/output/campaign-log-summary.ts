@@ -3,7 +3,7 @@
 // coverage.
 
 import { formatCommand } from '../../corpus/shell-command.ts'
-import { formatRunName, formatSeedArgument } from '../../explore/guided/run-name.ts'
+import { formatRunName, formatSeedArgument } from '../../explore/run-name.ts'
 import { countSeeds, mergeRanges } from '../../runner/campaign/generations.ts'
 import { CoverageSketch } from '../../runner/campaign-log/coverage-sketch.ts'
 import { ALL_SEEDS, type LogEntry, type LoggedFailure } from '../../runner/campaign-log/log-file.ts'

@@ -1,4 +1,4 @@
-import { getOriginalSeed } from '../../explore/guided/run-name.ts'
+import { getOriginalSeed } from '../../explore/run-name.ts'
 import type { RunSummary } from '../../runner/threads/run-summary.ts'
 import { sumBy } from '../../simulator/data/collections.ts'
 import { formatCount, pluralize } from '../../simulator/kernel/number-format.ts'

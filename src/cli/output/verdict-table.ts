@@ -5,7 +5,7 @@ import { hasExpectedOutcome, isInconclusive, type SavedOutcome } from '../../cor
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { type Batch, type Failure, firstFailures } from '../../explore/batch.ts'
 import { evaluateBatch } from '../../explore/batch-verdict.ts'
-import { formatRunName } from '../../explore/guided/run-name.ts'
+import { formatRunName } from '../../explore/run-name.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/parallel-campaign.ts'
 import { appendTo, sumBy } from '../../simulator/data/collections.ts'
 import { pluralize } from '../../simulator/kernel/number-format.ts'

@@ -1,6 +1,6 @@
 import { groupBy, sortBy } from '../../simulator/data/collections.ts'
 import * as is from '../../simulator/options/checks.ts'
-import { formatRunName } from '../guided/run-name.ts'
+import { formatRunName } from '../run-name.ts'
 import type { PlanSize } from '../shrink/plan-size.ts'
 import type { CommandList } from './command-lists.ts'
 import {

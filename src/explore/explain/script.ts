@@ -9,7 +9,7 @@ import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import type { TimerPin } from '../../simulator/simulation/scenario/timer-pins.ts'
 import type { Pin } from '../../simulator/simulation/transport/pinned-network.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
-import { getOriginalSeed } from '../guided/run-name.ts'
+import { getOriginalSeed } from '../run-name.ts'
 import { isOperationReference } from '../shrink/generated-operations.ts'
 
 /**

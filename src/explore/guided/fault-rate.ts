@@ -7,9 +7,9 @@ import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { formatPinKey } from '../../simulator/simulation/transport/pinned-network.ts'
 import { listScriptEntries } from '../explain/script.ts'
+import { parseGuidedRunNumber } from '../run-name.ts'
 import { readSteeringNote } from '../steps/steering.ts'
 import { AllowedFaults } from './allowed-faults.ts'
-import { parseGuidedRunNumber } from './run-name.ts'
 
 /**
  * Returns a line if the plan of a guided run has faults that come faster than the scenario declares,

@@ -8,8 +8,8 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { drawParameters, selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import type { Tally } from '../batch.ts'
 import { runOverheads } from '../run-costs.ts'
+import { formatGuidedSeed } from '../run-name.ts'
 import { hasAimableFaults, hasMovableFaults, listPrograms } from './allowed-faults.ts'
-import { formatGuidedSeed } from './run-name.ts'
 
 /** An event of a guided run costs this many ordinary ones, because it is observed. */
 const guidedEventCost = 2

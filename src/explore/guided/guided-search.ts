@@ -11,9 +11,9 @@ import { drawParameters, selectVariant } from '../../simulator/simulation/scenar
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { listPaths } from '../checked-runs.ts'
+import { formatGuidedSeed, parseGuidedRunNumber } from '../run-name.ts'
 import { AllowedFaults, hasAimableFaults, hasMovableFaults } from './allowed-faults.ts'
 import { GuidedRun, type GuidedRunOptions } from './guided-run.ts'
-import { formatGuidedSeed, parseGuidedRunNumber } from './run-name.ts'
 import { listTurns, type StrategyKind } from './strategy/strategy.ts'
 import { profileSeed, profileTraffic } from './strategy/traffic-profile.ts'
 

@@ -7,8 +7,8 @@ import {
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import { GuidedSearch } from '../guided/guided-search.ts'
-import { getOriginalSeed, parseGuidedRunNumber } from '../guided/run-name.ts'
 import { runOverheads } from '../run-costs.ts'
+import { getOriginalSeed, parseGuidedRunNumber } from '../run-name.ts'
 import type { ShrinkOptions } from './shrink-session.ts'
 import { attemptTrial, restrictToProperty } from './trial-runner.ts'
 

@@ -3,7 +3,7 @@
 // constructed, since nothing reports a caught exception.
 
 import { AssertionError } from 'node:assert'
-import { formatRunName } from '../../explore/guided/run-name.ts'
+import { formatRunName } from '../../explore/run-name.ts'
 import type { SimulatedEnvironment } from '../../simulator/simulation/loop/simulated-environment.ts'
 import type { VirtualFunction } from '../globals/wrappers.ts'
 import { findCurrentNode } from '../run/incarnation.ts'

@@ -1,4 +1,4 @@
-import { formatRunName } from '../../explore/guided/run-name.ts'
+import { formatRunName } from '../../explore/run-name.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'

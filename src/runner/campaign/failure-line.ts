@@ -1,5 +1,5 @@
 import type { Failure } from '../../explore/batch.ts'
-import { formatRunName } from '../../explore/guided/run-name.ts'
+import { formatRunName } from '../../explore/run-name.ts'
 
 /** Formats a failure as one line, for printing before the final report. */
 export function formatFailureLine(scenario: string, { seed, property }: Failure): string {

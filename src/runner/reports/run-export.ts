@@ -1,5 +1,5 @@
-import { formatRunName } from '../../explore/guided/run-name.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
+import { formatRunName } from '../../explore/run-name.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { LoadedScenario } from '../loader/scenario-loader.ts'

@@ -1,7 +1,7 @@
 // Draws values from fast-check's arbitraries with lightcone's random streams. It does not import
 // fast-check, which is optional for inline tests.
 
-import { parseSystematicNumber } from '../../explore/guided/run-name.ts'
+import { parseSystematicNumber } from '../../explore/run-name.ts'
 import { Random } from '../../simulator/kernel/random.ts'
 import {
   drawLongest,

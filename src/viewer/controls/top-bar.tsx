@@ -1,6 +1,6 @@
 import { useSignalEffect } from '@preact/signals'
 import type { JSX } from 'preact'
-import { formatPlanOrigin } from '../../explore/guided/run-name.ts'
+import { formatPlanOrigin } from '../../explore/run-name.ts'
 import { formatCount } from '../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'

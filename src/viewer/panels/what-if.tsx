@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { getOriginalSeed } from '../../explore/guided/run-name.ts'
+import { getOriginalSeed } from '../../explore/run-name.ts'
 import { describeTimedFault } from '../../simulator/faults/describe.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
-import { formatPlanOrigin } from '../../explore/guided/run-name.ts'
 import type { ExplainedFailure } from '../../explore/recording/report-origin.ts'
+import { formatPlanOrigin } from '../../explore/run-name.ts'
 import { describeTimedFault } from '../../simulator/faults/describe.ts'
 import { parseFrames } from '../../simulator/kernel/stack-frames.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { writeFileAtomically } from '../../../corpus/atomic-write.ts'
 import { formatCommand } from '../../../corpus/shell-command.ts'
-import { formatRunName } from '../../../explore/guided/run-name.ts'
+import { formatRunName } from '../../../explore/run-name.ts'
 import { parseShard, type Shard } from '../../../explore/shard.ts'
 import { concatFindings, Dispatcher } from '../../../runner/campaign/dispatcher.ts'
 import { formatFailureLine } from '../../../runner/campaign/failure-line.ts'

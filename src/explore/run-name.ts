@@ -1,0 +1,48 @@
+import type { Plan } from '../simulator/simulation/scenario/plan.ts'
+import { type SearchKind, searchKinds, searchTraits } from './run-kinds.ts'
+
+export const { formatSeed: formatGuidedSeed, parseNumber: parseGuidedRunNumber } =
+  searchTraits.guided
+export const { formatSeed: formatSystematicSeed, parseNumber: parseSystematicNumber } =
+  searchTraits.systematic
+
+/** Parses the seed label or the displayed name of a search's run; `null` for an ordinary seed. */
+export function parseRunName(seed: string | number): { kind: SearchKind; number: number } | null {
+  for (const kind of searchKinds) {
+    const number = searchTraits[kind].parseNumber(seed)
+    if (number !== null) return { kind, number }
+  }
+  return null
+}
+
+/**
+ * Names a run for display: `seed 17`, or `guided run 3` for the seed label `game 3`. The label
+ * itself cannot change, because it seeds the run and is stored in saved failures.
+ */
+export function formatRunName(seed: string | number): string {
+  const run = parseRunName(seed)
+  return run === null ? `seed ${seed}` : searchTraits[run.kind].formatName(run.number)
+}
+
+/** Formats a seed as `--seed` accepts it: `17`, or `guided run 3`. */
+export function formatSeedArgument(seed: string): string {
+  return parseGuidedRunNumber(seed) === null ? seed : formatRunName(seed)
+}
+
+/** Shrinking redraws a plan's random choices by adding a suffix to its seed, as in `51~1`. */
+export function getOriginalSeed(seed: string): string {
+  return seed.replace(/~\d+$/, '')
+}
+
+/** Names a recorded run. A seed is shown as such only if it gives that run. */
+export function formatPlanOrigin({
+  plan,
+  isModified,
+}: {
+  readonly plan: Plan
+  readonly isModified?: true
+}): string {
+  return isModified
+    ? `derived from ${formatRunName(getOriginalSeed(plan.seed))}`
+    : formatRunName(plan.seed)
+}
