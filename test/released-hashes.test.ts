@@ -5,7 +5,7 @@ import { cases } from './cases.ts'
 import { hashRuns, importScenario } from './released/scenario-hashes.ts'
 
 // Every scenario that a release shipped still has its properties and gives the same runs. A hash may
-// change only where the released run was wrong: see released/dabe0b3f/corrected/README.md.
+// change only where the released run was wrong: see released/ea8014e09/corrected/README.md.
 
 function readRelease(commit: string) {
   const folder = `test/released/${commit}`
@@ -20,9 +20,15 @@ function readRelease(commit: string) {
   return { commit, hashes, properties, corrections, getExpectedHashes }
 }
 
-const releases = ['5c2a81a', '522248f', '4a29182', '664329f7', 'e3e495e9', 'dabe0b3f'].map(
-  readRelease,
-)
+const releases = [
+  '5c2a81a',
+  '522248f',
+  '4a29182',
+  '664329f7',
+  'e3e495e9',
+  'dabe0b3f',
+  'ea8014e09',
+].map(readRelease)
 const latest = releases.at(-1)!
 
 async function checkScenario(name: string): Promise<void> {

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { cpSync, existsSync, readFileSync } from 'node:fs'
+import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { planOf, simulate } from 'lightcone'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -52,7 +52,7 @@ function findMissing(
   )
 }
 
-describe.each(['5c2a81a', '522248f', '4a29182', '664329f7', 'e3e495e9', 'dabe0b3f'])(
+describe.each(['5c2a81a', '522248f', '4a29182', '664329f7', 'e3e495e9', 'dabe0b3f', 'ea8014e09'])(
   'the interface of %s',
   (release) => {
     let command: BuiltCommand
@@ -105,7 +105,7 @@ describe.each(['5c2a81a', '522248f', '4a29182', '664329f7', 'e3e495e9', 'dabe0b3
   },
 )
 
-describe.each(['522248f', '4a29182', '664329f7', 'e3e495e9', 'dabe0b3f'])(
+describe.each(['522248f', '4a29182', '664329f7', 'e3e495e9', 'dabe0b3f', 'ea8014e09'])(
   'the stored files of %s',
   (release) => {
     let command: BuiltCommand
@@ -244,6 +244,30 @@ describe('the further files of dabe0b3f', () => {
     const source = read('searches.test.ts.txt', 'dabe0b3f')
     const stderr = runInlineTests(command, 'searches.test.ts', source)
     for (const folder of ['a-dense-run', 'an-endless-loop'])
+      expect(stderr).toMatch(new RegExp(`saved failure.*${folder}.*\\.json.* fails`, 'i'))
+  })
+})
+
+describe('the further files of ea8014e09', () => {
+  let command: BuiltCommand
+
+  beforeAll(() => {
+    command = createProject('ea8014e09')
+  })
+
+  afterAll(() => command.remove())
+
+  test('failures of a cut run, of held messages and with tested steering are reproduced', async () => {
+    const { out } = await command.run(['corpus', 'list', '--json', '--corpus', 'further-corpus'])
+    expect(parseLines(out).map(({ outcome }) => outcome)).toEqual(Array(3).fill('reproduced'))
+  })
+
+  test("faults at fakes' calls are replayed with the same deep hashes", { tags: 'slow' }, () => {
+    const stderr = runInlineTests(command, 'fakes.test.ts', read('fakes.test.ts.txt', 'ea8014e09'))
+    expect(stderr.match(/hash of [\w -]+: \w+/g)).toEqual(
+      splitLines(read('fake-hashes.txt', 'ea8014e09')),
+    )
+    for (const folder of readdirSync('test/released/ea8014e09/__failures__/fakes.test.ts'))
       expect(stderr).toMatch(new RegExp(`saved failure.*${folder}.*\\.json.* fails`, 'i'))
   })
 })
