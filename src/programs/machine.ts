@@ -13,3 +13,6 @@ export const machine = {
     { model: 'simulated', speed: 3_000, times: { user: 0, nice: 0, sys: 0, idle, irq: 0 } },
   ],
 }
+
+/** Virtual time that a thread pool task takes, in µs. */
+export const THREAD_POOL_LATENCY = 100

@@ -1,4 +1,4 @@
-import { randomBytes, randomInt, randomUUID } from 'node:crypto'
+import { generatePrime, randomBytes, randomInt, randomUUID } from 'node:crypto'
 import { lookup } from 'node:dns/promises'
 import { readFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
@@ -174,11 +174,7 @@ describe('inside a node', { tags: 'slow' }, () => {
       /fs.promises.readFile at globals.test/,
     ],
     ['a synchronous read', () => readFileSync('package.json'), /fs.readFileSync at globals.test/],
-    [
-      'work on a thread',
-      () => crypto.subtle.digest('SHA-256', new Uint8Array(1)),
-      /real asynchronous work/,
-    ],
+    ['work on a thread', () => generatePrime(8, () => {}), /real asynchronous work/],
   ])('%s is refused by name', async (_, leak, message) => {
     const test = runOnce((sim) => {
       sim.node('a', () => (async () => leak())().catch(() => {}))

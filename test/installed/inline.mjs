@@ -39,7 +39,7 @@ const [run] = await simulated(options, async (sim) => {
 
 const failures = [
   [() => readFile('package.json'), /fs.promises.readFile at inline.mjs/],
-  [() => crypto.subtle.digest('SHA-256', new Uint8Array(1)), /real asynchronous work/],
+  [() => process.getBuiltinModule('crypto').generatePrime(8, () => {}), /real asynchronous work/],
   [() => savedSetTimeout(() => {}, 1), /real timer/],
   [() => savedNow(), /real Date.now at inline.mjs/],
   [() => [Promise.reject(new Error('unhandled'))], /^unhandled/],

@@ -11,8 +11,10 @@ import { observeExpectCalls } from '../vitest/expect-calls.ts'
 import { wrapPolling } from '../vitest/polling.ts'
 import { findVitestExports } from '../vitest/vitest-state.ts'
 import { wrapAssertions } from './assertions.ts'
+import { refuseBrowserApis } from './browser-apis.ts'
 import { wrapClocks } from './clocks.ts'
 import { wrapCompression } from './compression.ts'
+import { wrapCrypto } from './crypto.ts'
 import { wrapFakeTimers } from './fake-timers.ts'
 import { wrapFiles } from './files.ts'
 import { wrapIdentity } from './identity.ts'
@@ -39,6 +41,7 @@ export function installGlobals(): void {
   wrapClocks()
   wrapFakeTimers()
   wrapRandomness()
+  wrapCrypto()
   wrapIdentity()
   wrapVmContexts()
   // A piped `process.stdout` would inherit the guard's `write`, and so count as already wrapped.
@@ -48,6 +51,7 @@ export function installGlobals(): void {
   wrapHttp()
   installContentDecoders()
   wrapRealIo()
+  refuseBrowserApis()
   wrapFiles()
   wrapNativeIo()
   wrapSqlite()

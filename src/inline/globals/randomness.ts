@@ -22,8 +22,10 @@ function fill<Target extends Bytes>(random: Random, target: Target, offset = 0, 
   return target
 }
 
-const randomUUID = (node: Incarnation) =>
-  formatUuid(fill(node.run.getByteStream(node.name), Buffer.alloc(16)))
+export const drawBytes = (node: Incarnation, size: number): Buffer =>
+  fill(node.run.getByteStream(node.name), Buffer.alloc(size))
+
+const randomUUID = (node: Incarnation) => formatUuid(drawBytes(node, 16))
 
 /** Returns the stream for a call that `observeDraw` has seen. */
 const selectStream = (node: Incarnation) => node.run.getByteStream(getPoolStream() ?? node.name)

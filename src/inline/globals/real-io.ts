@@ -3,13 +3,11 @@
 // started.
 
 import childProcess from 'node:child_process'
-import crypto from 'node:crypto'
 import dgram from 'node:dgram'
 import dns from 'node:dns'
 import { captureFrames } from '../../corpus/caller.ts'
 import { realWorldAdvice } from '../run/incarnation.ts'
-import { ignoreLeaks } from '../run/ownership.ts'
-import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
+import { wrapFunctions } from './wrappers.ts'
 
 /** A module loader that is further down the stack than this does not excuse real I/O. */
 const toolingFramesMax = 100
@@ -41,12 +39,6 @@ export function isCalledByTooling(): boolean {
   )
 }
 
-/** These functions create a native async resource, but finish before they return. */
-function allowCalls(owner: object, prefix: string, names: readonly string[]): void {
-  const allow: VirtualFunction = (_node, _args, callOriginal) => ignoreLeaks(callOriginal)
-  for (const name of names) wrapFunctions(owner, prefix, { [name]: allow })
-}
-
 export function wrapRealIo(): void {
   refuseCalls(childProcess, 'child_process.')
   refuseCalls(dgram, 'dgram.', ['createSocket'])
@@ -57,5 +49,4 @@ export function wrapRealIo(): void {
       'dns.',
       Object.getOwnPropertyNames(owner).filter((name) => /^(resolve|reverse|lookupS)/.test(name)),
     )
-  allowCalls(crypto, 'crypto.', ['pbkdf2Sync', 'scryptSync', 'hkdfSync'])
 }

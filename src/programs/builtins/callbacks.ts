@@ -4,6 +4,7 @@ import { promisify as nodePromisify } from 'node:util'
 import { currentProcess } from '../emulated-process.ts'
 import { nextTick } from '../loop/jobs.ts'
 import { TypedEmulatedPromise } from '../loop/promise.ts'
+import { THREAD_POOL_LATENCY } from '../machine.ts'
 import { createInvalidArgTypeError } from '../system-error.ts'
 
 export type AnyFunction = (...args: never[]) => unknown
@@ -52,9 +53,6 @@ export function toCallbackArgs(work: () => unknown): [error: unknown, result?: u
     return [error]
   }
 }
-
-/** Virtual time that a thread pool task takes, in µs. */
-export const THREAD_POOL_LATENCY = 100
 
 /**
  * Wraps a synchronous function so that it also accepts a callback, as if it ran on libuv's thread

@@ -1,9 +1,9 @@
 // The keys of Web Crypto: a `KeyObject` with an algorithm and its permitted uses.
 
 import node from 'node:crypto'
-import { currentProcess } from '../emulated-process.ts'
+import { types } from 'node:util'
 import { toBuffer } from '../sockets/packets.ts'
-import { randomBytes } from './random.ts'
+import { entropy } from './entropy.ts'
 import { findCurve, generatePrivateKey } from './seeded-keys.ts'
 
 export type BufferSource = ArrayBuffer | ArrayBufferView
@@ -37,7 +37,7 @@ const PUBLIC_USAGES = new Set(['verify', 'encrypt', 'wrapKey'])
 
 export function viewBytes(source: BufferSource | undefined): Buffer {
   if (ArrayBuffer.isView(source)) return toBuffer(source)
-  if (source instanceof ArrayBuffer) return Buffer.from(source)
+  if (types.isArrayBuffer(source)) return Buffer.from(source)
   throw new TypeError(`Expected an ArrayBuffer or a view of one, got ${typeof source}.`)
 }
 
@@ -46,7 +46,7 @@ export function normalizeAlgorithm(rawAlgorithm: unknown): Algorithm {
   const upperCase = String(fields.name).toUpperCase()
   const name = ALGORITHM_NAMES.find((known) => known.toUpperCase() === upperCase)
   if (name === undefined && /^(ED|X)448$/.test(upperCase))
-    currentProcess().abortUnsupported(`${fields.name} in crypto.subtle`, 'use Ed25519 or X25519')
+    entropy.refuse(`${fields.name} in crypto.subtle`, 'use Ed25519 or X25519')
   if (name === undefined) throw new DOMException('Unrecognized algorithm name', 'NotSupportedError')
   return { ...fields, name, ...(fields.hash && { hash: normalizeAlgorithm(fields.hash) }) }
 }
@@ -106,7 +106,7 @@ export function generateKey(rawAlgorithm: unknown, extractable: boolean, usages:
   if (type === undefined)
     return importKey(
       'raw',
-      randomBytes(getSecretLength(algorithm) / 8),
+      entropy.draw(getSecretLength(algorithm) / 8),
       rawAlgorithm,
       extractable,
       usages,

@@ -2,6 +2,7 @@
 
 import node from 'node:crypto'
 import { promisify as nodePromisify } from 'node:util'
+import { mapValues } from '../../simulator/data/collections.ts'
 import {
   type AnyFunction,
   type Callback,
@@ -12,35 +13,21 @@ import { stream } from '../builtins/streams.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { toBuffer } from '../sockets/packets.ts'
 import { CryptoKey, getKeyObject } from './crypto-key.ts'
+import { setDefaultEntropy } from './entropy.ts'
 import { randomBytes, randomFillSync, randomInt, randomUUID } from './random.ts'
 import {
   createECDH,
-  generatePrivateKey,
-  type KeyParameters,
+  generateKeyPairSync,
+  generateKeySync,
   type SigningKey,
   sign,
 } from './seeded-keys.ts'
-import { subtle } from './subtle.ts'
+import { subtleOperations } from './subtle-operations.ts'
 
-interface KeyPairOptions extends KeyParameters {
-  readonly publicKeyEncoding?: node.KeyExportOptions<'pem'>
-  readonly privateKeyEncoding?: node.KeyExportOptions<'pem'>
-}
-
-function generateKeyPairSync(type: string, options: KeyPairOptions = {}): object {
-  const { publicKeyEncoding, privateKeyEncoding } = options
-  if (privateKeyEncoding?.cipher)
-    currentProcess().abortUnsupported(
-      "an encrypted private key, whose salt comes from OpenSSL's entropy",
-      'leave out the cipher',
-    )
-  const privateKey = generatePrivateKey(type, options)
-  const publicKey = node.createPublicKey(privateKey)
-  return {
-    publicKey: publicKeyEncoding ? publicKey.export(publicKeyEncoding) : publicKey,
-    privateKey: privateKeyEncoding ? privateKey.export(privateKeyEncoding) : privateKey,
-  }
-}
+setDefaultEntropy({
+  draw: randomBytes,
+  refuse: (feature, advice) => currentProcess().abortUnsupported(feature, advice),
+})
 
 /** Unlike other callbacks, this one receives two results. */
 function generateKeyPair(...args: unknown[]): void {
@@ -48,10 +35,6 @@ function generateKeyPair(...args: unknown[]): void {
   withOptionalCallback(generateKeyPairSync)(...args, (error: unknown, pair: object = {}) =>
     callback(error, ...Object.values(pair)),
   )
-}
-
-function generateKeySync(_type: string, { length }: { readonly length: number }): node.KeyObject {
-  return node.createSecretKey(randomBytes(Math.floor(length / 8)))
 }
 
 /** Collects the data, because a signature from the seed needs all of it at once. */
@@ -100,7 +83,7 @@ function withAsyncIterator(createStream: AnyFunction): AnyFunction {
 export const webcrypto = {
   getRandomValues: (target: ArrayBufferView) => randomFillSync(target),
   randomUUID,
-  subtle,
+  subtle: mapValues(subtleOperations, (operation) => promisify(withOptionalCallback(operation))),
   CryptoKey,
 }
 

@@ -4,8 +4,7 @@
 
 import node from 'node:crypto'
 import { mapValues } from '../../simulator/data/collections.ts'
-import { currentProcess } from '../emulated-process.ts'
-import { randomBytes } from './random.ts'
+import { entropy } from './entropy.ts'
 
 interface Curve {
   /** The name in Web Crypto and JWK. */
@@ -52,14 +51,14 @@ const pkcs8Prefixes: Readonly<Record<string, string>> = {
   x25519: '302e020100300506032b656e04220420',
 }
 
-export interface KeyParameters {
+interface KeyParameters {
   readonly namedCurve?: string | undefined
   readonly modulusLength?: number | undefined
   readonly publicExponent?: number | undefined
 }
 
 function abortNeedsEntropy(feature: string): never {
-  return currentProcess().abortUnsupported(
+  return entropy.refuse(
     `${feature}, which draws from OpenSSL's entropy`,
     'use Ed25519, ECDSA on a NIST curve, RSA with PKCS #1 padding, or an HMAC',
   )
@@ -95,7 +94,7 @@ function invert(value: bigint, modulus: bigint): bigint {
 
 /** Draws a scalar, and returns it with the coordinates of its multiple of the base point. */
 function drawPoint({ opensslName, size, order }: Curve) {
-  const scalar = (toInteger(randomBytes(size + 8)) % (order - 1n)) + 1n
+  const scalar = (toInteger(entropy.draw(size + 8)) % (order - 1n)) + 1n
   const multiplier = node.createECDH(opensslName)
   multiplier.setPrivateKey(toBytes(scalar, size))
   const point = multiplier.getPublicKey()
@@ -116,7 +115,7 @@ export function createECDH(curveName: string): node.ECDH {
 
 /** Draws a prime whose top two bits are set, so that a product of two has all its bits. */
 function drawPrime(bits: number, exponent: bigint): bigint {
-  const random = toInteger(randomBytes(Math.ceil(bits / 8)))
+  const random = toInteger(entropy.draw(Math.ceil(bits / 8)))
   let candidate = BigInt.asUintN(bits, random) | (3n << BigInt(bits - 2)) | 1n
   while (candidate % exponent === 1n || !node.checkPrimeSync(candidate)) candidate += 2n
   return candidate
@@ -130,7 +129,7 @@ function importJwk(fields: object, numbers: Record<string, Buffer>): node.KeyObj
 /** @param type a key type of `crypto.generateKeyPair`, such as `ec` */
 export function generatePrivateKey(type: string, parameters: KeyParameters): node.KeyObject {
   if (type in pkcs8Prefixes) {
-    const key = Buffer.concat([Buffer.from(pkcs8Prefixes[type]!, 'hex'), randomBytes(32)])
+    const key = Buffer.concat([Buffer.from(pkcs8Prefixes[type]!, 'hex'), entropy.draw(32)])
     return node.createPrivateKey({ key, format: 'der', type: 'pkcs8' })
   }
   if (type === 'ec') {
@@ -149,6 +148,33 @@ export function generatePrivateKey(type: string, parameters: KeyParameters): nod
     { kty: 'RSA' },
     mapValues(numbers, (value) => toBytes(value)),
   )
+}
+
+interface KeyPairOptions extends KeyParameters {
+  readonly publicKeyEncoding?: node.KeyExportOptions<'pem'>
+  readonly privateKeyEncoding?: node.KeyExportOptions<'pem'>
+}
+
+export function generateKeyPairSync(type: string, options: KeyPairOptions = {}): object {
+  const { publicKeyEncoding, privateKeyEncoding } = options
+  if (privateKeyEncoding?.cipher)
+    entropy.refuse(
+      "an encrypted private key, whose salt comes from OpenSSL's entropy",
+      'leave out the cipher',
+    )
+  const privateKey = generatePrivateKey(type, options)
+  const publicKey = node.createPublicKey(privateKey)
+  return {
+    publicKey: publicKeyEncoding ? publicKey.export(publicKeyEncoding) : publicKey,
+    privateKey: privateKeyEncoding ? privateKey.export(privateKeyEncoding) : privateKey,
+  }
+}
+
+export function generateKeySync(
+  _type: string,
+  { length }: { readonly length: number },
+): node.KeyObject {
+  return node.createSecretKey(entropy.draw(Math.floor(length / 8)))
 }
 
 /** The key argument of `crypto.sign`: a key in any form, with or without options. */

@@ -77,7 +77,7 @@ let runCount = 0
 
 test.each([
   ['a file', () => fs.readFileSync(__filename), /fs.readFileSync at commonjs.spec.js/],
-  ['a thread', () => crypto.subtle.digest('SHA-256', Buffer.of(1)), /real asynchronous work/],
+  ['a thread', () => require('node:crypto').generatePrime(8, () => {}), /real asynchronous work/],
   ['module state', () => delay(++runCount), /two different runs/],
   ['fake timers', () => jest.useFakeTimers(), /jest.useFakeTimers/],
   ['a hang', async () => await new Promise(() => {}), /test waits at commonjs.spec.js/],

@@ -3,8 +3,6 @@
 
 import node from 'node:crypto'
 import { mapValues } from '../../simulator/data/collections.ts'
-import { promisify, withOptionalCallback } from '../builtins/callbacks.ts'
-import { currentProcess } from '../emulated-process.ts'
 import {
   type Algorithm,
   type BufferSource,
@@ -17,6 +15,7 @@ import {
   normalizeAlgorithm,
   viewBytes,
 } from './crypto-key.ts'
+import { entropy } from './entropy.ts'
 import { sign as signWithSeed } from './seeded-keys.ts'
 
 /** The initial value of AES key wrap (RFC 3394). */
@@ -55,10 +54,9 @@ function encryptOrDecrypt(
   data: Buffer,
 ): Buffer {
   if (isEncrypting && algorithm.name === 'RSA-OAEP')
-    currentProcess().abortUnsupported(
-      "RSA-OAEP encryption, which draws from OpenSSL's entropy",
-      'use AES or ECDH',
-    )
+    entropy.refuse("RSA-OAEP encryption, which draws from OpenSSL's entropy", 'use AES or ECDH')
+  // A missing parameter is a `TypeError`.
+  if (/^AES-(?!KW)/.test(algorithm.name)) viewBytes(algorithm.iv ?? algorithm.counter)
   try {
     if (algorithm.name !== 'RSA-OAEP')
       return runAes(isEncrypting, algorithm, getKeyObject(key), data)
@@ -188,11 +186,12 @@ const operations = {
   },
 }
 
-/** `crypto.subtle`. */
-export const subtle = mapValues(operations, (operation) => {
-  const run = (...args: unknown[]) => {
-    const result: unknown = Reflect.apply(operation, null, args)
-    return Buffer.isBuffer(result) ? new Uint8Array(result).buffer : result
-  }
-  return promisify(withOptionalCallback(run))
-})
+/** The methods of `crypto.subtle`, which return their results at once. */
+export const subtleOperations = mapValues(
+  operations,
+  (operation) =>
+    (...args: unknown[]): unknown => {
+      const result: unknown = Reflect.apply(operation, null, args)
+      return Buffer.isBuffer(result) ? new Uint8Array(result).buffer : result
+    },
+)

@@ -1,0 +1,33 @@
+// Node's locks and broadcast channels belong to the real process: a lock outlives its node and its
+// run, and a message arrives after the run. A test's own replacements of them are left alone.
+
+import workerThreads from 'node:worker_threads'
+import { findCurrentNode, type Incarnation } from '../run/incarnation.ts'
+import { wrap, wrapFunctions } from './wrappers.ts'
+
+const createRefusal = (api: string) => (node: Incarnation) => {
+  throw node.refuse(`used ${api}`, 'Replace it with a fake (see docs/recipes/browser-tabs.md).')
+}
+
+const refuseLocks = createRefusal('navigator.locks')
+const refuseChannel = createRefusal('BroadcastChannel')
+
+export function refuseBrowserApis(): void {
+  // Since Node.js 24.5.
+  const locks: unknown = Reflect.get(workerThreads, 'locks')
+  if (locks !== undefined)
+    wrapFunctions(Object.getPrototypeOf(locks), 'navigator.locks.', {
+      request: refuseLocks,
+      query: refuseLocks,
+    })
+  const { BroadcastChannel: original } = workerThreads
+  wrapFunctions(original.prototype, 'BroadcastChannel.', { postMessage: refuseChannel })
+  wrap(workerThreads, 'BroadcastChannel', {
+    construct(target, args, newTarget) {
+      const node = findCurrentNode()
+      return node === null ? Reflect.construct(target, args, newTarget) : refuseChannel(node)
+    },
+  })
+  if (Object.is(globalThis.BroadcastChannel, original))
+    Reflect.set(globalThis, 'BroadcastChannel', workerThreads.BroadcastChannel)
+}
