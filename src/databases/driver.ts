@@ -2,7 +2,7 @@
 // A driver runs one command at a time, and returns only when the server has nothing left to do, so
 // its replies depend on nothing but the order of its calls. Bytes are Latin-1 strings.
 
-import { epoch } from '../programs/epoch.ts'
+import { epoch } from '../simulator/kernel/epoch.ts'
 import { Random } from '../simulator/kernel/random.ts'
 import type { Micros } from '../simulator/kernel/time.ts'
 import type { Delay } from '../simulator/node/context.ts'

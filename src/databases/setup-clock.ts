@@ -2,7 +2,7 @@
 // that runs meanwhile keeps the real time, and timers stay real.
 
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { epoch } from '../programs/epoch.ts'
+import { epoch } from '../simulator/kernel/epoch.ts'
 
 const scope = new AsyncLocalStorage<true>()
 let activeCount = 0

@@ -4,8 +4,8 @@
 
 import os from 'node:os'
 import { performance as realPerformance } from 'node:perf_hooks'
-import { epoch } from '../../programs/epoch.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
+import { epoch } from '../../simulator/kernel/epoch.ts'
 import { type Micros, seconds } from '../../simulator/kernel/time.ts'
 import {
   enforceDeterminismGuard,

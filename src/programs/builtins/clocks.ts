@@ -2,8 +2,8 @@
 // process's monotonic clock, and `blockedTime` the time it has spent in synchronous calls during
 // this event.
 
+import { epoch } from '../../simulator/kernel/epoch.ts'
 import { currentProcess, isInProcess, perProcess } from '../emulated-process.ts'
-import { epoch } from '../epoch.ts'
 
 const NodeDate = Date
 

@@ -1,9 +1,9 @@
 // Formats `fs` calls, and the changes that a crash lost.
 
 import { sum } from '../../simulator/data/collections.ts'
+import { epoch } from '../../simulator/kernel/epoch.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
 import { quoteBytes } from '../../simulator/trace/packet-text.ts'
-import { epoch } from '../epoch.ts'
 import type { ContentChange, Inode } from '../files/inode.ts'
 import { toLatin1 } from '../sockets/packets.ts'
 
