@@ -44,6 +44,7 @@ import { OutageLimiter } from './outage-limiter.ts'
 import { RoleTracker } from './role-tracker.ts'
 import { RoundPartitions } from './round-partitions.ts'
 import type { OutgoingMessage, RunContext } from './run-context.ts'
+import { SearchErrors } from './search-errors.ts'
 import { StaleMessages } from './stale-messages.ts'
 import { drawStrategy, type Strategy, type StrategyKind } from './strategy/strategy.ts'
 
@@ -94,13 +95,14 @@ export class GuidedRun {
     { seed, kind }: GuidedRunIdentity,
     options: GuidedRunOptions,
     isRecorded: boolean,
+    errors = new SearchErrors(),
   ) {
     const random = new Random(`${seed}/adversary`)
     // The time at which the tactics stop; 0 if the scenario has no faults that they could use.
     const end = hasMovableFaults(scenario)
       ? Math.min(allowedFaults.context.until, options.until ?? scenario.until)
       : 0
-    const strategy = withStableShapes(drawStrategy(kind, random, allowedFaults, end))
+    const strategy = withStableShapes(errors.record(drawStrategy)(kind, random, allowedFaults, end))
     const nodes = Object.keys(scenario.nodes)
     const outages = new OutageLimiter(nodes, allowedFaults.deliveries, !scenario.unboundedOutages)
     this.strategy = strategy
@@ -113,13 +115,13 @@ export class GuidedRun {
       ),
       // The policy that decides how each message is delivered.
       fates: {
-        next: (from, to, message, call) => this.onSend(from, to, message, call),
-        onConnectionSend: (from, to, message) => this.onConnectionSend(from, to, message),
-        onCutInFlight: () => this.lateDeliveries?.onCutInFlight(),
-        onCallFaultMissed: () => this.lateDeliveries?.onCallFaultMissed(),
+        next: errors.record(this.onSend.bind(this)),
+        onConnectionSend: errors.record(this.onConnectionSend.bind(this)),
+        onCutInFlight: errors.record(() => this.lateDeliveries?.onCutInFlight()),
+        onCallFaultMissed: errors.record(() => this.lateDeliveries?.onCallFaultMissed()),
       },
-      timers: this.timers,
-      watch: (watched) => this.watch(scenario, watched),
+      timers: { next: errors.record(this.timers.next.bind(this.timers)) },
+      watch: (watched) => errors.record(this.watch(scenario, watched, errors)),
       // By default, skips copying messages and checking them for mutation.
       messages: options.messages ?? 'trusted',
       recordSent: isRecorded,
@@ -159,8 +161,11 @@ export class GuidedRun {
     const { context, scheduler } = this
     for (const phase of this.strategy.phases) {
       const { until, messageRules, rounds, heldMessages } = phase
-      // A nemesis has no kinds of fault if the scenario allows none of its own.
-      const strategies = phase.nemeses?.filter(({ kinds }) => kinds.length > 0) ?? []
+      // The turns are planned for one variant of a swarm, and this one may allow other faults.
+      const strategies = (phase.nemeses ?? []).filter(
+        ({ kinds }) =>
+          kinds.length > 0 && kinds.every((kind) => context.allowedFaults.allows(kind)),
+      )
       this.nemeses = strategies.map((nemesis) => new Nemesis(context, nemesis, scheduler))
       this.signals = strategies.flatMap(({ steps }) => steps.signals)
       this.rules = messageRules ? new MessageRules(context, messageRules) : null
@@ -243,8 +248,13 @@ export class GuidedRun {
     return messageClass
   }
 
-  private watch(scenario: Scenario, nodes: WatchedNodes): (node: NodeView, now: Micros) => void {
-    const changes = createChangeDetector(nodes, listKindsUnderTest(scenario), scenario.abstract)
+  private watch(
+    scenario: Scenario,
+    nodes: WatchedNodes,
+    errors: SearchErrors,
+  ): (node: NodeView, now: Micros) => void {
+    const abstract = scenario.abstract && errors.ignore(scenario.abstract)
+    const changes = createChangeDetector(nodes, listKindsUnderTest(scenario), abstract)
     return (node, now) => {
       const { end, isServer } = this.context
       if (now >= end) return

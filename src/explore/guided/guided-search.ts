@@ -14,6 +14,7 @@ import { listPaths } from '../checked-runs.ts'
 import { formatGuidedSeed, parseGuidedRunNumber } from '../run-name.ts'
 import { AllowedFaults, hasAimableFaults, hasMovableFaults } from './allowed-faults.ts'
 import { GuidedRun, type GuidedRunOptions } from './guided-run.ts'
+import { SearchErrors } from './search-errors.ts'
 import { listTurns, type StrategyKind } from './strategy/strategy.ts'
 import { profileSeed, profileTraffic } from './strategy/traffic-profile.ts'
 
@@ -68,9 +69,26 @@ export class GuidedSearch {
    * @throws UsageError if a violation does not recur on replay.
    */
   run(runNumber: number, options: Omit<GuidedRunOptions, 'until'> = {}): GuidedRunResult {
+    const errors = new SearchErrors()
+    let result: GuidedRunResult | undefined
+    try {
+      result = this.runAndReplay(runNumber, options, errors)
+      return result
+    } finally {
+      // A failure that replays without the search is the user's, such as a stack overflow.
+      if (!result?.failingRun)
+        errors.assertNone(`guided run ${runNumber} of '${this.scenario.title}'`)
+    }
+  }
+
+  private runAndReplay(
+    runNumber: number,
+    options: Omit<GuidedRunOptions, 'until'>,
+    errors: SearchErrors,
+  ): GuidedRunResult {
     const progress = options.vitals && { vitals: options.vitals }
     const { scenario, start, recordPlan } = this.prepare(runNumber, progress)
-    const guided = start(options, false)
+    const guided = start(options, false, errors)
     const run = guided.execute()
     const result = {
       events: run.events,
@@ -119,8 +137,8 @@ export class GuidedSearch {
     const until = Math.min(this.until ?? scenario.until, scenario.until)
     this.turns ??= this.planTurns(progress)
     const identity = { seed, kind: this.turns.at((runNumber - 1) % this.turns.length)! }
-    const start = (options: GuidedRunOptions, isRecorded: boolean) =>
-      new GuidedRun(checked, allowedFaults, identity, { ...options, until }, isRecorded)
+    const start = (options: GuidedRunOptions, isRecorded: boolean, errors?: SearchErrors) =>
+      new GuidedRun(checked, allowedFaults, identity, { ...options, until }, isRecorded, errors)
     const recordPlan = () => {
       const recorded = start(progress, true)
       return recorded.toPlan(recorded.execute())
