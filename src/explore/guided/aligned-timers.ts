@@ -14,6 +14,9 @@ export interface TimerStrategy {
 /**
  * Restricts randomized timers to a few values of their range, so that several nodes' timers expire
  * together.
+ *
+ * A range that starts near 0, such as a client's think time, would then multiply the node's load.
+ * So delays below half of their range's mean may save a node only as much time as the faults last.
  */
 export class AlignedTimers implements TimerPolicy {
   /** The timer delays that were overridden. Replaying them reproduces this run. */
@@ -21,6 +24,8 @@ export class AlignedTimers implements TimerPolicy {
   /** `null` leaves timers alone. */
   strategy: TimerStrategy | null = null
   private readonly countsByTimer = new Map<string, number>()
+  /** By node: by how many µs its very short delays fell short of their means, in total. */
+  private readonly savedTimes = new Map<NodeId, number>()
   private readonly random: Random
   private readonly end: Micros
   private readonly isRecorded: boolean
@@ -42,18 +47,25 @@ export class AlignedTimers implements TimerPolicy {
    */
   next(node: NodeId, timer: string, key: string, delay: Micros, range: Delay, now: Micros): Micros {
     const isAligned = typeof range !== 'number' && now + range[1] < this.end
-    const after = isAligned ? this.alignDelay(delay, range) : delay
+    const after = isAligned ? this.alignDelay(node, delay, range) : delay
     if (this.isRecorded) this.recordPin({ node, timer, key, after }, after !== delay)
     return after
   }
 
   /** Picks one of a few evenly spaced delays, or occasionally keeps the random one. */
-  private alignDelay(delay: Micros, [min, max]: readonly [Micros, Micros]): Micros {
+  private alignDelay(node: NodeId, delay: Micros, [min, max]: readonly [Micros, Micros]): Micros {
     const { random, strategy } = this
     if (strategy === null) return delay
     const { distinctDelays, unalignedOneIn } = strategy
     if (random.chance(1, unalignedOneIn)) return delay
-    return min + Math.floor(((max - min) * random.int(0, distinctDelays - 1)) / distinctDelays)
+    const aligned =
+      min + Math.floor(((max - min) * random.int(0, distinctDelays - 1)) / distinctDelays)
+    const mean = (min + max) / 2
+    if (aligned >= mean / 2) return aligned
+    const savedTime = (this.savedTimes.get(node) ?? 0) + mean - aligned
+    if (savedTime > this.end) return delay
+    this.savedTimes.set(node, savedTime)
+    return aligned
   }
 
   private recordPin(

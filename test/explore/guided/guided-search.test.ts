@@ -12,6 +12,8 @@ import {
 } from 'lightcone'
 import { raft } from 'lightcone/raft'
 import { expect, it } from 'vitest'
+import cachingSwarm from '../../../scenarios/caching/swarm-test.ts'
+import capacitySwarm from '../../../scenarios/capacity/swarm-test.ts'
 import { GuidedSearch } from '../../../src/explore/guided/guided-search.ts'
 import { plainRaft } from './scenarios.ts'
 
@@ -141,4 +143,12 @@ it('reports a violation that does not recur on replay', () => {
     }),
   )
   expect(() => search.run(1)).toThrow(/violates 'only the first check fails', but passes/)
+})
+
+it("leaves out a strategy's faults in a variant that does not allow them", () => {
+  expect(new GuidedSearch(capacitySwarm).run(81_002).failingRun).toBeNull()
+})
+
+it("does not overload a database by shortening a client's think time", () => {
+  expect(new GuidedSearch(cachingSwarm).run(81_256).failingRun).toBeNull()
 })
