@@ -105,7 +105,7 @@ describe('the option jobs', { tags: ['slow', 'posix'] }, () => {
       three = await project.runFile('results.mjs', 50)
     })
 
-    it.each(['service', 'accepted', 'generated', 'fake', 'guided', 'expected'])(
+    it.each(['service', 'accepted', 'generated', 'fake', 'guided', 'expected', 'soft'])(
       'shares the runs: %s',
       (name) => {
         const countLocalRuns = ({ log }: Outcome) => Number(log.match(`${name} took (\\d+)`)![1])
@@ -115,7 +115,7 @@ describe('the option jobs', { tags: ['slow', 'posix'] }, () => {
 
     it('gives the same runs, snapshots, report and saved failure', () => {
       expect(three.log).toContain('job: joined failing')
-      expect(Object.keys(one.failures)).toEqual(['failing'])
+      expect(Object.keys(one.failures)).toEqual(['failing', 'soft'])
       expect(Object.keys(one.files).join()).toContain('__failures__')
       expect(three.failures).toEqual(one.failures)
       expect(three.files).toEqual(one.files)

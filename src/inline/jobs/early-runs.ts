@@ -17,6 +17,7 @@ import type { RunIdentity } from '../checks/determinism-check.ts'
 import { readChecks } from '../checks/test-diagnostics.ts'
 import { observeRun } from '../checks/test-observations.ts'
 import type { InlineScenario } from '../inline-scenario.ts'
+import { discardSoftFailures } from '../vitest/vitest-state.ts'
 import type { PassingRun, RunOutcome } from './run-outcome.ts'
 
 type Simulate = (options: SimulationOptions) => Run
@@ -34,7 +35,11 @@ export class EarlyRuns {
 
   execute(planned: PlannedRun): RunOutcome {
     try {
-      return this.inline.withoutObservation(() => this.capture(planned))
+      const [outcome, hasFailed] = discardSoftFailures(() =>
+        this.inline.withoutObservation(() => this.capture(planned)),
+      )
+      // The campaign must execute such a run itself, so that its own test gets the errors.
+      return hasFailed ? {} : outcome
     } catch {
       // If this run gets its turn, the campaign executes it and handles any error.
       return {}
@@ -43,7 +48,8 @@ export class EarlyRuns {
 
   /** Repeats a run that the campaign has already counted. */
   repeat(plan: Plan): RunOutcome {
-    return { identity: getIdentity(this.simulate({ plan })) }
+    const [identity] = discardSoftFailures(() => getIdentity(this.simulate({ plan })))
+    return { identity }
   }
 
   /** Counts an early run, and returns it as the run of the campaign's own, equal plan. */

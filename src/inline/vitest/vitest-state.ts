@@ -219,7 +219,10 @@ let testsInRun: readonly Task[] = []
  * that is cut short, or a crash, abandons them, and vitest would wait for them for ever.
  */
 export function forgetAsyncAssertions<Result>(work: () => Result): Result {
-  testsInRun = listCurrentTests()
+  // After a failure of `expect.soft`, a test counts as failed although it is still running.
+  const current = getCurrentTask()
+  const hasFailed = current?.type === 'test' && current.result?.state === 'fail'
+  testsInRun = [...listCurrentTests(), ...(hasFailed ? [current] : [])]
   const restorers = testsInRun.map((test) => {
     const { promises, onFinished } = test
     Object.assign(test, { promises: [], onFinished: [] })
@@ -230,6 +233,22 @@ export function forgetAsyncAssertions<Result>(work: () => Result): Result {
   } finally {
     for (const restore of restorers) restore()
     testsInRun = []
+  }
+}
+
+/**
+ * Runs `work`, and removes the errors that it adds to the current test without throwing, as
+ * `expect.soft` does. Also returns whether there were any.
+ */
+export function discardSoftFailures<Result>(work: () => Result): [Result, hasFailed: boolean] {
+  const result = getCurrentTask()?.result
+  if (result === undefined) return [work(), false]
+  const { state, errors } = result
+  result.errors = []
+  try {
+    return [work(), result.errors.length > 0]
+  } finally {
+    Object.assign(result, { state, errors })
   }
 }
 

@@ -95,6 +95,37 @@ it("a fake's asynchronous method restarts the test only in its run's turn", asyn
   expect(asyncMembers.restartCause).not.toBeNull()
 })
 
+it.for<[string, () => unknown]>([
+  ['a matcher', () => expect.soft(1).toBe(2)],
+  ['resolves', () => expect.soft(Promise.resolve(1)).resolves.toBe(2)],
+])(
+  'an early run with a soft failure of %s is left to the campaign',
+  async ([, check], { task }) => {
+    const failSoftly = (sim: Sim) => sim.sleep(1).then(check)
+    function* execute() {
+      yield
+      const getParts = () => ({ title: 'soft', until: ms(99) })
+      const inline = new InlineScenario({
+        body: failSoftly,
+        asyncMembers: new AsyncMembers(),
+        getParts,
+      })
+      const coverage = new AssertionCoverage(failSoftly, false)
+      const early = new EarlyRuns(inline, coverage, (options) =>
+        runSimulation(inline.scenario, options),
+      )
+      const outcomes = [
+        early.execute('1'),
+        early.repeat(planOf(inline.scenario, 1)).identity?.verdict,
+      ]
+      coverage.stop()
+      return outcomes
+    }
+    expect(await runInSlices(execute(), [])).toEqual([{}, 'passed'])
+    expect([task.result?.state, task.result?.errors]).toEqual(['run', undefined])
+  },
+)
+
 it.each([new (class Account {})(), () => {}])('a run whose state has %o is not sent', (value) => {
   const identity = { hash: 'a', verdict: 'passed', violations: [] } as const
   const passing = { run: { states: { n1: { value } }, measures: {} } } as never

@@ -69,3 +69,13 @@ test('failing', () =>
   record('failing', { seeds: 100_000 }, () => {
     expect(Math.floor(1_000 * Math.random())).not.toBe(500)
   }))
+
+test('soft', async ({ task }) => {
+  await record('soft', { seeds: 200 }, () => {
+    expect.soft(Math.random()).toBeLessThan(0.9)
+  })
+  writeFileSync(
+    'soft-errors.json',
+    JSON.stringify(task.result.errors.map(({ message }) => message)),
+  )
+})
