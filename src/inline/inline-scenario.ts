@@ -314,7 +314,14 @@ export class InlineScenario {
     node.describer?.beginEvent(isWakeUp)
     node.clockReads = 0
     node.eventCount++
-    if (!node.hasExited) runAsOwner(node, () => handle(node, run))
+    if (!node.hasExited)
+      runAsOwner(node, () => {
+        try {
+          handle(node, run)
+        } catch (error) {
+          node.onUncaught(error)
+        }
+      })
     exitIfIdle(node)
     this.finishEvent(run, instance)
   }

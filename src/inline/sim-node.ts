@@ -198,7 +198,7 @@ export function receiveMessage(node: Incarnation, message: AnyMessage): void {
     if (isThenable(result))
       Promise.resolve(result)
         .then((answer) => reply(node, caller, answer))
-        .catch((error) => node.fail(error))
+        .catch((error) => node.onUncaught(error, result as object))
     else reply(node, caller, result)
   }
 }

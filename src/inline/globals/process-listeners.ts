@@ -1,4 +1,5 @@
-import { realWorldAdvice } from '../run/incarnation.ts'
+import { ErrorListeners, errorEvents } from '../run/error-listeners.ts'
+import { type Incarnation, realWorldAdvice } from '../run/incarnation.ts'
 import { ignoreLeaks } from '../run/ownership.ts'
 import { addTerminationListener, exit } from '../run/termination.ts'
 import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
@@ -11,7 +12,42 @@ const listen: VirtualFunction = (node, [name, listener]: [string, () => void], c
   return ignoreLeaks(callOriginal)
 }
 
-const exitNode: VirtualFunction = (node, _, callOriginal) => {
+const passOn: VirtualFunction = (_node, _args, callOriginal) => callOriginal()
+
+/** Applies a change of the listeners of an error event to the node's own. */
+function changeListeners(
+  method: 'on' | 'prependListener' | 'off' | 'removeAllListeners',
+  changeProcess: VirtualFunction,
+): VirtualFunction {
+  return (node, args, callOriginal, self) => {
+    const [name]: unknown[] = args
+    if (errorEvents.has(name)) {
+      node.errorListeners ??= new ErrorListeners()
+      Reflect.apply(node.errorListeners[method], node.errorListeners, args)
+    }
+    // Node.js emits only this event during a run. A test may emit the others on `process` itself.
+    return name === 'unhandledRejection' ? self : changeProcess(node, args, callOriginal, self)
+  }
+}
+
+function readListeners(method: 'listeners' | 'rawListeners' | 'listenerCount'): VirtualFunction {
+  return (node, args: [string], callOriginal) =>
+    errorEvents.has(args[0])
+      ? (node.errorListeners ?? new ErrorListeners())[method](...args)
+      : callOriginal()
+}
+
+/** A listener that logs an error and ends the process has not recovered from it. */
+function failIfEndedByError(node: Incarnation): void {
+  const latest = node.errorListeners?.latest
+  if (!latest) return
+  node.fail(latest.error)
+  node.hasExited = true
+  throw latest.error
+}
+
+const exitNode: VirtualFunction = (node, [code]: [unknown], callOriginal) => {
+  if (!node.hasReceivedTermination || code) failIfEndedByError(node)
   if (!node.hasReceivedTermination) return callOriginal()
   exit(node)
   throw new Error('The process has ended.')
@@ -19,6 +55,7 @@ const exitNode: VirtualFunction = (node, _, callOriginal) => {
 
 /** A listener of SIGTERM often ends by raising the signal again. */
 const signalNode: VirtualFunction = (node, [pid, signal]: [number, unknown]) => {
+  if (!node.hasReceivedTermination && pid === process.pid && signal !== 0) failIfEndedByError(node)
   if (!node.hasReceivedTermination || pid !== process.pid)
     throw node.refuse('called process.kill', realWorldAdvice)
   if (signal !== 0) exit(node)
@@ -27,9 +64,15 @@ const signalNode: VirtualFunction = (node, [pid, signal]: [number, unknown]) => 
 
 export function wrapProcessListeners(): void {
   wrapFunctions(process, 'process.', {
-    on: listen,
-    addListener: listen,
-    prependListener: listen,
+    on: changeListeners('on', listen),
+    addListener: changeListeners('on', listen),
+    prependListener: changeListeners('prependListener', listen),
+    off: changeListeners('off', passOn),
+    removeListener: changeListeners('off', passOn),
+    removeAllListeners: changeListeners('removeAllListeners', passOn),
+    listeners: readListeners('listeners'),
+    rawListeners: readListeners('rawListeners'),
+    listenerCount: readListeners('listenerCount'),
     exit: exitNode,
     kill: signalNode,
   })

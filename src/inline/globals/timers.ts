@@ -202,7 +202,7 @@ const { queueMicrotask: realQueueMicrotask } = globalThis
 const { nextTick: realNextTick } = process
 
 /**
- * Wraps a function that queues a callback, so that an error in the callback fails the run. It would
+ * Wraps a function that queues a callback, so that an error in the callback is its node's. It would
  * otherwise be an uncaught exception of the whole process.
  */
 function catchErrors(enqueue: (callback: () => void) => void): VirtualFunction {
@@ -212,7 +212,7 @@ function catchErrors(enqueue: (callback: () => void) => void): VirtualFunction {
       try {
         callback(...args)
       } catch (error) {
-        node.fail(error)
+        node.onUncaught(error)
       }
     })
   }

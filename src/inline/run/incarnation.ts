@@ -1,6 +1,6 @@
 import { AsyncResource } from 'node:async_hooks'
 import { ContinuationCounter } from '../../programs/loop/continuation-counter.ts'
-import { UsageError } from '../../simulator/kernel/errors.ts'
+import { getErrorMessage, InternalError, UsageError } from '../../simulator/kernel/errors.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
 import { isFailedCheck, warnOfLeftoverError } from '../checks/leftover-errors.ts'
@@ -11,6 +11,7 @@ import {
   formatFrame,
   listUserAndPackageFrames,
 } from '../stack-frames.ts'
+import type { ErrorListeners } from './error-listeners.ts'
 import { getActiveOwner, getCurrentOwner, type Owner, runWithOwner } from './ownership.ts'
 import type { RunState } from './run-state.ts'
 
@@ -56,6 +57,7 @@ export class Incarnation implements Owner {
   /** The result of the node's function; `null` until that has returned. */
   result: { readonly value: unknown } | null = null
   messageHandler: ((message: unknown, from: string) => unknown) | null = null
+  errorListeners: ErrorListeners | null = null
   /** The callbacks that await a reply, by call id. */
   readonly calls = new Map<number, (reply: unknown) => void>()
   /** The ends of its unfinished promise chains. Tracked only for the test body. */
@@ -192,6 +194,23 @@ export class Incarnation implements Owner {
     if (this.hasExited) return
     if (!run.isWindingDown || isFailedCheck(run, error)) run.fail(error)
     else if (!run.isOver) warnOfLeftoverError(this.name, error)
+  }
+
+  onUncaught(error: unknown, promise?: object): void {
+    if (this.hasExited) return
+    const isFatal = isFailedCheck(this.run, error) || error instanceof InternalError
+    const listeners = isFatal ? null : this.errorListeners
+    if (promise !== undefined && !isFatal) this.describer?.addEffect('has an unhandled rejection')
+    try {
+      if (runWithOwner(this, () => listeners?.deliver(error, promise)))
+        this.describer?.addEffect(`its listener on process gets "${getErrorMessage(error)}"`)
+      else this.fail(error)
+    } catch (listenerError) {
+      // Node.js passes on the error of a rejection's listener, which often just rethrows.
+      if (promise !== undefined && listeners?.listenerCount('unhandledRejection'))
+        this.onUncaught(listenerError)
+      else this.fail(listenerError)
+    }
   }
 
   onEndlessLoop(error: Error): void {

@@ -18,6 +18,8 @@ export interface Owner {
   onEndlessLoop(error: Error): void
   /** Fails the run with an error that the owner's code threw and did not catch. */
   fail(error: unknown): void
+  /** Like `fail`, unless the owner has a listener for it. An unhandled rejection has a `promise`. */
+  onUncaught(error: unknown, promise?: object): void
   /** Reports a real timer or real I/O of the owner. `type` is that of its async resource. */
   onLeak(type: string): void
   /** Called before one of the owner's callbacks runs during an event of `activeOwner`. */
@@ -163,7 +165,7 @@ export function ignoreLeaks<Result>(work: () => Result): Result {
 export function trackOwners<Result>(work: () => Result): Result {
   const listeners = process.listeners('unhandledRejection')
   const onUnhandled = (error: unknown, promise: object) =>
-    (getOwner(promise) ?? activeOwner)?.fail(error)
+    (getOwner(promise) ?? activeOwner)?.onUncaught(error, promise)
   // Without a listener, Node.js prints a warning for each rejection that is handled too late.
   const onHandledLate = () => {}
   process.removeAllListeners('unhandledRejection')

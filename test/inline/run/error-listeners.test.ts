@@ -1,0 +1,131 @@
+import assert from 'node:assert'
+import net from 'node:net'
+import { crash, ms } from 'lightcone'
+import { describe, expect, it } from 'vitest'
+import { runOnce } from '../run-once.ts'
+
+const throwError = () => {
+  throw new Error('planted')
+}
+const reject = () => {
+  Promise.resolve().then(throwError)
+}
+const ignore = () => {}
+
+const runNode = (start, check = ignore) =>
+  runOnce(
+    async (sim) => {
+      const seen = []
+      sim.node('worker', () => {
+        start((...args) => seen.push(args), sim)
+      })
+      await sim.sleep(ms(100))
+      check(seen)
+    },
+    { budget: 0 },
+  )
+
+describe.each(['unhandledRejection', 'uncaughtException'])("a node's listener of %s", (event) => {
+  it.each(['on', 'addListener', 'prependListener', 'once', 'prependOnceListener'])(
+    'gets a rejection once, if added with %s',
+    (method) =>
+      runNode(
+        (record) => [process[method](event, record), reject()],
+        (seen) => {
+          const second = event === 'unhandledRejection' ? expect.any(Promise) : 'unhandledRejection'
+          expect(seen).toEqual([[new Error('planted'), second]])
+        },
+      ),
+  )
+
+  it("runs on the node's clock, and is the only one that the node sees", () =>
+    runNode(
+      (record) => {
+        process.on(event, () => setTimeout(record, 50, process.listenerCount(event)))
+        reject()
+      },
+      (seen) => expect(seen).toEqual([[1]]),
+    ))
+
+  it.each([
+    ['was removed', () => process.on(event, ignore).off(event, ignore)],
+    ['was used up', () => [process.once(event, ignore), reject()]],
+    ['throws', () => process.on(event, throwError)],
+    ['exits', () => process.on(event, () => process.exit(1))],
+    ['exits later', () => process.on(event, () => setTimeout(() => process.exit(), 5))],
+    ['signals its process', () => process.on(event, () => process.kill(process.pid))],
+  ])('does not help if it %s', (_, listen) =>
+    expect(runNode(() => [listen(), reject()])).rejects.toThrow(/^planted/),
+  )
+
+  it.each([
+    ['expect', () => Promise.resolve().then(() => expect.fail('planted'))],
+    ['assert', () => setTimeout(() => assert.fail('planted'))],
+    ['an invariant', (sim) => sim.always(() => performance.now() < 1_001 || throwError())],
+    ["the node's function", throwError],
+  ])('does not hide an error of %s', (_, fail) =>
+    expect(runNode((_record, sim) => [process.on(event, ignore), fail(sim)])).rejects.toThrow(
+      /^planted/,
+    ),
+  )
+
+  it("does not get another node's error", async () => {
+    let count = 0
+    const test = runOnce(async (sim) => {
+      process.on(event, () => count++)
+      sim.node('worker', reject)
+      await sim.sleep(ms(1))
+    })
+    await expect(test).rejects.toThrow(/^planted.*unhandled rejection/s)
+    expect(count).toBe(0)
+  })
+
+  it('ends in a crash', async () => {
+    const test = runOnce(async (sim) => {
+      let starts = 0
+      sim.node('worker', () => {
+        if (++starts === 1) process.on(event, ignore)
+        else reject()
+      })
+      await sim.inject(crash('worker', { lasts: ms(1) }))
+      await sim.sleep(ms(10))
+    })
+    await expect(test).rejects.toThrow(/^planted/)
+  })
+})
+
+it.each([
+  ['a timer', () => setTimeout(throwError), 1],
+  ['an interval', () => setInterval(throwError, 40), 2],
+  ['a tick', () => process.nextTick(throwError), 1],
+  ['a microtask', () => queueMicrotask(throwError), 1],
+  ['a listener of rejections', () => [process.on('unhandledRejection', throwError), reject()], 1],
+  [
+    'a socket',
+    () => {
+      net.createServer((socket) => socket.on('data', throwError)).listen(80)
+      const client = net.connect(80, 'worker')
+      setInterval(() => client.write('a'), 35)
+    },
+    2,
+  ],
+])('a listener of uncaughtException gets the errors of %s', (_, fail, count) =>
+  runNode(
+    (record) => [process.on('uncaughtException', record), fail()],
+    (seen) => expect(seen).toEqual(Array(count).fill([new Error('planted'), 'uncaughtException'])),
+  ),
+)
+
+it.each([
+  ['a monitor', () => [process.on('uncaughtExceptionMonitor', ignore), reject()]],
+  [
+    'a listener of another event',
+    () => [process.on('unhandledRejection', ignore), setTimeout(throwError)],
+  ],
+  [
+    'the removal of all listeners',
+    () => [process.removeAllListeners('unhandledRejection'), reject()],
+  ],
+])('an error fails the test despite %s', (_, start) =>
+  expect(runNode(start)).rejects.toThrow(/^planted/),
+)
