@@ -314,14 +314,14 @@ export class InlineScenario {
     node.describer?.beginEvent(isWakeUp)
     node.clockReads = 0
     node.eventCount++
-    if (!node.hasExited)
-      runAsOwner(node, () => {
-        try {
-          handle(node, run)
-        } catch (error) {
-          node.onUncaught(error)
-        }
-      })
+    const event = () => {
+      try {
+        handle(node, run)
+      } catch (error) {
+        node.onUncaught(error)
+      }
+    }
+    if (!node.hasExited) run.fakes.runEvent(node, () => runAsOwner(node, event))
     exitIfIdle(node)
     this.finishEvent(run, instance)
   }
@@ -330,7 +330,7 @@ export class InlineScenario {
    * @throws the run's usage error (`refusal`) or test failure, if any. The engine reports that as a
    *   violation.
    */
-  private finishEvent({ state, incarnations }: TestRun, instance: NodeInstance): void {
+  private finishEvent({ state, incarnations, fakes }: TestRun, instance: NodeInstance): void {
     const describer = getDescriber(instance)
     describer?.compareValue(incarnations.get(instance.id)?.result)
     if (this.exposesValues && describer === undefined)
@@ -339,6 +339,7 @@ export class InlineScenario {
       ))
         if (key !== 'saved' && field !== instance.id && !equal(instance.state[key], field))
           instance.state[key] = field
+    if (state.failure !== null) fakes.finish()
     if (state.failure !== null) state.refusal ??= realClientCheck?.explainFailure() ?? null
     if (state.refusal !== null) throw state.refusal
     if (state.failure !== null) throw state.failure.error

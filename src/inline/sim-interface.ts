@@ -82,7 +82,8 @@ export interface Sim<Operation = unknown, Drawn = Parameters> extends SimNode {
    * that returns a promise becomes a request and a reply, which `races()` reorders and
    * `serviceFaults()` fails. Arguments and results are copied. The fake's state survives a crash.
    * @param options `error` creates the rejection of a call that a fault has failed. By default it
-   *   is an error named `ConnectionError`, with the code `ECONNRESET`.
+   *   is an error named `ConnectionError`, with the code `ECONNRESET`. `local` names async
+   *   methods that make no request, such as a row's `checkPassword`. They get no faults.
    * @throws UsageError after the body has first waited, if the name is taken, or if the fake was
    *   created outside the body.
    * @example
@@ -91,7 +92,7 @@ export interface Sim<Operation = unknown, Drawn = Parameters> extends SimNode {
   readonly fake: <Fake extends object>(
     name: string,
     fake: Fake,
-    options?: { readonly error?: () => unknown },
+    options?: { readonly error?: () => unknown; readonly local?: readonly string[] },
   ) => Fake
   /** Waits for a virtual duration in µs, such as `ms(100)`. */
   readonly sleep: (duration: Micros) => Promise<void>

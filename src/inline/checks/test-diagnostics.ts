@@ -4,6 +4,7 @@ import { fromKeys, getOrCreate } from '../../simulator/data/collections.ts'
 import { DiagnosticSet } from '../../simulator/kernel/diagnostics.ts'
 import type { AcceptedFailure } from '../../simulator/simulation/faults/fault-log.ts'
 import { reportDiagnostics } from '../../testing/report-diagnostics.ts'
+import { listSynchronousFakes } from '../fakes/fake-usage.ts'
 import type { OuterProperty } from '../generated/outer-property.ts'
 import type { InlineScenario } from '../inline-scenario.ts'
 import type { RunState } from '../run/run-state.ts'
@@ -88,11 +89,12 @@ export class TestDiagnostics {
     const { scenario } = inline
     if (batch.failed === 0) this.addUncheckedCode()
     if (!isSingleRun) this.addFixedFailures()
-    const hiddenFailure = inline.getObservations().hiddenFailure
+    const { hiddenFailure, fakesWithCalls } = inline.getObservations()
     if (hiddenFailure)
       found.add({ code: 'hidden-failure', subject: 'assertion', message: hiddenFailure })
     const all = [
       ...found.list(),
+      ...(batch.failed === 0 ? listSynchronousFakes(fakesWithCalls) : []),
       ...(isSingleRun ? listSkippedDistributions(scenario) : []),
       // A run that fails as expected ends before it has exercised everything.
       ...listBatchDiagnostics(scenario, batch).filter(

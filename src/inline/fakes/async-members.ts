@@ -6,7 +6,7 @@
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { RunState } from '../run/run-state.ts'
 
-/** The methods and classes of a test's fakes that have turned out to be asynchronous. */
+/** What a test's runs have shown about the asynchronous methods of its fakes, and their classes. */
 export class AsyncMembers {
   /** The refusal that abandoned a run, until the restart. A search may have ignored it. */
   restartCause: UsageError | null = null
@@ -26,10 +26,16 @@ export class AsyncMembers {
     }
   }
 
-  addAndRestart(name: string, run: RunState): never {
+  /** Records a fact that changes no run. */
+  add(name: string): void {
     this.names.add(name)
-    this.restartCause = new UsageError(`${name} returned a promise. Declare it async.`)
-    throw run.refuse(this.restartCause)
+  }
+
+  /** Returns the error that abandons the run. */
+  addAndRestart(name: string, run: RunState): UsageError {
+    this.names.add(name)
+    this.restartCause = new UsageError(`The test starts again, having discovered: ${name}.`)
+    return run.refuse(this.restartCause)
   }
 }
 

@@ -3,7 +3,7 @@
 
 import { types } from 'node:util'
 import { clone } from '../../simulator/data/clone.ts'
-import { classify, className, isObject } from '../../simulator/data/kind.ts'
+import { classify, className, type Fields, isObject, setField } from '../../simulator/data/kind.ts'
 import type { AnyMessage } from '../../simulator/node/context.ts'
 import { contentsKey, type MethodCall, thrownType } from '../../simulator/node/envelope.ts'
 import { abbreviate } from '../../simulator/trace/abbreviate.ts'
@@ -98,9 +98,10 @@ function describeValue(value: unknown, ancestors: readonly object[] = []): unkno
   if (types.isSet(value)) return new Set([...value].map(describe))
   if (types.isMap(value))
     return new Map([...value].map(([key, item]) => [describe(key), describe(item)]))
-  return Object.fromEntries(
-    Object.entries(Object.getOwnPropertyDescriptors(value))
-      .filter(([, field]) => field.enumerable && 'value' in field)
-      .map(([name, field]) => [name, describe(field.value)]),
-  )
+  const fields: Fields = {}
+  for (const name of Object.keys(value)) {
+    const field = Object.getOwnPropertyDescriptor(value, name)!
+    if ('value' in field) setField(fields, name, describe(field.value))
+  }
+  return fields
 }

@@ -20,8 +20,15 @@ export interface Invocation {
   isRunning: boolean
   /** The connection of a call whose method is running; otherwise `null`. */
   connection: PooledConnection | null
-  readonly toCaller: (value: unknown) => unknown
-  readonly toFake: (value: unknown) => unknown
+  readonly startCallback: (args: unknown[]) => CallbackRun
+}
+
+/** Passes the values of one run of a callback. */
+export interface CallbackRun {
+  /** Calls `callback` with the arguments as the caller gets them. */
+  invoke(callback: (args: unknown[]) => unknown): unknown
+  /** Returns a function that delivers the callback's changes, and returns the fake's result. */
+  prepareReturn(value: unknown): () => unknown
 }
 
 export class Callback {
@@ -40,7 +47,7 @@ export class Callback {
 
   private run(receiver: unknown, args: unknown[]): unknown {
     const { original, invocation } = this
-    const { caller, connection, name, toCaller, toFake } = invocation
+    const { caller, connection, name } = invocation
     const hasCrashed = !caller.isAlive && !caller.isDurable
     if (connection !== null && (connection.isLost || hasCrashed)) {
       const error = this.pool.createError(name)
@@ -48,20 +55,20 @@ export class Callback {
       throw error
     }
     if (hasCrashed) return createDeadListenerResult(invocation)
-    const received = args.map(toCaller)
-    const call = () => Reflect.apply(original, receiver, received)
-    if (isAsyncMethod(original)) return this.relay(call)
+    const run = invocation.startCallback(args)
+    const call = () => run.invoke((received) => Reflect.apply(original, receiver, received))
+    if (isAsyncMethod(original)) return this.relay(call, run)
     const result = runWithOwner(caller, call)
-    if (!isThenable(result)) return toFake(result)
+    if (!isThenable(result)) return run.prepareReturn(result)()
     // It may reject before the caller's next event.
     if (types.isPromise(result)) result.catch(() => {})
-    return this.relay(() => result)
+    return this.relay(() => result, run)
   }
 
   /** Awaits `work` on the caller's node, and returns a promise of its outcome for the fake. */
-  private relay(work: () => unknown): Promise<unknown> {
+  private relay(work: () => unknown, run: CallbackRun): Promise<unknown> {
     const { pool, invocation } = this
-    const { caller, name, origin, toFake } = invocation
+    const { caller, name, origin } = invocation
     const connection = invocation.connection ?? pool.acquire(caller, 'unopened')
     const relayed: Promise<unknown> = new Promise((resolve, reject) => {
       const abort = () => {
@@ -69,10 +76,10 @@ export class Callback {
         queueMicrotask(() => relayed.catch(() => {}))
         reject(pool.createError(name))
       }
-      const finish = (verb: string, settle: (outcome: unknown) => void, outcome: unknown) => {
+      const finish = (verb: string, settle: (outcome: unknown) => void, receive: () => unknown) => {
         const execute = async () => {
           connection.cleanups.delete(abort)
-          settle(outcome)
+          settle(receive())
         }
         const message = { type: `callback of ${name} ${verb}` }
         if (invocation.connection === null) (pool.server ?? caller).runInOwnEvent(execute)
@@ -81,8 +88,8 @@ export class Callback {
       }
       const start = () =>
         Promise.resolve(work()).then(
-          (value) => finish('returns', resolve, toFake(value)),
-          (error) => finish('throws', reject, error),
+          (value) => finish('returns', resolve, run.prepareReturn(value)),
+          (error) => finish('throws', reject, () => error),
         )
       pool.addCleanup(connection, abort)
       caller.runInOwnEvent(bindAsyncContext(start))

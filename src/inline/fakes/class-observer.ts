@@ -2,11 +2,15 @@
 // a database whose `collection()` leads to its data. Only a call shows which. So the methods of its
 // class are observed for the rest of the run. A proxy in its place would lack its private fields.
 
+import { EventEmitter } from 'node:events'
+import { types } from 'node:util'
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import { className, isObject, listChildren } from '../../simulator/data/kind.ts'
 import { isThenable } from '../../simulator/node/step.ts'
 import type { RunState } from '../run/run-state.ts'
 import type { AsyncMembers } from './async-members.ts'
 import {
+  canCopy,
   hasBehaviour,
   isClassInstance,
   isReference,
@@ -20,6 +24,9 @@ export class ClassObserver {
   private readonly members: AsyncMembers
   private readonly instances = new WeakSet<object>()
   private readonly prototypes = new Set<object>()
+  private readonly useCounts = new Map<object, number | null>()
+  /** The proxies of all fakes. */
+  readonly clients = new WeakSet<object>()
 
   constructor(run: RunState, members: AsyncMembers) {
     this.run = run
@@ -45,6 +52,43 @@ export class ClassObserver {
   observe(value: object): void {
     if (!isClassInstance(value) || this.run.isOver) return
     this.instances.add(value)
+    this.wrapMethods(value)
+  }
+
+  /** Whether an instance is copied despite its async methods, because its class is an entity's. */
+  isCopied(value: object): boolean {
+    return hasOnlyPublicState(value) && this.members.has(nameEntity(value))
+  }
+
+  /** Restarts the test, unless the instance cannot be copied or already is. */
+  copyFromNowOn(value: object): void {
+    if (hasOnlyPublicState(value) && !this.isCopied(value))
+      this.members.addAndRestart(nameEntity(value), this.run)
+  }
+
+  /** Whether its class works with a fake, as a consumer does: it has a client, or a fake drives it. */
+  isActive(value: object): boolean {
+    return this.members.has(nameActive(value))
+  }
+
+  noteActive(value: object): void {
+    this.members.add(nameActive(value))
+  }
+
+  /**
+   * Counts the calls of an instance's methods, which can change its private fields.
+   * @returns `null` if it has other code that can: a setter, an async method or an arrow function.
+   */
+  countUses(value: object): number | null {
+    return getOrCreate(this.useCounts, value, () => {
+      if (hasBehaviour(value) || listPrototypes(value).some(hasSetter)) return null
+      this.wrapMethods(value)
+      return 0
+    })
+  }
+
+  private wrapMethods(value: object): void {
+    if (this.run.isOver) return
     for (const prototype of listPrototypes(value)) {
       if (this.prototypes.has(prototype)) continue
       this.prototypes.add(prototype)
@@ -55,14 +99,22 @@ export class ClassObserver {
     }
   }
 
+  private noteUse(instance: object): void {
+    const count = this.useCounts.get(instance)
+    if (typeof count === 'number') this.useCounts.set(instance, count + 1)
+  }
+
   private wrap(method: Method): Method {
     return new Proxy(method, {
       apply: (_, receiver, args) => {
+        // The method may call a fake, which compares its receiver.
+        this.noteUse(receiver)
         const result = Reflect.apply(method, receiver, args)
+        this.noteUse(receiver)
         if (!this.instances.has(receiver) || !isObject(result) || this.run.isOver) return result
         if (Symbol.iterator in result) return result
         if (isThenable(result) || this.isRemote(result))
-          this.members.addAndRestart(nameClass(receiver), this.run)
+          throw this.members.addAndRestart(nameClass(receiver), this.run)
         this.observe(result)
         return result
       },
@@ -71,3 +123,16 @@ export class ClassObserver {
 }
 
 const nameClass = (instance: object) => `A method of ${className(instance)}`
+const nameEntity = (instance: object) => `The entity ${className(instance)}`
+const nameActive = (instance: object) => `The collaborator ${className(instance)}`
+
+function hasSetter(prototype: object): boolean {
+  return Object.values(Object.getOwnPropertyDescriptors(prototype)).some(({ set }) => set)
+}
+
+/** A function in a field, or a listener, would go on using the original. */
+function hasOnlyPublicState(value: object): boolean {
+  if (typeof value === 'function' || types.isProxy(value) || value instanceof EventEmitter)
+    return false
+  return isClassInstance(value) && canCopy(value) && listOwnMethods(value).length === 0
+}

@@ -10,6 +10,7 @@ import { type Incarnation, wakeUpTimer } from '../run/incarnation.ts'
 import { bindAsyncContext } from '../run/ownership.ts'
 import { createRejection } from '../sim-node.ts'
 import type { CapturedStack } from '../stack-frames.ts'
+import { watchSignal } from './abort-signals.ts'
 import { createReply } from './call-messages.ts'
 
 /** What a crashed caller has already sent may still arrive during this time. */
@@ -23,13 +24,19 @@ export interface Request {
   /** One of these two runs on the caller's node. */
   readonly onReply?: () => void
   readonly onLoss?: () => void
+  /** If it fires, the call rejects. The request stays in flight, and its reply counts as lost. */
+  readonly signal?: AbortSignal | undefined
 }
 
-interface PendingCall extends Request {
+interface PendingCall {
+  readonly request: Request
+  /** That of the request, in its caller's async context. */
+  readonly execute: () => Promise<unknown>
   readonly resolve: (value: unknown) => void
   readonly reject: (error: unknown) => void
   /** Set once the method has ended. */
-  settle?: () => void
+  settle: (() => void) | null
+  isAborted: boolean
 }
 
 export interface PooledConnection {
@@ -78,7 +85,8 @@ export class ConnectionPool {
 
   call(connection: PooledConnection, request: Request): Promise<unknown> {
     const { caller } = connection
-    const { message, origin, execute } = request
+    const { message, origin, execute, signal } = request
+    if (signal?.aborted) return Promise.reject(signal.reason)
     if (connection.isLost) {
       request.onLoss?.()
       return Promise.reject(this.createError(message.type, origin))
@@ -86,7 +94,15 @@ export class ConnectionPool {
     return new Promise((resolve, reject) => {
       if (caller.run.isDiscovery || caller.hasExited) return
       const id = caller.run.allocateCallId(caller.name)
-      connection.calls.set(id, { ...request, execute: bindAsyncContext(execute), resolve, reject })
+      connection.calls.set(id, {
+        request,
+        execute: bindAsyncContext(execute),
+        resolve,
+        reject,
+        settle: null,
+        isAborted: false,
+      })
+      if (signal) watchSignal(signal, caller.run, () => this.abort(connection, id))
       caller.refCount++
       caller.runInOwnEvent(() => this.send(connection, id, request))
     })
@@ -120,13 +136,14 @@ export class ConnectionPool {
     const isReply = caller.call < 0
     node.describer?.setEventCause(
       `${node.name} gets ${isReply ? 'the reply ' : ''}${formatContents(message)} from ${from}`,
-      isReply ? (call?.origin ?? null) : null,
+      isReply ? (call?.request.origin ?? null) : null,
     )
     if (call === undefined) return true
-    if (isReply) {
-      connection.calls.delete(id)
+    if (isReply) connection.calls.delete(id)
+    if (isReply && call.isAborted) call.request.onLoss?.()
+    else if (isReply) {
       node.refCount--
-      call.onReply?.()
+      call.request.onReply?.()
       call.settle!()
     } else if (!connection.isLost) this.execute(node, connection, call)
     return true
@@ -145,6 +162,18 @@ export class ConnectionPool {
         else if (!caller.isAlive && connection.cleanups.size > 0)
           server.setTimer(wakeUpTimer, crashDetectionTime, () => this.lose(connection))
     }
+  }
+
+  private abort({ caller, calls }: PooledConnection, id: number): void {
+    const call = calls.get(id)
+    if (call === undefined) return
+    const { message, signal } = call.request
+    call.isAborted = true
+    caller.runInOwnEvent(() => {
+      caller.refCount--
+      caller.describer?.addEffect(`\`${message.type}\` is aborted`)
+      call.reject(signal!.reason)
+    })
   }
 
   private send(connection: PooledConnection, id: number, { message, origin }: Request): void {
@@ -200,11 +229,13 @@ export class ConnectionPool {
     if ((isCaller ? calls : cleanups).size === 0) node.describer?.markAsWakeUp()
     else node.describer?.markAsAnomaly()
     if (isCaller)
-      for (const [id, { message, origin, reject, onLoss }] of calls) {
+      for (const [id, { request, reject, isAborted }] of calls) {
+        const { message, origin, onLoss } = request
         calls.delete(id)
+        onLoss?.()
+        if (isAborted) continue
         caller.refCount--
         node.describer?.addEffect(`\`${message.type}\` fails`)
-        onLoss?.()
         reject(this.createError(message.type, origin))
       }
     else

@@ -1,20 +1,16 @@
-// The object that `sim.fake` returns. Data is copied in both directions, and a part of the fake is
-// reached through a proxy. A method that returns a promise becomes a call. Any other runs at once,
-// like the part of a driver that builds queries. In both cases its code belongs to the fake's node.
+// The object that `sim.fake` returns. A method that returns a promise becomes a call. Any other
+// runs at once, like the part of a driver that builds queries. In both cases its code belongs to the
+// fake's node. `ValueTransfer` decides what each side gets of the other's values.
 
 import { types } from 'node:util'
-import { getOrCreate } from '../../simulator/data/collections.ts'
 import { classify } from '../../simulator/data/kind.ts'
-import { emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { isThenable } from '../../simulator/node/step.ts'
 import { isInCondition } from '../run/conditions.ts'
 import { findCurrentNode, type Incarnation } from '../run/incarnation.ts'
 import { runWithOwner } from '../run/ownership.ts'
-import type { RunState } from '../run/run-state.ts'
-import { type CapturedStack, captureStack } from '../stack-frames.ts'
-import { AliasingCheck } from './aliasing.ts'
-import type { AsyncMembers } from './async-members.ts'
+import { captureStack } from '../stack-frames.ts'
+import { findSignal } from './abort-signals.ts'
 import {
   appendArguments,
   appendKey,
@@ -23,111 +19,89 @@ import {
   nameMethod,
   rootPath,
 } from './call-messages.ts'
-import { Callback, type Invocation } from './callbacks.ts'
-import type { ClassObserver } from './class-observer.ts'
 import type { ConnectionPool } from './connection-pool.ts'
+import { warnOfMissedCall } from './fake-usage.ts'
+import type { Access, FakeContext, MethodUse } from './method-use.ts'
 import { createProxy } from './proxy.ts'
-import { type Session, startSession, startsSession } from './sessions.ts'
-import {
-  canCopy,
-  copyValue,
-  hasBehaviour,
-  isAsyncMethod,
-  isClassInstance,
-  isMock,
-  listOwnMethods,
-  type Method,
-  watchFields,
-} from './values.ts'
-
-/** What the fakes of one run share. */
-export interface FakeContext {
-  readonly run: RunState
-  readonly members: AsyncMembers
-  readonly classes: ClassObserver
-}
-
-/** How a caller has obtained a part of the fake. */
-interface Access {
-  readonly path: MemberPath
-  readonly session: Session | undefined
-  /** For a property: its object and its key. */
-  readonly receiver?: object
-  readonly key?: string | symbol
-  /** For a result: where its method was called. */
-  readonly origin?: CapturedStack | null
-}
-
-/** A use of a method, with its arguments as the fake gets them. */
-interface MethodUse extends Invocation {
-  readonly receiver: object | undefined
-  readonly resultPath: MemberPath
-  /** The copy of each object in the arguments. */
-  readonly copies: Map<object, object>
-  /** The sessions that it starts. If it fails, its caller cannot close them. */
-  readonly startedSessions: Session[]
-  args: unknown[]
-  session: Session | undefined
-  endsSession: boolean
-}
+import { type ConnectedFake, ValueTransfer } from './value-transfer.ts'
+import { isAsyncMethod, isGetter, isReference, listOwnMethods, type Method } from './values.ts'
 
 export class FakeClient {
   readonly proxy: object
   private readonly name: string
-  private readonly root: object
   private readonly pool: ConnectionPool
   private readonly context: FakeContext
-  private readonly aliasing: AliasingCheck
-  private readonly proxies = new WeakMap<object, Access & { readonly target: object }>()
-  private readonly callbacks = new Map<Incarnation, WeakMap<object, Callback>>()
+  private readonly localMethods: readonly string[]
+  private readonly values: ValueTransfer
   /** The methods that have returned a promise in this run. */
   private readonly confirmedMethods = new Set<string>()
 
-  constructor(name: string, root: object, pool: ConnectionPool, context: FakeContext) {
-    this.name = name
-    this.root = root
-    this.pool = pool
-    this.context = context
-    this.aliasing = new AliasingCheck(context.run)
-    this.proxy = this.createProxy(root, { path: rootPath, session: undefined })
+  constructor(fake: ConnectedFake, localMethods: readonly string[]) {
+    this.name = fake.name
+    this.pool = fake.pool
+    this.context = fake.context
+    this.localMethods = localMethods
+    this.values = new ValueTransfer(fake, (target, access) => this.createProxy(target, access))
+    this.proxy = this.createProxy(fake.root, { path: rootPath, session: undefined })
   }
 
   private createProxy(target: object, access: Access): object {
-    const { path, session, receiver } = access
+    const { path, session, receiver, signal } = access
+    const document = access.document?.target === target ? access.document : undefined
     const method = target as Method
-    const proxy = createProxy(target, {
+    const proxy: object = createProxy(target, {
+      prepareRead: (key) => {
+        if (document && isGetter(target, key)) document.prepareWrite()()
+      },
       read: (key, value) => {
         // A query builder sends its request when it is awaited.
         if ((key === 'then' || key === 'catch' || key === 'finally') && isThenable(target))
           return (...handlers: unknown[]) =>
             (this.call(access, null, () => target)[key] as Method)(...handlers)
-        return this.view(value, { path: appendKey(path, key), session, receiver: target, key })
+        const member = {
+          path: appendKey(path, key),
+          session,
+          receiver: target,
+          key,
+          document,
+          signal,
+        }
+        if (typeof value === 'function' && this.isLocal(member))
+          return this.bindLocal(value as Method, member, proxy)
+        return this.values.viewProperty(value, member)
       },
-      write: (value) => {
-        this.aliasing.requireUnshared(target)
-        return this.proxies.get(value as object)?.target ?? value
-      },
+      write: (key, value) => this.values.assign(target, key, value, access),
       call: (args) => {
         const apply = (received: unknown[]) => Reflect.apply(method, receiver, received)
         if (isAsyncMethod(method) || this.context.members.has(this.nameMember(access)))
           return this.call(access, args, apply)
         const result = this.runAtOnce(access, args, apply)
-        if (result === undefined && isMock(method)) warnOfEmptyMock(method, this.nameMember(access))
+        warnOfMissedCall(method, result, this.nameMember(access))
         return result
       },
       construct: (args) =>
         this.runAtOnce(access, args, (received) => Reflect.construct(method, received)) as object,
     })
-    this.proxies.set(proxy, { ...access, target })
+    this.values.proxies.set(proxy, { target, access })
+    this.context.classes.clients.add(proxy)
     return proxy
   }
 
-  /** Returns a value of the fake without copying it. */
-  private view(value: unknown, access: Access): unknown {
-    if (this.proxies.has(value as object)) return value
-    return this.context.classes.containsRemote(value)
-      ? this.createProxy(value as object, access)
-      : value
+  private isLocal({ path }: Access): boolean {
+    return this.localMethods.some((name) => `.${nameMethod(path)}`.endsWith(`.${name}`))
+  }
+
+  /** A local method is the caller's code, so the methods that it uses on `this` are still calls. */
+  private bindLocal(method: Method, { receiver, document }: Access, proxy: object): Method {
+    // A proxy lacks the private fields.
+    const self = classify(receiver!) === 'opaque' ? receiver : proxy
+    return new Proxy(method, {
+      apply: (_, _receiver, args) => {
+        document?.prepareWrite()()
+        if (document) this.values.shared.watch(document.target, document.source.method, 'direct')
+        return Reflect.apply(method, self, args)
+      },
+    })
   }
 
   /** Runs a method by a request and a reply. */
@@ -150,21 +124,31 @@ export class FakeClient {
       this.refuse(
         `${member}() was called in sim.until or sim.always, which cannot wait for a reply. Read the state of the object that you passed to sim.fake.`,
       )
-    const use = this.prepare(caller, access, args ?? [], { ...rootPath, keys: access.path.keys })
+    const use = this.prepare(caller, access, args ?? [], {
+      keys: access.path.keys,
+      code: '',
+      variant: '',
+    })
+    const { values, context } = this
+    const deliver = values.prepareDelivery(use, use, true)
+    context.usage.noteMethod(this.name, true)
     const own = use.session?.connection
     const connection = own?.caller === caller ? own : this.pool.acquire(caller)
     let updateArguments = () => {}
     let hasStarted = false
     const execute = async () => {
-      const collectChanges = this.watchArguments(use)
+      deliver()
+      values.shared.countRunning(use.shared, access.receiver, 1)
+      const collectChanges = values.watchArguments(use)
       use.connection = connection
       hasStarted = true
       try {
         const result = await this.requirePromise(() => apply(use.args), member)
         if (use.endsSession) use.session!.end!(access.key!)
         updateArguments = collectChanges()
-        return this.copyForCaller(result, use, true)
+        return values.toCaller(result, use, 'reply')
       } finally {
+        values.shared.countRunning(use.shared, access.receiver, -1)
         // The objects of an aborted transaction stay unusable.
         if (!connection.isLost) use.connection = null
         use.isRunning = false
@@ -173,6 +157,8 @@ export class FakeClient {
     const message = createRequest(access.path, args)
     const onReply = () => updateArguments()
     const onLoss = () => {
+      if (access.document?.source.isDraft === false && connection.isLost)
+        context.usage.noteFailedRowMethod(this.name, use.name)
       if (use.endsSession) use.session!.close!(access.key, () => hasStarted || apply(use.args))
       for (const session of use.startedSessions) session.close!()
     }
@@ -182,59 +168,71 @@ export class FakeClient {
       execute,
       onReply,
       onLoss,
+      signal: use.signal,
     })
     caller.unawaited?.add(reply)
     return reply
   }
 
   private runAtOnce(access: Access, args: unknown[], apply: (args: unknown[]) => unknown): unknown {
-    const { run, members } = this.context
+    const { run, members, usage } = this.context
     const caller = findCurrentNode()
     if (caller?.run !== run || run.isOver || caller === this.pool.server) {
       const result = apply(args)
-      return caller === null || caller.run === run ? result : this.view(result, access)
+      return caller === null || caller.run === run ? result : this.values.view(result, access)
     }
     const use = this.prepare(caller, access, args, appendArguments(access.path, args))
     if (use.endsSession && use.session!.connection?.isLost)
       return use.session!.close!(access.key, () => apply(use.args))
-    const collectChanges = this.watchArguments(use)
+    usage.noteMethod(this.name, false)
+    this.values.prepareDelivery(use, use, false)()
+    const collectChanges = this.values.watchArguments(use)
     try {
       const execute = () => runWithOwner(this.pool.server ?? caller, () => apply(use.args))
-      const result = this.aliasing.guardReceiver(use.receiver, execute)
+      const result = this.attributeChanges(access, execute)
       if (types.isPromise(result)) {
         if (listOwnMethods(result).length > 0)
           this.refuse(
             `${this.nameMember(access)}() returned a promise with further methods, whose work has begun before its request is complete. Return an object that does the work in a method named then.`,
           )
-        members.addAndRestart(this.nameMember(access), run)
+        throw members.addAndRestart(this.nameMember(access), run)
       }
       if (use.endsSession) use.session!.end!(access.key!)
       collectChanges()()
-      return this.copyForCaller(result, use, false)
+      return this.values.toCaller(result, use, 'synchronous')
     } finally {
       use.isRunning = false
     }
   }
 
+  /** A row's synchronous method changes it for the service, unless it leads to a part of the fake. */
+  private attributeChanges({ document }: Access, execute: () => unknown): unknown {
+    const { sharing } = this.context
+    if (document === undefined) return sharing.runAs('fake', execute)
+    this.values.shared.watch(document.target, document.source.method, 'methods')
+    const isPart = (result: unknown) =>
+      isReference(result) && result !== document.target && this.context.classes.isRemote(result)
+    return sharing.runAs('service', execute, isPart)
+  }
+
   private prepare(
     caller: Incarnation,
-    { path, session, receiver, key = '', origin }: Access,
+    access: Access,
     args: unknown[],
     resultPath: MemberPath,
   ): MethodUse {
+    const { path, session, receiver, key = '', origin, document } = access
     const use: MethodUse = {
       name: nameMethod(path),
       caller,
       origin: origin ?? (caller.run.isDiagnostic || caller.describer ? captureStack() : null),
       isRunning: true,
       connection: null,
-      // While its method runs, a callback may edit the fake's data, and is a session of its own.
-      toCaller: (value) =>
-        use.isRunning
-          ? this.view(value, { path: resultPath, session: use.connection ? use : session })
-          : this.copyForCaller(value, use, false),
-      toFake: (value) => this.copyForFake(value, use),
-      receiver,
+      startCallback: (values) => this.values.startCallback(values, use),
+      access,
+      documents: document ? [document] : [],
+      shared: new Set(),
+      signal: undefined,
       resultPath,
       copies: new Map(),
       startedSessions: [],
@@ -242,89 +240,10 @@ export class FakeClient {
       session,
       endsSession: false,
     }
-    use.args = this.copyForFake(args, use, use.copies)
+    use.args = this.values.toFake(args, use, use, use.copies)
+    use.signal = findSignal(use.args) ?? access.signal
     use.endsSession = use.session?.isEndedBy?.(key, [receiver, ...use.args]) ?? false
     return use
-  }
-
-  private copyForFake<Value>(value: Value, use: MethodUse, copies?: Map<object, object>): Value {
-    const replace = (part: object) => {
-      const access = this.proxies.get(part)
-      if (access !== undefined) {
-        // As in `insertOne(order, { session })`.
-        if (copies && access.session?.connection) use.session = access.session
-        return access.target
-      }
-      if (types.isPromise(part))
-        this.refuse(
-          `${this.name}.${use.name}() got a promise, whose work has begun outside that call. Await it first. For a batch such as $transaction([…]), let the fake's methods return objects that do their work in a method named then (see docs/fake-rules.md#query-builders).`,
-        )
-      if (typeof part === 'function') return this.wrapCallback(part as Method, use)
-      const isRecord = classify(part) === 'record' && !types.isProxy(part)
-      return !isRecord && hasBehaviour(part) ? part : undefined
-    }
-    return copyValue(value, replace, copies)
-  }
-
-  private wrapCallback(original: Method, use: MethodUse): Method {
-    // A class, as in `manager.find(User)`.
-    if (Object.getOwnPropertyDescriptor(original, 'prototype')?.writable === false) return original
-    const known = getOrCreate(this.callbacks, use.caller, () => new WeakMap())
-    const earlier = known.get(original)
-    // `off` must get the same function as `on`.
-    if (earlier && !earlier.invocation.isRunning) earlier.invocation = use
-    else known.set(original, new Callback(original, use, this.pool))
-    return known.get(original)!.wrapper
-  }
-
-  /** @param isReply If not, instances may be builders or subscriptions, and are not copied. */
-  private copyForCaller(value: unknown, use: MethodUse, isReply: boolean): unknown {
-    const { classes } = this.context
-    const source = `${this.name}.${use.name}`
-    const replace = (part: object) => {
-      const isRemote = part === this.root || classes.isRemote(part)
-      if (!isRemote && (!isClassInstance(part) || (isReply && canCopy(part)))) return undefined
-      const isNew = part !== this.root && part !== use.receiver
-      let { session } = use
-      if (isNew && isRemote && !session?.connection && startsSession(part)) {
-        const connection = use.connection ?? this.pool.acquire(use.caller)
-        session = startSession(this.pool, connection, part, source)
-        use.startedSessions.push(session)
-      } else if (isNew && isReply && !use.args.includes(part))
-        this.aliasing.noteReturn(part, use, source)
-      const access = { path: use.resultPath, session, origin: isThenable(part) ? use.origin : null }
-      const view = part === this.root ? this.createProxy(part, access) : this.view(part, access)
-      // No change to it could be noticed.
-      if (view === part) this.aliasing.requireUnshared(part)
-      return view as object
-    }
-    const copies = new Map<object, object>()
-    const result = copyValue(value, replace, copies)
-    for (const copy of copies.values()) classes.observe(copy)
-    return result
-  }
-
-  /**
-   * Drivers assign generated ids to their arguments. The returned function collects what the fake
-   * has assigned to the copies, and returns one that assigns it to the originals.
-   */
-  private watchArguments(use: MethodUse): () => () => void {
-    const watched = [...use.copies].map(([original, copy]) => ({
-      original,
-      listChanges: watchFields(copy),
-    }))
-    return () => {
-      const assignments = watched.flatMap(({ original, listChanges }) =>
-        listChanges().map(([name, value]) => ({
-          original,
-          name,
-          value: this.copyForCaller(value, use, false),
-        })),
-      )
-      return () => {
-        for (const { original, name, value } of assignments) Reflect.set(original, name, value)
-      }
-    }
   }
 
   /** A run in which the method returns no promise must not depend on one in which it did. */
@@ -348,13 +267,4 @@ export class FakeClient {
   private refuse(message: string): never {
     throw this.context.run.refuse(new UsageError(message))
   }
-}
-
-function warnOfEmptyMock(mock: object, member: string): void {
-  if (Object(mock).getMockImplementation?.() === undefined)
-    emitDiagnostic({
-      code: 'not-exercised',
-      subject: member,
-      message: `the mock ${member} returned no promise, so it was neither delayed nor failed. Give it mockResolvedValue(undefined), or mockReturnValue(undefined) if the real method is synchronous.`,
-    })
 }

@@ -10,20 +10,33 @@ import type { RunState } from '../run/run-state.ts'
 import type { AsyncMembers } from './async-members.ts'
 import { ClassObserver } from './class-observer.ts'
 import { ConnectionPool } from './connection-pool.ts'
-import { FakeClient, type FakeContext } from './fake-client.ts'
+import { FakeClient } from './fake-client.ts'
+import { FakeUsage } from './fake-usage.ts'
+import type { FakeContext } from './method-use.ts'
+import { SharingCheck } from './sharing-check.ts'
 import { isReference } from './values.ts'
 
-const checkOptions = is.options<{ readonly error?: () => unknown }>({ error: is.callback() })
+const checkOptions = is.options<{
+  readonly error?: () => unknown
+  readonly local?: readonly string[]
+}>({ error: is.callback(), local: is.list(is.name()) })
 
 /** The context of the run that first used each fake. */
 const firstUses = new WeakMap<object, FakeContext>()
 
 export class FakeNodes {
+  readonly usage = new FakeUsage()
   private readonly pools = new Map<string, ConnectionPool>()
   private readonly context: FakeContext
 
   constructor(run: RunState, members: AsyncMembers) {
-    this.context = { run, members, classes: new ClassObserver(run, members) }
+    this.context = {
+      run,
+      members,
+      classes: new ClassObserver(run, members),
+      sharing: new SharingCheck(),
+      usage: this.usage,
+    }
   }
 
   has(name: string): boolean {
@@ -47,11 +60,11 @@ export class FakeNodes {
       !isFactory(fake),
       `${where} got a function without parameters. If it creates the fake, call it. If it is the fake, declare it async.`,
     )
-    const { error } = checkOptions(options, where)
+    const { error, local = [] } = checkOptions(options, where)
     firstUses.set(fake, this.context)
     const pool = new ConnectionPool(name, error)
     this.pools.set(name, pool)
-    return new FakeClient(name, fake, pool, this.context).proxy
+    return new FakeClient({ name, root: fake, pool, context: this.context }, local).proxy
   }
 
   /** Starts or restarts a fake's node. Its object and its running methods survive a crash. */
@@ -73,6 +86,17 @@ export class FakeNodes {
         `'${node.instance.ctx.from}' sent a message or opened a socket to '${node.name}', which is a fake. Call the object that sim.fake returned. A program cannot; for it, declare a server with sim.node.`,
       ),
     )
+  }
+
+  /** Runs an event of any node. */
+  runEvent(node: Incarnation, event: () => void): void {
+    if (this.has(node.name)) this.context.sharing.runAs('fake', event)
+    else event()
+  }
+
+  /** Call it when the test has finished or failed. It may refuse the run. */
+  finish(): void {
+    for (const shared of this.context.sharing.fakes) shared.finish()
   }
 
   /** Call it after every event. */

@@ -1,11 +1,13 @@
+import { types } from 'node:util'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { isMock } from './values.ts'
 
 interface ProxyHandlers {
   /** Returns what the caller sees of a property. */
   read(key: string | symbol, value: unknown): unknown
-  /** Returns the value to store. */
-  write(value: unknown): unknown
+  /** Called before a property is read. */
+  prepareRead(key: string | symbol): void
+  write(key: string | symbol, value: unknown): boolean
   call(args: unknown[]): unknown
   construct(args: unknown[]): object
 }
@@ -14,18 +16,19 @@ interface ProxyHandlers {
 export function createProxy(target: object, handlers: ProxyHandlers): object {
   const views = new Map<PropertyKey, Map<unknown, unknown>>()
   function read(key: string | symbol): unknown {
+    handlers.prepareRead(key)
     const value: unknown = Reflect.get(target, key)
     if (isLocalProperty(target, key, value)) return value
     const byValue = getOrCreate(views, key, () => new Map())
     const view = byValue.get(value) ?? handlers.read(key, value)
-    if (view !== value) byValue.set(value, view)
+    if (!byValue.has(value) && types.isProxy(view)) byValue.set(value, view)
     return view
   }
   // A proxy must report the frozen properties of its own target unchanged, so it gets a blank one.
   const blank = typeof target === 'function' ? Object.bind(null) : Array.isArray(target) ? [] : {}
   return new Proxy(blank, {
     get: (_, key) => read(key),
-    set: (_, key, value) => Reflect.set(target, key, handlers.write(value)),
+    set: (_, key, value) => handlers.write(key, value),
     has: (_, key) => key in target,
     ownKeys: () => Reflect.ownKeys(target),
     getPrototypeOf: () => Reflect.getPrototypeOf(target),

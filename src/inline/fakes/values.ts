@@ -14,6 +14,14 @@ export const isReference = (value: unknown): value is object => Object(value) ==
 export const isAsyncMethod = (value: unknown): boolean =>
   types.isAsyncFunction(value) && !types.isGeneratorFunction(value)
 
+export const isClass = (value: unknown): boolean =>
+  typeof value === 'function' &&
+  Object.getOwnPropertyDescriptor(value, 'prototype')?.writable === false
+
+/** Reads an own field, and runs no getter. */
+export const readField = (owner: object, key: PropertyKey): unknown =>
+  Object.getOwnPropertyDescriptor(owner, key)?.value
+
 export const isMock = (value: object): boolean => Reflect.get(value, '_isMockFunction') === true
 
 /** Whether it is a stream, an error, a URL or the like, which both sides use as it is. */
@@ -35,11 +43,19 @@ export function listPrototypes(value: object): object[] {
   return [prototype, ...listPrototypes(prototype)]
 }
 
+export function isGetter(value: object, key: PropertyKey): boolean {
+  const owners = [value, ...listPrototypes(value)]
+  return owners.some((owner) => Object.getOwnPropertyDescriptor(owner, key)?.get)
+}
+
 /** Runs no getters. */
 export function listOwnMethods(owner: object): [name: string, method: Method][] {
-  return Object.entries(Object.getOwnPropertyDescriptors(owner))
-    .filter(([name, { value }]) => name !== 'constructor' && typeof value === 'function')
-    .map(([name, { value }]) => [name, value])
+  const methods: [string, Method][] = []
+  for (const name of Object.getOwnPropertyNames(owner)) {
+    const value = readField(owner, name)
+    if (name !== 'constructor' && typeof value === 'function') methods.push([name, value as Method])
+  }
+  return methods
 }
 
 /** Whether it is a function, or an object such as a cursor, which would not work as a copy. */
@@ -56,6 +72,13 @@ export function hasBehaviour(value: object): boolean {
       .flatMap(listOwnMethods)
       .some(([name, method]) => name === 'then' || types.isAsyncFunction(method))
   )
+}
+
+/** Whether it may be stored data, unlike a function, a query, a cursor or a stream. */
+export function mayBeRow(value: object): boolean {
+  if (typeof value === 'function' || types.isProxy(value) || isPlatformObject(value)) return false
+  const isQuery = 'then' in value && typeof value.then === 'function'
+  return !(isQuery || isIterator(value) || Symbol.asyncIterator in value)
 }
 
 /** A frozen instance is a value or a constant, which code may compare by identity. */
@@ -82,27 +105,38 @@ export function copyValue<Value>(
     if (existing !== undefined) return existing
     if (!isObject(value) || !canCopy(value)) return value
     const kind = classify(value)
-    if (kind === 'binary' || kind === 'date') return clone(value)
-    const copy = createEmpty(value, kind)
+    const isLeaf = kind === 'binary' || kind === 'date'
+    const copy = isLeaf ? clone(value) : createEmpty(value, kind)
     copies.set(value, copy)
-    if (types.isSet(value)) for (const item of value) Set.prototype.add.call(copy, visit(item))
-    if (types.isMap(value))
+    if (isLeaf) return copy
+    if (kind === 'set' && types.isSet(value))
+      for (const item of value) Set.prototype.add.call(copy, visit(item))
+    if (kind === 'map' && types.isMap(value))
       for (const [key, item] of value) Map.prototype.set.call(copy, visit(key), visit(item))
     for (const key of Reflect.ownKeys(value)) {
       const field = Object.getOwnPropertyDescriptor(value, key)!
       if ('value' in field) field.value = visit(field.value)
-      Object.defineProperty(copy, key, field)
+      defineField(copy, key, field)
     }
     return copy
   }
   return visit(root) as Value
 }
 
+/** Has the effect of `Object.defineProperty`, which is several times slower than an assignment. */
+export function defineField(target: object, key: PropertyKey, field: PropertyDescriptor): void {
+  const isOrdinary = field.enumerable && field.configurable && !(key in target)
+  if (field.writable && (isOrdinary || (key === 'length' && Array.isArray(target))))
+    (target as Record<PropertyKey, unknown>)[key] = field.value
+  else Object.defineProperty(target, key, field)
+}
+
 /** Returns a function that lists the fields which have been assigned since this call. */
 export function watchFields(value: object): () => [name: string, value: unknown][] {
-  const before = Object.getOwnPropertyDescriptors(value)
+  const before = new Map<string, unknown>()
+  for (const name of Object.getOwnPropertyNames(value)) before.set(name, readField(value, name))
   return () =>
-    Object.entries(Object.getOwnPropertyDescriptors(value))
-      .filter(([name, field]) => !Object.is(field.value, before[name]?.value))
-      .map(([name, field]) => [name, field.value])
+    Object.getOwnPropertyNames(value)
+      .filter((name) => !Object.is(readField(value, name), before.get(name)))
+      .map((name) => [name, readField(value, name)])
 }

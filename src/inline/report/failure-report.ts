@@ -162,7 +162,7 @@ function createError(
   })
   inline.keepsOutput = true
   const recording = recordRun(scenario, explanation.plan)
-  const { state, control } = inline.latestRun
+  const { state, control, fakes } = inline.latestRun
   // A refusal is a usage error, such as real I/O. It takes precedence over the failure.
   if (inline.refusal !== null) {
     unshrunk?.discard()
@@ -185,7 +185,8 @@ function createError(
     }),
   }
   const notes = [
-    ...describeMissingDatabases(scenario, run),
+    ...describeLikelyCauses(scenario, run),
+    ...fakes.usage.advice,
     ...formatExplanationHints(explanation, options, 'options'),
     ...(shouldSave && outerProperty ? [unsavedNote] : []),
     ...saveExplained(scenario, files, explanation, failure),
@@ -229,10 +230,11 @@ function createError(
   return Object.assign(error, { message, stack, seed: run.plan.seed, hash })
 }
 
-/** This is the likely cause, so it must reach reporters that show only the error. */
-function describeMissingDatabases(scenario: Scenario, { diagnostics = [] }: Run): string[] {
-  const missing = diagnostics.filter(({ code }) => code === 'unsimulated-database')
-  return applyLevels(missing, scenario.diagnostics).map(formatDiagnostic)
+/** These warnings must reach reporters that show only the error. */
+function describeLikelyCauses(scenario: Scenario, { diagnostics = [] }: Run): string[] {
+  const codes = ['unsimulated-database', 'shared-with-fake', 'surviving-state']
+  const causes = diagnostics.filter(({ code }) => codes.includes(code))
+  return applyLevels(causes, scenario.diagnostics).map(formatDiagnostic)
 }
 
 /** A command may print what it has stored in its run. */

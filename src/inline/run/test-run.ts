@@ -100,6 +100,7 @@ export class TestRun {
     takeFinishHooks()
     const end = () => {
       this.state.isFinished = true
+      this.fakes.finish()
       warnOfUnmatchedExpect(test)
       if (runsToEndTime) return
       warnOfUnfinishedWork(test, this.watchers)

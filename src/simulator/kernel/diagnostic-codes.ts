@@ -17,6 +17,12 @@ export const diagnosticCodes = {
     'A saved failure passes, but the code no longer reaches the situation in which it failed.',
   'shared-object':
     'Two nodes hold one mutable object, and every run needs the full check for its mutation, which is slower.',
+  'shared-with-fake':
+    'Your code changed an object that a fake holds and that cannot be copied, so the change needed no call.',
+  'synchronous-fake':
+    'The methods of a fake returned no native promise, so they took effect at once, without delays or faults.',
+  'surviving-state':
+    'The data of a fake outlived a run, so later runs did not start as the first did.',
   'not-simulated':
     'A real program met a difference from production and went on, such as a file outside its working directory or an ignored module hook.',
   'unsimulated-database':

@@ -20,10 +20,6 @@ class Money {
   }
 }
 
-class ActiveAccount extends Account {
-  async save(): Promise<void> {}
-}
-
 /** Stores a value, and reads it twice. */
 async function readTwice<Value>(sim: Sim, value: Value): Promise<[Value, Value]> {
   const store = sim.fake('db', new Store<Value>())
@@ -110,17 +106,7 @@ test.for<[string, string, (sim: Sim) => unknown]>([
     'db.put() got a promise',
     (sim) => readTwice(sim, [Promise.resolve()]),
   ],
-  ['a shared row with private fields', 'the same Money', (sim) => readTwice(sim, new Money())],
-  [
-    'an assignment to a shared row with async methods',
-    'the same ActiveAccount',
-    async (sim) => (await readTwice(sim, new ActiveAccount()))[0].balance--,
-  ],
-  [
-    'a method that changes such a row',
-    'the same ActiveAccount',
-    async (sim) => (await readTwice(sim, new ActiveAccount()))[0].withdraw(),
-  ],
+  ['a wrong list of local methods', 'local', (sim) => sim.fake('db', {}, { local: 'a' as never })],
   [
     'a promise with further methods',
     'db.find() returned a promise with further methods',

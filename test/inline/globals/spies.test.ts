@@ -74,5 +74,5 @@ it('a mock of a fake that returns nothing is warned of', async () => {
     mailer.close()
     expect(mailer.send).toHaveBeenCalled()
   })
-  expect(warnings).toEqual(['not-exercised:mailer.send'])
+  expect(warnings).toEqual(['not-exercised:mailer.send', 'synchronous-fake:mailer'])
 })

@@ -1,0 +1,50 @@
+// What a run has done with its fakes, for the warnings of a pass and the advice of a failure.
+
+import { type Diagnostic, emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
+import { isThenable } from '../../simulator/node/step.ts'
+import { isMock } from './values.ts'
+
+export class FakeUsage {
+  /** For each fake of which a method was used, whether one was a call. */
+  readonly hasCalls = new Map<string, boolean>()
+  /** Advice on the methods of rows that a fault has failed. */
+  readonly advice = new Set<string>()
+
+  noteMethod(fake: string, isCall: boolean): void {
+    if (!this.hasCalls.get(fake)) this.hasCalls.set(fake, isCall)
+  }
+
+  noteFailedRowMethod(fake: string, method: string): void {
+    this.advice.add(
+      `A fault failed \`${method}\`, a method of an object from '${fake}'. If the real one makes no request, pass { local: ['${method}'] } to sim.fake.`,
+    )
+  }
+}
+
+/** @param hasCalls Covers all runs of a test. */
+export function listSynchronousFakes(hasCalls: ReadonlyMap<string, boolean>): Diagnostic[] {
+  return [...hasCalls]
+    .filter(([, hasCall]) => !hasCall)
+    .map(([name]) => ({
+      code: 'synchronous-fake',
+      subject: name,
+      message: `the fake '${name}' was used, but none of those methods returned a promise, so nothing was delayed or failed. Declare them async, or pass the async client that wraps this object to sim.fake.`,
+    }))
+}
+
+/** Warns of a method that has run at once, but was probably meant to be a call. */
+export function warnOfMissedCall(method: object, result: unknown, member: string): void {
+  if (result === undefined && isMock(method) && !Object(method).getMockImplementation?.())
+    emitDiagnostic({
+      code: 'not-exercised',
+      subject: member,
+      message: `the mock ${member} returned no promise, so it was neither delayed nor failed. Give it mockResolvedValue(undefined), or mockReturnValue(undefined) if the real method is synchronous.`,
+    })
+  // Unlike a query builder, the promise of a library such as Bluebird has already begun its work.
+  if (typeof Object(result).constructor?.resolve === 'function' && isThenable(result))
+    emitDiagnostic({
+      code: 'synchronous-fake',
+      subject: member,
+      message: `${member}() returned the promise of a library, so no fault came before its effect. Declare it async.`,
+    })
+}

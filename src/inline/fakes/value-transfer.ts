@@ -1,0 +1,341 @@
+// Passes values between one fake and its callers. Data is copied, a function stays with its owner,
+// and an object with behaviour reaches the caller as a proxy. The rest is shared, and compared by
+// `SharedValues`.
+
+import { types } from 'node:util'
+import { getOrCreate } from '../../simulator/data/collections.ts'
+import { classify, isObject } from '../../simulator/data/kind.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { isThenable } from '../../simulator/node/step.ts'
+import type { Incarnation } from '../run/incarnation.ts'
+import { Callback, type CallbackRun } from './callbacks.ts'
+import type { ConnectionPool } from './connection-pool.ts'
+import { FakeDocument } from './document.ts'
+import { holdsAny } from './held-objects.ts'
+import type { Access, Attachments, FakeContext, MethodUse } from './method-use.ts'
+import { startSession, startsSession } from './sessions.ts'
+import { SharedValues } from './shared-values.ts'
+import {
+  canCopy,
+  copyValue,
+  hasBehaviour,
+  isClass,
+  isClassInstance,
+  type Method,
+  mayBeRow,
+  readField,
+  watchFields,
+} from './values.ts'
+import { type Copier, WorkingCopy } from './working-copy.ts'
+
+/**
+ * How a value reaches the caller. The instances in the result of a synchronous method or in the
+ * arguments of a listener may be builders or subscriptions, and are not copied.
+ */
+type Route = 'reply' | 'assigned' | 'synchronous' | 'listener'
+
+export interface ConnectedFake {
+  readonly name: string
+  readonly root: object
+  readonly pool: ConnectionPool
+  readonly context: FakeContext
+}
+
+type ProxyFactory = (target: object, access: Access) => object
+
+export class ValueTransfer {
+  readonly shared: SharedValues
+  readonly proxies = new WeakMap<object, { readonly target: object; readonly access: Access }>()
+  private readonly fake: ConnectedFake
+  private readonly createProxy: ProxyFactory
+  private readonly callbacks = new Map<Incarnation, WeakMap<object, Callback>>()
+
+  constructor(fake: ConnectedFake, createProxy: ProxyFactory) {
+    const { run, classes, sharing } = fake.context
+    this.fake = fake
+    this.createProxy = createProxy
+    this.shared = new SharedValues(fake.name, fake.root, run, classes)
+    sharing.fakes.push(this.shared)
+  }
+
+  /** Returns a value of the fake without copying it. */
+  view(value: unknown, access: Access): unknown {
+    return this.needsProxy(value) ? this.createProxy(value as object, access) : value
+  }
+
+  /** Returns what the caller sees of a property. `access.document` is that of its receiver. */
+  viewProperty(value: unknown, access: Access): unknown {
+    const { document, key } = access
+    if (document === undefined || !isObject(value) || this.proxies.has(value))
+      return this.view(value, access)
+    const { method } = document.source
+    if (this.needsProxy(value)) {
+      const child = this.isDocument(value) ? document.getChild(value) : undefined
+      if (child) this.shared.watch(value, method, 'proxy')
+      return this.createProxy(value, { ...access, document: child })
+    }
+    if (readField(document.target, key!) === value) return document.readField(key!, value)
+    // A getter has exposed some of the document's state.
+    this.shared.watch(document.target, method, 'methods')
+    return value
+  }
+
+  /** Assigns a property for the caller. */
+  assign(target: object, key: PropertyKey, value: unknown, { document }: Access): boolean {
+    const { sharing } = this.fake.context
+    const write = () => Reflect.set(target, key, this.proxies.get(value as object)?.target ?? value)
+    // This configures the fake, or adds a listener.
+    if (document === undefined || typeof value === 'function') return sharing.runAs('fake', write)
+    const isWritten = write()
+    this.shared.watch(target, document.source.method, isObject(value) ? 'methods' : 'proxy')
+    this.shared.noteAssignment(target)
+    return isWritten
+  }
+
+  toFake<Value>(
+    value: Value,
+    use: MethodUse,
+    attachments: Attachments,
+    copies = new Map<object, object>(),
+  ): Value {
+    const { name, context } = this.fake
+    const share = (part: object) => {
+      if (isClassInstance(part) && this.isDocument(part)) attachments.shared.add(part)
+    }
+    const replace = (part: object) => {
+      const proxied = this.proxies.get(part)
+      if (proxied !== undefined) {
+        const { target, access } = proxied
+        // As in `insertOne(order, { session })`.
+        if (attachments === use && access.session?.connection) use.session = access.session
+        if (access.document?.target !== target) return target
+        if (context.classes.isCopied(target)) {
+          access.document.prepareWrite()()
+          return this.copyEntity(target, share, copies)
+        }
+        attachments.documents.push(access.document)
+        attachments.shared.add(target)
+        return target
+      }
+      if (types.isPromise(part))
+        throw context.run.refuse(
+          new UsageError(
+            `${name}.${use.name}() got a promise, whose work has begun outside that call. Await it first. For a batch such as $transaction([…]), let the fake's methods return objects that do their work in a method named then (see docs/fake-rules.md#query-builders).`,
+          ),
+        )
+      if (typeof part === 'function') return this.wrapCallback(part as Method, use)
+      if (types.isProxy(part)) return part
+      if (classify(part) === 'record' || (canCopy(part) && !hasBehaviour(part))) return undefined
+      return this.copyEntity(part, share, copies)
+    }
+    return copyValue(value, replace, copies)
+  }
+
+  toCaller(value: unknown, use: MethodUse, route: Route): unknown {
+    const { root, context } = this.fake
+    const { classes } = context
+    const isCopied = (part: object) =>
+      canCopy(part) &&
+      (route === 'reply' || (route === 'assigned' && !classes.containsRemote(part)))
+    const replace = (part: object) => {
+      const isRemote = part === root || classes.isRemote(part)
+      if (!isRemote && (!isClassInstance(part) || isCopied(part))) return undefined
+      return this.handOut(part, use, route)
+    }
+    const copies = new Map<object, object>()
+    const result = copyValue(value, replace, copies)
+    for (const copy of copies.values()) classes.observe(copy)
+    return result
+  }
+
+  /**
+   * Call it when a request is sent, and call its result when the request arrives.
+   * @param carried Further shared instances, whose changes it delivers.
+   */
+  prepareDelivery(
+    use: MethodUse,
+    { documents, shared }: Attachments,
+    isCall: boolean,
+    carried: readonly object[] = [],
+  ): () => void {
+    const { sharing } = this.fake.context
+    if (documents.length + shared.size + carried.length === 0) return () => {}
+    const writes = documents.map((document) => document.prepareWrite())
+    sharing.compare()
+    for (const value of shared)
+      if (isCall) this.shared.noteArgument(value, use.name)
+      else this.shared.watch(value, use.name, 'methods')
+    const targets = isCall ? documents.map(({ target }) => target) : []
+    const deliver = sharing.prepareDelivery([...shared, ...targets, ...carried], this.shared)
+    return () => {
+      for (const write of writes) write()
+      deliver()
+    }
+  }
+
+  /**
+   * Drivers assign generated ids to their arguments. The returned function collects what the fake
+   * has assigned to the copies, and returns one that assigns it to the originals.
+   */
+  watchArguments(use: MethodUse): () => () => void {
+    const watched = [...use.copies]
+      .filter(([, copy]) => copy !== use.args && classify(copy) !== 'binary')
+      .map(([original, copy]) => ({ original, listChanges: watchFields(copy) }))
+    return () => {
+      const assignments = watched.flatMap(({ original, listChanges }) =>
+        listChanges().map(([name, value]) => ({
+          original,
+          name,
+          value: this.toCaller(value, use, 'assigned'),
+        })),
+      )
+      return () => {
+        for (const { original, name, value } of assignments) Reflect.set(original, name, value)
+      }
+    }
+  }
+
+  /** While its method runs, a callback gets drafts, whose changes arrive with its return. */
+  startCallback(values: unknown[], use: MethodUse): CallbackRun {
+    const { classes, sharing } = this.fake.context
+    const { isRunning } = use
+    const attachments: Attachments = { documents: [], shared: new Set() }
+    const lent: object[] = []
+    const drafts: WorkingCopy[] = []
+    const copier = this.createCopier(use, (part) => {
+      this.shared.noteReturn(part, use.name, 'direct')
+      lent.push(part)
+    })
+    const createDraft = (value: object) => {
+      drafts.push(new WorkingCopy(value, copier))
+      return drafts.at(-1)!.value as object
+    }
+    const lend = (value: unknown) => {
+      // The callback is a session of its own.
+      const access = { path: use.resultPath, session: use.connection ? use : use.access.session }
+      if (!isObject(value) || !this.isDocument(value)) return this.view(value, access)
+      if (!this.needsProxy(value)) return createDraft(value)
+      const target = classes.isCopied(value) ? createDraft(value) : value
+      const document = this.createDocument(target, use, target === value)
+      this.shared.noteReturn(target, use.name, 'proxy')
+      attachments.documents.push(document)
+      return this.createProxy(target, { ...access, document })
+    }
+    const args = values.map((value) =>
+      isRunning ? lend(value) : this.toCaller(value, use, 'listener'),
+    )
+    return {
+      // A synchronous callback is a part of the method.
+      invoke: (callback) =>
+        sharing.runAs(
+          'service',
+          () => callback(args),
+          (result) => isRunning && !isThenable(result),
+        ),
+      prepareReturn: (value) => {
+        const result = this.toFake(value, use, attachments)
+        const deliver = this.prepareDelivery(use, attachments, true, lent)
+        const writes = drafts.map((draft) => draft.prepareWrite())
+        return () => {
+          deliver()
+          for (const write of writes) write()
+          return result
+        }
+      },
+    }
+  }
+
+  /** Returns the caller's view of an object that is not plain data. */
+  private handOut(part: object, use: MethodUse, route: Route): object {
+    const { name, root, pool, context } = this.fake
+    const isNew = part !== root && part !== use.access.receiver
+    let { session } = use
+    if (isNew && !session?.connection && context.classes.isRemote(part) && startsSession(part)) {
+      const connection = use.connection ?? pool.acquire(use.caller)
+      session = startSession(pool, connection, part, `${name}.${use.name}`)
+      use.startedSessions.push(session)
+    }
+    const isQuery = isThenable(part)
+    const access: Access = {
+      path: use.resultPath,
+      session,
+      origin: isQuery ? use.origin : null,
+      signal: isQuery ? use.signal : undefined,
+      document: part === use.access.receiver ? use.access.document : undefined,
+    }
+    if (part === root) return this.createProxy(part, access)
+    if (!isNew || route === 'synchronous' || session !== use.session || !this.isDocument(part))
+      return this.view(part, access) as object
+    const noteReturn = (value: object) => {
+      const isDirect = !this.needsProxy(value)
+      if (route === 'listener') this.shared.watch(value, use.name, isDirect ? 'methods' : 'proxy')
+      else if (!use.shared.has(value))
+        this.shared.noteReturn(value, use.name, isDirect ? 'direct' : 'proxy')
+    }
+    const target = context.classes.isCopied(part) ? this.copyEntity(part, noteReturn) : part
+    noteReturn(target)
+    return this.view(target, {
+      ...access,
+      document: this.createDocument(target, use, false),
+    }) as object
+  }
+
+  private createDocument(target: object, use: MethodUse, isDraft: boolean): FakeDocument {
+    return new FakeDocument(target, {
+      method: use.name,
+      isDraft,
+      copier: this.createCopier(use, (part) => this.shared.watch(part, use.name, 'direct')),
+      holdsAny: (objects) => holdsAny(this.fake.root, objects),
+    })
+  }
+
+  private createCopier(use: MethodUse, share: (part: object) => void): Copier {
+    return {
+      toCaller: (value, copies) => {
+        const result = this.copyEntity(value, share, copies)
+        for (const copy of copies.values()) this.fake.context.classes.observe(copy)
+        return result
+      },
+      toFake: (value, copies) => {
+        const attachments: Attachments = { documents: [], shared: new Set() }
+        const result = this.toFake(value, use, attachments, copies)
+        this.prepareDelivery(use, attachments, true)()
+        return result
+      },
+    }
+  }
+
+  /** Copies what it can, creates no proxies, and reports the instances that it leaves shared. */
+  private copyEntity<Value>(
+    value: Value,
+    share: (part: object) => void,
+    copies?: Map<object, object>,
+  ): Value {
+    const { classes } = this.fake.context
+    const replace = (part: object) => {
+      if (classes.isCopied(part) || (!classes.isRemote(part) && canCopy(part))) return undefined
+      if (this.isDocument(part)) share(part)
+      return part
+    }
+    return copyValue(value, replace, copies)
+  }
+
+  private wrapCallback(original: Method, use: MethodUse): Method {
+    // As in `manager.find(User)`.
+    if (isClass(original)) return original
+    const known = getOrCreate(this.callbacks, use.caller, () => new WeakMap())
+    const earlier = known.get(original)
+    // `off` must get the same function as `on`.
+    if (earlier && !earlier.invocation.isRunning) earlier.invocation = use
+    else known.set(original, new Callback(original, use, this.fake.pool))
+    return known.get(original)!.wrapper
+  }
+
+  private needsProxy(value: unknown): boolean {
+    return !this.proxies.has(value as object) && this.fake.context.classes.containsRemote(value)
+  }
+
+  private isDocument(value: object): boolean {
+    return value !== this.fake.root && mayBeRow(value)
+  }
+}

@@ -1,0 +1,238 @@
+import { EventEmitter } from 'node:events'
+import { races } from 'lightcone'
+import { type Sim, simulated } from 'lightcone/inline'
+import { expect, test, vi } from 'vitest'
+import { catchFailure, listWarnings, runOnce } from '../run-once.ts'
+import { drops, retry, Store, search, sleep } from './stores.ts'
+import { ArrowCounter, AsyncCounter, type Counter, PrivateCounter } from './value-kinds.ts'
+
+type Row = Readonly<Counter>
+type Repository = { save(row: Row): Promise<unknown> }
+
+const undelivered = 'no call delivered that change'
+const warning = [expect.stringMatching(/^shared-with-fake:/)]
+
+async function changeAfterSave(db: Repository): Promise<void> {
+  const row = new PrivateCounter()
+  await db.save(row)
+  row.increment()
+}
+
+test.for<[string, (rows: Row[]) => Repository]>([
+  ['a variable', (rows) => ({ save: async (row) => rows.push(row) })],
+  ['the variable of a mock', (rows) => ({ save: vi.fn(async (row) => rows.push(row)) })],
+])('an unsaved change to a row that the fake holds in %s is refused', ([, create]) =>
+  expect(runOnce((sim) => changeAfterSave(sim.fake('db', create([]))))).rejects.toThrow(
+    undelivered,
+  ),
+)
+
+test.for<[string, (sim: Sim, counts: number[]) => Repository]>([
+  ['stores a copy', (_, counts) => ({ save: async ({ count }) => counts.push(count) })],
+  ['is a mock', () => ({ save: vi.fn(async () => {}) })],
+  ['uses sim', (sim) => ({ save: async () => sim.sleep(1) })],
+])('a row may change if the fake only %s', async ([, create]) => {
+  expect(await listWarnings((sim) => changeAfterSave(sim.fake('db', create(sim, []))))).toEqual([])
+})
+
+const ignoreFailedSave = (Entity: new () => Row) => async (sim: Sim) => {
+  const db = sim.fake('db', new Store<Row>())
+  const mailer = sim.fake('mailer', { async send(_: Row) {} })
+  const row = new Entity()
+  await retry(() => db.put('a', row))
+  row.increment()
+  await db.put('a', row).catch(() => {})
+  await sim.endFaults()
+  await mailer.send(row)
+  expect((await db.get('a')).count).toBe(1)
+}
+
+test('a lost save is refused, even if another fake gets the row', () =>
+  expect(search(drops, ignoreFailedSave(PrivateCounter))).rejects.toThrow(undelivered))
+
+test('the lost save of an entity with an async method fails, also in a replay', async () => {
+  const body = ignoreFailedSave(AsyncCounter)
+  const { name, hash, plan } = Object(await catchFailure(search(drops, body)))
+  expect(name).toBe('AssertionError')
+  const replay = simulated({ corpus: false, budget: 0, faults: [drops], plan }, body)
+  expect((await catchFailure(replay)).hash).toBe(hash)
+})
+
+test.for([
+  [AsyncCounter, 'expected 1 to be 2'],
+  [ArrowCounter, 'before any call had delivered it'],
+  [PrivateCounter, 'before any call had delivered it'],
+] as const)('a lost update of a seeded %o does not pass', async ([Entity, message]) => {
+  const test = search(races(), async (sim) => {
+    const store = new Store<Row>()
+    const db = sim.fake('db', store)
+    await store.put('a', new Entity())
+    const add = async () => {
+      const row = await db.get('a')
+      row.increment()
+      await db.put('a', row)
+    }
+    await Promise.all([add(), add()])
+    expect(store.peek('a')!.count).toBe(2)
+  })
+  await expect(test).rejects.toThrow(message)
+})
+
+class Aggregate {
+  #events = ['created']
+  record(): void {
+    this.#events.push('changed')
+  }
+  pullEvents(): string[] {
+    return this.#events.splice(0)
+  }
+}
+
+async function readSeeded<Value>(sim: Sim, row: Value): Promise<Value> {
+  return sim.fake('db', { get: async () => row }).get()
+}
+
+test.for<[string, (sim: Sim) => unknown]>([
+  [
+    'an assignment to a seeded row',
+    async (sim) => (await readSeeded(sim, new ArrowCounter())).count++,
+  ],
+  [
+    'a nested change to a seeded row',
+    async (sim) => (await readSeeded(sim, new Aggregate())).record(),
+  ],
+  [
+    'emptying the list of a loaded row',
+    async (sim) => (await readSeeded(sim, new Aggregate())).pullEvents(),
+  ],
+  [
+    'a change while the save is in flight',
+    async (sim) => {
+      const row = new PrivateCounter()
+      await Promise.all([sim.fake('db', new Store<Row>()).put('a', row), row.increment()])
+    },
+  ],
+])('%s is refused without a further call', ([, body]) =>
+  expect(runOnce(body)).rejects.toThrow(undelivered),
+)
+
+test("an entity's async method does not change the stored row", () =>
+  runOnce(async (sim) => {
+    class Order {
+      isPaid = false
+      async pay() {
+        this.isPaid = true
+      }
+    }
+    const db = sim.fake('db', new Store<Order>())
+    await db.put('a', new Order())
+    await (await db.get('a')).pay()
+    expect((await db.get('a')).isPaid).toBe(false)
+  }))
+
+test.for<[string, (sim: Sim) => unknown]>([
+  [
+    'pulling the events of a saved aggregate',
+    async (sim) => {
+      const row = new Aggregate()
+      await sim.fake('db', new Store<Aggregate>()).put('a', row)
+      row.pullEvents()
+    },
+  ],
+  [
+    'saving a row that another fake has recorded',
+    async (sim) => {
+      const [log, db] = ['log', 'db'].map((name) => sim.fake(name, new Store<Row>()))
+      const row = new PrivateCounter()
+      await log.put('a', row)
+      row.increment()
+      await db.put('a', row)
+    },
+  ],
+  [
+    'the synchronous method of a handle',
+    async (sim) => (await readSeeded(sim, new AsyncCounter())).increment(),
+  ],
+  [
+    'stopping a consumer that the fake drives',
+    async (sim) => {
+      const consumers: Counter[] = []
+      const bus = sim.fake('bus', {
+        subscribe: async (consumer: Counter) => consumers.push(consumer),
+        publish: async () => consumers[0].increment(),
+      })
+      const consumer = new AsyncCounter()
+      await bus.subscribe(consumer)
+      await bus.publish()
+      consumer.increment()
+      expect(consumer.count).toBe(2)
+    },
+  ],
+  [
+    'changing a registered service that has a client',
+    async (sim) => {
+      const registry = sim.fake('registry', new Store<Row>())
+      const service = Object.assign(new PrivateCounter(), { registry })
+      await registry.put('a', service)
+      service.increment()
+    },
+  ],
+  [
+    'cancelling a running method through a token',
+    async (sim) => {
+      const tokens: Row[] = []
+      const queue = sim.fake('queue', {
+        async poll(token: Row) {
+          for (tokens.push(token); token.count === 0; ) await sleep(500)
+        },
+      })
+      const token = new AsyncCounter()
+      setTimeout(() => token.increment(), 1_200)
+      await queue.poll(token)
+    },
+  ],
+])('%s gets only a warning', async ([, body]) => expect(await listWarnings(body)).toEqual(warning))
+
+test('the fake and its synchronous callbacks may change a shared row', async () => {
+  const body = async (sim: Sim) => {
+    const row = new PrivateCounter()
+    const db = sim.fake('db', {
+      get: async () => row,
+      add: async () => row.increment(),
+      addNow: () => row.increment(),
+      edit: async (change: (row: Row) => void) => change(row),
+    })
+    await db.get()
+    await db.add()
+    db.addNow()
+    await db.edit((stored) => stored.increment())
+    expect((await db.get()).count).toBe(3)
+  }
+  expect(await listWarnings(body)).toEqual([])
+})
+
+test('a stored client may get listeners, and create its parts on demand', async () => {
+  class Client extends EventEmitter {
+    readonly tables: Record<string, Store> = {}
+    onclose = () => {}
+    table(name: string): Store {
+      this.tables[name] ??= new Store()
+      return this.tables[name]
+    }
+  }
+  const body = async (sim: Sim) => {
+    const client = await readSeeded(sim, new Client())
+    client.on('error', () => {}).onclose = () => {}
+    await client.table('a').put('key', 1)
+  }
+  expect(await listWarnings(body)).toEqual([])
+})
+
+test('a failure that sharing may have caused has the warning', async () => {
+  const test = runOnce(async (sim) => {
+    const row = await readSeeded(sim, new PrivateCounter())
+    row.increment()
+    expect(row.count).toBe(0)
+  })
+  await expect(test).rejects.toThrow('[shared-with-fake:db/PrivateCounter]')
+})
