@@ -33,6 +33,7 @@ import type { AsyncMembers } from './fakes/async-members.ts'
 import { GeneratedWorkload } from './generated/generated-workload.ts'
 import { emptyRandomPools } from './globals/random-pools.ts'
 import { hideCallsOfEarlierRuns } from './globals/spies.ts'
+import { shareProgramsBetweenRuns } from './programs/body-programs.ts'
 import { describeBusyConnections, realClientCheck } from './real-sockets/real-client-check.ts'
 import { getDescriber, NodeDescriber } from './report/node-describer.ts'
 import {
@@ -43,7 +44,6 @@ import {
 } from './report/pending-awaits.ts'
 import { summarizeValue } from './report/value-summary.ts'
 import { trackAsyncSources } from './run/async-sources.ts'
-import { shareProgramsBetweenRuns } from './run/body-programs.ts'
 import { trackContinuations } from './run/continuations.ts'
 import { adjustTimes, enforceDeadline, runsToEndTime } from './run/fault-ending.ts'
 import { type Incarnation, thenableAdvice, wakeUpTimer } from './run/incarnation.ts'
@@ -99,7 +99,10 @@ export class InlineScenario {
   longerWait: LongerWait | null = null
   private readonly test: InlineTest
   private readonly runs = new WeakMap<object, TestRun>()
-  private readonly programs = shareProgramsBetweenRuns(() => this.latestParameters)
+  private readonly programs = shareProgramsBetweenRuns(
+    () => this.latestParameters,
+    () => this.latestRun.fakes,
+  )
   private latestParameters: Parameters = {}
   /** Whether a run has started since the event loop last turned. */
   private isInSlice = false

@@ -13,6 +13,7 @@ import { restoreHooks } from '../simulator/simulation/determinism-guard.ts'
 import { captureCallSites, describeCaller } from './describe/call-sites.ts'
 import { findDescriber, type ProgramDescriber } from './describe/program-describer.ts'
 import { EmulationGaps } from './emulation-gaps.ts'
+import type { Boundary } from './fakes/boundary.ts'
 import type { LaunchConfig } from './launch.ts'
 import type { SourceFile } from './loader/project-image.ts'
 import { ContinuationCounter } from './loop/continuation-counter.ts'
@@ -20,6 +21,7 @@ import { type JobOwner, Jobs, nextTick } from './loop/jobs.ts'
 import type { EmulatedPromise } from './loop/promise.ts'
 import { type Task, TaskQueue } from './loop/task-queue.ts'
 import { TimerClock } from './loop/timer-clock.ts'
+import { programHooks } from './program-hooks.ts'
 import { ProgramFunction } from './realm/function-constructor.ts'
 import { SharedObjectPatches } from './realm/patches.ts'
 import { formatProgramStack, restoreRealPaths } from './realm/stacks.ts'
@@ -66,10 +68,12 @@ export const formatStack = (error: Error, sites: NodeJS.CallSite[]): string =>
  * @throws UsageError outside a turn.
  */
 export function currentProcess(): EmulatedProcess {
-  if (running === null)
+  if (running === null) {
+    programHooks?.refuseInlineCaller()
     throw new UsageError(
       'Expected the code of a program to run within an event of its node, but it was called from outside.',
     )
+  }
   if (running.hasExited) throw processEndedError
   return running
 }
@@ -129,6 +133,8 @@ export class EmulatedProcess implements JobOwner {
   global: object | null = null
   /** The modules that it has loaded; `null` until the first. */
   modules: LoadedModules | null = null
+  /** Connects it to the fakes of an inline test; `null` if no module is replaced by one. */
+  boundary: Boundary | null = null
   exitReason: ExitReason | null = null
   hasExited = false
   /** Whether it has accepted a connection or received data, either of which ends its start-up. */
@@ -192,6 +198,19 @@ export class EmulatedProcess implements JobOwner {
 
   /** Runs `body` as one turn, with this process's globals installed. */
   runTurn(body: () => void): void {
+    this.enterTurn()
+    this.blockedTime = 0
+    this.clockReads = 0
+    try {
+      body()
+    } finally {
+      this.leaveTurn()
+    }
+    this.flush()
+    this.armTimer()
+  }
+
+  enterTurn(): void {
     // Node.js's own classes, such as EventTarget and Hash, also schedule through
     // `process.nextTick`.
     savedGlobals.nextTick = process.nextTick
@@ -204,15 +223,6 @@ export class EmulatedProcess implements JobOwner {
     // Reapplies this program's changes to objects that all processes share, such as prototypes.
     this.patches.apply()
     this.jobs.enter()
-    this.blockedTime = 0
-    this.clockReads = 0
-    try {
-      body()
-    } finally {
-      this.leaveTurn()
-    }
-    this.flush()
-    this.armTimer()
   }
 
   leaveTurn(): void {
@@ -382,6 +392,7 @@ export class EmulatedProcess implements JobOwner {
     if ('error' in exitReason && exitReason.error instanceof Error && !this.hasExited) {
       const asyncFrames = this.describer?.notes.calls?.getAsyncFrames(exitReason.error)
       restoreRealPaths(this.launch.image, exitReason.error, asyncFrames)
+      this.boundary?.values.restoreStack(exitReason.error)
     }
     this.exitReason ??= exitReason
     this.hasExited = true

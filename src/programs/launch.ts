@@ -7,6 +7,8 @@ import { type Micros, ms } from '../simulator/kernel/time.ts'
 import type { NodeId } from '../simulator/node/context.ts'
 import type { Outlook } from '../simulator/node/definition.ts'
 import * as is from '../simulator/options/checks.ts'
+import type { CreateFakeCaller } from './fakes/boundary.ts'
+import { createReplacementError } from './fakes/errors.ts'
 import { ProjectImage, precompile, type SourceFile } from './loader/project-image.ts'
 import { home } from './machine.ts'
 import type { ScheduleCompilation } from './program-hooks.ts'
@@ -45,10 +47,11 @@ export interface ProgramOptions<State extends object = Record<string, unknown>> 
   /**
    * Replaces packages or built-in modules, wherever the program imports or requires them:
    * `{ 'node:tls': './plain-tls.ts' }`. Paths are relative to the calling file. A replacement that
-   * imports the module it replaces gets the original.
+   * imports the module it replaces gets the original. In the body of an inline test, a replacement
+   * can also be the result of `sim.fake`, whose members become the module's exports.
    * @defaultValue none
    */
-  readonly modules?: Readonly<Record<string, string>>
+  readonly modules?: Readonly<Record<string, string | object>>
   /**
    * The entire content of standard input.
    * @defaultValue empty
@@ -100,6 +103,8 @@ export interface LaunchConfig extends ProgramOptions<object> {
   readonly callerFolder: string
   /** The files that replace modules, by specifier without `node:`. */
   readonly replacements: ReadonlyMap<string, SourceFile>
+  /** Present if fakes replace modules. */
+  readonly createFakeCaller?: CreateFakeCaller | undefined
   readonly diskLatency: readonly [min: Micros, max: Micros]
   /**
    * Receives the lines of standard output instead of the trace. If set, standard input stays open.
@@ -128,7 +133,7 @@ const checkOptions = is.options<ProgramOptions>({
   files: is.record(
     is.satisfying('a string or bytes', (file) => isString(file) || file instanceof Uint8Array),
   ),
-  modules: is.record(is.string()),
+  modules: is.record(is.anything),
   stdin: is.string(),
   state: is.satisfying('plain data, such as { term: 0 }', is.isObject),
   kind: is.string(),
@@ -155,12 +160,19 @@ export function createLaunchConfig(
   options: ProgramOptions<object>,
   apiFunction: (...args: never[]) => unknown,
   schedule: ScheduleCompilation = (compile) => compile(),
+  createFakeCaller?: CreateFakeCaller,
 ): LaunchConfig {
   if (typeof file !== 'string' && !(file instanceof URL))
     throw new UsageError(
       `Expected the file of a program, such as './server.ts', got ${typeof file}.`,
     )
   checkOptions(options, `the program ${file}`)
+  // The inline test has checked its fakes.
+  const files = Object.entries(options.modules ?? {}).filter(
+    ([, replacement]) => createFakeCaller === undefined || isString(replacement),
+  )
+  for (const [specifier, replacement] of files)
+    if (!isString(replacement)) throw createReplacementError(specifier, replacement)
   const folder = getCallerFolder(apiFunction)
   const path = findFile(folder, String(file), `the program ${file}`)
   const cwd = options.cwd === undefined ? null : findWorkingDirectory(folder, String(options.cwd))
@@ -168,9 +180,9 @@ export function createLaunchConfig(
   const workingDirectory = cwd === null ? home : image.toVirtualPath(cwd)
   const entry = image.source(path)
   const replacements = new Map(
-    Object.entries(options.modules ?? {}).map(([specifier, replacement]) => [
+    files.map(([specifier, replacement]) => [
       specifier.replace(/^node:/, ''),
-      image.source(findFile(folder, replacement, `the replacement of ${specifier}`)),
+      image.source(findFile(folder, String(replacement), `the replacement of ${specifier}`)),
     ]),
   )
   for (const source of [entry, ...replacements.values()]) schedule(() => precompile(source))
@@ -182,6 +194,7 @@ export function createLaunchConfig(
     image,
     entry,
     replacements,
+    createFakeCaller,
     workingDirectory,
     callerFolder: folder,
   }

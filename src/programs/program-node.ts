@@ -3,6 +3,7 @@ import { ProcessFailure } from '../simulator/kernel/errors.ts'
 import type { AnyMessage } from '../simulator/node/context.ts'
 import { defineNode } from '../simulator/node/define-node.ts'
 import type { NodeDefinition, NodeSpec } from '../simulator/node/definition.ts'
+import { thrownType } from '../simulator/node/envelope.ts'
 import type { InstanceContext } from '../simulator/node/instance/instance-context.ts'
 import type { NodeInstance } from '../simulator/node/instance/node-instance.ts'
 import { type Packet, packetSizes, packetTypes } from '../simulator/node/packet.ts'
@@ -13,6 +14,8 @@ import { getImmediates } from './builtins/timers.ts'
 import { installContentDecoders } from './describe/content-decoders.ts'
 import { createProgramDescriber } from './describe/program-describer.ts'
 import { EmulatedProcess } from './emulated-process.ts'
+import type { FakeCaller } from './fakes/boundary.ts'
+import { ProcessBoundary } from './fakes/process-boundary.ts'
 import { Volume } from './files/volume.ts'
 import type { LaunchConfig } from './launch.ts'
 import { hashProgram } from './loader/program-hash.ts'
@@ -36,18 +39,21 @@ interface MessageAdapter {
 
 /** Each node's most recent process. */
 const processes = new WeakMap<NodeInstance, EmulatedProcess>()
+const cleanedUp = new WeakSet<EmulatedProcess>()
 
 /** Creates the node that starts a program, forwards events to it and handles its exit. */
 export function createProgramNode<State>(
   launch: LaunchConfig,
   adapter?: MessageAdapter,
 ): NodeSpec<State> {
-  const { kind, client = false, operations, signals = [] } = launch
+  const { kind, client = false, operations, signals = [], createFakeCaller } = launch
   const initial = serialize(copyInitialState(launch.state))
   installContentDecoders()
 
   function start(state: unknown, { instance }: SimulatedContext): void {
-    processes.set(instance, new EmulatedProcess(instance, launch))
+    const proc = new EmulatedProcess(instance, launch)
+    if (createFakeCaller) proc.boundary = new ProcessBoundary(proc, createFakeCaller)
+    processes.set(instance, proc)
     runEventLoopTurn(state, instance, ({ jobs }) => {
       const load = () => getModules().load(launch.entry)
       // Node evaluates an ES module in a microtask, so its promise callbacks run before its
@@ -98,6 +104,7 @@ export function createProgramNode<State>(
     }
     on.get = (type) => builtInHandlers.get(type) ?? forwardToAdapter
   }
+  if (createFakeCaller) addFakeHandlers(on, timeout)
 
   const base = defineNode<object, Packet>(kind, {
     initial: () => deserialize(initial) as Record<string, unknown>,
@@ -117,6 +124,30 @@ export function createProgramNode<State>(
     hashProgram: () => [launch.entry, ...launch.replacements.values()].map(hashProgram).join(''),
   }
   return { kind, definition: definition as unknown as NodeDefinition, options: {} }
+}
+
+/** The messages of fakes, and all timers that are not the runtime's, go to the process's caller. */
+function addFakeHandlers(
+  on: Map<string, Handler<[never, SimulatedContext]>>,
+  timeout: Map<string, Handler<[SimulatedContext, string]>>,
+): void {
+  const [ownMessages, ownTimers] = [new Map(on), new Map(timeout)]
+  const forward = (state: unknown, host: NodeInstance, handle: (caller: FakeCaller) => void) =>
+    runEventLoopTurn(state, host, ({ jobs, boundary }) =>
+      jobs.run(() => boundary!.leave(() => handle(boundary!.caller))),
+    )
+  const onMessage: Handler<[AnyMessage, SimulatedContext]> = (state, message, ctx) => {
+    const own = ownMessages.get(message.type)
+    if (own && !processes.get(ctx.instance)!.boundary!.caller.isFake(ctx.from))
+      own(state, message as never, ctx)
+    else forward(state, ctx.instance, (caller) => caller.handleMessage(message))
+  }
+  for (const type of ['reply', thrownType, 'disconnected']) on.set(type, onMessage)
+  timeout.has = () => true
+  timeout.get = (name) =>
+    ownTimers.get(name) ??
+    ((state, { instance }, key) =>
+      forward(state, instance, (caller) => caller.handleTimer(name, key)))
 }
 
 function runDueTasks(proc: EmulatedProcess): void {
@@ -154,16 +185,27 @@ function runEventLoopTurn(
 ): boolean {
   const proc = processes.get(host)!
   const reports = getProbeReports(proc)
-  if (!reports.beginTurn(state as object) || proc.hasExited) return false
-  proc.runTurn(() => {
+  if (!reports.beginTurn(state as object)) return false
+  if (proc.hasExited) {
+    // It may have exited in a callback, during an event of a fake.
+    if (!cleanedUp.has(proc)) cleanUpAfterExit(proc)
+    return false
+  }
+  const runner = proc.boundary ?? proc
+  runner.runTurn(() => {
     body(proc)
     getImmediates(proc).run()
     reports.exposedState.refreshExposedState()
-    if (proc.refCount === 0) exitIfIdle(proc)
+    if (isIdle(proc)) exitIfIdle(proc)
   })
   if (proc.hasExited) cleanUpAfterExit(proc)
   reports.endTurn()
   return true
+}
+
+/** A listener on a fake stands for a driver's open socket, which a program closes on a signal. */
+function isIdle({ refCount, boundary, receivedSignals }: EmulatedProcess): boolean {
+  return refCount === 0 && (!boundary?.caller.hasListeners || receivedSignals.size > 0)
 }
 
 /** Emits `beforeExit`, then exits unless a listener has scheduled more work. */
@@ -172,7 +214,7 @@ function exitIfIdle(proc: EmulatedProcess): void {
   jobs.run(() => emitter?.emit('beforeExit', emitter.exitCode ?? 0))
   getImmediates(proc).run()
   // Node.js exits with code 13 if a top-level await never settles.
-  if (proc.refCount === 0)
+  if (isIdle(proc))
     jobs.run(() => proc.exit(emitter?.exitCode ?? (getModules().hasUnsettledAwait ? 13 : 0)))
   else getProbeReports(proc).exposedState.refreshExposedState()
 }
@@ -183,6 +225,7 @@ function exitIfIdle(proc: EmulatedProcess): void {
  */
 function cleanUpAfterExit(proc: EmulatedProcess): void {
   const { host, launch } = proc
+  cleanedUp.add(proc)
   const exitReason = proc.exitReason!
   const output = getOutput(proc)
   output.close()

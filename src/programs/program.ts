@@ -1,5 +1,6 @@
 import { UsageError } from '../simulator/kernel/errors.ts'
 import type { NodeSpec } from '../simulator/node/definition.ts'
+import type { CreateFakeCaller } from './fakes/boundary.ts'
 import { createLaunchConfig, isSignal, type ProgramOptions } from './launch.ts'
 import { programHooks, type ScheduleCompilation } from './program-hooks.ts'
 import { createProgramNode } from './program-node.ts'
@@ -15,9 +16,9 @@ export function program<State extends object = Record<string, unknown>>(
   file: string | URL,
   options: ProgramOptions<State> = {},
 ): NodeSpec<State> {
-  const create = (schedule?: ScheduleCompilation) =>
-    createProgramNode(createLaunchConfig(file, options, program, schedule))
-  return (programHooks.define?.([file, options], create) ?? create()) as NodeSpec<State>
+  const create = (schedule?: ScheduleCompilation, createCaller?: CreateFakeCaller) =>
+    createProgramNode(createLaunchConfig(file, options, program, schedule, createCaller))
+  return (programHooks?.define(file, options, create) ?? create()) as NodeSpec<State>
 }
 
 /** A message that delivers a POSIX signal to a Node.js program. */

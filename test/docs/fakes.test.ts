@@ -14,3 +14,11 @@ test("the guide's tests pass, and report the bugs that it plants", { tags: 'slow
     expectExcerpt(report, failure)
   }
 })
+
+test('the program on a fake passes, and its planted bug is reported', { tags: 'slow' }, () => {
+  const runTests = createVitestProject()
+  const page = readManual().find(({ path }) => path === 'docs/program-fakes.md')
+  const [correct, { files, failure }] = extractExamples(page, 'independent')
+  expect(runTests(correct.files)).toMatchObject({ success: true, numPassedTests: 1 })
+  expectExcerpt(runTests(files).testResults[0].assertionResults[0].failureMessages[0], failure)
+})

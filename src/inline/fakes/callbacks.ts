@@ -5,6 +5,7 @@
 import { types } from 'node:util'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { isThenable } from '../../simulator/node/step.ts'
+import { asProgram } from '../programs/program-caller.ts'
 import type { Incarnation } from '../run/incarnation.ts'
 import { bindAsyncContext, runWithOwner } from '../run/ownership.ts'
 import type { CapturedStack } from '../stack-frames.ts'
@@ -34,30 +35,38 @@ export interface CallbackRun {
 export class Callback {
   /** What the fake gets. */
   readonly wrapper: Method
-  invocation: Invocation
+  invocation!: Invocation
   private readonly original: Method
+  /** The original, or for a program a function that runs it in its process. */
+  private target!: Method
   private readonly pool: ConnectionPool
 
   constructor(original: Method, invocation: Invocation, pool: ConnectionPool) {
     this.original = original
-    this.invocation = invocation
+    this.passTo(invocation)
     this.pool = pool
     this.wrapper = new Proxy(original, { apply: (_, receiver, args) => this.run(receiver, args) })
   }
 
+  passTo(invocation: Invocation): void {
+    const { original } = this
+    this.invocation = invocation
+    this.target = asProgram(invocation.caller)?.adaptCallback(original, invocation) ?? original
+  }
+
   private run(receiver: unknown, args: unknown[]): unknown {
-    const { original, invocation } = this
+    const { target, invocation } = this
     const { caller, connection, name } = invocation
     const hasCrashed = !caller.isAlive && !caller.isDurable
     if (connection !== null && (connection.isLost || hasCrashed)) {
       const error = this.pool.createError(name)
-      if (isAsyncMethod(original)) return Promise.reject(error)
+      if (isAsyncMethod(target)) return Promise.reject(error)
       throw error
     }
     if (hasCrashed) return createDeadListenerResult(invocation)
     const run = invocation.startCallback(args)
-    const call = () => run.invoke((received) => Reflect.apply(original, receiver, received))
-    if (isAsyncMethod(original)) return this.relay(call, run)
+    const call = () => run.invoke((received) => Reflect.apply(target, receiver, received))
+    if (isAsyncMethod(target)) return this.relay(call, run)
     const result = runWithOwner(caller, call)
     if (!isThenable(result)) return run.prepareReturn(result)()
     // It may reject before the caller's next event.

@@ -7,6 +7,7 @@ import { types } from 'node:util'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { className, isObject, listChildren } from '../../simulator/data/kind.ts'
 import { isThenable } from '../../simulator/node/step.ts'
+import { callTestMethod } from '../programs/program-caller.ts'
 import type { RunState } from '../run/run-state.ts'
 import type { AsyncMembers } from './async-members.ts'
 import {
@@ -24,6 +25,7 @@ export class ClassObserver {
   private readonly members: AsyncMembers
   private readonly instances = new WeakSet<object>()
   private readonly prototypes = new Set<object>()
+  private readonly programPrototypes = new Set<object>()
   private readonly useCounts = new Map<object, number | null>()
   /** The proxies of all fakes. */
   readonly clients = new WeakSet<object>()
@@ -51,8 +53,16 @@ export class ClassObserver {
   /** Call it for each object that a caller gets without a proxy. */
   observe(value: object): void {
     if (!isClassInstance(value) || this.run.isOver) return
+    if (this.programPrototypes.has(Object.getPrototypeOf(value))) return
     this.instances.add(value)
     this.wrapMethods(value)
+  }
+
+  /** Call it for each object that a program passes. A class that no fake has given it is its own. */
+  noteFromProgram(value: object): void {
+    if (!isClassInstance(value)) return
+    for (const prototype of listPrototypes(value))
+      if (!this.prototypes.has(prototype)) this.programPrototypes.add(prototype)
   }
 
   /** Whether an instance is copied despite its async methods, because its class is an entity's. */
@@ -93,7 +103,7 @@ export class ClassObserver {
       if (this.prototypes.has(prototype)) continue
       this.prototypes.add(prototype)
       for (const [name, method] of listOwnMethods(prototype)) {
-        Reflect.set(prototype, name, this.wrap(method))
+        Reflect.set(prototype, name, this.wrap(method, this.programPrototypes.has(prototype)))
         this.run.cleanups.push(() => Reflect.set(prototype, name, method))
       }
     }
@@ -104,12 +114,13 @@ export class ClassObserver {
     if (typeof count === 'number') this.useCounts.set(instance, count + 1)
   }
 
-  private wrap(method: Method): Method {
+  private wrap(method: Method, isOfProgram: boolean): Method {
     return new Proxy(method, {
       apply: (_, receiver, args) => {
         // The method may call a fake, which compares its receiver.
         this.noteUse(receiver)
-        const result = Reflect.apply(method, receiver, args)
+        const apply = (received: unknown[]) => Reflect.apply(method, receiver, received)
+        const result = isOfProgram ? apply(args) : callTestMethod(args, apply)
         this.noteUse(receiver)
         if (!this.instances.has(receiver) || !isObject(result) || this.run.isOver) return result
         if (Symbol.iterator in result) return result

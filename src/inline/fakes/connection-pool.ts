@@ -125,6 +125,8 @@ export class ConnectionPool {
     const { connection: name, caller, from } = node.instance.ctx
     const connection = this.byName.get(name)
     if (connection === undefined) return false
+    // A program's node outlives a process that has exited.
+    if (node !== this.server && node !== connection.caller) return true
     const id = Math.abs(caller.call)
     // Only the notice of a disconnection has no id.
     if (id === 0) {

@@ -6,10 +6,11 @@ import { types } from 'node:util'
 import { classify } from '../../simulator/data/kind.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { isThenable } from '../../simulator/node/step.ts'
+import { asProgram, callTestMethod, leaveProgram } from '../programs/program-caller.ts'
 import { isInCondition } from '../run/conditions.ts'
 import { findCurrentNode, type Incarnation } from '../run/incarnation.ts'
 import { runWithOwner } from '../run/ownership.ts'
-import { captureStack } from '../stack-frames.ts'
+import { type CapturedStack, captureStack } from '../stack-frames.ts'
 import { findSignal } from './abort-signals.ts'
 import {
   appendArguments,
@@ -57,7 +58,7 @@ export class FakeClient {
         // A query builder sends its request when it is awaited.
         if ((key === 'then' || key === 'catch' || key === 'finally') && isThenable(target))
           return (...handlers: unknown[]) =>
-            (this.call(access, null, () => target)[key] as Method)(...handlers)
+            (leaveProgram(() => this.call(access, null, () => target))[key] as Method)(...handlers)
         const member = {
           path: appendKey(path, key),
           session,
@@ -79,12 +80,28 @@ export class FakeClient {
         warnOfMissedCall(method, result, this.nameMember(access))
         return result
       },
-      construct: (args) =>
-        this.runAtOnce(access, args, (received) => Reflect.construct(method, received)) as object,
+      construct: (args, newTarget) => {
+        const instance = this.runAtOnce(access, args, (received) =>
+          Reflect.construct(method, received),
+        ) as object
+        return newTarget === proxy ? instance : this.extend(instance, newTarget)
+      },
     })
     this.values.proxies.set(proxy, { target, access })
     this.context.classes.clients.add(proxy)
     return proxy
+  }
+
+  /** Makes an instance of a fake's class, such as an error, one of a program's subclass. */
+  private extend(instance: object, subclass: object): object {
+    const program = asProgram(findCurrentNode())
+    if (program === undefined) return instance
+    if (!this.values.proxies.has(instance))
+      return Object.setPrototypeOf(instance, Reflect.get(subclass, 'prototype'))
+    throw program.refuse(
+      `extended a class whose instances stay with the fake '${this.name}'`,
+      'Define that class in a file that calls the fake (see docs/program-fakes.md#keep-a-part-of-the-real-package).',
+    )
   }
 
   private isLocal({ path }: Access): boolean {
@@ -96,11 +113,12 @@ export class FakeClient {
     // A proxy lacks the private fields.
     const self = classify(receiver!) === 'opaque' ? receiver : proxy
     return new Proxy(method, {
-      apply: (_, _receiver, args) => {
-        document?.prepareWrite()()
-        if (document) this.values.shared.watch(document.target, document.source.method, 'direct')
-        return Reflect.apply(method, self, args)
-      },
+      apply: (_, _receiver, args) =>
+        callTestMethod(args, (received) => {
+          document?.prepareWrite()()
+          if (document) this.values.shared.watch(document.target, document.source.method, 'direct')
+          return Reflect.apply(method, self, received)
+        }),
     })
   }
 
@@ -225,7 +243,7 @@ export class FakeClient {
     const use: MethodUse = {
       name: nameMethod(path),
       caller,
-      origin: origin ?? (caller.run.isDiagnostic || caller.describer ? captureStack() : null),
+      origin: origin ?? captureOrigin(caller),
       isRunning: true,
       connection: null,
       startCallback: (values) => this.values.startCallback(values, use),
@@ -267,4 +285,9 @@ export class FakeClient {
   private refuse(message: string): never {
     throw this.context.run.refuse(new UsageError(message))
   }
+}
+
+function captureOrigin(caller: Incarnation): CapturedStack | null {
+  if (!caller.run.isDiagnostic && !caller.describer) return null
+  return asProgram(caller)?.boundary.captureStack() ?? captureStack()
 }

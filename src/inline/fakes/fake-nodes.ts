@@ -43,6 +43,11 @@ export class FakeNodes {
     return this.pools.has(name)
   }
 
+  /** Whether a value is the client of a fake, or a part of one. */
+  isClient(value: unknown): boolean {
+    return this.context.classes.clients.has(value as object)
+  }
+
   /** Returns the fake's client. */
   add(name: string, fake: unknown, options: unknown = {}): object {
     const where = `sim.fake('${name}')`
@@ -83,7 +88,7 @@ export class FakeNodes {
     if (!this.has(node.name)) return false
     throw node.run.refuse(
       new UsageError(
-        `'${node.instance.ctx.from}' sent a message or opened a socket to '${node.name}', which is a fake. Call the object that sim.fake returned. A program cannot; for it, declare a server with sim.node.`,
+        `'${node.instance.ctx.from}' sent a message or opened a socket to '${node.name}', which is a fake. Call the object that sim.fake returned. Give it to a program in place of the module that has opened the socket (see docs/program-fakes.md).`,
       ),
     )
   }

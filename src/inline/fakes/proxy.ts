@@ -1,5 +1,6 @@
 import { types } from 'node:util'
 import { getOrCreate } from '../../simulator/data/collections.ts'
+import { leaveProgram } from '../programs/program-caller.ts'
 import { isMock } from './values.ts'
 
 interface ProxyHandlers {
@@ -9,13 +10,14 @@ interface ProxyHandlers {
   prepareRead(key: string | symbol): void
   write(key: string | symbol, value: unknown): boolean
   call(args: unknown[]): unknown
-  construct(args: unknown[]): object
+  construct(args: unknown[], newTarget: object): object
 }
 
 /** Creates a proxy with the class and the keys of `target`, which may be frozen or a module. */
 export function createProxy(target: object, handlers: ProxyHandlers): object {
   const views = new Map<PropertyKey, Map<unknown, unknown>>()
-  function read(key: string | symbol): unknown {
+  const read = (key: string | symbol) => leaveProgram(() => readView(key))
+  function readView(key: string | symbol): unknown {
     handlers.prepareRead(key)
     const value: unknown = Reflect.get(target, key)
     if (isLocalProperty(target, key, value)) return value
@@ -28,7 +30,7 @@ export function createProxy(target: object, handlers: ProxyHandlers): object {
   const blank = typeof target === 'function' ? Object.bind(null) : Array.isArray(target) ? [] : {}
   return new Proxy(blank, {
     get: (_, key) => read(key),
-    set: (_, key, value) => handlers.write(key, value),
+    set: (_, key, value) => leaveProgram(() => handlers.write(key, value)),
     has: (_, key) => key in target,
     ownKeys: () => Reflect.ownKeys(target),
     getPrototypeOf: () => Reflect.getPrototypeOf(target),
@@ -42,8 +44,8 @@ export function createProxy(target: object, handlers: ProxyHandlers): object {
         ? { ...field, value: read(key), writable: true, configurable }
         : { ...field, get: () => read(key), configurable }
     },
-    apply: (_, _receiver, args) => handlers.call(args),
-    construct: (_, args) => handlers.construct(args),
+    apply: (_, _receiver, args) => leaveProgram(() => handlers.call(args)),
+    construct: (_, args, newTarget) => leaveProgram(() => handlers.construct(args, newTarget)),
   })
 }
 

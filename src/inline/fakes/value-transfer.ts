@@ -7,7 +7,9 @@ import { getOrCreate } from '../../simulator/data/collections.ts'
 import { classify, isObject } from '../../simulator/data/kind.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { isThenable } from '../../simulator/node/step.ts'
+import { asProgram } from '../programs/program-caller.ts'
 import type { Incarnation } from '../run/incarnation.ts'
+import { getCurrentOwner, runWithOwner } from '../run/ownership.ts'
 import { Callback, type CallbackRun } from './callbacks.ts'
 import type { ConnectionPool } from './connection-pool.ts'
 import { FakeDocument } from './document.ts'
@@ -66,6 +68,8 @@ export class ValueTransfer {
   /** Returns what the caller sees of a property. `access.document` is that of its receiver. */
   viewProperty(value: unknown, access: Access): unknown {
     const { document, key } = access
+    const substitute = this.findSubstitute(value, getCurrentOwner())
+    if (substitute !== undefined) return substitute
     if (document === undefined || !isObject(value) || this.proxies.has(value))
       return this.view(value, access)
     const { method } = document.source
@@ -83,7 +87,11 @@ export class ValueTransfer {
   /** Assigns a property for the caller. */
   assign(target: object, key: PropertyKey, value: unknown, { document }: Access): boolean {
     const { sharing } = this.fake.context
-    const write = () => Reflect.set(target, key, this.proxies.get(value as object)?.target ?? value)
+    const stored =
+      this.proxies.get(value as object)?.target ??
+      asProgram(getCurrentOwner())?.adaptAssigned(value) ??
+      value
+    const write = () => Reflect.set(target, key, stored)
     // This configures the fake, or adds a listener.
     if (document === undefined || typeof value === 'function') return sharing.runAs('fake', write)
     const isWritten = write()
@@ -99,6 +107,7 @@ export class ValueTransfer {
     copies = new Map<object, object>(),
   ): Value {
     const { name, context } = this.fake
+    const conversion = asProgram(use.caller)?.boundary.values
     const share = (part: object) => {
       if (isClassInstance(part) && this.isDocument(part)) attachments.shared.add(part)
     }
@@ -117,7 +126,7 @@ export class ValueTransfer {
         attachments.shared.add(target)
         return target
       }
-      if (types.isPromise(part))
+      if (types.isPromise(part) || conversion?.isPromise(part))
         throw context.run.refuse(
           new UsageError(
             `${name}.${use.name}() got a promise, whose work has begun outside that call. Await it first. For a batch such as $transaction([…]), let the fake's methods return objects that do their work in a method named then (see docs/fake-rules.md#query-builders).`,
@@ -125,10 +134,15 @@ export class ValueTransfer {
         )
       if (typeof part === 'function') return this.wrapCallback(part as Method, use)
       if (types.isProxy(part)) return part
+      const substitute = conversion?.toFake(part)
+      if (substitute !== undefined) return substitute
+      if (conversion) context.classes.noteFromProgram(part)
       if (classify(part) === 'record' || (canCopy(part) && !hasBehaviour(part))) return undefined
       return this.copyEntity(part, share, copies)
     }
-    return copyValue(value, replace, copies)
+    const result = copyValue(value, replace, copies)
+    if (conversion) for (const copy of copies.values()) conversion.adoptInTest(copy)
+    return result
   }
 
   toCaller(value: unknown, use: MethodUse, route: Route): unknown {
@@ -139,12 +153,13 @@ export class ValueTransfer {
       (route === 'reply' || (route === 'assigned' && !classes.containsRemote(part)))
     const replace = (part: object) => {
       const isRemote = part === root || classes.isRemote(part)
-      if (!isRemote && (!isClassInstance(part) || isCopied(part))) return undefined
+      if (!isRemote && (!isClassInstance(part) || isCopied(part)))
+        return this.findSubstitute(part, use.caller)
       return this.handOut(part, use, route)
     }
     const copies = new Map<object, object>()
     const result = copyValue(value, replace, copies)
-    for (const copy of copies.values()) classes.observe(copy)
+    this.handOutCopies(copies, use)
     return result
   }
 
@@ -213,7 +228,8 @@ export class ValueTransfer {
     const lend = (value: unknown) => {
       // The callback is a session of its own.
       const access = { path: use.resultPath, session: use.connection ? use : use.access.session }
-      if (!isObject(value) || !this.isDocument(value)) return this.view(value, access)
+      if (!isObject(value) || !this.isDocument(value))
+        return this.findSubstitute(value, use.caller) ?? this.view(value, access)
       if (!this.needsProxy(value)) return createDraft(value)
       const target = classes.isCopied(value) ? createDraft(value) : value
       const document = this.createDocument(target, use, target === value)
@@ -280,6 +296,22 @@ export class ValueTransfer {
     }) as object
   }
 
+  private handOutCopies(copies: ReadonlyMap<object, object>, { caller }: MethodUse): void {
+    const conversion = asProgram(caller)?.boundary.values
+    for (const copy of copies.values()) {
+      conversion?.adoptInProgram(copy)
+      this.fake.context.classes.observe(copy)
+    }
+  }
+
+  /** A program needs its own version of a stream, a signal or a promise. */
+  private findSubstitute(value: unknown, receiver: object | null): object | undefined {
+    if (!isObject(value)) return undefined
+    return asProgram(receiver)?.boundary.values.toProgram(value, (work) =>
+      runWithOwner(this.fake.pool.server!, work),
+    )
+  }
+
   private createDocument(target: object, use: MethodUse, isDraft: boolean): FakeDocument {
     return new FakeDocument(target, {
       method: use.name,
@@ -292,8 +324,8 @@ export class ValueTransfer {
   private createCopier(use: MethodUse, share: (part: object) => void): Copier {
     return {
       toCaller: (value, copies) => {
-        const result = this.copyEntity(value, share, copies)
-        for (const copy of copies.values()) this.fake.context.classes.observe(copy)
+        const result = this.copyEntity(value, share, copies, use.caller)
+        this.handOutCopies(copies, use)
         return result
       },
       toFake: (value, copies) => {
@@ -310,12 +342,13 @@ export class ValueTransfer {
     value: Value,
     share: (part: object) => void,
     copies?: Map<object, object>,
+    receiver: Incarnation | null = null,
   ): Value {
     const { classes } = this.fake.context
     const replace = (part: object) => {
       if (classes.isCopied(part) || (!classes.isRemote(part) && canCopy(part))) return undefined
       if (this.isDocument(part)) share(part)
-      return part
+      return this.findSubstitute(part, receiver) ?? part
     }
     return copyValue(value, replace, copies)
   }
@@ -326,7 +359,7 @@ export class ValueTransfer {
     const known = getOrCreate(this.callbacks, use.caller, () => new WeakMap())
     const earlier = known.get(original)
     // `off` must get the same function as `on`.
-    if (earlier && !earlier.invocation.isRunning) earlier.invocation = use
+    if (earlier && !earlier.invocation.isRunning) earlier.passTo(use)
     else known.set(original, new Callback(original, use, this.fake.pool))
     return known.get(original)!.wrapper
   }

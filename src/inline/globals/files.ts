@@ -8,7 +8,7 @@ import fs from 'node:fs'
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { isInstalled } from '../../compiler/files.ts'
-import { type Incarnation, realWorldAdvice } from '../run/incarnation.ts'
+import { type Incarnation, programAdvice } from '../run/incarnation.ts'
 import { runOutsideNodes } from '../run/ownership.ts'
 import { isInFinishHook } from '../run/run-ending.ts'
 import { captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
@@ -62,7 +62,7 @@ function callTwin(
 ): Promise<unknown> {
   const twin = withoutTwin.has(name) ? undefined : Reflect.get(fs, `${name}Sync`)
   if (twin === undefined || !isAllowed(name, args))
-    throw node.refuse(`called ${prefix}${name}`, realWorldAdvice)
+    throw node.refuse(`called ${prefix}${name}`, programAdvice)
   return new Promise((settle) => settle(runOutsideNodes(() => twin(...args))))
 }
 
@@ -77,7 +77,7 @@ export function wrapFiles(): void {
         if (name.endsWith('Sync')) {
           if (isAllowed(name.slice(0, -'Sync'.length), args)) return runOutsideNodes(callOriginal)
           if (isCalledByTooling()) return callOriginal()
-          throw node.refuse(`called fs.${name}`, realWorldAdvice)
+          throw node.refuse(`called fs.${name}`, programAdvice)
         }
         const done = args.at(-1) as (error: unknown, result?: unknown) => void
         callTwin(node, 'fs.', name, args.slice(0, -1)).then((result) => done(null, result), done)

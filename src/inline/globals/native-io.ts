@@ -4,7 +4,7 @@
 
 import { ChildProcess } from 'node:child_process'
 import { constants, WriteStream } from 'node:fs'
-import { type Incarnation, realWorldAdvice } from '../run/incarnation.ts'
+import { type Incarnation, programAdvice, realWorldAdvice } from '../run/incarnation.ts'
 import { getCurrentOwner } from '../run/ownership.ts'
 import { isInFinishHook } from '../run/run-ending.ts'
 import { loadBinding } from './builtin-modules.ts'
@@ -32,7 +32,7 @@ function refuseCall(
     apply(original, self, args) {
       const node = getCurrentOwner() as Incarnation | null
       if (node !== null && isRefused(args) && !isInFinishHook() && !isCalledByTooling())
-        throw node.refuse(action, realWorldAdvice)
+        throw node.refuse(action, action === fileAction ? programAdvice : realWorldAdvice)
       return Reflect.apply(original, self, args)
     },
   })

@@ -1,5 +1,5 @@
 import { ErrorListeners, errorEvents } from '../run/error-listeners.ts'
-import { type Incarnation, realWorldAdvice } from '../run/incarnation.ts'
+import { type Incarnation, programAdvice } from '../run/incarnation.ts'
 import { ignoreLeaks } from '../run/ownership.ts'
 import { addTerminationListener, exit } from '../run/termination.ts'
 import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
@@ -57,7 +57,7 @@ const exitNode: VirtualFunction = (node, [code]: [unknown], callOriginal) => {
 const signalNode: VirtualFunction = (node, [pid, signal]: [number, unknown]) => {
   if (!node.hasReceivedTermination && pid === process.pid && signal !== 0) failIfEndedByError(node)
   if (!node.hasReceivedTermination || pid !== process.pid)
-    throw node.refuse('called process.kill', realWorldAdvice)
+    throw node.refuse('called process.kill', programAdvice)
   if (signal !== 0) exit(node)
   return true
 }

@@ -6,7 +6,7 @@ import childProcess from 'node:child_process'
 import dgram from 'node:dgram'
 import dns from 'node:dns'
 import { captureFrames } from '../../corpus/caller.ts'
-import { realWorldAdvice } from '../run/incarnation.ts'
+import { programAdvice, realWorldAdvice } from '../run/incarnation.ts'
 import { wrapFunctions } from './wrappers.ts'
 
 /** A module loader that is further down the stack than this does not excuse real I/O. */
@@ -19,12 +19,17 @@ export function listFunctions(module: object): string[] {
     .map(([name]) => name)
 }
 
-function refuseCalls(owner: object, prefix: string, names = listFunctions(owner)): void {
+function refuseCalls(
+  owner: object,
+  prefix: string,
+  advice: string,
+  names = listFunctions(owner),
+): void {
   for (const name of names)
     wrapFunctions(owner, prefix, {
       [name]: (node, _args, callOriginal) => {
         if (name.endsWith('Sync') && isCalledByTooling()) return callOriginal()
-        throw node.refuse(`called ${prefix}${name}`, realWorldAdvice)
+        throw node.refuse(`called ${prefix}${name}`, advice)
       },
     })
 }
@@ -40,13 +45,14 @@ export function isCalledByTooling(): boolean {
 }
 
 export function wrapRealIo(): void {
-  refuseCalls(childProcess, 'child_process.')
-  refuseCalls(dgram, 'dgram.', ['createSocket'])
-  refuseCalls(dgram.Socket.prototype, 'dgram.Socket.', ['bind', 'connect', 'send'])
+  refuseCalls(childProcess, 'child_process.', realWorldAdvice)
+  refuseCalls(dgram, 'dgram.', programAdvice, ['createSocket'])
+  refuseCalls(dgram.Socket.prototype, 'dgram.Socket.', programAdvice, ['bind', 'connect', 'send'])
   for (const owner of [dns, dns.promises, dns.Resolver.prototype, dns.promises.Resolver.prototype])
     refuseCalls(
       owner,
       'dns.',
+      programAdvice,
       Object.getOwnPropertyNames(owner).filter((name) => /^(resolve|reverse|lookupS)/.test(name)),
     )
 }

@@ -23,8 +23,13 @@ export const wakeUpTimer = 'resume'
 export const importOrderAdvice =
   "Import lightcone/inline before that code, or add setupFiles: ['lightcone/inline'] to the test options in vitest's config."
 
+/** For what only programs simulate: files, UDP, DNS and signals. */
+export const programAdvice =
+  'Do real work before simulated(), or run the code with program() from lightcone/host, which simulates that. Its option modules can give the program a fake (see docs/program-fakes.md).'
+
+/** For what nothing simulates, such as processes and threads. */
 export const realWorldAdvice =
-  'Do real work before simulated(), pass data with node.send, node.call, node.save and node.load, or run the code with program() from lightcone/host, which simulates files and UDP.'
+  'Do real work before simulated(), or replace the code that does it with a mock or a sim.fake (see docs/recipes/mocks.md).'
 
 /** Some clients, such as faye's, have a `then` method that waits for their first request. */
 export const thenableAdvice =
@@ -243,6 +248,11 @@ export class Incarnation implements Owner {
       this.refuse(
         'set a real timer',
         `The code saved the timer function when it was loaded. ${importOrderAdvice}`,
+      )
+    else if (/^(SCRYPT|PBKDF2)REQUEST$/.test(type))
+      this.refuse(
+        `started real asynchronous work (${type})`,
+        `The code saved a function of crypto when it was loaded. ${importOrderAdvice}`,
       )
     else this.refuse(`started real asynchronous work (${type})`, realWorldAdvice)
   }

@@ -135,15 +135,25 @@ export function bindAsyncContext<Result>(work: () => Result): () => Result {
   return () => scope.runInAsyncScope(work)
 }
 
-/** Runs the simulator's own synchronous work in the middle of a node's code. */
-export function runOutsideNodes<Result>(work: () => Result): Result {
+/** Runs synchronous code of `current`, as a part of an event of `active`. */
+export function runWithOwners<Result>(
+  current: Owner | null,
+  active: Owner | null,
+  work: () => Result,
+): Result {
   const owners = [currentOwner, activeOwner] as const
-  currentOwner = activeOwner = null
+  currentOwner = current
+  activeOwner = active
   try {
-    return withoutDeterminismGuard(work)
+    return work()
   } finally {
     ;[currentOwner, activeOwner] = owners
   }
+}
+
+/** Runs the simulator's own synchronous work in the middle of a node's code. */
+export function runOutsideNodes<Result>(work: () => Result): Result {
+  return runWithOwners(null, null, () => withoutDeterminismGuard(work))
 }
 
 export function cancelLeakedTimers(): void {

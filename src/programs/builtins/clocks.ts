@@ -115,7 +115,7 @@ export const getDateClass = perProcess(() => {
 
 // Cloning libraries detect dates with `value.constructor === Date`.
 Object.defineProperty(UtcDate.prototype, 'constructor', {
-  get: () => getDateClass(),
+  get: () => (isInProcess() ? getDateClass() : Date),
   set(value) {
     Object.defineProperty(this, 'constructor', { value, writable: true, configurable: true })
   },

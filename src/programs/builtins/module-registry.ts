@@ -8,6 +8,8 @@ import { fromKeys, getOrCreate } from '../../simulator/data/collections.ts'
 import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import { loadAddon } from '../addons/native-addons.ts'
 import { perProcess } from '../emulated-process.ts'
+import { findFakeModule } from '../fakes/fake-module.ts'
+import { createGuardedRuntime } from '../fakes/guarded-runtime.ts'
 import type { Volume } from '../files/volume.ts'
 import { suggestWorkingDirectory } from '../files/working-directory-hint.ts'
 import { getHttpModule } from '../http/agent.ts'
@@ -175,7 +177,7 @@ function loadBuiltin(specifier: string): unknown {
 }
 
 export const getModules = perProcess((owner) => {
-  const { launch, host } = owner
+  const { launch, host, boundary } = owner
   owner.global = createGlobal(Number.parseInt(getNodeVersion(launch), 10))
   const volume = host.disk.mounted as Volume
   const modules = new ProgramModules({
@@ -183,9 +185,11 @@ export const getModules = perProcess((owner) => {
     image: launch.image,
     global: owner.global,
     // The helpers that the program's code calls once the loader has rewritten it.
-    runtime,
+    runtime: boundary === null ? runtime : createGuardedRuntime(boundary),
     getBuiltin: (specifier) =>
-      specifier === 'thread-stream' ? ThreadStream : loadBuiltin(specifier),
+      (boundary && findFakeModule(specifier, boundary)) ??
+      (specifier === 'thread-stream' ? ThreadStream : loadBuiltin(specifier)),
+    isFake: (specifier) => boundary !== null && findFakeModule(specifier, boundary) !== undefined,
     replacements: launch.replacements,
     onExternalPackage: (found) => volume.addPackage(found),
     readWrittenFile: (path) => volume.readWrittenFile(path),

@@ -24,6 +24,7 @@ import {
 import { formatCallSite } from './call-sites.ts'
 import { locateRequests } from './connection-log.ts'
 import { EventNotes, type EventRef, formatAction } from './event-notes.ts'
+import { FakeActivity } from './fake-activity.ts'
 import { FileActivity } from './file-activity.ts'
 import { IdlePolls } from './idle-polls.ts'
 import { describeSocketTimeout, formatData, SocketActivity } from './socket-activity.ts'
@@ -52,6 +53,7 @@ export function createProgramDescriber(instance: NodeInstance): ProgramDescriber
 /** Describes the events of one node, through all of its processes. */
 export class ProgramDescriber implements EventDescriber {
   readonly notes = new EventNotes()
+  readonly fakes = new FakeActivity(this.notes)
   readonly files: FileActivity
   readonly sockets: SocketActivity
   private readonly instance: NodeInstance
@@ -203,6 +205,10 @@ export class ProgramDescriber implements EventDescriber {
       ...this.polls.notices,
       ...this.timers.flatMap((activity) => activity.listCancellations()),
     ]
+  }
+
+  locateSend(): string | null {
+    return this.fakes.locateSend()
   }
 
   locateRequests(connection: string, requests: readonly RequestPosition[]): (string | null)[] {

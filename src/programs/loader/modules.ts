@@ -59,8 +59,10 @@ interface ModuleEnvironment {
   readonly global: object
   /** The helpers that code calls once the loader has rewritten it for the emulated process. */
   readonly runtime: object
-  /** Returns a built-in module, or `undefined` for any other specifier. */
+  /** Returns a built-in module or a fake, or `undefined` for any other specifier. */
   getBuiltin(specifier: string): unknown
+  /** Whether a fake replaces the module. Its member `default` is then the default export. */
+  isFake?(specifier: string): boolean
   /** The files that replace modules, by specifier without `node:`. */
   readonly replacements?: ReadonlyMap<string, SourceFile>
   /** Called before a file of a package outside the project runs. */
@@ -285,7 +287,7 @@ export class ProgramModules {
       const namespace =
         instance?.[isEsModule] && Object(exports).__esModule
           ? getNamespace(instance, !importedNames?.[specifier])
-          : wrapCommonJs(exports, honoursEsModule)
+          : wrapCommonJs(exports, honoursEsModule || this.environment.isFake?.(specifier) === true)
       resolveWith(promise, instance?.evaluation?.then(() => namespace) ?? namespace)
       this.lastImport = { promise, instance, namespace }
     } catch (error) {

@@ -213,19 +213,26 @@ function generate(body: Body, receiver: unknown, args: ArrayLike<unknown>): Emul
   return new EmulatedAsyncGenerator(Reflect.apply(body, receiver, args))
 }
 
+/** A process may have its own versions of these. */
+interface Starters {
+  readonly spawn: typeof spawn
+  readonly generate: typeof generate
+}
+
 /**
  * Turns a lowered body into an async function. Keeps the prototype and `length`, which libraries
  * inspect.
  */
 function wrap(
+  this: Starters,
   body: Body,
   isGenerator: boolean,
   name = body.name,
   lexicalThis?: () => unknown,
 ): unknown {
   const start: (...parameters: Required<Parameters<typeof spawn>>) => unknown = isGenerator
-    ? generate
-    : spawn
+    ? this.generate
+    : this.spawn
   const asyncFunction = {
     [name](this: unknown, ...args: unknown[]) {
       return start(body, lexicalThis === undefined ? this : lexicalThis(), args, name)
@@ -259,8 +266,13 @@ export const coroutines = {
     return value
   },
   /** Replaces the lowered method `target[name]` with an async function. */
-  method(target: Record<string, unknown>, name: string, isGenerator: boolean): void {
-    target[name] = wrap(target[name] as Body, isGenerator)
+  method(
+    this: Starters,
+    target: Record<string, unknown>,
+    name: string,
+    isGenerator: boolean,
+  ): void {
+    target[name] = wrap.call(this, target[name] as Body, isGenerator)
   },
   /**
    * An async function that uses `super` is lowered to a method of an object literal. Returns that

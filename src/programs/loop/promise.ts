@@ -1,6 +1,7 @@
 // A `Promise` implementation whose callbacks the simulator schedules.
 
 import { inspect } from 'node:util'
+import { programHooks } from '../program-hooks.ts'
 import { type AsyncContext, jobs } from './jobs.ts'
 
 type Handler = (value: unknown) => unknown
@@ -56,6 +57,7 @@ export class EmulatedPromise {
 
   // biome-ignore lint/suspicious/noThenProperty: it is a promise
   then(fulfilled?: Handler, rejected?: Handler): EmulatedPromise {
+    programHooks?.refuseInlineCaller()
     const Class =
       (this.constructor as { [Symbol.species]?: typeof EmulatedPromise })[Symbol.species] ??
       EmulatedPromise

@@ -73,6 +73,25 @@ test('each run sees its own calls of a spy', () => {
   })
 })
 
+test('a program and a fake each get their own built-in classes', () =>
+  run(async (sim) => {
+    const create = () => ({
+      list: [new Date(1), new Map([[1, new Set()]]), Buffer.of(1), new TypeError('a')],
+    })
+    const rows = []
+    const db = sim.fake('db', { get: async () => create(), put: async (row) => rows.push(row) })
+    sim.node('api', program('./fake-user.mjs', { modules: { db } }))
+    const row = await sim.until(() => rows[0])
+    expect(row).toStrictEqual(create())
+    for (const [index, type] of [Date, Map, Buffer, TypeError].entries())
+      expect(row.list[index]).toBeInstanceOf(type)
+  }))
+
+test('crypto.subtle works', () =>
+  run(async () =>
+    expect((await crypto.subtle.digest('SHA-256', new ArrayBuffer(1))).byteLength).toBe(32),
+  ))
+
 let runCount = 0
 
 test.each([

@@ -1,0 +1,197 @@
+import { EventEmitter } from 'node:events'
+import { crash, ms, races, seconds, serviceFaults } from 'lightcone'
+import { program, signal } from 'lightcone/host'
+import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
+import { describe, expect, test } from 'vitest'
+import { emptyFolder, writeTempFile } from '../../programs/inline-programs.ts'
+import { catchFailure, runOnce } from '../run-once.ts'
+import { Cell, runScript } from './scripts.ts'
+
+describe('a fake as a module', () => {
+  test.for([
+    ['main.mjs', "import { put } from 'db'; put(1)"],
+    ['main.mjs', "import db from 'db'; db.put(1)"],
+    ['main.mjs', "import * as db from 'db'; db.put(1)"],
+    ['main.mjs', "(await import('db')).put(1)"],
+    ['main.ts', "import { put, Row } from 'db'; put(1 as Row)"],
+    ['main.cjs', "const { put } = require('db'); put(1)"],
+    ['main.cjs', "({ ...require('db') }).put(1)"],
+    ['main.cjs', "const db = require('db'); (db.__esModule ? db.default : db).put(1)"],
+    ['main.cjs', "require('node:child_process').put(1)"],
+    ['main.cjs', "require('function')(1)"],
+    ['main.cjs', "new (require('class'))().put(1)"],
+    ['main.mjs', "import Client from 'with-default'; new Client().put(1)"],
+  ] as const)('%s: %s', ([name, code]) => {
+    const file = writeTempFile(code, name)
+    return runOnce(async (sim) => {
+      const cell = new Cell()
+      class Client {
+        put = async (row: unknown) => cell.put(row)
+      }
+      const db = sim.fake('db', Object.assign(cell, { parts: { default: Client } }))
+      const modules = {
+        db,
+        child_process: db,
+        function: db.put,
+        class: db.parts.default,
+        'with-default': db.parts,
+      }
+      sim.node('api', program(file, { modules }))
+      expect(await sim.until(() => cell.row)).toBe(1)
+    })
+  })
+
+  test('an object that is not a client is refused', async () => {
+    const file = writeTempFile('')
+    const define = () => program(file, { modules: { db: new Cell() } })
+    expect(define).toThrow('a path or the result of sim.fake')
+    await expect(runOnce(define)).rejects.toThrow('a path or the result of sim.fake')
+  })
+})
+
+test('builders, cursors and promises in fields can be awaited', async () => {
+  const createFake = () => ({
+    ready: new Promise((resolve) => setTimeout(resolve, 50, 'ready')),
+    // biome-ignore lint/suspicious/noThenProperty: it is a query builder
+    from: (table: string) => ({ then: (resolve: (rows: string) => void) => resolve(table) }),
+    async *scan() {
+      yield* [1, 2]
+    },
+  })
+  const code = `see(await db.ready, await db.from('a'), db.scan().next() instanceof Promise)
+    for await (const row of db.scan()) see(row)`
+  expect(await runScript(createFake, code)).toEqual(['ready', 'a', true, 1, 2])
+})
+
+test("a fake does not see the program's patches of built-in objects", async () => {
+  const code = "Array.prototype.patched = true; see(db.check(() => 'patched' in []), [].patched)"
+  const createFake = () => ({ check: (inProgram: () => boolean) => [inProgram(), 'patched' in []] })
+  expect(await runScript(createFake, code)).toEqual([[true, false], true])
+})
+
+test.for(['async () => { await sleep(1); return read() }', '() => sleep(1).then(read)', 'read'])(
+  'the callback %s runs in its async context',
+  async (callback) => {
+    const code = `import { AsyncLocalStorage } from 'node:async_hooks'
+      const storage = new AsyncLocalStorage(), read = () => storage.getStore(), work = ${callback}
+      for (const id of [1, 2]) await storage.run(id, async () => { await db.compute(work); see(await db.get()) })
+      process.on('exit', () => see('exit'))`
+    expect(await runScript(() => new Cell(), code)).toEqual([1, 2, 'exit'])
+  },
+)
+
+class Server extends EventEmitter {
+  readonly log: string[] = []
+  onmessage?: (value: unknown) => void
+  async publish(value: unknown) {
+    this.emit('message', value)
+    this.onmessage?.(value)
+  }
+  async wait() {
+    await new Promise((resolve) => setTimeout(resolve, 2_000))
+  }
+  async transaction(work: () => Promise<void>) {
+    await work().catch(() => this.log.push('rollback'))
+  }
+  async connect() {
+    return {
+      release: () => this.log.push('release'),
+      [Symbol.dispose]: () => this.log.push('dispose'),
+    }
+  }
+}
+
+const createServer = () => new Server()
+
+test.for<[string, (sim: Sim) => unknown]>([
+  ['crashes', (sim) => sim.inject(crash('api', { lasts: ms(10) }))],
+  ['is killed', (sim) => sim.send('api', signal('SIGKILL'))],
+])('when a process %s, its sessions end and none of its code runs again', async ([, end]) => {
+  const code = `setInterval(() => {}, 1e6)
+    if (db.listenerCount('message') > 0) see('restarted')
+    else {
+      db.on('message', () => see('listener'))
+      db.onmessage = () => see('assigned listener')
+      db.wait().finally(() => see('reply'))
+      await db.connect()
+      await db.transaction(async () => { await sleep(2000); see('transaction') })
+    }`
+  const act = async (sim: Sim, db: Server, { log }: Server) => {
+    await end(sim)
+    await sim.sleep(seconds(3))
+    await db.publish(1)
+    expect(log.toSorted()).toEqual(['dispose', 'release', 'rollback'])
+  }
+  expect(await runScript(createServer, code, { act, restartAfter: ms(10) })).toEqual(['restarted'])
+})
+
+test('listeners keep a process alive until it gets a signal, and can be removed', async () => {
+  const code = `const removed = () => see('removed')
+    db.on('message', removed).off('message', removed)
+    db.on('message', (value) => { setTimeout(see, 1, value) })
+    db.onmessage = async (value) => see(await sleep(2, value + 1))
+    process.on('SIGTERM', () => {}).on('exit', () => see('exit'))`
+  const act = async (sim: Sim, db: Server) => {
+    await db.publish(1)
+    sim.send('api', signal('SIGTERM'))
+  }
+  expect(await runScript(createServer, code, { act })).toEqual([1, 2, 'exit'])
+})
+
+test("an exit in a listener restarts the process, and does not fail the publisher's call", async () => {
+  const code = "see('start'); db.on('message', () => process.exit(1))"
+  const seen = await runScript(createServer, code, {
+    act: (_, db) => db.publish(1),
+    restartAfter: ms(1),
+  })
+  expect(seen).toEqual(['start', 'start'])
+})
+
+describe('two programs that count in one fake', { tags: 'slow' }, () => {
+  function count(code: string, options: SimulatedOptions) {
+    const file = writeTempFile(
+      `import db from 'db'\nconst id = process.env.HOSTNAME\n${code}`,
+      'main.mjs',
+    )
+    return simulated({ seeds: 3, corpus: false, diagnostics: 'off', ...options }, async (sim) => {
+      let ids: string[] = []
+      const db = sim.fake('db', {
+        list: async () => ids,
+        async replace(next: string[]) {
+          ids = next
+        },
+        append: async (id: string) => ids.push(id),
+        appendOnce: async (id: string) => ids.includes(id) || ids.push(id),
+      })
+      const worker = program(file, { modules: { db } })
+      for (const name of ['a', 'b']) sim.node(name, worker)
+      await sim.endFaults()
+      expect((await db.list()).sort()).toEqual(['a', 'b'])
+    })
+  }
+
+  test('a lost update is reported with the lines of its calls', async () => {
+    const { message } = await catchFailure(
+      count('const ids = await db.list()\nawait db.replace([...ids, id])', { faults: [races()] }),
+    )
+    expect(message).toMatch(/a calls db: list\(\) → \[\] \(main.mjs:3\)/)
+    expect(message).toMatch(/b calls db: replace\(\["b"\]\).* \(main.mjs:4\)/)
+  })
+
+  test('a repeated write fails, is saved, and passes once it is idempotent', async () => {
+    const retry = (method: string) =>
+      `while (!(await db.${method}(id).catch(() => false))) await new Promise((resolve) => setTimeout(resolve, 500))`
+    const options = { faults: [serviceFaults()], corpus: emptyFolder(), title: 'append' }
+    const { message } = await catchFailure(count(retry('append'), options))
+    expect(message).toMatch(/`append` #1 from [ab] to db/)
+    await expect(count(retry('append'), options)).rejects.toThrow(/saved failure/i)
+    await count(retry('appendOnce'), options)
+  })
+
+  test('a failed call that nothing catches is reported at its line', async () => {
+    const { message } = await catchFailure(
+      count('await db.appendOnce(id)', { faults: [serviceFaults()] }),
+    )
+    expect(message).toMatch(/ConnectionError.*main.mjs:3/s)
+  })
+})
