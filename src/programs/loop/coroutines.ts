@@ -214,7 +214,7 @@ function generate(body: Body, receiver: unknown, args: ArrayLike<unknown>): Emul
 }
 
 /** A process may have its own versions of these. */
-interface Starters {
+export interface Starters {
   readonly spawn: typeof spawn
   readonly generate: typeof generate
 }
