@@ -33,6 +33,11 @@ export function scenarioFolder(): string {
   return join(projectFolder(), SCENARIO_FOLDER)
 }
 
+/** Returns the folder of the files that reports refer to, which may be deleted at any time. */
+export function getReportFolder(): string {
+  return join(projectFolder(), 'node_modules/.cache/lightcone-reports')
+}
+
 /** Returns the default folder of saved failures (the corpus), relative to the working directory. */
 export function defaultCorpusFolder(): string {
   return formatPath(join(projectFolder(), CORPUS_FOLDER)) || '.'

@@ -1,3 +1,5 @@
+import { basename } from 'node:path'
+import { createReplayArgument } from '../corpus/replay-argument.ts'
 import { formatCommand } from '../corpus/shell-command.ts'
 import { UnshrunkFailure } from '../corpus/unshrunk-failure.ts'
 import { version } from '../corpus/version.ts'
@@ -63,9 +65,6 @@ export interface ExplainedFailure {
    */
   readonly text: (palette?: Palette, saved?: SavedFile) => string
 }
-
-/** A token encodes a failure as one string. For longer ones the report gives the seed instead. */
-const tokenLengthMax = 4_000
 
 export interface Announcement {
   readonly cache?: RunCache | undefined
@@ -140,20 +139,21 @@ function formatReplayHints(
 ): string[] {
   const { property } = record
   const token = encodeToken(record)
-  const bySeed = isOfSeed && token.length > tokenLengthMax
-  const command = bySeed
-    ? [file ?? placeholderFileName, '--seed', seed]
-    : file === null
-      ? [token, placeholderFileName]
-      : [token]
-  const optionsText = bySeed ? `{ seeds: [${seed}, ${seed}] }` : `{ token: ${quote(token)} }`
+  const target = createReplayArgument(token)
+  const command = file === null ? [target, placeholderFileName] : [target]
+  // The file may not outlive a job of continuous integration, unlike a seed in its log.
+  const needsFile = target !== token && !isOfSeed
+  const withoutToken = needsFile
+    ? `{ replay: ${quote(basename(target))} }`
+    : `{ seeds: [${seed}, ${seed}] }`
+  const optionsText = target === token ? `{ token: ${quote(token)} }` : withoutToken
   const assertion = `expect(myScenario).toUphold(${isDeclared ? quote(property) : 'myProperty'}, ${optionsText})`
   const replayHint = isDeclared
     ? formatReplayCommand(command, file)
     : `To see it again, event by event, add the property to the holds list of the scenario:\n  ${formatCommand('replay', ...command)}`
   return [
     replayHint,
-    `To keep it, add this line to a test, with your own variable names:\n  ${assertion}`,
+    `To keep it, ${needsFile ? 'copy that file to your project, and ' : ''}add this line to a test, with your own variable names:\n  ${assertion}`,
   ]
 }
 

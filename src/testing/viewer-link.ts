@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { hashText } from '../compiler/files.ts'
-import { projectFolder } from '../corpus/project.ts'
+import { getReportFolder } from '../corpus/project.ts'
 import { version } from '../corpus/version.ts'
 import type { Explanation } from '../explore/explain/explain.ts'
 import type { Recording } from '../explore/recording/recording.ts'
@@ -35,7 +35,7 @@ export function linkToViewer(
       { engine: version, ...origin, commands: [], told },
       null,
     )
-    const folder = join(projectFolder(), 'node_modules/.cache/lightcone-reports')
+    const folder = getReportFolder()
     const path = join(folder, `${basename(origin.scenario)}-${digest(key)}.html`)
     mkdirSync(folder, { recursive: true })
     writeFileSync(path, html)

@@ -157,7 +157,7 @@ export class UserProject {
     if (cell.frontEnd === 'run') return this.lightcone(...run, ...corpus)
     if (cell.frontEnd === 'verify') {
       const outcome = await this.lightcone('verify', file, '--jobs', '1', ...limit)
-      const token = /lc1_[\w-]+/.exec(outcome.text)?.[0]
+      const token = /(?<=lightcone replay )\S+/.exec(outcome.text)?.[0]
       if (token !== undefined) await explain(token)
       return outcome
     }

@@ -28,11 +28,16 @@ it('colours highlight headings, times and violations without changing the text',
   expect(stripVTControlCharacters(coloured)).toBe(explainFailure(failing).text())
 })
 
-it('a plan that is too long for a token is identified by its seed', { tags: 'slow' }, () => {
+it('a plan that is too long for a token is replayed from a file, and kept by its seed', {
+  tags: 'slow',
+}, () => {
   const seed = planOf({ ...lock, until: seconds(60) }, 7)
   const long = { ...failing, scenario: { ...lock, until: seconds(60) }, plan: seed, isOfSeed: true }
   const text = explainFailure(long, { budget: 0 }).text()
-  expect(text).toContain('npx lightcone replay lock --seed 7\n')
+  expect(text).toMatch(/npx lightcone replay \S+\.json\n/)
+  expect(explainFailure({ ...long, isOfSeed: false }, { budget: 0 }).text()).toMatch(
+    /copy that file.*\n.*\{ replay: 'failure-\w+\.json' \}/,
+  )
   expect(text).toContain("expect(myScenario).toUphold('mutual exclusion', { seeds: [7, 7] })")
 })
 

@@ -1,4 +1,5 @@
 import { isReplacedBy, locateFailure, removeFailure, saveFailure } from '../../corpus/corpus.ts'
+import { createReplayArgument } from '../../corpus/replay-argument.ts'
 import { assertionNote } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { describeStaleFailure } from '../../corpus/stale-failure.ts'
@@ -117,7 +118,9 @@ export async function explainCommand(
   const origin = { engine: version, scenario: file.name }
   const record = createRecordFromExplanation(explanation, origin)
   const { plan, property } = record
-  const command = formatCommand('replay', encodeToken(record))
+  const token = encodeToken(record)
+  const printReplayCommand = (argument = createReplayArgument(token)) =>
+    console.log(`\nTo see it again:\n  ${formatCommand('replay', argument)}`)
   const { full } = options
   const hints = formatExplanationHints(explanation, { budget, full }, 'flags')
   const text = [explanationText(explanation, { full }), ...hints].join('\n\n')
@@ -134,7 +137,7 @@ export async function explainCommand(
       `\nTo have ${seed === null ? 'the saved failure' : formatRunName(`${seed}`)} itself explained:\n  ${explainCommandText}`,
     )
   }
-  if (options.corpus === false) console.log(`\nTo see it again:\n  ${command}`)
+  if (options.corpus === false) printReplayCommand()
   else {
     const original =
       failure ?? createFailureRecord(scenario, planOf(scenario, seed!), property, origin)
@@ -147,8 +150,8 @@ export async function explainCommand(
     try {
       saved = unshrunk?.replace(shrunk) ?? saveFailure(options.corpus, shrunk)
     } finally {
-      // If the file cannot be written, the token is all that keeps the shrunk run.
-      console.log(`\nTo see it again:\n  ${saved ? formatCommand('replay', saved.path) : command}`)
+      // The shrunk run must not be lost if the corpus cannot be written.
+      printReplayCommand(saved?.path)
     }
     const { path, isNew } = saved
     if (isNew) console.log(`\nSaved as ${path}, to be replayed first from now on.`)
@@ -163,7 +166,7 @@ export async function explainCommand(
     }
   }
   if (options.report !== undefined) {
-    const task = { file, plan, property, explanation, commands: [command] }
+    const task = { file, plan, property, explanation, commands: [formatCommand('replay', token)] }
     console.log(await writeReport(task, options.report, { scenario, stall }))
   }
   if (exportTo !== null) {

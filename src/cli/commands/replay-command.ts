@@ -91,7 +91,7 @@ async function replay(
   )
   if (change !== null && conflicting !== undefined)
     throw new UsageError(
-      `Expected --without and --inject by themselves, got --${conflicting} besides; replay the token that they print.`,
+      `Expected --without and --inject by themselves, got --${conflicting} besides; replay the token or file that they print.`,
     )
   const target = await selectRun(name, args, options)
   if (change !== null) return await runWhatIf(target, change)

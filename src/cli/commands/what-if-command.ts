@@ -1,6 +1,7 @@
 // `replay --without` and `--inject`: reruns a seed or saved failure with a modified plan (the run's
 // inputs), and compares it with the original.
 
+import { createReplayArgument } from '../../corpus/replay-argument.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
 import type { WhatIf } from '../../explore/replay/what-if.ts'
 import { runInlineOrInWorker } from '../../runner/threads/main-thread.ts'
@@ -86,7 +87,9 @@ export async function runWhatIf(
         : [difference.sentence, '', ...formatDivergence(difference.parting, 'old', 'new')]),
       '',
       `The script then:\n${abbreviateScript(script, dueFaults).replace(/^/gm, '  ')}`,
-      ...(token === null ? [] : ['', `To replay that:\n  ${formatCommand('replay', token)}`]),
+      ...(token === null
+        ? []
+        : ['', `To replay that:\n  ${formatCommand('replay', createReplayArgument(token))}`]),
     ].join('\n'),
   )
   return run.verdict === 'passed' ? exitCodes.ok : exitCodes[run.verdict]

@@ -2,6 +2,7 @@
 // transitions examined, `unchanged` the self-loops among them, `ends` the terminal states, and
 // `levels` the states at each depth. `took` is the search time in ms.
 
+import { createReplayArgument } from '../../corpus/replay-argument.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { version } from '../../corpus/version.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
@@ -88,13 +89,13 @@ export function formatVerification(
       // A liveness counterexample is not shrunk.
       const origin = { engine: version, scenario: file.name }
       const record = createFailureRecord(scenario, violation.plan, violation.property, origin)
-      lines.push(`  ${formatCommand('replay', encodeToken(record))}`)
+      lines.push(`  ${formatCommand('replay', createReplayArgument(encodeToken(record)))}`)
     }
   }
   if (explanation !== null) {
     if (!expectsViolation(scenario, explanation.violation.property))
       lines.push('', explanationText(explanation), '')
-    lines.push(`  ${formatCommand('replay', createToken(file, explanation))}`)
+    lines.push(`  ${formatCommand('replay', createReplayArgument(createToken(file, explanation)))}`)
   }
   return lines
 }

@@ -1,3 +1,4 @@
+import { createReplayArgument } from '../../corpus/replay-argument.ts'
 import { UnshrunkFailure } from '../../corpus/unshrunk-failure.ts'
 import { version } from '../../corpus/version.ts'
 import { formatAssertionSteps } from '../../explore/explain/explain-assertion.ts'
@@ -95,7 +96,8 @@ function createAssertionError(
   record: FailureRecord,
   { cause, found, saved }: { cause: unknown; found: string; saved: SavedFile | undefined },
 ): Error {
-  const target = saved?.path ?? encodeToken({ ...record, failsAssertion: true })
+  const target =
+    saved?.path ?? createReplayArgument(encodeToken({ ...record, failsAssertion: true }))
   const text = [
     [
       `✗ The assertion fails: ${getErrorMessage(cause)}`,

@@ -114,7 +114,7 @@ describe('lightcone verify', () => {
     expect(out).toMatch(/✗ odd\/broken {2}violated 'below 2'/)
     expect(out).toMatch(/'below 2' is violated after 4 steps\n\n✗ below 2 .*: 2 reached/)
     expect(out).toMatch(/Counterexample \(shrunk from/)
-    const [, token] = /npx lightcone replay (lc1_\S+)/.exec(out)!
+    const [, token] = /npx lightcone replay (\S+)/.exec(out)!
     const replay = await command.run(['replay', token!])
     expect(replay.out).toMatch(/below 2/)
     expect(replay.code).toBe(1)
@@ -170,7 +170,7 @@ describe('lightcone verify', () => {
     expect(out).toMatch(/✗ odd\/never {2}violated 'one counts to two'/)
     expect(out).toMatch(/never true, as the last \d+ steps can be repeated for ever: nobody has/)
     expect(out).toMatch(/ {4}and then for ever\n +\d+ {2}(timeout|deliver) n/)
-    const [, token] = /npx lightcone replay (lc1_\S+)/.exec(out)!
+    const [, token] = /npx lightcone replay (\S+)/.exec(out)!
     const replay = await command.run(['replay', token!])
     expect(replay.out).toMatch(/one counts to two/)
     expect(replay.code).toBe(1)
@@ -492,7 +492,7 @@ describe('a model with choices and parameters', () => {
   }, async () => {
     const { code, out } = await verifyDice('max=3 limit=6')
     expect([code, out]).toEqual([1, expect.stringContaining('timeout n1 throw  [int(0, 3): 3]')])
-    const replayed = await command.run(['replay', /lc1_\S+/.exec(out)![0]])
+    const replayed = await command.run(['replay', /(?<=lightcone replay )\S+/.exec(out)![0]])
     expect(replayed.code).toBe(1)
   })
 

@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events'
 import { saveFailure } from '../../../corpus/corpus.ts'
+import { createReplayArgument } from '../../../corpus/replay-argument.ts'
 import { formatCommand } from '../../../corpus/shell-command.ts'
 import { version } from '../../../corpus/version.ts'
 import type { Failure } from '../../../explore/batch.ts'
@@ -54,7 +55,7 @@ export async function runOnQueue(
       if (failure === null) return session.warn(`${title} is not shrunk: ${text}`)
       const replayTarget =
         options.corpus === false
-          ? encodeToken(failure)
+          ? createReplayArgument(encodeToken(failure))
           : saveFailure(options.corpus, addSchedule(scenario, failure)).path
       session.warn(
         `\n${title}, shrunk by a worker:\n${text}\n\nTo see it again:\n  ${formatCommand('replay', replayTarget)}\n`,

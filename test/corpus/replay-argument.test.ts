@@ -1,0 +1,47 @@
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { at, crash, ms, planOf } from 'lightcone'
+import { beforeEach, expect, it } from 'vitest'
+import { readFailure } from '../../src/corpus/corpus.ts'
+import { createReplayArgument } from '../../src/corpus/replay-argument.ts'
+import { createFailureRecord } from '../../src/explore/replay/create-failure-record.ts'
+import { encodeToken, parseToken } from '../../src/explore/replay/token.ts'
+import lock from '../testing/lock-server.ts'
+
+function createToken(crashCount: number): string {
+  const faults = Array.from({ length: crashCount }, (_, index) =>
+    at(ms(80 + 500 * index), crash('server', { lasts: ms(2) })),
+  )
+  const origin = { engine: '1.0.0', scenario: 'lock' }
+  return encodeToken(
+    createFailureRecord(lock, { ...planOf(lock, 1), faults }, 'mutual exclusion', origin),
+  )
+}
+
+beforeEach(() => {
+  const [previous, folder] = [process.cwd(), mkdtempSync(join(tmpdir(), 'lightcone-'))]
+  process.chdir(folder)
+  writeFileSync('package.json', '{}')
+  return () => {
+    process.chdir(previous)
+    rmSync(folder, { recursive: true })
+  }
+})
+
+it('a short token is printed, and needs no file', () => {
+  expect(createReplayArgument(createToken(1))).toBe(createToken(1))
+  expect(readdirSync('.')).toEqual(['package.json'])
+})
+
+it('each long token gets a file with its contents', () => {
+  const tokens = [20, 21].map(createToken)
+  expect(tokens.map(createReplayArgument).map((path) => readFailure(path))).toEqual(
+    tokens.map(parseToken),
+  )
+})
+
+it('a long token is printed if its file cannot be written', () => {
+  writeFileSync('node_modules', '')
+  expect(createReplayArgument(createToken(20))).toBe(createToken(20))
+})
