@@ -66,6 +66,8 @@ export function shrink(
       sessions.push(session)
       session.resume(firstRoundBudget)
       if (session.events.current <= longRunEvents) break
+      if (round === 0 && session.events.current > remainingFractionMax * primary.events.current)
+        return null
     }
     if (session === primary) return null
     session.resume()
@@ -81,6 +83,8 @@ export function shrink(
 const longRunEvents = 250
 /** How often cutting alternates with the other passes. */
 const cutRounds = 3
+/** Cutting is given up if its first round leaves a long run, with more than this fraction of the events. */
+const remainingFractionMax = 0.5
 /** The uncut plan is given up if its run is this many times longer than the result of cutting. */
 const hopelessRatio = 15
 /** A report has room for a slice of about this many steps: it omits most boots, and adds faults. */
