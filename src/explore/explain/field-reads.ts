@@ -4,11 +4,12 @@
 
 import { watchClocks } from '../../simulator/checkers/clock-reads.ts'
 import { findFailingNodes } from '../../simulator/checkers/failing-nodes.ts'
-import type {
-  Monitor,
-  NodeView,
-  Property,
-  WatchedNodes,
+import {
+  MemoryMonitor,
+  type Monitor,
+  type NodeView,
+  type Property,
+  type WatchedNodes,
 } from '../../simulator/checkers/property.ts'
 import type { TraceMonitor } from '../../simulator/checkers/trace-monitor.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
@@ -21,6 +22,7 @@ import {
   type SimulationOptions,
 } from '../../simulator/simulation/simulation.ts'
 import type { Journal } from '../../simulator/trace/journal.ts'
+import { hasOwnMessage } from '../../simulator/trace/violation-text.ts'
 import { handlerKinds } from './causal-trace.ts'
 import { type Reads, ReadTracker } from './read-tracker.ts'
 
@@ -28,6 +30,8 @@ import { type Reads, ReadTracker } from './read-tracker.ts'
 export interface PropertyReads {
   /** The fields read in the evaluation that failed. */
   readonly last: ReadonlyMap<string, Reads>
+  /** What that evaluation read of the property's own memory. */
+  readonly memory?: Reads | undefined
   /** The fields read in any evaluation. */
   readonly ever: ReadonlyMap<string, Reads>
   /** The indexes of the events whose outputs or messages it checked. */
@@ -87,6 +91,10 @@ export function findHandlerReads(
 const stateHooks = ['changed', 'regrouped', 'missed'] as const
 /** The most paths to remember of one node. */
 const pathsMax = 1_000
+/** The entry that a predicate objects to may come late in a long log. */
+const predicateReadsMax = 10_000
+/** Takes the place of a node's id for the reads of a memory. */
+const memoryId = ''
 
 /** @param scenario The scenario, restricted to the violated property. */
 export function findPropertyReads(
@@ -99,10 +107,12 @@ export function findPropertyReads(
   if (property === undefined || property.type === 'history') return none
   if (property.kinds.length === 0 && property.type === 'eventually' && !property.readsTrace)
     return none
-  const tracker = new ReadTracker()
+  const arePrinted = !hasOwnMessage(run.violations[0]!)
+  const tracker = new ReadTracker(arePrinted ? predicateReadsMax : undefined)
   const ever = new Map<string, Reads>()
   const events: number[] = []
   let last = new Map<string, Reads>()
+  let memory: Reads | undefined
   let plainNodes: WatchedNodes = []
   let watchedNodes: WatchedNodes = []
   // An upgrade replaces a node's spec, but a monitor may read states before the rerun exists.
@@ -111,6 +121,8 @@ export function findPropertyReads(
   const record = <Result>(evaluate: () => Result): Result => {
     const reads = new Map<string, Reads>()
     const result = tracker.record(reads, evaluate)
+    if (reads.size > 0) memory = reads.get(memoryId)
+    reads.delete(memoryId)
     if (reads.size > 0) last = reads
     for (const [node, fields] of reads) {
       const known = getOrCreate(ever, node, () => new Map())
@@ -138,6 +150,7 @@ export function findPropertyReads(
     // A predicate on one state is evaluated once, at the end.
     if (isStateless) return property.monitor(nodes)
     const inner: TraceMonitor = property.monitor(watchedNodes)
+    if (arePrinted && rule?.type === 'memory' && rule.hasUserMemory) watchMemory(inner, tracker)
     for (const name of stateHooks) {
       const notify = inner[name]?.bind(inner)
       if (notify === undefined) continue
@@ -166,7 +179,11 @@ export function findPropertyReads(
     // The predicate does not accept proxies, as with `structuredClone`.
     return { ...none, stuckNodes }
   }
-  return { last, ever, events, stuckNodes }
+  return { last, memory, ever, events, stuckNodes }
+}
+
+function watchMemory(monitor: Monitor, tracker: ReadTracker): void {
+  if (monitor instanceof MemoryMonitor) monitor.memory = tracker.watch(memoryId, monitor.memory)
 }
 
 function findLastHandled(journal: Journal): number {

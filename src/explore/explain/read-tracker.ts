@@ -14,8 +14,6 @@ export interface Read {
 /** The fields of a state that some code read, by path and in order. */
 export type Reads = Map<string, Read>
 
-/** The most fields to record for one node. */
-const readsMax = 200
 /** The length, in characters, to which a formatted value is abbreviated. */
 const valueLength = 50
 
@@ -46,8 +44,11 @@ export class ReadTracker {
   /** What the running code has written itself says nothing about the state that it was given. */
   private readonly writtenPaths = new Set<string>()
   private readonly traps: ProxyHandler<object>
+  private readonly readsMax: number
 
-  constructor() {
+  /** @param readsMax The most fields to record for one node. */
+  constructor(readsMax = 200) {
+    this.readsMax = readsMax
     this.traps = {
       get: (target, name) => {
         const value: unknown = Reflect.get(target, name)
@@ -80,8 +81,13 @@ export class ReadTracker {
   }
 
   /** Returns a proxy of a node's state. */
-  watch<State>(node: string, state: State, { holding }: NodeDefinition): State {
-    return this.wrap(state, { node, path: '', partNames: null, partKinds: holding?.kinds }) as State
+  watch<State>(node: string, state: State, definition?: NodeDefinition): State {
+    return this.wrap(state, {
+      node,
+      path: '',
+      partNames: null,
+      partKinds: definition?.holding?.kinds,
+    }) as State
   }
 
   /** Runs `body`, and adds what it reads to `reads`, by node. */
@@ -116,13 +122,18 @@ export class ReadTracker {
     const all = this.currentReads
     if (all === null || path === '' || partNames !== null) return
     const reads = getOrCreate(all, node, () => new Map())
-    if (reads.has(path) || reads.size >= readsMax) return
+    if (reads.has(path) || reads.size >= this.readsMax) return
     if (listEnclosingPaths(path).some((outer) => this.writtenPaths.has(outer))) return
     // Formatting may pass through proxies that were stored in the state.
     this.currentReads = null
     reads.set(path, { value, text: abbreviate(value, valueLength) })
     this.currentReads = all
   }
+}
+
+/** Whether the reads inside a value are recorded. A map or a frozen list counts as read whole. */
+export function isTracked(value: unknown): boolean {
+  return isContainer(value) && !Object.isFrozen(value)
 }
 
 function isContainer(value: unknown): value is object {

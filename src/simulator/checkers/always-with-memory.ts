@@ -50,6 +50,7 @@ export function alwaysWithMemory<Memory extends object>(
   const fields = validateProperty('alwaysWithMemory', name, kinds, { memory, observer: observe })
   return createMemoryProperty<Memory>(name, fields.kinds, {
     memory: guardMemory(name, memory),
+    hasUserMemory: true,
     observer: (nodes) =>
       isKind(kinds)
         ? // The observer receives only nodes of this kind.

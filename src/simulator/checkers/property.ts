@@ -195,6 +195,8 @@ export interface GroupPredicate {
  * about the run so far and that the nodes never see.
  */
 interface MemoryRule<Memory extends object = object> {
+  /** @internal Set if the user has laid out the memory, so that a report may quote it. */
+  readonly hasUserMemory?: boolean
   /** Creates the initial memory, which must be plain data. */
   readonly memory: () => Memory
   /** Binds the check to the nodes. It sees each changed node, and returns `null` if vacuous. */
@@ -300,9 +302,10 @@ export function createKindProperty<State, Memory extends object>(
   })
 }
 
-class MemoryMonitor<Memory extends object> implements Monitor {
+/** @internal */
+export class MemoryMonitor<Memory extends object> implements Monitor {
   private readonly name: string
-  private readonly memory: Memory
+  memory: Memory
   private readonly observe: (memory: Memory, state: unknown, node: NodeView) => Answer | null
   private readonly finalCheck: ((memory: Memory) => Answer) | null
   private checkCount = 0

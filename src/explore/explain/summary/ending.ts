@@ -1,6 +1,6 @@
 // The last lines of a summary: who still waits for what, and what never happened.
 
-import { groupBy, sortBy } from '../../../simulator/data/collections.ts'
+import { sortBy } from '../../../simulator/data/collections.ts'
 import { type Fields, isObject } from '../../../simulator/data/kind.ts'
 import { ms } from '../../../simulator/kernel/time.ts'
 import type { Wait } from '../../../simulator/node/event-describer.ts'
@@ -9,10 +9,7 @@ import type { Analysis } from '../analysis.ts'
 import type { DescribedCall } from '../described-calls.ts'
 import { truncateLine } from '../event-text.ts'
 import { formatWait } from '../final-states.ts'
-import { findOutliers } from '../timeline/anchors.ts'
 import { listDifferences } from '../timeline/named-values.ts'
-import { formatReads } from '../timeline/state-text.ts'
-import { formatNodes } from '../timeline/step-text.ts'
 import { requestLength } from './call-text.ts'
 
 /** A wait that began in the last tenth of a run more likely belongs to a loop that polls. */
@@ -93,22 +90,4 @@ export function describeComparison(thrown: unknown): string[] {
       ? `The actual value is ${abbreviate(actual, 90)}.`
       : `The two values differ in ${abbreviate(differences, 90)}.`,
   ]
-}
-
-/** Lists what a predicate read, for a property that describes nothing itself. */
-export function describePropertyReads({ findings: { propertyReads } }: Analysis): string[] {
-  const outliers = findOutliers(propertyReads)
-  const byFields = groupBy(propertyReads.last, ([node, reads]) => {
-    const unusual = outliers
-      .filter((field) => field.node === node)
-      .map(({ path, text }) => `${path}: ${text}`)
-    // The last reads of a predicate are those that made it fail.
-    const all = formatReads(reads)
-    const shown = new Set([...unusual.slice(0, 2), ...all.slice(-2)])
-    return [...(all.length > shown.size ? ['…'] : []), ...shown].join(', ')
-  })
-  const texts = [...byFields].map(
-    ([fields, group]) => `${formatNodes(group.map(([node]) => node))} {${fields}}`,
-  )
-  return texts.length === 0 ? [] : [`The property read ${texts.join('; ')}.`]
 }

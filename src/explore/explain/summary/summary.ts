@@ -15,13 +15,9 @@ import { createTextContext, type Detail } from '../timeline/text-context.ts'
 import { ValuePrinter } from '../timeline/value-text.ts'
 import { describeChangedCall, describeMissingCall } from './baseline.ts'
 import { describeDepartures, formatDepartures, isMarked } from './departure-rows.ts'
-import {
-  describeComparison,
-  describePropertyReads,
-  describeUnhandledEvent,
-  describeWaits,
-} from './ending.ts'
+import { describeComparison, describeUnhandledEvent, describeWaits } from './ending.ts'
 import { describeConflict } from './operation-rows.ts'
+import { describePropertyReads } from './property-reads.ts'
 import type { Row, SummaryStep } from './row.ts'
 import { type Selection, type SelectionLimits, selectRows } from './selection.ts'
 import { isIncidental } from './step-rows.ts'
@@ -81,7 +77,9 @@ export function createSummary(
   const selection = selectRows(analysis, style)
   const isRealCode = hasRealCode(analysis)
   const detail = selection.isSlice ? style.sliceDetail : style.rankedDetail
-  const reads = hasOwnMessage(facts.violation) ? [] : describePropertyReads(analysis)
+  const reads = hasOwnMessage(facts.violation)
+    ? []
+    : describePropertyReads(analysis.findings.propertyReads)
   const ending = [
     ...[...reads, ...listEnding(analysis, facts, selection)].slice(0, endingsMax),
     ...describeOmissions(selection),

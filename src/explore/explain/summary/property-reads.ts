@@ -1,0 +1,104 @@
+// Says what a predicate read. Two long logs or tables look equal when they are abbreviated, so the
+// entry in which the nodes differ is named too.
+
+import { groupBy } from '../../../simulator/data/collections.ts'
+import { equal } from '../../../simulator/data/equal.ts'
+import { isObject } from '../../../simulator/data/kind.ts'
+import { abbreviate } from '../../../simulator/trace/abbreviate.ts'
+import { formatFieldName } from '../../../simulator/trace/state-changes.ts'
+import type { PropertyReads } from '../field-reads.ts'
+import { isTracked, listEnclosingPaths, type Reads } from '../read-tracker.ts'
+import { findOutliers } from '../timeline/anchors.ts'
+import { formatReads } from '../timeline/state-text.ts'
+import { formatNodes } from '../timeline/step-text.ts'
+
+/** The most fields of each sort: those that differ, that stand out, and that were read last. */
+const fieldsMax = 2
+/** In characters. */
+const entryLength = 120
+/** Limits the entries that are compared, since a state may have cycles. */
+const entriesMax = 20_000
+
+/** Lists what a predicate read, for a property that describes nothing itself. */
+export function describePropertyReads(propertyReads: PropertyReads): string[] {
+  const { last, memory } = propertyReads
+  const outliers = findOutliers(propertyReads)
+  const entriesByNode = new Map([...last].map(([node, reads]) => [node, listEntries(reads)]))
+  const differing = findDifferingPaths([...entriesByNode.values()])
+  const byFields = groupBy(last, ([node, reads]) => {
+    const entries = entriesByNode.get(node)!
+    const unusual = outliers
+      .filter((field) => field.node === node && !differing.includes(field.path))
+      .map(({ path, text }) => `${path}: ${text}`)
+    const own = differing
+      .filter((path) => entries.has(path) || lacks(entries, path))
+      .map((path) => `${path}: ${abbreviate(entries.get(path)?.value, entryLength)}`)
+    return formatFields(reads, [...own, ...unusual.slice(0, fieldsMax)])
+  })
+  const texts = [...byFields].map(
+    ([fields, group]) => `${formatNodes(group.map(([node]) => node))} ${fields}`,
+  )
+  if (memory !== undefined) texts.push(`its memory ${formatFields(memory, [])}`)
+  return texts.length === 0 ? [] : [`The property read ${texts.join('; ')}.`]
+}
+
+/** The last reads of a predicate are those that made it fail. */
+function formatFields(reads: Reads, notable: readonly string[]): string {
+  const all = formatReads(reads)
+  const shown = new Set([...notable, ...all.slice(-fieldsMax)])
+  return `{${[...(all.every((field) => shown.has(field)) ? [] : ['…']), ...shown].join(', ')}}`
+}
+
+/** The contents of the values that were read, by path. */
+type Entries = Map<string, { readonly value: unknown; readonly mayBeRead: boolean }>
+
+function listEntries(reads: Reads): Entries {
+  const entries: Entries = new Map(
+    [...reads].map(([path, { value }]) => [path, { value, mayBeRead: true }]),
+  )
+  // The iteration also visits the entries that it adds.
+  for (const [path, { value, mayBeRead }] of entries) {
+    if (!isObject(value) || entries.size > entriesMax) continue
+    for (const [suffix, child] of listChildren(value))
+      if (!entries.has(path + suffix))
+        entries.set(path + suffix, { value: child, mayBeRead: mayBeRead && !isTracked(value) })
+  }
+  return entries
+}
+
+function listChildren(value: object): [suffix: string, child: unknown][] {
+  const toSuffix = (key: unknown) =>
+    `.${formatFieldName(isObject(key) ? abbreviate(key, entryLength) : String(key))}`
+  if (Array.isArray(value)) return Array.from(value, (item, index) => [`[${index}]`, item])
+  if (value instanceof Set) return [...value].map((item) => [toSuffix(item), true])
+  const fields = value instanceof Map ? [...value] : Object.entries(value)
+  return fields.map(([key, child]) => [toSuffix(key), child])
+}
+
+/** Whether a node has a collection that should contain an entry, but not the entry. */
+function lacks(entries: Entries, path: string): boolean {
+  return !entries.has(path) && listEnclosingPaths(path).some((outer) => entries.has(outer))
+}
+
+/**
+ * Finds in each collection the first entry that has different values at two nodes, or else the first
+ * that one of them lacks. A node that merely lags seldom violates a property.
+ */
+function findDifferingPaths(nodes: readonly Entries[]): string[] {
+  const leaves = nodes.flatMap((entries) =>
+    [...entries].filter(
+      ([path, { value, mayBeRead }]) =>
+        mayBeRead && !isObject(value) && listEnclosingPaths(path).length > 1,
+    ),
+  )
+  const leavesByPath = groupBy(leaves, ([path]) => path)
+  const hasConflict = (path: string) => {
+    const values = leavesByPath.get(path)!.map(([, { value }]) => value)
+    return values.some((value) => !equal(value, values[0]))
+  }
+  const isMissing = (path: string) => nodes.some((entries) => lacks(entries, path))
+  const collections = groupBy(leavesByPath.keys(), (path) => listEnclosingPaths(path).at(-1))
+  return [...collections.values()]
+    .flatMap((paths) => paths.find(hasConflict) ?? paths.find(isMissing) ?? [])
+    .slice(-fieldsMax)
+}
