@@ -14,6 +14,7 @@ import { cloneGraph } from '../../simulator/data/clone.ts'
 import { increment } from '../../simulator/data/collections.ts'
 import { mayHideState } from '../../simulator/data/hidden-state.ts'
 import { assert } from '../../simulator/kernel/errors.ts'
+import { pluralize } from '../../simulator/kernel/number-format.ts'
 import type { AnyMessage } from '../../simulator/node/context.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
 import type { InterceptedEvent, Interceptor } from '../../simulator/simulation/interceptor.ts'
@@ -27,9 +28,9 @@ import { objectsPerEvent } from '../run-costs.ts'
 import { minimize } from '../shrink/minimize.ts'
 import { SilenceTest } from '../shrink/silence.ts'
 import { attemptTrial } from '../shrink/trial-runner.ts'
-import { recordSteps } from '../steps/record-steps.ts'
+import { trackSteps } from '../steps/record-steps.ts'
 import { omitHistoryPositions, type SliceOptions, sliceSteps } from '../steps/slice.ts'
-import { supportsSteps } from '../steps/step.ts'
+import { dependsOnEnd, supportsSteps } from '../steps/step.ts'
 
 /** Total work of the search, in simulated events; about two seconds of CPU time. */
 const workBudget = 200_000
@@ -38,17 +39,33 @@ const runLengthMax = workBudget / 20
 /** Events between two checks of a rerun's work. */
 const eventsPerCheck = 256
 
+/** Why a run has no slice of steps, as the end of a sentence. */
+export const sliceObstacles = {
+  connections: 'the run uses connections',
+  files: 'the run syncs files',
+  'foreign messages': 'a message is damaged, or comes from no step of a node',
+  'outside effects': 'a node acts outside its own steps',
+  'real code': 'the state of real code is hidden',
+  liveness: 'a liveness property also fails without any step',
+  'final check': 'the property is checked at the end, where leaving out steps could violate it',
+  length: `the run has more than ${pluralize(runLengthMax, 'event')}`,
+  budget: 'the budget ran out',
+  'no recurrence': 'the failure does not recur when its steps are run one by one',
+}
+
+export type SliceObstacle = keyof typeof sliceObstacles
+
 interface Slice {
-  readonly events: ReadonlySet<number>
-  /** Whether it is a slice of steps, which gets the same messages as the run. */
-  readonly isProved: boolean
+  readonly events?: ReadonlySet<number> | undefined
+  /** `null` for a slice of steps, which gets the same messages as the run. */
+  readonly obstacle: SliceObstacle | null
 }
 
 /**
  * Returns the indexes of the events that the violation depends on: it recurs with all other events
  * suppressed, but not with any of these suppressed.
  *
- * If the budget runs out, the result is a superset. Returns `undefined` for liveness properties,
+ * If the budget runs out, the result is a superset. It has no events for liveness properties,
  * which also fail with no events at all, for real code, for very long runs, if suppressed messages
  * alone could cause the violation, and if it does not recur when messages are copied.
  * @param scenario The scenario, restricted to the violated property.
@@ -64,13 +81,26 @@ export function computeCausalSlice(
   vitals?: Int32Array,
   stop = () => false,
   readFields: readonly string[] = [],
-): Slice | undefined {
-  if (events.length > runLengthMax || stop()) return undefined
-  if (scenario.holds.some(({ type }) => type === 'eventually')) return undefined
-  // The state of real code cannot be rolled back.
-  if (listPrograms(scenario).length > 0) return undefined
-  const stepSlice = computeStepSlice(scenario, plan, events, { vitals, stop, readFields })
-  if (stepSlice !== undefined) return { events: stepSlice, isProved: true }
+): Slice {
+  if (scenario.holds.some(({ type }) => type === 'eventually')) return { obstacle: 'liveness' }
+  if (listPrograms(scenario).length > 0) return { obstacle: 'real code' }
+  if (events.length > runLengthMax) return { obstacle: 'length' }
+  if (stop()) return { obstacle: 'budget' }
+  const result = computeStepSlice(scenario, plan, events, violation, { vitals, stop, readFields })
+  if (typeof result !== 'string') return { events: result, obstacle: null }
+  return {
+    events: minimizeEvents(scenario, plan, events, violation, { vitals, stop }),
+    obstacle: result,
+  }
+}
+
+function minimizeEvents(
+  scenario: Scenario,
+  plan: Plan,
+  events: readonly TraceEvent[],
+  violation: Violation,
+  { vitals, stop = () => false }: Pick<SliceOptions, 'vitals' | 'stop'>,
+): ReadonlySet<number> | undefined {
   if (!new SilenceTest(scenario, plan, violation, { stop, vitals }).allowsSlicing())
     return undefined
   const candidates = listSuppressibleEvents(scenario, events)
@@ -111,7 +141,7 @@ export function computeCausalSlice(
   // verify the result with copies.
   const found = minimizeWith('trusted')
   const needed = failsWith(found, 'copied') ? found : minimizeWith('copied')
-  return { events: new Set(needed.map(({ index }) => index)), isProved: false }
+  return new Set(needed.map(({ index }) => index))
 }
 
 /** Returns the indexes of the events of `sliceSteps`, if the run consists of steps. */
@@ -119,18 +149,22 @@ function computeStepSlice(
   scenario: Scenario,
   plan: Plan,
   events: readonly TraceEvent[],
+  violation: Violation,
   options: Omit<SliceOptions, 'budget'>,
-): ReadonlySet<number> | undefined {
-  const recorded = supportsSteps(scenario) ? recordSteps(scenario, plan, options.vitals) : null
-  const steps = recorded?.steps.filter(({ kind }) => kind !== 'boot') ?? []
-  const handled = events.filter(({ kind }) => kind === 'deliver' || kind === 'timeout')
-  if (recorded === null || steps.length !== handled.length) return undefined
+): ReadonlySet<number> | SliceObstacle {
+  if (dependsOnEnd(scenario, violation)) return 'final check'
+  if (!supportsSteps(scenario)) return 'real code'
+  const recorded = trackSteps(scenario, plan, options.vitals)
+  if (typeof recorded === 'string') return recorded
+  const steps = recorded.steps.filter(({ kind }) => kind !== 'boot')
+  const handled = events.filter(({ kind }) => ['deliver', 'timeout', 'worked'].includes(kind))
+  if (steps.length !== handled.length) return 'no recurrence'
   const slice = sliceSteps(scenario, recorded, {
     ...options,
     budget: workBudget,
     isPrinted: true,
   })
-  if (slice === null) return undefined
+  if (slice === null) return 'no recurrence'
   const kept = new Set(slice)
   return new Set(handled.filter((_, nth) => kept.has(steps[nth]!)).map(({ index }) => index))
 }
@@ -257,7 +291,7 @@ class EventNames {
       case 'timeout':
         return this.next(formatTimeoutName(id, event.name, now))
       case 'worked':
-        return event.message && this.next(formatWorkName(id, event.message, now))
+        return event.item.message && this.next(formatWorkName(id, event.item.message, now))
       case 'synced':
         return null
     }

@@ -217,6 +217,8 @@ class Annotator implements Interceptor {
       timers: this.effects,
       ...(options.vitals && { vitals: options.vitals }),
     })
+    this.simulation.components.workScheduler.onSubmit = ({ id }, item) =>
+      this.effects.getEffects(this.findCurrentEvent(id).index).workStarted.push(item)
     // `hosts` are the running nodes.
     const { hosts, states } = this.simulation
     this.instances = indexById(hosts)
@@ -286,6 +288,7 @@ class Annotator implements Interceptor {
   }
 
   beforeStep(instance: NodeInstance, input: StepInput): void {
+    if (input.type === 'crash') this.recordLostWork(instance)
     if (!this.comparer.hasBase(instance)) return
     const { index } = this.findCurrentEvent(instance.id)
     const isAffordable = this.options.snapshotsAfter?.has(index) !== false
@@ -320,6 +323,12 @@ class Annotator implements Interceptor {
     const { index } = this.findCurrentEvent(id)
     this.lastWaits.set(id, wait)
     if (!this.generatorCalls.has(index)) this.generatorCalls.set(index, wait)
+  }
+
+  private recordLostWork(instance: NodeInstance): void {
+    for (const { item, sync } of this.simulation.components.workScheduler.listJobs(instance))
+      if (sync === null)
+        this.effects.getEffects(this.findCurrentEvent(instance.id).index).workLost.push(item)
   }
 
   private toRecordedEvent(

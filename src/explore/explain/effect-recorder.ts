@@ -4,6 +4,7 @@ import type { Fault } from '../../simulator/faults/fault.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { AnyMessage, Delay } from '../../simulator/node/context.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
+import type { WorkItem } from '../../simulator/node/node-environment.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import { fsyncTimer, PinnedTimers } from '../../simulator/simulation/scenario/timer-pins.ts'
 import type { Call, CallPart } from '../../simulator/trace/calls/call.ts'
@@ -51,6 +52,9 @@ export interface Effects {
   readonly sends: Send[]
   readonly timersSet: TimerSetting[]
   readonly timersCancelled: string[]
+  /** The jobs that it gave to `ctx.work`, and those that a crash ended. */
+  readonly workStarted: WorkItem[]
+  readonly workLost: WorkItem[]
   /** The message that a delivery leaves in a generator's mailbox, or those that a crash discards. */
   readonly unread: Pick<Send, 'from' | 'message'>[]
   /** For a timeout: the call that set the timer. */
@@ -86,6 +90,8 @@ export class EffectRecorder {
       sends: [],
       timersSet: [],
       timersCancelled: [],
+      workStarted: [],
+      workLost: [],
       unread: [],
     }))
   }

@@ -16,6 +16,7 @@ import type { ShrinkOptions } from '../shrink/shrink-session.ts'
 import { TrialRunner } from '../shrink/trial-runner.ts'
 import { findNeededTiming } from '../steps/steering.ts'
 import { hasRealCode } from './analysis.ts'
+import { sliceObstacles } from './causal-slice.ts'
 import type { RecordedEvent } from './causal-trace.ts'
 import { type CommandList, listCommands } from './command-lists.ts'
 import { formatAnnotatedEvent, formatTimeColumn } from './event-text.ts'
@@ -150,7 +151,8 @@ export function explain(
     stopSlicing: stopSlicing ?? stop,
     findBase,
   })
-  const { variant, checked, violation, annotated, analysis, facts, stack } = investigation
+  const { variant, checked, violation, annotated, analysis, facts, stack, sliceObstacle } =
+    investigation
   const { historyEvidence } = facts
   const { graph, findings } = analysis
   const { slice } = findings
@@ -189,8 +191,8 @@ export function explain(
     finalStates: finalStates.map(({ id, text }) => `${id.padEnd(idWidth)}  ${text}`),
     notes: [
       ...describeFaultRate(scenario, shrunk.plan, annotated.run),
-      ...(slice === undefined && !findings.isLiveness && !hasRealCode(analysis)
-        ? ['The events were not minimized, so some that the failure needs may not be shown.']
+      ...(sliceObstacle !== null && !findings.isLiveness && !hasRealCode(analysis)
+        ? [`The steps were not reduced to a slice, because ${sliceObstacles[sliceObstacle]}.`]
         : []),
       ...(hasRealCode(analysis) && shrunk.minimal && !shrunk.plan.network && shrunk.after.faults > 0
         ? [

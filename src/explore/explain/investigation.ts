@@ -13,10 +13,10 @@ import { findThrowingFrame } from '../../simulator/trace/violation-text.ts'
 import type { BaseFinder } from '../departures/base.ts'
 import type { RunCache } from '../shrink/run-cache.ts'
 import type { Shrunk } from '../shrink/shrink-session.ts'
-import { restrictToProperty, TrialRunner } from '../shrink/trial-runner.ts'
+import { computeEventLimit, restrictToProperty, TrialRunner } from '../shrink/trial-runner.ts'
 import { classifyEntries } from '../steps/steering.ts'
 import { type Analysis, analyze, type Baseline } from './analysis.ts'
-import { computeCausalSlice } from './causal-slice.ts'
+import { computeCausalSlice, type SliceObstacle } from './causal-slice.ts'
 import { type AnnotatedRun, annotateRun } from './causal-trace.ts'
 import { findHandlerReads, findPropertyReads } from './field-reads.ts'
 import { findHistoryEvidence } from './history-evidence.ts'
@@ -59,6 +59,7 @@ export interface Investigation {
   readonly annotated: AnnotatedRun
   readonly analysis: Analysis
   readonly facts: FailureFacts
+  readonly sliceObstacle: SliceObstacle | null
   readonly trialCount: number
   /** False if state changes are known only near the faults and the end. */
   readonly hasAllSnapshots: boolean
@@ -86,9 +87,11 @@ export function investigate(
   const isTracked = events.length <= trackedRunLengthMax
   const handlerReads = isTracked ? findHandlerReads(restricted, run, { vitals, stop }) : new Map()
   const propertyReads = findPropertyReads(restricted, run, { vitals, stop })
-  const createTrials = () => new TrialRunner(variant, violation, vitals).useCache(cache)
-  const trials = createTrials()
-  const necessity = classifyEntries(variant, run, steering, trials, stopTrials)
+  const createTrials = (eventLimit?: number) =>
+    new TrialRunner(variant, violation, vitals, eventLimit).useCache(cache)
+  // A limit that followed the last failing trial would grow with each fault that had hidden traffic.
+  const trials = createTrials(computeEventLimit(run))
+  const necessity = classifyEntries(variant, plan, steering, trials, stopTrials)
   const readPaths = propertyReads.last.get(violation.node ?? '')?.keys() ?? []
   const readFields = [...new Set([...readPaths].map((path) => listEnclosingPaths(path).at(-1)!))]
   const slice = computeCausalSlice(
@@ -101,7 +104,7 @@ export function investigate(
     readFields,
   )
   // The events after which to snapshot the state; `undefined` if all are affordable.
-  const snapshotsAfter = chooseSnapshots(run, events, slice?.events ?? [])
+  const snapshotsAfter = chooseSnapshots(run, events, slice.events ?? [])
   const annotated = annotateRun(restricted, plan, {
     locateSource: sourceOf,
     vitals,
@@ -130,8 +133,8 @@ export function investigate(
     offendingOperations,
     necessary: necessity.necessary,
     harmless: necessity.harmless,
-    slice: slice?.events,
-    isSliceProved: slice?.isProved === true,
+    slice: slice.events,
+    isSliceProved: slice.obstacle === null,
     propertyReads,
   }
   const hasBaseline = annotated.calls.length > 0 && !stop()
@@ -159,6 +162,7 @@ export function investigate(
     annotated,
     analysis,
     facts,
+    sliceObstacle: slice.obstacle,
     trialCount: trials.count,
     hasAllSnapshots: snapshotsAfter === undefined,
   }

@@ -56,7 +56,7 @@ function checkRow<Row extends NameRow | StepRow>(lengthMin: number): is.Check<Ro
     (row) =>
       Array.isArray(row) &&
       row.length >= lengthMin &&
-      ['boot', 'deliver', 'timeout'].includes(row[0]) &&
+      ['boot', 'deliver', 'timeout', 'work'].includes(row[0]) &&
       row.every((cell, index) =>
         index < textLength ? typeof cell === 'string' : Number.isSafeInteger(cell),
       ),

@@ -2,7 +2,7 @@
 
 import { mapToIndexes, sortBy } from '../../simulator/data/collections.ts'
 import type { SteeredRun } from '../steps/steered-run.ts'
-import { type Step, type StepList, type StepName, toStepKey } from '../steps/step.ts'
+import { needsCause, type Step, type StepList, type StepName, toStepKey } from '../steps/step.ts'
 import type { StepTracker } from '../steps/step-tracker.ts'
 
 export interface Progress {
@@ -58,9 +58,9 @@ export function measureProgress(
   return { count: path.length, isConclusive: true, reason }
 }
 
-/** Steering cannot order the steps of one instant, or the messages of a node to itself. */
+/** Steering cannot order the steps of one instant, jobs, or the messages of a node to itself. */
 function isOrdered(earlier: Step, later: Step): boolean {
-  const isLocal = ({ kind, from, node }: Step) => kind === 'deliver' && from === node
+  const isLocal = (step: Step) => needsCause(step) && step.from === step.node
   return earlier.node === later.node || (earlier.at < later.at && ![earlier, later].some(isLocal))
 }
 
@@ -76,7 +76,7 @@ export function findRenaming(
   const inputs = tracker.listInputs()
   const isInUse = ({ kind, node, name }: StepName) => {
     const { on, timeout, isExternal } = tracker.getInstance(node).spec.definition
-    const hasHandler = !isExternal && (kind === 'deliver' ? on : timeout).has(name)
+    const hasHandler = !isExternal && (kind === 'timeout' ? timeout : on).has(name)
     return hasHandler || inputs.some((input) => input.kind === kind && input.name === name)
   }
   const order = mapToIndexes([...known])
@@ -109,5 +109,7 @@ function describeStep({ kind, node, from, name, nth }: Step): string {
       return `'${name}' from ${from} to ${node}`
     case 'timeout':
       return `the timeout '${name}' of ${node}`
+    case 'work':
+      return `the work ${name && `'${name}' `}of ${node}`
   }
 }

@@ -2,50 +2,16 @@
 // necessary if the failure needs it to recur. The necessary faults are complete if the plan still fails
 // without all the others at once, which it does not if two of those replace each other.
 
-import { appendTo, groupBy, sortBy } from '../../simulator/data/collections.ts'
+import { groupBy, sortBy } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
-import type { Delay, NodeId } from '../../simulator/node/context.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import type { TimerPolicy } from '../../simulator/simulation/scenario/timer-pins.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import type { Pin } from '../../simulator/simulation/transport/pinned-network.ts'
-import type { TraceEvent } from '../../simulator/trace/journal.ts'
 import { listScriptEntries, type ScriptEntries } from '../explain/script.ts'
 import { AllowedDeliveries } from '../guided/allowed-deliveries.ts'
 import type { TrialRunner } from '../shrink/trial-runner.ts'
 import { applyWhatIf } from './what-if.ts'
-
-/**
- * Fires randomized timers at the same times as in an earlier run, if those are within the requested
- * range. Other timers get their maximum delay.
- */
-class ReplayedTimers implements TimerPolicy {
-  /** Firing times, by node and timer name. */
-  private readonly fired = new Map<string, Micros[]>()
-
-  constructor(events: Iterable<TraceEvent>) {
-    for (const { kind, node, detail, at } of events)
-      if (kind === 'timeout') appendTo(this.fired, `${node} ${detail}`, at)
-  }
-
-  /** Called whenever a node sets a timer. Returns the delay to use, in µs. */
-  next(
-    node: NodeId,
-    timer: string,
-    _key: string,
-    delay: Micros,
-    range: Delay,
-    now: Micros,
-  ): Micros {
-    if (typeof range === 'number') return delay
-    const [min, max] = range
-    const at = this.fired
-      .get(`${node} ${timer}`)
-      ?.find((time) => time >= now + min && time <= now + max)
-    return at === undefined ? max : at - now
-  }
-}
 
 /** Which entries of a plan (its faults, operations and fixed delays) a failure needs. */
 export interface Necessity {
@@ -79,28 +45,26 @@ export function listTimingEntries(scenario: Scenario, plan: Plan): string[] {
   ]
 }
 
+/** Names the faults of a plan, which include lost, late and duplicated messages. */
+export function listFaultEntries(scenario: Scenario, plan: Plan): string[] {
+  const timing = new Set(listTimingEntries(scenario, plan))
+  return listNames(plan, 'condition', 'fault', 'pin').filter((name) => !timing.has(name))
+}
+
 /**
  * Finds the plan's entries (such as `fault#2`) without which the property holds, by removing each
  * in turn and rerunning.
- * @param events The plan's run. A removal may hide the failure merely by shifting random timers, so
- *   a passing run is repeated with the timers firing at these times where possible. `null` for a
- *   shortened run, whose plan fixes its timing, with many entries that are not tested.
+ * @param isShortened A shortened run has many entries that fix its timing, which are not tested.
  */
 export function findNecessaryEntries(
   scenario: Scenario,
   plan: Plan,
-  events: readonly TraceEvent[] | null,
+  isShortened: boolean,
   trials: TrialRunner,
   stop: () => boolean,
 ): Necessity {
-  // The timers of real code have no range.
-  const mayDrawTimers = Object.values(scenario.nodes).some(({ definition }) => !definition.isReal)
-  const failsWithout = (without: readonly string[]) => {
-    const reducedPlan = applyWhatIf(scenario, plan, { without, inject: [] })
-    if (trials.fails(reducedPlan)) return true
-    if (events === null || !mayDrawTimers) return false
-    return trials.run(reducedPlan, { timers: new ReplayedTimers(events) }) !== null
-  }
+  const failsWithout = (without: readonly string[]) =>
+    trials.fails(applyWhatIf(scenario, plan, { without, inject: [] }))
   const names = listNames(plan, 'operation', 'condition', 'fault', 'pin', 'timer')
   const necessary = new Set<string>()
   const tested = new Set<string>()
@@ -124,8 +88,9 @@ export function findNecessaryEntries(
     ...listNames(plan, 'timer'),
   ]
   const faults = ordered.filter((name) => !timing.has(name))
-  const losses =
-    events === null ? outcomes.filter(({ name, arrives }) => !arrives && !timing.has(name)) : []
+  const losses = isShortened
+    ? outcomes.filter(({ name, arrives }) => !arrives && !timing.has(name))
+    : []
   const links = [...groupBy(losses, ({ link }) => link).values()].map((all) =>
     all.map(({ name }) => name),
   )
@@ -149,7 +114,7 @@ export function findNecessaryEntries(
   // A stored plan may pin a message that is never sent, which is no fault.
   const unused = outcomes.filter(({ isUnused }) => isUnused).map(({ name }) => name)
   // Time may run out. Operations matter least.
-  if (events !== null) testEach(ordered.filter((name) => timing.has(name)))
+  if (!isShortened) testEach(ordered.filter((name) => timing.has(name)))
   testEach(listNames(plan, 'operation'))
   return {
     necessary: new Set(names.filter((name) => necessary.has(name))),

@@ -3,7 +3,8 @@
 // `likely-cuts.ts`); delta debugging of faults, operations, nodes and pins (fixed delays of
 // individual messages or timers) until nothing more can go; removals under other seeds; naming
 // the messages that a fault had to hit; removing operations while the faults follow their calls;
-// and last the simplification of the values and times that remain.
+// the simplification of the values and times that remain; and last the removal of faults that only
+// shift timers or pins.
 //
 // The passes are deterministic, so an interrupted search can resume from its `TrialLog`.
 
@@ -18,6 +19,7 @@ import { groupOperations, listScriptEntries } from '../explain/script.ts'
 import { listDatabases, listPrograms } from '../guided/allowed-faults.ts'
 import { withoutNodes } from '../replay/what-if.ts'
 import { getOriginalSeed } from '../run-name.ts'
+import { removeShiftingFaults } from './aligned-removal.ts'
 import type { BestPlan, ShrinkContext } from './best-plan.ts'
 import { replaceDrifts } from './drift-replacement.ts'
 import { FaultNarrower } from './fault-narrowing.ts'
@@ -63,7 +65,8 @@ export class Shrinker {
       replaceDrifts(this.context, this.best) ||
       narrower.narrowFaults() ||
       this.operations.removeBeforeFaults() ||
-      this.simplifyAndRemove()
+      this.simplifyAndRemove() ||
+      removeShiftingFaults(this.context, this.best)
     )
   }
 

@@ -75,7 +75,7 @@ export class TrialRunner {
     return getOrCreate(this.violations, hash.digest(), () => {
       const run = this.run(plan)
       // A failure that comes much later than the best so far is no simpler.
-      if (run !== null && !this.hasFixedLimit) this.eventLimit = 4 * run.events + 1_000
+      if (run !== null && !this.hasFixedLimit) this.eventLimit = computeEventLimit(run)
       return run?.violations.find(({ property }) => property === this.property) ?? null
     })
   }
@@ -127,6 +127,11 @@ export class TrialRunner {
   private isOfRemovedNode({ unknownNode }: Violation): boolean {
     return unknownNode !== undefined && unknownNode in this.scenario.nodes
   }
+}
+
+/** The most events in a variation of a failing run. */
+export function computeEventLimit({ events }: Run): number {
+  return 4 * events + 1_000
 }
 
 /**

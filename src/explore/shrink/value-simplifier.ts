@@ -1,6 +1,7 @@
 import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { getEndTime } from '../../simulator/faults/recovery.ts'
 import { getNodeLocations, type Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Pin } from '../../simulator/simulation/transport/pinned-network.ts'
 import type { BestPlan, ShrinkContext } from './best-plan.ts'
 import { findShrinks } from './generated-operations.ts'
 import { fewEntriesMax } from './plan-size.ts'
@@ -47,12 +48,16 @@ export class ValueSimplifier {
             },
           }),
         )
-    for (const index of listFew(this.best.plan.network?.pins ?? []))
+    const pins = this.best.plan.network?.pins ?? []
+    for (const index of pins.keys())
       this.simplify(
         () => {
           const pin = this.best.plan.network!.pins[index]!
-          return listSimplerPins(pin).filter((variant) =>
-            this.context.limits.allowsPin(pin, variant),
+          // Among many pins, rounding is not worth its trials. A needless copy would count as a fault.
+          const isWorthTrying = ({ arrivals }: Pin) =>
+            pins.length <= fewEntriesMax || arrivals.length < pin.arrivals.length
+          return listSimplerPins(pin).filter(
+            (variant) => isWorthTrying(variant) && this.context.limits.allowsPin(pin, variant),
           )
         },
         (pin) => ({

@@ -5,12 +5,12 @@ import { type Run, Simulation } from '../../simulator/simulation/simulation.ts'
 import type { SentMessage } from '../../simulator/simulation/transport/pinned-network.ts'
 import { getLatencyBounds } from './steering-limits.ts'
 import { type StepList, toStepName } from './step.ts'
-import { type StepInput, StepTracker } from './step-tracker.ts'
+import { type StepInput, StepTracker, type UntrackedFeature } from './step-tracker.ts'
 
 /** The steps of an ordinary run. Their ids count from 1. */
 export interface RecordedSteps extends StepList {
   readonly run: Run
-  /** The names of all its messages and timers. */
+  /** The names of all its messages, timers and jobs. */
   readonly names: readonly string[]
   /** The messages that left their senders, by `toStepKey`. */
   readonly sent: ReadonlyMap<string, SentMessage>
@@ -22,6 +22,16 @@ export function recordSteps(
   plan: Plan,
   vitals?: Int32Array,
 ): RecordedSteps | null {
+  const recorded = trackSteps(scenario, plan, vitals)
+  return typeof recorded === 'string' ? null : recorded
+}
+
+/** Like `recordSteps`, but says why a run has no list of steps. */
+export function trackSteps(
+  scenario: Scenario,
+  plan: Plan,
+  vitals?: Int32Array,
+): RecordedSteps | UntrackedFeature {
   const tracker = new StepTracker()
   const simulation = new Simulation(scenario, {
     ...(vitals && { vitals }),
@@ -39,13 +49,13 @@ export function recordSteps(
   const pinnedTimers = new PinnedTimers(plan.timers ?? [], simulation.nodes)
   tracker.attach(simulation)
   const run = simulation.run()
+  if (tracker.untracked !== null) return tracker.untracked
   const sent = new Map<string, SentMessage>()
   for (const each of run.sent!) {
     const tracked = tracker.messages.get(each.message)
-    if (tracked === undefined || each.damage !== undefined) return null
+    if (tracked === undefined || each.damage !== undefined) return 'foreign messages'
     sent.set(tracked.key, each)
   }
-  if (!tracker.isComplete) return null
   const findStart = (input: StepInput) =>
     input.kind === 'timeout' ? input.setAt : sent.get(input.key)?.at
   const steps = tracker.taken.map(({ id, input, at, draws }) =>

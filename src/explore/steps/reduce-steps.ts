@@ -1,4 +1,4 @@
-import type { Step } from './step.ts'
+import { needsCause, type Step } from './step.ts'
 
 export interface Reduction {
   /** The steps that may be removed now. */
@@ -22,10 +22,10 @@ export function removeChunks({ list, tryWithout, stop }: Reduction, sizeMax = In
   }
 }
 
-/** Removes steps, and the deliveries of the messages that are then not sent. */
+/** Removes steps, and those whose messages or jobs then do not exist. */
 export function removeWithMessages(steps: readonly Step[], removed: readonly Step[]): Step[] {
   const ids = new Set(removed.map(({ id }) => id))
-  for (const { id, kind, cause } of steps) if (kind === 'deliver' && ids.has(cause)) ids.add(id)
+  for (const step of steps) if (needsCause(step) && ids.has(step.cause)) ids.add(step.id)
   return steps.filter(({ id }) => !ids.has(id))
 }
 

@@ -32,7 +32,7 @@ export function removeReplaceableEntries(
   const isShort = ({ steps }: RecordedSteps) => steps.length <= lengthMax
   const test = () => {
     removeUnusedPins(best)
-    return findNecessaryEntries(scenario, best.current.plan, null, trials, isSpent)
+    return findNecessaryEntries(scenario, best.current.plan, true, trials, isSpent)
   }
   let necessity = test()
   for (;;) {

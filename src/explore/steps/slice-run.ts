@@ -20,6 +20,8 @@ import {
 interface SliceRunOptions {
   /** Whether a timer fires by itself, at the end of its range. By default, only listed ones fire. */
   readonly firesUnlisted?: (timer: TrackedTimer) => boolean
+  /** Whether every job of `ctx.work` completes in its own time. By default, only listed ones do. */
+  readonly completesAllWork?: boolean
   /** Is given the effects of each step. */
   readonly onStep?: (step: Step, effects: StepEffects) => void
   readonly vitals?: Int32Array | undefined
@@ -42,17 +44,18 @@ export class SliceRun {
     scenario: Scenario,
     { pins: _pins, timers: _timers, ...plan }: Plan,
     steps: readonly Step[],
-    { firesUnlisted, onStep, vitals }: SliceRunOptions = {},
+    { firesUnlisted, completesAllWork = false, onStep, vitals }: SliceRunOptions = {},
   ) {
-    const boots = groupBy(
-      steps.filter(({ kind }) => kind === 'boot'),
+    // A boot or a job has neither copies nor stand-ins, so its name identifies its step.
+    const byKey = groupBy(
+      steps.filter(({ kind }) => kind === 'boot' || kind === 'work'),
       toStepKey,
     )
     this.steps = steps
     this.tracker = new StepTracker({
       steps,
       match: (input) => {
-        const step = input.kind === 'boot' ? boots.get(input.key)?.[0] : this.requested.get(input)
+        const step = this.requested.get(input) ?? byKey.get(input.key)?.[0]
         if (step !== undefined) this.reached.add(step)
         return step
       },
@@ -81,6 +84,7 @@ export class SliceRun {
         },
       },
     })
+    this.simulation.components.workScheduler.isManual = !completesAllWork
     this.tracker.attach(this.simulation)
   }
 
@@ -99,6 +103,7 @@ export class SliceRun {
       for (const step of this.steps) {
         simulation.runUntil(step.at)
         if (step.kind === 'timeout') this.fire(step)
+        if (step.kind === 'work') this.complete(step)
         if (step.kind !== 'deliver') continue
         const tracked = this.departed.get(toStepKey(step))
         if (tracked === undefined || !accepts(step, tracked.sent.message)) continue
@@ -127,6 +132,15 @@ export class SliceRun {
         return tracker.send(sender, to, name, message, call)
       },
     }
+  }
+
+  private complete(step: Step): void {
+    const { workScheduler } = this.simulation.components
+    const key = toStepKey(step)
+    const pending = this.tracker.listPendingWork(step.node).find(({ input }) => input.key === key)
+    if (pending === undefined || !workScheduler.isManual) return
+    this.requested.set(pending.input, step)
+    workScheduler.completeNow(pending.job)
   }
 
   /** If the step that set the timer is omitted, an earlier setting counts, once it can be due. */

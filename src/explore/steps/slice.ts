@@ -9,6 +9,9 @@
 // So a printed slice must also fail when only those timers fire that the omitted steps kept from
 // firing, each at the end of its range.
 //
+// Jobs of `ctx.work` are put back with the timeouts. In the last check, each takes its own time, so
+// the steps that delay or cancel a job stay if the failure needs that.
+//
 // A slice silences nodes at will, whatever the network allows. If silence alone violates the property,
 // correct code would fail in it too, and the steps that explain the silence would be left out. The
 // slice is then the whole run.
@@ -26,7 +29,7 @@ import { SilenceTest } from '../shrink/silence.ts'
 import type { RecordedSteps } from './record-steps.ts'
 import { listLikelyRemovals, removeChunks, removeWithMessages } from './reduce-steps.ts'
 import { SliceRun } from './slice-run.ts'
-import { dependsOnEnd, type Step, toStepKey } from './step.ts'
+import { dependsOnEnd, needsCause, type Step, toStepKey } from './step.ts'
 import { hasSameEffects, type StepEffects } from './step-effects.ts'
 
 export interface SliceOptions {
@@ -99,9 +102,9 @@ export function sliceSteps(
     checker.cost * getSteeredEventCost(scenario) > budget ||
     stop?.() === true
   const list = () => slice.filter(({ kind }) => kind !== 'boot')
-  // A step whose messages are needed is needed too, so only the others are tried.
+  // A step whose messages or jobs are needed is needed too, so only the others are tried.
   const listLeaves = () => {
-    const senders = new Set(slice.flatMap(({ kind, cause }) => (kind === 'deliver' ? cause : [])))
+    const senders = new Set(slice.flatMap((step) => (needsCause(step) ? step.cause : [])))
     return list().filter(({ id }) => !senders.has(id))
   }
   if (!isStopped()) listLikelyRemovals(slice).some(tryWithout)
@@ -170,12 +173,13 @@ class SliceChecker {
     const kept = new Set(slice)
     const addsRecorded = timers === 'recorded' || timers === 'recorded and fixed'
     const steps = this.recorded.steps.filter(
-      (step) => kept.has(step) || (addsRecorded && step.kind === 'timeout'),
+      (step) => kept.has(step) || (addsRecorded && step.kind !== 'deliver'),
     )
     const replay = new SliceRun(this.scenario, this.recorded.plan, steps, {
       firesUnlisted: ({ key, delayMin, delayMax }) =>
         !this.recordedKeys.has(key) &&
         (timers === 'prevented' || (timers === 'recorded and fixed' && delayMin === delayMax)),
+      completesAllWork: timers === 'prevented',
       vitals: this.vitals,
     })
     try {

@@ -21,6 +21,7 @@ import {
 import { listSimplerOperations, listSimplerTimes } from '../shrink/simplifications.ts'
 import type { RecordedSteps } from './record-steps.ts'
 import type { Step, StepList } from './step.ts'
+import { needsCause } from './step.ts'
 
 type Change = Partial<StepList>
 
@@ -53,8 +54,9 @@ export function* listOperationRemovals(
 /** Removes steps of a client, and the steps of other nodes that their messages led to. */
 function removeExchange(steps: readonly Step[], stretch: readonly Step[]): Step[] {
   const removed = new Set(stretch.map(({ id }) => id))
-  for (const { id, kind, node, cause } of steps)
-    if (kind === 'deliver' && node !== stretch[0]!.node && removed.has(cause)) removed.add(id)
+  for (const step of steps)
+    if (needsCause(step) && step.node !== stretch[0]!.node && removed.has(step.cause))
+      removed.add(step.id)
   return steps.filter(({ id }) => !removed.has(id))
 }
 

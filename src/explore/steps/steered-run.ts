@@ -1,7 +1,7 @@
 // Steers a run towards a list of steps. The listed steps are taken in order, each as far as the
 // scenario allows; one that is impossible is skipped. If a step's own message or timer is missing,
 // one of the same name stands in. No timer fires outside its range, and an unlisted one fires at the
-// end of it.
+// end of it. A job of `ctx.work` takes its own time.
 //
 // A steered run proves nothing. It yields an ordinary plan, which the caller must run and check.
 
@@ -197,8 +197,25 @@ export class SteeredRun {
   private take(step: Step): void {
     if (step.kind === 'boot' || this.reached.has(step)) return
     if (step.kind === 'deliver') this.takeDelivery(step)
+    else if (step.kind === 'work') this.awaitWork(step)
     else if (this.findTimer(step) === undefined) this.unarmed.add(step)
     else for (let count = 0; count < timerAttemptsMax && this.takeTimeout(step); count++);
+  }
+
+  private awaitWork(step: Step): void {
+    const { workScheduler } = this.simulation.components
+    const listPending = () => this.tracker.listPendingWork(step.node)
+    const candidates = listPending().filter(({ input }) => input.name === step.name)
+    const chosen =
+      candidates.find(({ input }) => this.findOwnStep(input) === step) ??
+      candidates.find(({ input }) => this.findOwnStep(input) === undefined)
+    if (chosen !== undefined) this.standIns.set(chosen.input, step)
+    while (chosen && !this.hasEnded && listPending().some(({ job }) => job === chosen.job)) {
+      const due = workScheduler.findNextCompletion(chosen.job)
+      if (due === null || due <= this.simulation.now) break
+      this.advance(due)
+    }
+    this.awaitBacklog(step)
   }
 
   private takeDelivery(step: Step): void {

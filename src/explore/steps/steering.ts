@@ -7,6 +7,7 @@ import type { Run } from '../../simulator/simulation/simulation.ts'
 import { listScriptEntries } from '../explain/script.ts'
 import {
   findNecessaryEntries,
+  listFaultEntries,
   listNames,
   listTimingEntries,
   type Necessity,
@@ -30,25 +31,29 @@ export function toSteering({ necessary, unnecessary, isComplete }: Necessity): S
 }
 
 /**
- * Says what the plan of a recorded run needs, from its note if that is complete. The `harmless` entries
+ * Says what a plan needs, from its note if a replay confirms that. The `harmless` entries
  * are no faults: they set the timing within its range, or shorten the run.
  */
 export function classifyEntries(
   scenario: Scenario,
-  { plan, trace }: Run,
+  plan: Plan,
   note: Steering | undefined,
   trials: TrialRunner,
   stop: () => boolean,
 ): Steering & { readonly isStopped: boolean; readonly harmless: ReadonlySet<string> } {
   const harmless = new Set(listTimingEntries(scenario, plan))
   if (note === undefined) {
-    const necessity = findNecessaryEntries(scenario, plan, [...trace!.events], trials, stop)
+    const necessity = findNecessaryEntries(scenario, plan, false, trials, stop)
     return { ...necessity, shorteningLosses: 0, harmless }
   }
-  const tested = plan.steering?.isTested ? note : undefined
+  // The note may be older than an edit that leaves this run as it is, but not those with fewer faults.
+  const isConfirmed =
+    plan.steering?.isTested &&
+    (!note.isComplete || failsWithOnly(scenario, plan, note.necessary, trials))
+  const tested = isConfirmed ? note : undefined
   const retested = tested?.isComplete
     ? undefined
-    : findNecessaryEntries(scenario, plan, null, trials, stop)
+    : findNecessaryEntries(scenario, plan, true, trials, stop)
   const isStopped = retested?.isStopped === true
   const steering =
     retested === undefined || (tested && isStopped && retested.necessary.size < note.necessary.size)
@@ -57,6 +62,17 @@ export function classifyEntries(
   for (const name of listNames(plan, 'pin'))
     if (steering.isComplete && !steering.necessary.has(name)) harmless.add(name)
   return { ...steering, isStopped, harmless }
+}
+
+/** Whether a plan still fails without all its other faults. */
+function failsWithOnly(
+  scenario: Scenario,
+  plan: Plan,
+  kept: ReadonlySet<string>,
+  trials: TrialRunner,
+): boolean {
+  const without = listFaultEntries(scenario, plan).filter((name) => !kept.has(name))
+  return trials.fails(applyWhatIf(scenario, plan, { without, inject: [] }))
 }
 
 /** Tests the delays within their ranges, which the note of a steered plan does not cover. */

@@ -82,12 +82,14 @@ export function minimizeSteps(
   })
   // Pins make a plan harder to read. If it has hardly any, they must shorten what is printed.
   const isPlain = start.plan.network!.pins.length <= readablePinCount
-  const measure = (recorded: RecordedSteps) => {
-    const slice = isPlain
-      ? sliceSteps(scenario, recorded, { ...options, silence, budget: sliceBudget })
-      : null
-    return countSteps(slice ?? recorded.steps)
+  const measureSlice = (recorded: RecordedSteps) => {
+    const variant = restrictToProperty(selectVariant(declared, recorded.plan), property)
+    return countSteps(
+      sliceSteps(variant, recorded, { ...options, silence, budget: sliceBudget }) ?? recorded.steps,
+    )
   }
+  const measure = (recorded: RecordedSteps) =>
+    isPlain ? measureSlice(recorded) : countSteps(recorded.steps)
   const length = start.steps.length > readableLength ? measure(start) : 0
   const isLong = length > readableSliceLength
   if (!isLong && countOperations(plan) <= 1 && plan.parameters === undefined) return null
@@ -111,7 +113,14 @@ export function minimizeSteps(
     const result = finish(shortest)
     // Without the faults that its losses replace, the run may be as long as before, and less clear.
     const { length: finalLength } = minimizer.best.current.steps
-    if (finalLength < start.steps.length || finalLength <= shortest.steps.length) return result
+    const isShorter = finalLength < start.steps.length || finalLength <= shortest.steps.length
+    // The shorter run may depend on its losses, and a report would then blame them.
+    const addsNeededLosses =
+      !minimizer.needsDisturbance &&
+      [...result.steering.necessary].some((name) => name.startsWith('pin'))
+    const isWorthLosses = () =>
+      measureSlice(minimizer.best.current) <= remainingFractionMax * measureSlice(start)
+    if (isShorter && (!addsNeededLosses || isWorthLosses())) return result
   }
   minimizer.best = givenVariant
   return !isLong || retimed === start ? null : finish(retimed)
@@ -149,7 +158,7 @@ class StepMinimizer {
   private readonly property: string
   private readonly options: MinimizerOptions
   /** Whether the plan with the fewest faults loses, delays or duplicates any message. */
-  private readonly needsDisturbance: boolean
+  readonly needsDisturbance: boolean
   /** If not, only the inputs are reduced, and no loss is added. */
   private readonly isLong: boolean
   /** Only the arbitrary that generated their operations knows which lists are valid. */

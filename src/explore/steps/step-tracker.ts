@@ -4,11 +4,13 @@ import { hashText } from '../../simulator/kernel/text-hash.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { AnyMessage, Delay, NodeId } from '../../simulator/node/context.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
+import type { WorkItem } from '../../simulator/node/node-environment.ts'
 import type {
   InterceptedEvent,
   Interceptor,
   SendArguments,
 } from '../../simulator/simulation/interceptor.ts'
+import type { Job } from '../../simulator/simulation/loop/work-scheduler.ts'
 import type { Simulation } from '../../simulator/simulation/simulation.ts'
 import type { IndexedMessage } from '../../simulator/simulation/transport/pinned-network.ts'
 import { type Step, type StepName, toStepKey } from './step.ts'
@@ -32,13 +34,21 @@ export interface TrackedTimer extends StepName {
   readonly delayMax: Micros
 }
 
+interface TrackedWork extends StepName {
+  readonly kind: 'work'
+  readonly key: string
+}
+
 interface TrackedBoot extends StepName {
   readonly kind: 'boot'
   readonly key: string
 }
 
 /** What starts a step. Its `key` is the result of `toStepKey`. */
-export type StepInput = TrackedMessage | TrackedTimer | TrackedBoot
+export type StepInput = TrackedMessage | TrackedTimer | TrackedWork | TrackedBoot
+
+/** What a run has used that a list of steps cannot express. */
+export type UntrackedFeature = 'connections' | 'files' | 'foreign messages' | 'outside effects'
 
 export interface TakenStep {
   /** In a run that follows a list, that of the listed step, or negative for any other. */
@@ -63,8 +73,9 @@ export class StepTracker implements Interceptor {
   readonly taken: TakenStep[] = []
   readonly messages = new Map<AnyMessage, TrackedMessage>()
   private readonly timers: TrackedTimer[] = []
-  /** False once the run has used connections, files or `ctx.work`, or a message was altered. */
-  isComplete = true
+  private readonly work = new Map<WorkItem, TrackedWork>()
+  /** The first such feature of the run. */
+  untracked: UntrackedFeature | null = null
   private readonly list: FollowedList | undefined
   private simulation!: Simulation
   private readonly timersByNode = new Map<NodeId, Map<string, TrackedTimer>>()
@@ -81,6 +92,8 @@ export class StepTracker implements Interceptor {
   /** Must be called before the run starts. */
   attach(simulation: Simulation): void {
     this.simulation = simulation
+    simulation.components.workScheduler.onSubmit = (instance, item) =>
+      this.work.set(item, this.nameEffect('work', instance, instance.id, item.message?.type ?? ''))
     for (const instance of simulation.hosts) {
       const source = instance.ctx.random
       instance.ctx.stream = new DelegatingRandom(() => this.draw(instance, source))
@@ -95,7 +108,7 @@ export class StepTracker implements Interceptor {
   handle(instance: NodeInstance, event: InterceptedEvent, proceed: () => void): void {
     this.bootedIncarnations.set(instance, instance.incarnation)
     const input = this.findInput(instance, event)
-    if (input === undefined) this.isComplete = false
+    if (typeof input === 'string') this.untracked ??= input
     else this.begin(input)
     proceed()
   }
@@ -103,7 +116,7 @@ export class StepTracker implements Interceptor {
   send(...[sender, to, name, original, call]: SendArguments): AnyMessage {
     const node = this.simulation.nodes[to]
     if (node === undefined) {
-      this.isComplete = false
+      this.untracked ??= 'connections'
       return original
     }
     // A node may send one object many times.
@@ -132,9 +145,17 @@ export class StepTracker implements Interceptor {
     return timer
   }
 
-  /** Lists all messages that were sent and timers that were set. */
+  /** Lists all messages that were sent, timers that were set and jobs that were submitted. */
   listInputs(): StepInput[] {
-    return [...this.messages.values(), ...this.timers]
+    return [...this.messages.values(), ...this.timers, ...this.work.values()]
+  }
+
+  listPendingWork(node: NodeId): { readonly input: StepInput; readonly job: Job }[] {
+    const jobs = this.simulation.components.workScheduler.listJobs(this.getInstance(node))
+    return jobs.flatMap((job) => {
+      const input = this.work.get(job.item)
+      return input === undefined ? [] : { input, job }
+    })
   }
 
   listArmedTimers(node: NodeId): TrackedTimer[] {
@@ -151,9 +172,18 @@ export class StepTracker implements Interceptor {
       instance.environment.setTimer(instance, now, id)
   }
 
-  private findInput(instance: NodeInstance, event: InterceptedEvent): StepInput | undefined {
-    if (event.type === 'deliver') return this.messages.get(event.message)
-    return event.type === 'timeout' ? this.findTimer(instance, instance.timers.firingId) : undefined
+  private findInput(instance: NodeInstance, event: InterceptedEvent): StepInput | UntrackedFeature {
+    switch (event.type) {
+      case 'deliver':
+        if (instance.ctx.connection !== '') return 'connections'
+        return this.messages.get(event.message) ?? 'foreign messages'
+      case 'timeout':
+        return this.findTimer(instance, instance.timers.firingId) ?? 'outside effects'
+      case 'worked':
+        return this.work.get(event.item)!
+      case 'synced':
+        return 'files'
+    }
   }
 
   private findTimer({ id: node, timers }: NodeInstance, id: number): TrackedTimer | undefined {
@@ -183,7 +213,7 @@ export class StepTracker implements Interceptor {
       this.begin({ ...boot, key: toStepKey(boot) })
     }
     const current = this.taken.at(-1)
-    this.isComplete &&= current?.input.node === node
+    if (current?.input.node !== node) this.untracked ??= 'outside effects'
     return current
   }
 

@@ -11,15 +11,15 @@ import type { Violation } from '../../simulator/simulation/properties/violation.
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 
-/** Identifies a message, a timer or a boot across runs. */
+/** Identifies a message, a timer, a job of `ctx.work` or a boot across runs. */
 export interface StepName {
-  readonly kind: 'boot' | 'deliver' | 'timeout'
+  readonly kind: 'boot' | 'deliver' | 'timeout' | 'work'
   readonly node: NodeId
   /** The node of `cause`. */
   readonly from: NodeId
   /** The type of the message, or the name of the timer. */
   readonly name: string
-  /** The id of the step that sent the message or set the timer; 0 for a boot. */
+  /** The id of the step that sent the message, set the timer or submitted the job; 0 for a boot. */
   readonly cause: number
   /** Its position, from 1, among those that agree in all of the above. */
   readonly nth: number
@@ -57,6 +57,11 @@ export function toStepKey({ kind, node, name, cause, nth }: StepName): string {
 /** Copies the fields of a name, and no others. */
 export function toStepName({ kind, node, from, name, cause, nth, keyHash }: StepName): StepName {
   return { kind, node, from, name, cause, nth, keyHash }
+}
+
+/** Whether a step cannot occur without its cause. A timer may also have been set by an earlier step. */
+export function needsCause({ kind }: StepName): boolean {
+  return kind === 'deliver' || kind === 'work'
 }
 
 /** Lists the deliveries between nodes, the last step, and the steps that have caused those. */

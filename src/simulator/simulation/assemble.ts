@@ -70,6 +70,7 @@ export interface RunComponents extends LoopComponents {
   /** Applies partitions and blocked links to messages that are already in flight. */
   readonly inFlight: InFlight
   readonly delays: MessageDelays
+  readonly workScheduler: MachineScheduler
   readonly connections: Connections
   readonly faultCoverage: FaultCoverageTracker | null
   /** Node states by id, if conditional faults need them. */
@@ -270,6 +271,7 @@ export function assembleRun(
     departures,
     inFlight,
     delays,
+    workScheduler,
     connections,
     faultCoverage,
     states,

@@ -14,10 +14,10 @@ export type InterceptedEvent = Readonly<
   | { type: 'deliver'; from: NodeId; name: string; message: AnyMessage }
   | { type: 'timeout'; name: string }
   /**
-   * The completion of simulated CPU or disk work (`ctx.work`). `message` is `null` for a node
+   * The completion of simulated CPU or disk work (`ctx.work`). Its message is `null` for a node
    * written as a generator function.
    */
-  | { type: 'worked'; message: AnyMessage | null }
+  | { type: 'worked'; item: WorkItem }
   /** The completion of an fsync. */
   | { type: 'synced' }
 >
@@ -91,7 +91,7 @@ export class InterceptedInstance extends NodeInstance {
   }
 
   override completeWork(item: WorkItem): void {
-    this.intercept({ type: 'worked', message: item.message }, () => super.completeWork(item))
+    this.intercept({ type: 'worked', item }, () => super.completeWork(item))
   }
 
   override completeFsync(completion: string, synced: Synced): void {

@@ -397,7 +397,7 @@ describe('the analysis is bounded', () => {
     )
     const { text } = explainUnshrunk(world, {}, { stopAnalysis: () => true })
     expect(text).toContain('puts: 1 → 2')
-    expect(text).toContain('The events were not minimized')
+    expect(text).toContain('not reduced to a slice, because the budget ran out')
   })
 
   it('a long run with a growing state is compared only near its end', { tags: 'slow' }, () => {

@@ -144,7 +144,7 @@ it('a shortened plan keeps one of two faults that replace each other, and needs 
   expect(best.current.plan.network.pins).toHaveLength(2)
 })
 
-it('a stored note on what a plan needs is tested, unless it has been', () => {
+it('a stored note on what a plan needs is tested before it is printed', () => {
   const world = createStream('135')
   // The first item is late without harm, and the sixth is never sent.
   const pins = [...redundantPlan.network.pins, { from: 'a', to: 'b', nth: 1, arrivals: [ms(3)] }]
@@ -153,8 +153,7 @@ it('a stored note on what a plan needs is tested, unless it has been', () => {
   const untrue = { necessary: new Set<string>(), shorteningLosses: 3, isComplete: true }
   const plan = addSteeringNote(run, untrue, true)
   const { isTested: _, ...steering } = plan.steering
-  expect(introduce(world, plan)[0]).toBe('It needs no fault.')
-  for (const note of [steering, { ...plan.steering, isComplete: false }])
+  for (const note of [plan.steering, steering, { ...plan.steering, isComplete: false }])
     expect(introduce(world, { ...plan, steering: note }).join(' ')).toMatch(
       /needs 2 faults.* 1 message /,
     )

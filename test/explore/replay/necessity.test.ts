@@ -7,7 +7,6 @@ import { ms, seconds } from '../../../src/simulator/kernel/time.ts'
 import { cluster, defineNode } from '../../../src/simulator/node/define-node.ts'
 import { scenario } from '../../../src/simulator/simulation/scenario/define-scenario.ts'
 import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
-import { simulate } from '../../../src/simulator/simulation/simulate.ts'
 
 interface Worker {
   boots: number
@@ -58,13 +57,12 @@ function getNecessaryEntries(property: typeof oneAtATime): string[] {
   for (let seed = 1; ; seed++) {
     const plan = planOf(world, seed)
     if (!trials.fails(plan) || trials.fails({ ...plan, faults: [] })) continue
-    const { trace } = simulate(world, { plan, record: true })
-    return [...findNecessaryEntries(world, plan, [...trace!.events], trials, () => false).necessary]
+    return [...findNecessaryEntries(world, plan, false, trials, () => false).necessary]
   }
 }
 
-it('a fault that only shifts a timer is not necessary', () => {
-  expect(getNecessaryEntries(oneAtATime)).toEqual([])
+it('a fault that only shifts a timer is necessary for as long as the plan passes without it', () => {
+  expect(getNecessaryEntries(oneAtATime)).toEqual(['fault#1'])
 })
 
 it('a fault with a lasting effect is necessary', () => {
@@ -97,10 +95,9 @@ it('if time runs out, the pins that act last have been tested', () => {
     arrivals: [ms(delay)],
   }))
   const plan = { ...planOf(world, 1), pins }
-  const events = [...simulate(world, { plan, record: true }).trace!.events]
   const trials = new TrialRunner(world, fewAreLate.name)
-  // Two runs prepare the search, and two test one pin.
-  const result = findNecessaryEntries(world, plan, events, trials, () => trials.count >= 4)
+  // Two runs prepare the search, and one tests a pin.
+  const result = findNecessaryEntries(world, plan, false, trials, () => trials.count >= 3)
   expect(result).toMatchObject({ necessary: new Set(['pin#2']), isComplete: false })
 })
 
@@ -139,7 +136,7 @@ it.each([
   const lose = (to: string, nth: number) => ({ from: 'n1', to, nth, arrivals: [] })
   const pins = [lose('n2', 1), lose('n2', 2), lose('n3', 1)].slice(0, 2 + lostAtLast)
   const plan = { ...planOf(world, 1), pins }
-  const result = findNecessaryEntries(world, plan, null, new TrialRunner(world, 'odd'), () => false)
+  const result = findNecessaryEntries(world, plan, true, new TrialRunner(world, 'odd'), () => false)
   expect(result).toMatchObject({ necessary: new Set(expected), isComplete: true })
 
   // A late message that arrives is a step of the report, so it is tested alone.
@@ -147,7 +144,7 @@ it.each([
   const { necessary } = findNecessaryEntries(
     world,
     late,
-    null,
+    true,
     new TrialRunner(world, 'odd'),
     () => false,
   )

@@ -224,10 +224,10 @@ export function createScripted(script, { initial = {}, ...handlers }, settings =
 
 /**
  * A backup takes over when heartbeats stop, and the primary stops them after its fifth write. With a
- * witness, the backup needs a message to take over. `usesWork` keeps the run from consisting of steps.
+ * witness, the backup needs a message to take over. `usesConnection` keeps the run from consisting of steps.
  */
 export function createFailover(
-  { isFixed = false, hasWitness = false, usesWork = false } = {},
+  { isFixed = false, hasWitness = false, usesConnection = false } = {},
   settings = {},
 ) {
   const server = defineNode('server', {
@@ -250,10 +250,11 @@ export function createFailover(
         state.isPrimary = true
       },
       write(state, _message, ctx) {
-        if (usesWork) ctx.work(1, { type: 'written' })
+        if (usesConnection) ctx.send(ctx.connect('b'), { type: 'written' })
         if (++state.writes === 5 && !isFixed) ctx.after(ms(400), 'beat')
       },
       written() {},
+      disconnected() {},
     },
   })
   const client = defineNode('client', {

@@ -37,7 +37,7 @@ export function groupIdleTimeouts(lines: readonly Line[], analysis: Analysis): L
   const isIdle = (step: Step) =>
     step.event.kind === 'timeout' &&
     hasEffect(step) &&
-    step.children.length === 0 &&
+    step.children.length + step.workStarted.length === 0 &&
     !senders.has(step.event.index) &&
     !isFaulty(step, findings.harmless) &&
     !relevance.required.get(step)?.some((reason) => reason !== 'fault') &&

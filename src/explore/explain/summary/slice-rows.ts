@@ -9,19 +9,22 @@ import { createTimeoutRow, groupIdleTimeouts } from './idle-timeouts.ts'
 import type { Row } from './row.ts'
 import { listStepsUpToFailure, sortRows, unlistedKinds } from './rows.ts'
 import { createStepRow } from './step-rows.ts'
+import { createWorkRow, groupWorkSeries } from './work-series.ts'
 
 /** More losses are named by their links in the introduction, and in the rows of their senders. */
 const lossRowsMax = 4
 /** Up to this many steps, a slice is extended so that no value jumps between two rows. */
 const continuousStepsMax = 25
+/** In a slice of more lines, a series of jobs shares one row. */
+const detailedLinesMax = 45
 
 export function listSliceRows(analysis: Analysis): Row[] {
   const { graph, findings, relevance } = analysis
   const steps = listStepsUpToFailure(analysis)
   const needed = steps.filter((step) => isNeeded(step, analysis))
   const writers = findPreviousWriters(steps)
-  const listSender = ({ event, origin }: Step) =>
-    event.kind === 'lost' ? [] : [graph.byEvent.get(origin?.step ?? -1)]
+  const listSender = ({ event: { kind, cause }, origin }: Step) =>
+    kind === 'lost' ? [] : [graph.byEvent.get((kind === 'worked' ? cause : origin?.step) ?? -1)]
   const continuous = addCauses(needed, (step) => [...listSender(step), ...writers.get(step)!])
   const included =
     continuous.size <= continuousStepsMax ? continuous : addCauses(needed, listSender)
@@ -37,7 +40,9 @@ export function listSliceRows(analysis: Analysis): Row[] {
     return names === '' ? [] : [`an omitted step changed ${names}`]
   }
   const printed = lines.filter((line) => losses.length <= lossRowsMax || !losses.includes(line))
-  const rows = groupIdleTimeouts(printed, analysis).map((line) => {
+  const grouped = printed.length > detailedLinesMax ? groupWorkSeries(printed, analysis) : printed
+  const rows = groupIdleTimeouts(grouped, analysis).map((line) => {
+    if (line[0]!.event.kind === 'worked') return createWorkRow(line, analysis, describeGaps(line))
     const createRow = lines.includes(line) ? createStepRow : createTimeoutRow
     return createRow(line, analysis, describeGaps(line))
   })

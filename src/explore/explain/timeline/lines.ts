@@ -113,6 +113,7 @@ function getBehaviourKey(step: Step, graph: StepGraph): string {
     content,
     step.source,
     step.unread.length,
+    ...step.workStarted.map(({ message }) => message?.type),
     shortJson(getDeparture(step), Infinity),
     // A late copy of a message is not a repetition.
     event.kind === 'deliver' && isLate(step, graph) ? step.origin!.step : '',

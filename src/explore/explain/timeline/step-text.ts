@@ -176,6 +176,8 @@ function listRemarks(step: Step, { shown, graph }: TextContext): string[] {
   }
   if (event.kind === 'deliver' && isLate(step, graph) && shown.get(sender))
     remarks.push(`took ${formatRoundedTime(event.at - sender!.event.at)}`)
+  const submitter = event.kind === 'worked' && graph.byEvent.get(event.cause ?? -1)
+  if (submitter) remarks.push(`started ${locate(submitter)}`)
   if (isDuplicate(step)) remarks.push(`duplicate, first ${locate(firstDelivery!)}`)
   else if (firstDelivery && shown.has(firstDelivery) && mayBeResent(step, firstDelivery, graph))
     remarks.push(`same contents as ${locate(firstDelivery)}`)
@@ -214,6 +216,7 @@ function listEffects(line: Line, context: TextContext, listsCalls: boolean): str
     ...listLocalEffects(step, context, listsCalls),
     description && listsCalls ? '' : formatSends(step, context),
     description ? '' : formatTimers(line, context),
+    description ? '' : describeWork(step),
     description ? '' : describeUnread(step),
     describeOutcome(step, context),
     formatGiven(line, context),
@@ -242,6 +245,14 @@ export function listLocalEffects(step: Step, context: TextContext, listsCalls = 
       joinWithinLength(texts, 2 * messageLength, (text) => Number(isImportant(text))),
     ),
   ].filter((text) => text !== '')
+}
+
+function describeWork({ workStarted, workLost }: Step): string {
+  const jobs = [...workStarted, ...workLost]
+  if (jobs.length === 0) return ''
+  const types = new Set(jobs.flatMap(({ message }) => message?.type ?? []))
+  const text = `${workLost.length > 0 ? 'loses the unfinished' : 'starts'} work ${[...types].join(', ')}`
+  return `${text.trimEnd()}${jobs.length > types.size && jobs.length > 1 ? ` (${jobs.length} jobs)` : ''}`
 }
 
 function describeUnread({ event, unread }: Step): string {

@@ -203,9 +203,11 @@ export function isLost(send: Send, { outcomes }: StepGraph): boolean {
   return outcomes.get(send)?.every(({ event }) => event.kind === 'lost') ?? false
 }
 
-/** Whether a step changed, sent or reported anything. */
-export function hasEffect({ changes, sends, children, description }: Step): boolean {
-  return changes.length + sends.length + children.length + (description?.effects?.length ?? 0) > 0
+/** Whether a step changed, sent, started or reported anything. */
+export function hasEffect({ changes, sends, workStarted, children, description }: Step): boolean {
+  return [changes, sends, workStarted, children, description?.effects ?? []].some(
+    ({ length }) => length > 0,
+  )
 }
 
 /** Whether a step is a detail of the simulator that has no line, such as a TCP handshake. */

@@ -100,6 +100,10 @@ interface Resource {
  * taken. A paused node occupies no core or disk, so the other nodes of its machine keep working.
  */
 export class MachineScheduler implements WorkScheduler {
+  /** Called for each item that a node's queue accepts. */
+  onSubmit: ((instance: NodeInstance, item: WorkItem) => void) | null = null
+  /** If set, a job runs until `completeNow` is called. */
+  isManual = false
   private readonly eventList: EventList
   private readonly recorder: RunRecorder
   /** By node index; created on first use. */
@@ -147,9 +151,32 @@ export class MachineScheduler implements WorkScheduler {
   /** Queues a work item. Returns false, and drops it, if the node's queue is full. */
   submit(instance: NodeInstance, item: WorkItem): boolean {
     const { waiting, pool } = this.add(instance, item).queue
-    if (waiting.length <= (pool.queue ?? Infinity)) return true
-    waiting.pop()
-    return false
+    const isAccepted = waiting.length <= (pool.queue ?? Infinity)
+    if (isAccepted) this.onSubmit?.(instance, item)
+    else waiting.pop()
+    return isAccepted
+  }
+
+  /** Lists a node's running and waiting jobs. */
+  listJobs(instance: NodeInstance): Job[] {
+    return this.getQueues(instance).flatMap(({ running, waiting }) => [...running, ...waiting])
+  }
+
+  /** Returns when a job completes or, if it waits, when the next one ahead of it does. */
+  findNextCompletion({ due, queue }: Job): Micros | null {
+    const times = queue.resource.queues.flatMap(({ running }) =>
+      running.flatMap((job) => job.due ?? []),
+    )
+    return due ?? (times.length > 0 ? Math.min(...times) : null)
+  }
+
+  /** Makes a job due now, unless it waits for other jobs of its own node. */
+  completeNow(job: Job): void {
+    const { next, running, waiting, instance } = job.queue
+    if (job === next) running.push(waiting.shift()!)
+    if (!running.includes(job)) return
+    job.due = this.eventList.now
+    this.eventList.schedule(job.due, entryKinds.workDone, instance.index, job, 0, job.cause)
   }
 
   /** Queues the disk write of an fsync. Returns false if disk throughput is not modelled. */
@@ -335,7 +362,8 @@ export class MachineScheduler implements WorkScheduler {
 
   private scheduleCompletion(job: Job): void {
     const { paused, slowdown, index } = job.queue.instance
-    job.due = paused ? null : this.eventList.now + Math.round(job.remaining * slowdown)
+    job.due =
+      paused || this.isManual ? null : this.eventList.now + Math.round(job.remaining * slowdown)
     if (job.due !== null)
       this.eventList.schedule(job.due, entryKinds.workDone, index, job, 0, job.cause)
   }

@@ -1,0 +1,41 @@
+// Reports on models of published bugs. The plans are stored, because guided runs change their numbers.
+
+import { readFileSync } from 'node:fs'
+import { expect, it } from 'vitest'
+import { explanationText } from '../../../src/explore/explain/explanation-text.ts'
+import { explainWithinBudget } from '../../../src/runner/reports/budgeted-explanation.ts'
+import { checkPrintedPlan } from '../../selfcheck/relations/printed-plan.ts'
+import epochs from './published-bugs/epochs.ts'
+import members from './published-bugs/members.ts'
+import sync from './published-bugs/sync.ts'
+
+const scenarios = { epochs, members, sync }
+
+function explainStored(name: keyof typeof scenarios): string {
+  const { plan, property } = readFileSync(
+    new URL('published-bugs/plans.jsonl', import.meta.url),
+    'utf8',
+  )
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line))
+    .find((failure) => failure.name === name)
+  const report = explainWithinBudget(scenarios[name], plan, property, {})
+  // This ignores the other property of `members`.
+  expect([...checkPrintedPlan(scenarios[name], report)]).toEqual([])
+  return explanationText(report).replace(/\n {4,}/g, ' ')
+}
+
+it('a write that a crash interrupts has a slice, and needs only crashes', { tags: 'slow' }, () => {
+  const text = explainStored('epochs')
+  expect(text).toMatch(/needs \d faults:( at [\d.]+\sms crash n\d for 1\sms[;.])+\n/)
+  expect(text).toContain('These steps suffice')
+  expect(text).toMatch(/n2 has done written .*history \+ 1/)
+  expect(text).toMatch(/n1 crashes .*loses the unfinished work written/)
+})
+
+it('a campaign during a backlog of work has a complete slice', { tags: 'slow' }, () => {
+  const text = explainStored('members')
+  expect(text).toContain('These steps suffice')
+  expect(text).toMatch(/has done apply \(15 times, until .*\): applied: 0 → 15; at .* voters/)
+})
