@@ -206,7 +206,7 @@ export class InlineScenario {
       ...(kind === 'fake' && { isFake: true }),
       isReal: true,
       steady: () => true,
-      createDescriber: (instance: object) => new NodeDescriber(instance),
+      createDescriber: (instance: NodeInstance) => new NodeDescriber(instance),
       boot: (_: unknown, { instance }: InstanceHolder) => this.boot(instance, variant),
       sizes: { get: () => getDataSize },
       // Every message type and timer name has a handler.

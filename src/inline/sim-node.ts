@@ -154,7 +154,7 @@ export function createSimNode(node: Incarnation, isConnected = true): SimNode {
       is.callback()(handler, 'the handler of node.onMessage')
       node.firstHandlerEvent ??= node.eventCount
       node.messageHandler = handler as Incarnation['messageHandler']
-      node.describer?.variables.watch('handler', handler)
+      node.describer?.state.variables.watch('handler', handler)
       if (node.describer !== undefined) handlerOrigins.set(node, captureStack())
     }),
     save: restrictToOwner('save', (key, value) => {

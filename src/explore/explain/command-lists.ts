@@ -1,6 +1,6 @@
 import type { Command, CommandLog } from '../../simulator/node/event-describer.ts'
 import type { DescribedCall } from './described-calls.ts'
-import { formatRepetitions } from './summary/call-rows.ts'
+import { formatRepetitions } from './folding/folding.ts'
 import type { Selection } from './summary/selection.ts'
 
 /** The commands that a database ran, one per line. */
@@ -28,11 +28,13 @@ export function listCommands(
   const format = (command: Command) =>
     sources.get(command) ? `${command.line} (${sources.get(command)})` : command.line
   const hitWrites = omitted.filter(
-    ({ isFault, calls }) => isFault && calls?.[0]?.commands.some(({ isWrite }) => isWrite),
+    ({ isFault, call }) => isFault && call?.commands.some(({ isWrite }) => isWrite),
   )
   const remarks = new Map<Command, string>()
-  for (const { calls = [] } of [...rows, ...hitWrites])
-    for (const command of calls[0]?.commands ?? []) remarks.set(command, formatRepetitions(calls))
+  for (const row of [...rows, ...hitWrites]) {
+    const count = formatRepetitions(row)
+    for (const command of row.call?.commands ?? []) remarks.set(command, count ? ` ${count}` : '')
+  }
   for (const notice of commands.filter(({ offset }) => offset === null).slice(-noticesMax))
     remarks.set(notice, '')
   return {

@@ -162,11 +162,11 @@ export function wrapAfter(prefix: string, text: string): string[] {
   return [prefix + first, ...rest.map((line) => indent + line)]
 }
 
-/** Shortens a source location to its file's name, unless that is `index`, which says nothing. */
+/** Shortens a source location to its file's name, unless that is `index` or it is in a package. */
 export function shortenSource(source: string): string {
   const names = source.split(/[\\/]/)
-  const start = names.at(-1)!.startsWith('index.') ? names.lastIndexOf('node_modules') + 1 : -1
-  return names.slice(start).join('/')
+  const start = names.lastIndexOf('node_modules') + 1
+  return names.slice(start > 0 || names.at(-1)!.startsWith('index.') ? start : -1).join('/')
 }
 
 /** Assertion libraries and loggers colour their text for a terminal. */

@@ -194,11 +194,6 @@ export function explain(
       ...(sliceObstacle !== null && !findings.isLiveness && !hasRealCode(analysis)
         ? [`The steps were not reduced to a slice, because ${sliceObstacles[sliceObstacle]}.`]
         : []),
-      ...(hasRealCode(analysis) && shrunk.minimal && !shrunk.plan.network && shrunk.after.faults > 0
-        ? [
-            'The failure does not recur with a constant latency, so a fault may matter only because it shifts later calls.',
-          ]
-        : []),
       ...(investigation.hasAllSnapshots
         ? []
         : ['The run is long, so state changes are known only near its faults and its end.']),

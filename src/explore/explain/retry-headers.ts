@@ -35,7 +35,8 @@ export function addChangedHeaders(
   const isRetry = (previous: DescribedCall, next: DescribedCall) =>
     (previous.from === next.from && followsFailure(previous, next)) ||
     stops.some(
-      ({ node, at }) => node === previous.from && previous.request.at <= at && at < next.request.at,
+      ({ node, index }) =>
+        node === previous.from && previous.request.sentIn! < index && index < next.request.sentIn!,
     )
   /** The requests that have had no retry yet. */
   const attempts = new Map<string, { call: DescribedCall; headers: Headers }[]>()

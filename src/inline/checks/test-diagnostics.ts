@@ -1,5 +1,9 @@
 import type { Batch } from '../../explore/batch.ts'
-import { listBatchDiagnostics, listSkippedDistributions } from '../../explore/batch-diagnostics.ts'
+import {
+  listBatchDiagnostics,
+  listPartialBatchDiagnostics,
+  listSkippedDistributions,
+} from '../../explore/batch-diagnostics.ts'
 import { fromKeys, getOrCreate } from '../../simulator/data/collections.ts'
 import { DiagnosticSet } from '../../simulator/kernel/diagnostics.ts'
 import type { AcceptedFailure } from '../../simulator/simulation/faults/fault-log.ts'
@@ -92,12 +96,13 @@ export class TestDiagnostics {
     const { hiddenFailure, fakesWithCalls } = inline.getObservations()
     if (hiddenFailure)
       found.add({ code: 'hidden-failure', subject: 'assertion', message: hiddenFailure })
+    const listDiagnostics = isSingleRun ? listPartialBatchDiagnostics : listBatchDiagnostics
     const all = [
       ...found.list(),
       ...(batch.failed === 0 ? listSynchronousFakes(fakesWithCalls) : []),
       ...(isSingleRun ? listSkippedDistributions(scenario) : []),
       // A run that fails as expected ends before it has exercised everything.
-      ...listBatchDiagnostics(scenario, batch).filter(
+      ...listDiagnostics(scenario, batch).filter(
         ({ code }) => batch.failed === 0 || code !== 'not-exercised',
       ),
     ]

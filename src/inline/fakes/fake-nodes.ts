@@ -27,6 +27,7 @@ const firstUses = new WeakMap<object, FakeContext>()
 export class FakeNodes {
   readonly usage = new FakeUsage()
   private readonly pools = new Map<string, ConnectionPool>()
+  private readonly objects = new Map<string, object>()
   private readonly context: FakeContext
 
   constructor(run: RunState, members: AsyncMembers) {
@@ -69,6 +70,7 @@ export class FakeNodes {
     firstUses.set(fake, this.context)
     const pool = new ConnectionPool(name, error)
     this.pools.set(name, pool)
+    this.objects.set(name, fake)
     return new FakeClient({ name, root: fake, pool, context: this.context }, local).proxy
   }
 
@@ -79,6 +81,7 @@ export class FakeNodes {
       pool.server = createNode()
       pool.server.isDurable = true
       pool.server.result = { value: undefined }
+      pool.server.describer?.state.watchFake(this.objects.get(name)!)
     } else pool.server.resume()
   }
 

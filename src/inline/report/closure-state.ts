@@ -1,29 +1,32 @@
 // Code often keeps its state in the variables of a closure, which the node's value does not show.
-// For failure explanations, this compares those variables before and after each event of a node.
-// Both copies are needed, because other nodes may share a variable of the test body.
+// For failure explanations, this compares those variables before and after an event. Both
+// snapshots are needed, because other nodes may share a variable of the test body.
 
+import { types } from 'node:util'
 import type { Change } from '../../simulator/data/change.ts'
-import { classify } from '../../simulator/data/kind.ts'
-import { listStateChanges } from '../../simulator/trace/state-changes.ts'
-import { listCapturedVariables, ValueCopier } from './hidden-values.ts'
+import { classify, isObject } from '../../simulator/data/kind.ts'
+import { listCapturedVariables } from './hidden-values.ts'
+import { ObjectSnapshot } from './object-snapshot.ts'
+import { listSnapshotChanges } from './snapshot-changes.ts'
 
 /** Reading variables is slow. After this many reads, only changes within their objects are seen. */
 const readsMax = 600
-const copiedObjectsMax = 500_000
+/** In objects. */
+const workMax = 500_000
 
 export class ClosureState {
   /** The node's `Incarnation`, which the functions that we give to the node capture. */
   owner: unknown
+  /** The node's value, whose changes are listed apart. */
+  private value: unknown
   private readonly functions = new Map<string, object>()
-  private readonly copier = new ValueCopier()
-  private variables: (readonly [string, unknown])[] = []
+  private variables = new Map<string, unknown>()
   private readCount = 0
-  private before: Record<string, unknown> = {}
-  /** The objects within the node's value, whose changes are reported there. */
-  private reported: ReadonlySet<object> = new Set()
+  private work = 0
+  private before: { snapshot: ObjectSnapshot; variables: Map<string, unknown> } | null = null
 
   get isLastRead(): boolean {
-    return this.readCount === readsMax && this.variables.length > 0
+    return this.readCount === readsMax && this.variables.size > 0
   }
 
   /** Follows the variables that a function can see, instead of those of the last one in its role. */
@@ -31,33 +34,51 @@ export class ClosureState {
     this.functions.set(role, closure)
   }
 
-  /** @param objects All objects within the value. */
-  noteValue(value: unknown, objects: ReadonlySet<object>): void {
-    this.reported = objects
-    if (!objects.has(value as object)) return
-    const fields = Object.values(Object.getOwnPropertyDescriptors(value))
-    const method = fields.find((field) => typeof field.value === 'function')?.value
-    if (method && classify(value as object) === 'record') this.watch('method', method)
+  /** Follows the variables of the node's value, if it is a function or a record of them. */
+  noteValue(value: unknown): void {
+    if (types.isProxy(value)) return
+    this.value = value
+    const fields =
+      isObject(value) && classify(value) === 'record'
+        ? Object.values(Object.getOwnPropertyDescriptors(value)).map((field) => field.value)
+        : [value]
+    const method = fields.find((field) => typeof field === 'function' && !types.isProxy(field))
+    // The variables of a mock itself are those of the test runner.
+    const closure = method?.getMockImplementation ? method.getMockImplementation() : method
+    if (closure) this.watch('method', closure)
+  }
+
+  /** Reads the variables again, so that the next snapshot has what was assigned to them. */
+  read(): void {
+    if (this.work > workMax || this.readCount++ >= readsMax) return
+    const isExcluded = (value: unknown) =>
+      isObject(value) && (value === this.owner || value === this.value)
+    this.variables = new Map(
+      [...this.functions.values()]
+        .flatMap((closure) => listCapturedVariables(closure, true))
+        // Vitest turns imports into variables.
+        .filter(([name, value]) => !name.startsWith('__vi') && !isExcluded(value)),
+    )
   }
 
   /** Call it before an event. */
   remember(): void {
-    this.before = this.copy()
+    const { variables, work } = this
+    this.before = work > workMax ? null : { snapshot: this.takeSnapshot(), variables }
   }
 
-  /** Call it after the event. A variable that was not followed before it has not changed. */
-  listChanges(): Change[] {
-    const after = this.copy()
-    return listStateChanges({ ...after, ...this.before }, { ...this.before, ...after })
+  /** Call it after the event. A variable that was not followed throughout has not changed. */
+  listChanges(compared: Set<unknown>): Change[] {
+    const { before, variables } = this
+    if (before === null) return []
+    return listSnapshotChanges(before.snapshot, this.takeSnapshot(), compared).filter(
+      ({ path: [name] }) => before.variables.has(name as string) && variables.has(name as string),
+    )
   }
 
-  private copy(): Record<string, unknown> {
-    if (this.copier.work > copiedObjectsMax) return {}
-    if (this.readCount++ < readsMax)
-      this.variables = [...this.functions.values()]
-        .flatMap((closure) => listCapturedVariables(closure, true))
-        // Vitest turns imports into variables.
-        .filter(([name, value]) => !name.startsWith('__vi') && value !== this.owner)
-    return this.copier.copy(Object.fromEntries(this.variables), this.reported) as typeof this.before
+  private takeSnapshot(): ObjectSnapshot {
+    const snapshot = new ObjectSnapshot(this.variables)
+    this.work += snapshot.work
+    return snapshot
   }
 }

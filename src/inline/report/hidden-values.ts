@@ -3,85 +3,15 @@
 // code, so getters and proxies are skipped.
 
 import type { Debugger, Runtime } from 'node:inspector'
-import { Stream } from 'node:stream'
 import { types } from 'node:util'
 import { post } from '../inspector.ts'
 import { ignoreLeaks } from '../run/ownership.ts'
 
 type Entry = readonly [name: string, value: unknown]
 
-const depthMax = 5
-/** The most objects to copy of one value. */
-const objectsMax = 2_000
-/** One request to the inspector costs as much as copying this many objects. */
-const objectsPerRequest = 30
-
-/** Copies values as plain data, with their private fields. */
-export class ValueCopier {
-  /** The work done so far, in objects. */
-  work = 0
-  /** The objects that the last call copied. */
-  visited = new Set<object>()
-
-  /**
-   * Functions, promises, timers, sockets and streams become placeholders such as `<promise>`.
-   * Listeners, the `skipped` objects and what lies too deep are left out.
-   */
-  copy(root: unknown, skipped?: ReadonlySet<object>): unknown {
-    this.visited = new Set()
-    const workMax = this.work + objectsMax
-    const visit = (value: unknown, ancestors: readonly object[]): unknown => {
-      if (typeof value === 'function' || typeof value === 'symbol') return `<${typeof value}>`
-      if (typeof value !== 'object' || value === null) return value
-      if (types.isProxy(value) || ancestors.includes(value) || skipped?.has(value)) return undefined
-      if (types.isPromise(value)) return '<promise>'
-      if (value instanceof Stream && ancestors.length > 0) return '<stream>'
-      if ('unref' in value) return '<handle>'
-      const queueLength = measureRingBuffer(value)
-      if (queueLength !== null) return `<${queueLength} queued>`
-      if (ancestors.length > depthMax || ++this.work > workMax) return '…'
-      if (types.isDate(value)) return new Date(value)
-      if (ArrayBuffer.isView(value)) return `<${value.byteLength} bytes>`
-      this.visited.add(value)
-      const path = [...ancestors, value]
-      const copyChild = (child: unknown) => visit(child, path)
-      if (Array.isArray(value)) return Array.prototype.map.call(value, copyChild)
-      if (types.isSet(value)) return [...Set.prototype.values.call(value)].map(copyChild)
-      const entries = types.isMap(value)
-        ? [...Map.prototype.entries.call(value)].map(
-            ([key, child], index): Entry => [`${Object(key) === key ? index : String(key)}`, child],
-          )
-        : this.listFields(value)
-      return Object.fromEntries(
-        entries.map(([key, child]) => [key, copyChild(child)]).filter(([, c]) => c !== undefined),
-      )
-    }
-    return visit(root, [])
-  }
-
-  private listFields(object: object): Entry[] {
-    const fields = Object.keys(object)
-      // These belong to Node's `EventEmitter` and streams.
-      .filter((key) => !/^_(?:events|eventsCount|maxListeners|(?:read|writ)ableState)$/.test(key))
-      .map((key): Entry => [key, Object.getOwnPropertyDescriptor(object, key)!.value])
-    if (!mayHavePrivateFields(object)) return fields
-    const hidden = listPrivateFields(object)
-    this.work += objectsPerRequest * (2 + hidden.length)
-    return [...fields, ...hidden]
-  }
-}
-
 export function listPrivateFields(object: object): Entry[] {
   if (!mayHavePrivateFields(object)) return []
   return inspect(object, (id) => listEntries(getProperties(id).privateProperties))
-}
-
-/** Returns the length of a queue of the package denque, which many database clients use. */
-function measureRingBuffer(value: object): number | null {
-  const read = (name: string): unknown => Object.getOwnPropertyDescriptor(value, name)?.value
-  const [head, tail, mask] = ['_head', '_tail', '_capacityMask'].map(read)
-  const isQueue = typeof head === 'number' && typeof tail === 'number' && typeof mask === 'number'
-  return isQueue ? (tail - head) & mask : null
 }
 
 /**
@@ -119,7 +49,7 @@ function findInternalProperty(objectId: string, name: string) {
 const privateFieldUsers = new WeakMap<object, boolean>()
 
 /** Whether the source of one of an object's classes has a `#name`. */
-function mayHavePrivateFields(object: object): boolean {
+export function mayHavePrivateFields(object: object): boolean {
   const prototype: object | null = Object.getPrototypeOf(object)
   if (prototype === null || types.isProxy(prototype)) return false
   if (!privateFieldUsers.has(prototype)) {

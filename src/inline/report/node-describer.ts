@@ -2,11 +2,9 @@ import { types } from 'node:util'
 import { locateRequests } from '../../programs/describe/connection-log.ts'
 import type { SocketActivity } from '../../programs/describe/socket-activity.ts'
 import { TimerActivity, type TimerEnding } from '../../programs/describe/timer-activity.ts'
-import { readSourceLine } from '../../runner/loader/source-locations.ts'
 import type { Change } from '../../simulator/data/change.ts'
-import { shorten } from '../../simulator/data/format.ts'
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import { isObject } from '../../simulator/data/kind.ts'
-import { parseFrames } from '../../simulator/kernel/stack-frames.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { AnyMessage } from '../../simulator/node/context.ts'
 import { getContents } from '../../simulator/node/envelope.ts'
@@ -18,9 +16,9 @@ import type {
   RequestPosition,
   Wait,
 } from '../../simulator/node/event-describer.ts'
+import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
 import { abbreviate } from '../../simulator/trace/abbreviate.ts'
 import { formatMessage } from '../../simulator/trace/message-text.ts'
-import { listStateChanges } from '../../simulator/trace/state-changes.ts'
 import {
   type CapturedStack,
   captureStack,
@@ -28,10 +26,11 @@ import {
   formatFrame,
   listUserAndPackageFrames,
 } from '../stack-frames.ts'
-import { ClosureState } from './closure-state.ts'
-import { listCapturedVariables, ValueCopier } from './hidden-values.ts'
+import { listCapturedVariables } from './hidden-values.ts'
+import { ObjectSnapshot } from './object-snapshot.ts'
 import { type AwaitingNode, listPendingAwaits } from './pending-awaits.ts'
-import { summarizeValue } from './value-summary.ts'
+import { quoteAwait, quoteStatementsAfter } from './source-quotes.ts'
+import { StateObserver } from './state-observer.ts'
 
 interface DraftDescription {
   text?: string
@@ -40,6 +39,8 @@ interface DraftDescription {
   isAnomaly?: boolean
   isRefusal?: boolean
   changes?: Change[]
+  /** Where the `sim.sleep` that ends was called. Files cannot be read until the event is over. */
+  sleepFrame?: string | undefined
   readonly effects: string[]
   readonly localEffects: string[]
   /** Whether the event only resumes waiting code. Without effects, it counts as routine. */
@@ -49,9 +50,6 @@ interface DraftDescription {
 /** The characters of a message. The timeline shortens all but the one that fails. */
 const messageLength = 2_000
 const valueLength = 100
-const codeLength = 64
-/** After this many objects, only the public fields of a node's value are compared. */
-const copiedObjectsMax = 500_000
 
 const describers = new WeakMap<object, NodeDescriber>()
 
@@ -64,12 +62,9 @@ export const getDescriber = (instance: object): NodeDescriber | undefined =>
  * the user's code that ran in them.
  */
 export class NodeDescriber implements EventDescriber {
-  readonly variables = new ClosureState()
+  readonly state: StateObserver
   /** The events that have been handled but not yet described, oldest first. */
   private readonly drafts: DraftDescription[] = []
-  private readonly copier = new ValueCopier()
-  /** A copy of the node's value after its latest event; `null` until its function has returned. */
-  private fields: object | null = null
   /** The latest message that the node sent, and its position among the event's effects. */
   private lastSend: { recipients: string[]; text: string; position: number } | null = null
   /** Where the timer that fired last was set. */
@@ -83,14 +78,17 @@ export class NodeDescriber implements EventDescriber {
   /** One for each incarnation. */
   private readonly timers: TimerActivity[] = []
   private readonly timerEndings = new Map<string, TimerEnding>()
+  /** The code after each `sim.sleep`, by its frame. */
+  private readonly quotes = new Map<string, string>()
 
-  constructor(instance: object) {
+  constructor(instance: NodeInstance) {
+    this.state = new StateObserver(instance)
     describers.set(instance, this)
   }
 
   noteStart(node: AwaitingNode): void {
     this.node = node
-    this.variables.owner = node
+    this.state.variables.owner = node
     this.sockets = null
     this.timers.push(new TimerActivity(() => node.instance.environment.now))
     this.timerEndings.clear()
@@ -112,7 +110,7 @@ export class NodeDescriber implements EventDescriber {
   beginEvent(isWakeUp: boolean): void {
     this.drafts.push({ effects: [], localEffects: [], isWakeUp })
     this.lastSend = null
-    this.variables.remember()
+    this.state.beginEvent()
   }
 
   /**
@@ -143,7 +141,16 @@ export class NodeDescriber implements EventDescriber {
     if (innermost === undefined && text.includes('setImmediate')) this.markAsWakeUp()
   }
 
-  /** Makes the current event routine if it has no effects, such as a sleep of the test body. */
+  /**
+   * Describes the end of a `sim.sleep`. The local variables of the code that continues cannot be
+   * read, so its next statements stand for what it does.
+   */
+  noteSleepEnd(origin: CapturedStack | null): void {
+    const sleepFrame = findUserFrame(origin ?? {})
+    Object.assign(this.drafts.at(-1)!, { label: 'sleep', isWakeUp: true, sleepFrame })
+  }
+
+  /** Makes the current event routine if it has no effects. */
   markAsWakeUp(): void {
     this.drafts.at(-1)!.isWakeUp = true
   }
@@ -176,27 +183,22 @@ export class NodeDescriber implements EventDescriber {
     const texts = listCapturedVariables(task)
       // Handles, clients and the like are not data.
       .filter(([, value]) => !isBehaviour(value))
-      .map(([name, value]) => `${name} = ${abbreviate(this.copier.copy(value), valueLength)}`)
+      .map(
+        ([name, value]) => `${name} = ${abbreviate(new ObjectSnapshot(value).copy(), valueLength)}`,
+      )
     this.setEventCause(texts.length === 0 ? text : `${text} with ${texts.join(', ')}`, origin)
     this.drafts.at(-1)!.label = 'task'
   }
 
   addTaskResult(result: unknown): void {
     if (result === undefined) return
-    this.addEffect(`the task returns ${abbreviate(this.copier.copy(result), valueLength)}`)
+    this.addEffect(`the task returns ${abbreviate(new ObjectSnapshot(result).copy(), valueLength)}`)
   }
 
   /** Adds the changes of the node's value, with its private fields, and of its variables to the current event. */
   compareValue(result: { readonly value: unknown } | null | undefined): void {
-    const { copier, fields: before } = this
-    const changes = this.variables.listChanges()
-    if (this.variables.isLastRead) this.addEffect('(later assignments to variables are not shown)')
-    const wasAffordable = copier.work <= copiedObjectsMax
-    const copy = wasAffordable ? copier.copy(result?.value) : summarizeValue(result?.value)
-    const after = Array.isArray(copy) ? { items: copy } : typeof copy === 'object' ? copy : null
-    // A shallow summary is not compared with a deep copy.
-    this.fields = wasAffordable && copier.work > copiedObjectsMax ? null : after
-    if (before !== null && after !== null) changes.unshift(...listStateChanges(before, after))
+    const { changes, remarks } = this.state.endEvent(result?.value)
+    for (const remark of remarks) this.addEffect(remark)
     const draft = this.drafts.at(-1)!
     // A client's queues change with every command. They matter when its connection breaks.
     const now = this.node?.instance.environment.now
@@ -209,14 +211,19 @@ export class NodeDescriber implements EventDescriber {
       const values = [change.before, change.after]
       return values.some(isObject) || !values.some((value) => placeholder.test(String(value)))
     })
-    this.variables.noteValue(result?.value, copier.visited)
   }
 
   describe({ kind }: { readonly kind: string }): EventDescription {
-    if (kind === 'crash') this.fields = null
+    if (kind === 'crash') this.state.noteCrash()
     const draft = ['boot', 'deliver', 'timeout'].includes(kind) ? this.drafts.shift() : undefined
     if (draft === undefined) return {}
-    const { isWakeUp, ...description } = draft
+    const { isWakeUp, sleepFrame, ...description } = draft
+    const code =
+      sleepFrame && getOrCreate(this.quotes, sleepFrame, () => quoteStatementsAfter(sleepFrame))
+    if (code) {
+      const hasStatements = !/^[^;]*\bawait\b/.test(code)
+      return { ...description, text: `${this.node!.name} continues with ${code}`, hasStatements }
+    }
     return { ...description, isRoutine: isWakeUp && draft.effects.length === 0 }
   }
 
@@ -227,7 +234,7 @@ export class NodeDescriber implements EventDescriber {
       .filter((pending) => pending.node === node.name)
       .map(({ frame, innermostFrame, since }) => {
         const inner = innermostFrame === frame ? '' : `, inside ${formatFrame(innermostFrame)}`
-        return { text: `${quoteCode(frame)} at ${formatFrame(frame)}${inner}`, since }
+        return { text: `${quoteAwait(frame)} at ${formatFrame(frame)}${inner}`, since }
       })
   }
 
@@ -258,14 +265,6 @@ export function formatContents(message: AnyMessage): string {
   return contents === message
     ? formatMessage(message, messageLength, abbreviate)
     : abbreviate(contents, messageLength)
-}
-
-function quoteCode(frame: string): string {
-  const { path, line } = parseFrames(frame)[0]!
-  const code = readSourceLine(path, line)
-    ?.trim()
-    .replace(/^[^(]*?(?=\b(?:for\s+)?await\b)|;$/g, '')
-  return code ? `\`${shorten(code, codeLength)}\`` : 'a promise'
 }
 
 function withSource(text: string): string {

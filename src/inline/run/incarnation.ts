@@ -182,7 +182,8 @@ export class Incarnation implements Owner {
         : `${this.name}: ${name}(${formatTime(timer.delay)}) fires`,
       timer.origin,
     )
-    if (name === 'sim.sleep' || name === 'socket') this.describer?.markAsWakeUp()
+    if (name === 'sim.sleep') this.describer?.noteSleepEnd(timer.origin)
+    if (name === 'socket') this.describer?.markAsWakeUp()
     timer.scope.runInAsyncScope(timer.callback)
   }
 

@@ -152,7 +152,7 @@ export class TestRun {
     }
     const node = this.createIncarnation(instance)
     const start = this.declarations.get(node.name) as (node: SimNode) => unknown
-    node.describer?.variables.watch('start', start)
+    node.describer?.state.variables.watch('start', start)
     const setResult = (value: unknown) => {
       node.result = { value }
       if (value !== undefined) this.state.definedValues.add(node.name)

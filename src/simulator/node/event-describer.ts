@@ -109,6 +109,8 @@ export interface EventDescription {
   readonly isRoutine?: boolean
   /** Whether the event reports I/O, such as a finished file call, rather than a timer. */
   readonly isIo?: boolean
+  /** Whether `text` quotes statements, whose effects may be invisible. */
+  readonly hasStatements?: boolean
   /** Whether the process got a signal. */
   readonly isSignal?: boolean
   /** Whether something went wrong in the event, such as a connection that broke. */

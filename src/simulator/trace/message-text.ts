@@ -19,7 +19,9 @@ export function formatMessage(
   if (!isReportBundle && bytes !== undefined) return `DATA ${formatTcpData(bytes, lengthMax)}`
   if (isMethodCall(payload)) {
     const args = payload.args?.map((value) => formatPayload(value as object, lengthMax))
-    return args ? `${payload.$method}(${args.join(', ')})` : payload.$method
+    // The code has a second pair of parentheses where a `for await` has asked for the iterator.
+    const method = payload.$method.replace(/\)\(\)(?=\.(?:next|return|throw)$)/, ')')
+    return args ? `${method}(${args.join(', ')})` : method
   }
   // An inline test sends a value without a `type` in an envelope.
   if (contentsKey in payload && Object.keys(payload).length === 1)

@@ -68,13 +68,14 @@ function StepTitle({ step }: { step: SummaryStep }) {
           {effect}
         </span>
       ))}
+      {step.repetition && !action.endsWith(step.repetition) && <small>{step.repetition}</small>}
     </span>
   )
 }
 
 function StepDetails({ step }: { step: SummaryStep }) {
   const viewer = useViewer()
-  const { event, text, clauses = [text], source, departure } = step
+  const { event, text, clauses = [text], departure } = step
   return (
     <div class="step-details">
       {departure !== undefined && <b>◆ {departure}</b>}
@@ -85,7 +86,7 @@ function StepDetails({ step }: { step: SummaryStep }) {
         <Button class="link" onClick={() => viewer.showInTrace(event)}>
           Show in the trace
         </Button>
-        <small>{formatSource(source, text)}</small>
+        <small>{formatSource(step)}</small>
       </span>
     </div>
   )

@@ -367,7 +367,7 @@ describe('the summary for real code', { tags: 'slow' }, () => {
         node.onMessage(() => new Promise((reply) => setTimeout(reply, 20))),
       )
       await Promise.all(['early', 'late'].map((key) => sim.call('server', { type: 'load', key })))
-      for (let length = 1; length < 40; length++)
+      for (let length = 1; length < 100; length++)
         await sim.call('server', { type: 'x'.repeat(length) })
       assert.fail('loaded twice')
     })

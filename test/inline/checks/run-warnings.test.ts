@@ -1,5 +1,5 @@
-import { crash, ms } from 'lightcone'
-import type { NodeHandle } from 'lightcone/inline'
+import { at, crash, ms, pause } from 'lightcone'
+import { type NodeHandle, type Sim, simulated } from 'lightcone/inline'
 import { expect, it } from 'vitest'
 import { listWarnings } from '../run-once.ts'
 
@@ -27,3 +27,13 @@ it.for<[string, (a: Handle, b: Handle) => unknown]>([
     expect(warnings).toEqual(['suspicious-code:missing-values'])
   },
 )
+
+it('a single replay does not warn of a fault that it did not exercise, unlike a search', async () => {
+  const faults = [at(0, pause('a', { lasts: 1 })), at(ms(50), crash('a'))]
+  const options = { faults, corpus: false, diagnostics: { 'not-exercised': 'error' } } as const
+  const body = (sim: Sim) => sim.node('a', () => {}).run(() => {})
+  const plan = { seed: '1', conditions: [], operations: {}, faults: [] }
+  await simulated({ ...options, plan }, body)
+  await simulated({ ...options, seed: 1 }, body)
+  await expect(simulated({ ...options, seeds: 2 }, body)).rejects.toThrow('not exercised')
+})

@@ -1,7 +1,8 @@
 import { createServer } from 'node:http'
 import { PassThrough } from 'node:stream'
 import { expect, it } from 'vitest'
-import { listCapturedVariables, ValueCopier } from '../../../src/inline/report/hidden-values.ts'
+import { listCapturedVariables } from '../../../src/inline/report/hidden-values.ts'
+import { ObjectSnapshot } from '../../../src/inline/report/object-snapshot.ts'
 
 it('copies private fields, also inherited ones, and runs no getter or proxy trap', () => {
   class Base {
@@ -15,7 +16,7 @@ it('copies private fields, also inherited ones, and runs no getter or proxy trap
     self = this
     remote = new Proxy({}, { ownKeys: () => expect.unreachable() })
   }
-  expect(new ValueCopier().copy(new Log())).toEqual({
+  expect(new ObjectSnapshot(new Log()).copy()).toEqual({
     '#terms': { n1: 2 },
     _entries: [{ data: 'a' }],
   })
@@ -28,7 +29,7 @@ it("replaces Node's own objects and functions by placeholders", () => {
     reply: Promise.resolve(),
     onDone() {},
   }
-  expect(new ValueCopier().copy(client)).toEqual({
+  expect(new ObjectSnapshot(client).copy()).toEqual({
     server: '<handle>',
     body: '<stream>',
     reply: '<promise>',

@@ -12,6 +12,7 @@ import {
   isExchange,
 } from '../described-calls.ts'
 import { formatRoundedTime, truncateLine } from '../event-text.ts'
+import { maskIdsAndTimes } from '../timeline/short-forms.ts'
 import { isFaultStep } from '../timeline/steps.ts'
 import { requestLength } from './call-text.ts'
 
@@ -26,7 +27,8 @@ function identify(call: Call): string {
 
 /** Finds the calls that the run without faults makes less often or never, or with another reply. */
 export function findChangedCalls({ calls, baseline }: Analysis): Set<DescribedCall> {
-  const getKey = (call: Call) => `${identify(call)} ${call.reply && getContents(call, call.reply)}`
+  const getKey = (call: Call) =>
+    maskIdsAndTimes(`${identify(call)} ${call.reply && getContents(call, call.reply)}`)
   const expectedCounts = countBy(baseline.calls.filter(isExchange), getKey)
   const counts = new Map<string, number>()
   return new Set(
@@ -82,7 +84,9 @@ export function describeChangedCall({ calls, baseline, graph }: Analysis): strin
     const arrival = graph.byEvent.get(request.deliveredIn ?? -1)?.event
     const time = formatRoundedTime((arrival ?? request).at)
     const isRead = commands.length > 0 && !commands.some(({ isWrite }) => isWrite)
-    const isRetry = failed.get(identify(call))?.some((other) => other.request.at < request.at)
+    const isRetry = failed
+      .get(identify(call))
+      ?.some((other) => other.request.sentIn! < request.sentIn!)
     const isPeriodic = equalCalls.length > 1
     // Had the run without faults gone on, it might have made the call too.
     const isLate = request.at >= baseline.endedAt
@@ -93,10 +97,13 @@ export function describeChangedCall({ calls, baseline, graph }: Analysis): strin
         `${from} sends ${to} ${name} again, in the call of ${time}; without faults it does not.`,
       ]
     if (!reply || !usual?.reply) continue
-    const [actual, usualReply] = [call, usual].map((each) => quote(formatPart(each, each.reply!)))
-    if (actual !== usualReply)
+    const [actual, usualReply] = [call, usual].map((each) => formatPart(each, each.reply!))
+    if (
+      maskIdsAndTimes(actual!) !== maskIdsAndTimes(usualReply!) &&
+      quote(actual!) !== quote(usualReply!)
+    )
       return [
-        `${to} answers ${from}'s ${name} of ${time} with ${actual}; without faults, with ${usualReply}.`,
+        `${to} answers ${from}'s ${name} of ${time} with ${quote(actual!)}; without faults, with ${quote(usualReply!)}.`,
       ]
   }
   return []

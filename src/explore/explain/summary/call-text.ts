@@ -63,7 +63,9 @@ function formatResult(
   context: TextContext,
 ): string {
   const { from, replyText, expectsReply, commands } = call
-  let text = replyText ? ` → ${shorten(call, 'reply', context)}` : ''
+  // For a read, unlike a write, it says something that there is no result.
+  const isVoid = replyText === 'undefined' && request.delivery!.changes.length > 0
+  let text = replyText && !isVoid ? ` → ${shorten(call, 'reply', context)}` : ''
   if (call.isRolledBack) text += ' (later rolled back)'
   if (reply === undefined) {
     // A database may finish a command after its client has gone.
@@ -99,14 +101,10 @@ export function formatReply(call: DescribedCall, context: TextContext): string {
 }
 
 /** Formats what the recipient of a request or reply did with it. */
-export function formatHandling(
-  { delivery }: Transit,
-  isRepeated: boolean,
-  context: TextContext,
-): string {
+export function formatHandling({ delivery }: Transit, context: TextContext): string {
   const effects = delivery === undefined ? [] : listLocalEffects(delivery, context)
   if (effects.length === 0) return ''
-  return `; ${delivery!.event.node}${isRepeated ? ', the first time' : ''}: ${effects.join('; ')}`
+  return `; ${delivery!.event.node}: ${effects.join('; ')}`
 }
 
 function describeGateway({ hitBy }: CallPart): string {

@@ -67,8 +67,8 @@ function triggersFault({ event: { index, at } }: Step, { byEvent }: StepGraph): 
   return next?.event.at === at && isFaultStep(next) && next.scriptEntries.length === 0
 }
 
-function isTargetOf(fault: Fault, { calls = [], steps }: Row): boolean {
-  const parts = calls[0] ? [calls[0].request, calls[0].reply] : [steps[0]?.origin]
+function isTargetOf(fault: Fault, { call, steps }: Row): boolean {
+  const parts = call ? [call.request, call.reply] : [steps[0]?.origin]
   return fault.type === 'call' && parts.some((part) => part?.hitBy === fault)
 }
 
@@ -85,6 +85,7 @@ function createRow(step: Step, graph: StepGraph): Omit<Row, 'distance' | 'shape'
     standsForFault: !isRecovery(fault),
     arrows: [],
     steps: [step],
+    contents: describeFault(fault),
     format() {
       const label = describeAsEvent(fault)
       return { clauses: [label + formatCountRemark(fault) + describeLosses(fault, graph)], label }

@@ -63,6 +63,7 @@ export function listOperationRows(analysis: Analysis, covered: Set<Step>): Row[]
       isFault: false,
       arrows,
       steps,
+      contents: `${request} ${result}${answered}`,
       distance: isOffending
         ? offendingDistance
         : isUnrelated

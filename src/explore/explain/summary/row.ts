@@ -1,5 +1,6 @@
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { DescribedCall } from '../described-calls.ts'
+import type { Overwrite } from '../folding/overwrites.ts'
 import type { Ranked } from '../timeline/relevance.ts'
 import type { Step } from '../timeline/steps.ts'
 import type { TextContext } from '../timeline/text-context.ts'
@@ -45,6 +46,10 @@ export interface SummaryStep {
   readonly namedClauses?: readonly string[]
   /** The location of the code that ran, such as `lock.ts:12`, if it is known. */
   readonly source: string | null
+  /** For real code: `source` as it is printed; empty if an earlier step has it. @internal */
+  readonly printedSource?: string
+  /** The end of `text` that counts similar steps, such as `(3 times, until 2 s)`. @internal */
+  readonly repetition?: string
   /** Whether it is a fault, or something that a fault hit. */
   readonly isFault: boolean
   /** Set if it is mere context, such as a timer without an effect. @internal */
@@ -64,22 +69,17 @@ export interface SummaryStep {
  * a list of rows, and only those that are selected are formatted.
  */
 export interface Row
-  extends Omit<
-      SummaryStep,
-      | 'text'
-      | 'action'
-      | 'clauses'
-      | 'namedClauses'
-      | 'label'
-      | 'number'
-      | 'departure'
-      | 'isIncidental'
-    >,
+  extends Pick<SummaryStep, 'kind' | 'event' | 'at' | 'node' | 'source' | 'isFault' | 'arrows'>,
     Ranked {
   /** The steps that it stands for, with their messages and changes. */
   readonly steps: readonly Step[]
-  /** For a call: the call, followed by its repetitions. */
-  readonly calls?: readonly DescribedCall[]
+  /** Its values in full. Two rows of one node with equal contents did the same. */
+  readonly contents: string
+  readonly call?: DescribedCall
+  /** Set if its call replaces a write that the caller has not seen. */
+  readonly overwrites?: Overwrite | undefined
+  /** The later rows that are counted on this one. */
+  readonly repetitions?: readonly Row[]
   /** Whether it is a handshake or an idle timer, which seldom matters. */
   readonly isBackground?: boolean
   /** Whether it is the one row that reports a fault, as opposed to a further effect of it. */
@@ -91,4 +91,13 @@ export interface Row
     /** Replaces the row's arrows, to add their effects. */
     readonly arrows?: readonly Arrow[]
   }
+}
+
+/** Lists the steps whose effects a row prints: for a call, the arrivals of its request and reply. */
+export function listOwnSteps({ kind, steps, arrows }: Row): Step[] {
+  if (kind === 'operation') return []
+  if (kind !== 'call') return steps.slice(0, 1)
+  return arrows.flatMap(
+    ({ ended }) => steps.find(({ event }) => event.index === ended?.event) ?? [],
+  )
 }

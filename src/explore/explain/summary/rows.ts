@@ -1,9 +1,9 @@
 // Lists all candidates for the summary of a failure, in the order of the run.
 
-import { groupBy, partitionPoint } from '../../../simulator/data/collections.ts'
+import { countBy, partitionPoint } from '../../../simulator/data/collections.ts'
 import { getDisconnectReason } from '../../../simulator/node/connection.ts'
-import { type Analysis, hasRealCode } from '../analysis.ts'
-import { formatRoundedTime } from '../event-text.ts'
+import type { Analysis } from '../analysis.ts'
+import { listDistinctRecipients } from '../timeline/lines.ts'
 import { generalizePath, isRoutine, type Step } from '../timeline/steps.ts'
 import { listCallRows } from './call-rows.ts'
 import { addFaultRows } from './fault-rows.ts'
@@ -21,19 +21,31 @@ export const unlistedKinds: ReadonlySet<string> = new Set([
 ])
 
 const noticeDistance = 1.5
-/** The distance of the row next to a fault, and what each further row adds to it. */
-const neighbourDistances = { first: 1.5, later: 0.3, earlier: 0.6 }
 
-export function listRows(analysis: Analysis): Row[] {
+/** @param lines The steps that share a row. */
+export function listRows(analysis: Analysis, lines = analysis.lines): Row[] {
   const covered = new Set<Step>()
   const operations = listOperationRows(analysis, covered)
   const calls = listCallRows(analysis, covered)
-  const steps = analysis.lines
-    .filter(([step]) => !covered.has(step!) && isWorthListing(step!, analysis))
-    .map((line) => createStepRow(line, analysis))
-  const others = [...steps, ...calls, ...operations, ...listNoticeRows(analysis)]
-  const rows = sortRows(addFaultRows(others, listStepsUpToFailure(analysis), analysis))
-  return hasRealCode(analysis) ? favourNeighbours(rows) : rows
+  const listed = lines.filter(([step]) => !covered.has(step!) && isWorthListing(step!, analysis))
+  const listedSteps = new Set(listed.flat())
+  const others = [
+    ...listed.map((line) => createStepRow(line, analysis)),
+    ...calls,
+    // The steps of a client that gets one-way messages show its operations already.
+    ...operations.filter(({ steps }) => !steps.every((step) => listedSteps.has(step))),
+    ...listNoticeRows(analysis),
+  ]
+  return sortRows(addFaultRows(others, listStepsUpToFailure(analysis), analysis))
+}
+
+/** Lists the run up to its violation. Only the equal steps of one broadcast share a row. */
+export function listUnfoldedRows(analysis: Analysis): Row[] {
+  const end = listStepsUpToFailure(analysis).at(-1)!.event
+  const lines = analysis.lines.flatMap((line) =>
+    listDistinctRecipients(line).length > 1 ? [line] : line.map((step) => [step]),
+  )
+  return listRows(analysis, lines).filter(({ at, event }) => at <= end.at && event <= end.index)
 }
 
 export function sortRows(rows: readonly Row[]): Row[] {
@@ -64,6 +76,7 @@ function isWorthListing(step: Step, { relevance }: Analysis): boolean {
   // The calls report lost data, and other packets of a connection that has ended do not matter.
   if (event.kind === 'lost' && step.origin?.to === null) return step.origin.hitBy !== undefined
   if (description.isAnomaly || description.isIo) return true
+  if (description.hasStatements && !isFailing) return true
   if (changes.length + children.length + (description.localEffects?.length ?? 0) > 0) return true
   if (event.kind === 'deliver') return getDisconnectReason(event.detail) === null
   if (event.kind !== 'timeout' && !isStart) return true
@@ -75,19 +88,18 @@ function isWorthListing(step: Step, { relevance }: Analysis): boolean {
 /** Lists expired keys, rollbacks, and the timers that a node cancelled or let lapse. */
 function listNoticeRows({ nodes, graph: { steps } }: Analysis): Row[] {
   const running = new Set(nodes.flatMap(({ handles }) => handles?.timers ?? []))
+  const ended = countBy(
+    nodes.flatMap(({ handles }) => handles?.endedTimers ?? []),
+    ({ text }) => text,
+  )
   return nodes.flatMap(({ id, notices, handles }) => {
     const lapsed = (handles?.endedTimers ?? [])
-      .filter(({ text }) => running.has(text))
+      .filter(({ text }) => running.has(text) && ended.get(text) === 1)
       .map(({ at, text }) => ({
         at,
         text: `${text} fires for the last time, unlike at other nodes`,
       }))
-    return [...groupBy([...notices, ...lapsed], ({ text }) => text).values()].map((series): Row => {
-      const { at, text } = series[0]!
-      const count =
-        series.length > 1
-          ? ` (${series.length} times, until ${formatRoundedTime(series.at(-1)!.at)})`
-          : ''
+    return [...notices, ...lapsed].map(({ at, text }): Row => {
       const position = partitionPoint(steps, ({ event }) => event.at <= at)
       return {
         kind: 'step',
@@ -96,50 +108,13 @@ function listNoticeRows({ nodes, graph: { steps } }: Analysis): Row[] {
         node: id,
         source: null,
         isFault: false,
-        isBackground: series.length > 1,
         arrows: [],
         steps: [],
+        contents: text,
         distance: noticeDistance,
         shape: generalizePath(text),
-        format: () => ({ clauses: [`${id}: ${text}${count}`], label: text }),
+        format: () => ({ clauses: [`${id}: ${text}`], label: text }),
       }
     })
   })
-}
-
-/**
- * The data flow of real code is mostly hidden, in closures, packages and servers. What it does just
- * before and after a fault, and just before the failure, stands in for it. In a run without faults,
- * the first race takes the place of one.
- */
-function favourNeighbours(rows: readonly Row[]): Row[] {
-  const { first, later, earlier } = neighbourDistances
-  const bounds = rows.map(({ distance }) => distance)
-  const race = rows.some(({ isFault }) => isFault) ? undefined : findFirstRace(rows)
-  const spread = (indexes: readonly number[], start: number, step: number) => {
-    let bound = start
-    for (const index of indexes) {
-      const row = rows[index]!
-      if (row === race) bound = first
-      bounds[index] = Math.min(bounds[index]!, bound)
-      if (row.isFault) bound = first + Math.min(row.distance, 1)
-      else if (!row.isBackground) bound += step
-    }
-  }
-  spread([...rows.keys()], Infinity, later)
-  spread([...rows.keys()].reverse(), first, earlier)
-  return rows.map((row, index) => ({ ...row, distance: bounds[index]! }))
-}
-
-/** Finds the first call on which its recipient still works when another arrives. */
-function findFirstRace(rows: readonly Row[]): Row | undefined {
-  const latest = new Map<string, { row: Row; repliedIn: number }>()
-  for (const row of rows) {
-    const call = row.calls?.[0]
-    if (!call?.reply || row.isBackground) continue
-    const previous = latest.get(call.to)
-    if (previous && row.event < previous.repliedIn) return previous.row
-    latest.set(call.to, { row, repliedIn: call.reply.sentIn! })
-  }
-  return undefined
 }

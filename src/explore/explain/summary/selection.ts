@@ -1,9 +1,10 @@
-// Chooses the rows of a summary. A slice that is proved to suffice is printed whole. Ranking is the
-// last resort: for real code, for liveness, and for runs that could not be made small. Steps
-// that depart from their base come first, and take up to half of the room of a slice.
+// Chooses the rows of a summary. A slice that is proved to suffice is printed whole, and a run of
+// real code is folded. Ranking is the last resort: for liveness, and for runs that could not be made
+// small. Steps that depart from their base come first, and take up to half of the room of a slice.
 
 import { increment, sortBy, sumBy } from '../../../simulator/data/collections.ts'
 import { type Analysis, hasRealCode } from '../analysis.ts'
+import { foldRows } from '../folding/folding.ts'
 import { sortByRelevance } from '../timeline/relevance.ts'
 import type { Step } from '../timeline/steps.ts'
 import { separateLateReplies } from './call-rows.ts'
@@ -15,7 +16,7 @@ import {
 } from './departure-rows.ts'
 import { findLivelock } from './livelock.ts'
 import type { Row } from './row.ts'
-import { listRows, sortRows } from './rows.ts'
+import { listRows, listUnfoldedRows, sortRows } from './rows.ts'
 import { listSliceRows } from './slice-rows.ts'
 
 export interface Selection {
@@ -25,6 +26,8 @@ export interface Selection {
   readonly omitted: readonly Row[]
   /** How many steps no row shows or counts. One omitted row may stand for many. */
   readonly omittedStepCount: number
+  /** For a folded run: how many kinds of steps have no row. */
+  readonly omittedKindCount?: number
   /** Whether the rows are taken from a slice, which suffices for the failure. */
   readonly isSlice: boolean
   /** Those of `rows` that repeat until the run ends. */
@@ -40,7 +43,6 @@ export interface SelectionLimits {
 
 const similarRowsMax = 8
 const backgroundRowsMax = 6
-const callsMin = 12
 
 export function selectRows(analysis: Analysis, limits: SelectionLimits): Selection {
   const { sliceRowsMax, rankedRowsMax, since = 0 } = limits
@@ -57,8 +59,19 @@ export function selectRows(analysis: Analysis, limits: SelectionLimits): Selecti
       repeating: [],
     }
   }
-  const livelock =
-    isLiveness && !hasRealCode(analysis) ? findLivelock(analysis, rankedRowsMax / 2) : null
+  if (hasRealCode(analysis)) {
+    const all = includeDepartures(listUnfoldedRows(analysis), analysis).filter(isRecent)
+    const marked = takeDepartures(all, sliceRowsMax / 2)
+    const folded = foldRows(all, analysis, sliceRowsMax, (row) => marked.includes(row))
+    return {
+      ...folded,
+      rows: sortRows(separateLateReplies(folded.rows, analysis)),
+      omittedStepCount: countSteps(folded.omitted),
+      isSlice: false,
+      repeating: [],
+    }
+  }
+  const livelock = isLiveness ? findLivelock(analysis, rankedRowsMax / 2) : null
   const repeating = livelock?.rows ?? []
   const all = includeDepartures(listRows(analysis), analysis).filter(isRecent)
   const candidates = all.filter(
@@ -74,7 +87,7 @@ export function selectRows(analysis: Analysis, limits: SelectionLimits): Selecti
   ]
   const { rows, omitted } = partition(candidates, chosen.slice(0, sliceRowsMax))
   return {
-    rows: sortRows([...separateLateReplies(rows, analysis), ...repeating]),
+    rows: sortRows([...rows, ...repeating]),
     omitted: omitted.filter((row) => !isMarked(row)),
     omittedStepCount: countSteps(partition(all, rows).omitted, new Set(livelock?.shown)),
     isSlice: false,
@@ -82,16 +95,11 @@ export function selectRows(analysis: Analysis, limits: SelectionLimits): Selecti
   }
 }
 
-/**
- * Some calls come before all single steps, which would otherwise fill the room with the details of
- * the last call. Idle timers and handshakes are left out before anything else.
- */
+/** Idle timers are left out before anything else. */
 function rank(rows: readonly Row[]): Row[] {
-  const ranked = sortByRelevance(rows)
-  const calls = ranked.filter((row) => row.kind === 'call' && !row.isBackground).slice(0, callsMin)
-  return sortBy(ranked, (row) => {
+  return sortBy(sortByRelevance(rows), (row) => {
     if (row.isBackground) return 1
-    return row.distance <= 0 || calls.includes(row) ? -1 : 0
+    return row.distance <= 0 ? -1 : 0
   })
 }
 
@@ -104,17 +112,15 @@ function takeVaried(ranked: readonly Row[], count: number): readonly Row[] {
   if (foreground.length <= count)
     return ranked.slice(0, Math.min(count, foreground.length + backgroundRowsMax))
   const counts = new Map<string, number>()
-  const isSurplus = ({ kind, shape, distance }: Row) =>
-    kind !== 'call' && distance > 0 && increment(counts, shape) > similarRowsMax
+  const isSurplus = ({ shape, distance }: Row) =>
+    distance > 0 && increment(counts, shape) > similarRowsMax
   return foreground.filter((row) => !isSurplus(row)).slice(0, count)
 }
 
 /** A call or an operation counts as one step, like the row that would print it. */
 function countSteps(rows: readonly Row[], shown?: ReadonlySet<Step>): number {
-  return sumBy(rows, ({ kind, steps, calls }) =>
-    kind === 'step' && steps.length > 0
-      ? steps.filter((step) => !shown?.has(step)).length
-      : (calls?.length ?? 1),
+  return sumBy(rows, ({ kind, steps }) =>
+    kind === 'step' && steps.length > 0 ? steps.filter((step) => !shown?.has(step)).length : 1,
   )
 }
 

@@ -3,7 +3,7 @@
 import { formatPath } from '../../../simulator/trace/state-changes.ts'
 import type { Analysis } from '../analysis.ts'
 import { truncateLine } from '../event-text.ts'
-import { type Line, listDistinctRecipients } from '../timeline/lines.ts'
+import { getBehaviourKey, type Line, listDistinctRecipients } from '../timeline/lines.ts'
 import { findDistance } from '../timeline/relevance.ts'
 import { isIncrement } from '../timeline/state-text.ts'
 import { formatLine, formatTrigger, listLocalEffects } from '../timeline/step-text.ts'
@@ -34,6 +34,7 @@ export function createStepRow(
     isFault: isSignal || isFaulty(step, analysis.findings.harmless),
     arrows: listDistinctRecipients(line).flatMap(listArrows),
     steps: line,
+    contents: getBehaviourKey(step, analysis.graph),
     isBackground: (isIdleTimer(step) || isImplied) && distance > 0,
     distance,
     shape: step.shape,

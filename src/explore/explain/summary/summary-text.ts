@@ -21,7 +21,7 @@ export interface FailureSummary {
   readonly conflict?: readonly string[]
   /** Sentences on the faults that the failure needs, and on how the steps were chosen. */
   readonly introduction?: readonly string[]
-  /** In order: the steps that suffice for the failure, or else those that matter most. */
+  /** In order: the steps that suffice for the failure, or else the run without its repetitions. */
   readonly steps: readonly SummaryStep[]
   /** Sentences on the end of the run, such as who still waits for what. */
   readonly ending: readonly string[]
@@ -58,10 +58,10 @@ function getMark({ departure, isFault }: SummaryStep): string {
 
 /** A clause that does not fit on the current line starts a new one. */
 function formatStep(prefix: string, step: SummaryStep): string[] {
-  const { text, source, departure } = step
+  const { text, departure } = step
   const clauses = step.namedClauses ?? step.clauses ?? [text]
   const indent = ' '.repeat(prefix.length + 2)
-  const [first, ...rest] = clauses.with(-1, clauses.at(-1) + formatSource(source, text))
+  const [first, ...rest] = clauses.with(-1, clauses.at(-1) + formatSource(step))
   const lines = wrapAfter(prefix, first!)
   for (const clause of rest) {
     const longer = `${lines.at(-1)} ${clause}`
@@ -77,8 +77,8 @@ function formatHeadline({ headline, message }: FailureSummary): string[] {
   return [...wrapAfter('✗ ', headline), ...(message === '' ? [] : wrapAfter('  ', message))]
 }
 
-/** Formats the location that follows `text`, unless the text already ends with it. */
-export function formatSource(source: string | null, text: string): string {
-  if (source === null || text.endsWith(` (${source})`)) return ''
-  return ` (${shortenSource(source)})`
+/** Formats the location that follows a step's text, unless the text already ends with it. */
+export function formatSource({ source, printedSource, text }: SummaryStep): string {
+  if (source === null || printedSource === '' || text.endsWith(` (${source})`)) return ''
+  return ` (${printedSource ?? shortenSource(source)})`
 }

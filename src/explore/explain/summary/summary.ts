@@ -2,7 +2,6 @@
 // needs, and the selected rows.
 
 import { sortBy, sumBy } from '../../../simulator/data/collections.ts'
-import { equal } from '../../../simulator/data/equal.ts'
 import { pluralize } from '../../../simulator/kernel/number-format.ts'
 import type { Violation } from '../../../simulator/simulation/properties/violation.ts'
 import { hasOwnMessage } from '../../../simulator/trace/violation-text.ts'
@@ -11,16 +10,14 @@ import { formatRanges, truncateLine } from '../event-text.ts'
 import { formatFinalStates } from '../final-states.ts'
 import type { HistoryEvidence } from '../history-evidence.ts'
 import { listStuckNodes } from '../timeline/anchors.ts'
-import { createTextContext, type Detail } from '../timeline/text-context.ts'
-import { ValuePrinter } from '../timeline/value-text.ts'
+import type { Detail } from '../timeline/text-context.ts'
 import { describeChangedCall, describeMissingCall } from './baseline.ts'
-import { describeDepartures, formatDepartures, isMarked } from './departure-rows.ts'
+import { describeDepartures } from './departure-rows.ts'
 import { describeComparison, describeUnhandledEvent, describeWaits } from './ending.ts'
 import { describeConflict } from './operation-rows.ts'
 import { describePropertyReads } from './property-reads.ts'
-import type { Row, SummaryStep } from './row.ts'
+import { formatRows } from './row-text.ts'
 import { type Selection, type SelectionLimits, selectRows } from './selection.ts'
-import { isIncidental } from './step-rows.ts'
 import type { FailureSummary } from './summary-text.ts'
 
 /** What the summary says besides the steps of the run. */
@@ -85,6 +82,12 @@ export function createSummary(
     ...describeOmissions(selection),
   ]
   const isNumbered = style.isNumbered && !isRealCode
+  const { steps, shorten, legend } = formatRows(
+    selection.rows,
+    analysis,
+    { ...style, detail, isNumbered },
+    [message, ...ending],
+  )
   const departures = describeDepartures(selection, analysis, isNumbered)
   const summary = {
     headline,
@@ -93,9 +96,9 @@ export function createSummary(
     ...(departures.length > 0 && { departures }),
     conflict: takeLastLines(describeConflict(analysis, historyEvidence)),
     // The rows of real code are calls, and each names the fault that hit it.
-    introduction: isRealCode ? [] : listIntroduction(facts, selection),
-    steps: formatRows(selection.rows, analysis, detail, { ...style, isNumbered }),
-    ending: ending.map((sentence) => truncateLine(sentence, sentenceLength)),
+    introduction: isRealCode ? legend : listIntroduction(facts, selection),
+    steps,
+    ending: ending.map((sentence) => truncateLine(shorten(sentence), sentenceLength)),
     ...(reads.length > 0 && { hasPropertyReads: true }),
     ...(analysis.findings.isLiveness && { isLiveness: true }),
   }
@@ -106,51 +109,6 @@ export function createSummary(
 function takeLastLines(lines: readonly string[]): readonly string[] {
   const excess = lines.length - conflictLinesMax
   return excess <= 1 ? lines : [`… ${excess} earlier operations`, ...lines.slice(excess)]
-}
-
-function formatRows(
-  rows: readonly Row[],
-  analysis: Analysis,
-  detail: Detail,
-  { isNumbered, departureText }: SummaryStyle,
-): SummaryStep[] {
-  // An operation's row stands at its result, so it is not the step that sent its request.
-  const shown = rows.flatMap(({ kind, steps }, index) =>
-    steps.map((step) => [step, isNumbered && kind === 'step' ? index + 1 : undefined] as const),
-  )
-  const printer = new ValuePrinter()
-  const context = createTextContext(analysis, new Map(shown), detail, printer)
-  const texts = rows.map(({ format }) => format(context))
-  // A name could hide the decisive field of the step that fails or is marked.
-  const isDecisive = (row: Row) =>
-    isMarked(row) ||
-    row.steps.some((step) => analysis.relevance.required.get(step)?.includes('violation'))
-  const named = printer.nameRecurringValues(
-    texts.map(({ clauses }) => clauses),
-    (index) => isDecisive(rows[index]!),
-  )
-  const departures = formatDepartures(rows, context)
-  return rows.map((row, index) => {
-    const { kind, event, at, node, source, isFault } = row
-    const { clauses, label, action, arrows = row.arrows } = texts[index]!
-    const departure = departures[index]
-    return {
-      kind,
-      ...(isNumbered && { number: index + 1, clauses }),
-      ...(isNumbered && !equal(named[index], clauses) && { namedClauses: named[index]! }),
-      event,
-      at,
-      node,
-      text: clauses.join(' '),
-      ...(action !== undefined && { action }),
-      source,
-      isFault,
-      ...(isIncidental(row, analysis) && { isIncidental: true }),
-      ...(departure !== undefined && { departure: departureText ?? departure }),
-      arrows,
-      label,
-    }
-  })
 }
 
 function listIntroduction(
@@ -173,11 +131,15 @@ function listIntroduction(
   return sentences
 }
 
-function describeOmissions({ omitted, omittedStepCount, isSlice }: Selection): string[] {
+function describeOmissions(selection: Selection): string[] {
+  const { omitted, omittedStepCount, omittedKindCount, isSlice } = selection
   if (omittedStepCount === 0) return []
   const steps = `${pluralize(omittedStepCount, 'step')}${isSlice ? ' that the failure may need' : ''}`
   const faults = sumBy(omitted, ({ standsForFault }) => Number(standsForFault === true))
-  return [`Not shown: ${steps}${faults === 0 ? '' : `, including ${pluralize(faults, 'fault')}`}.`]
+  const kinds = omittedKindCount ? ` of ${pluralize(omittedKindCount, 'other kind')}` : ''
+  return [
+    `Not shown: ${steps}${kinds}${faults === 0 ? '' : `, including ${pluralize(faults, 'fault')}`}.`,
+  ]
 }
 
 function listEnding(

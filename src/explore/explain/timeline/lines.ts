@@ -105,9 +105,20 @@ export function foldSteps(
   return [...broadcasts].map((lines) => lines.flat())
 }
 
+/** Equal for steps that change and report the same at their own nodes. */
+export function getLocalEffectKey({ changes, children, description }: Step): string {
+  return [
+    ...changes.map((change) => formatChange(change, exactStyle)),
+    ...children.map(({ kind, index, detail }) =>
+      kind === 'note' || kind === 'output' ? abbreviate(detail, contentLength) : index,
+    ),
+    ...(description?.localEffects ?? []),
+  ].join('\n')
+}
+
 /** Equal for steps with the same trigger and effects. */
-function getBehaviourKey(step: Step, graph: StepGraph): string {
-  const { event, content, timerFired, changes, sends, children, description, reads } = step
+export function getBehaviourKey(step: Step, graph: StepGraph): string {
+  const { event, content, timerFired, changes, sends, description, reads } = step
   return [
     event.kind,
     content,
@@ -126,11 +137,8 @@ function getBehaviourKey(step: Step, graph: StepGraph): string {
     ...(description
       ? []
       : [...step.timersCancelled, '', ...listResetTimers(step).map(({ label }) => label)]),
-    ...changes.map((change) => formatChange(change, exactStyle)),
+    getLocalEffectKey(step),
     ...sends.map((send) => `${send.to} ${formatContent(send.message)} ${isLost(send, graph)}`),
-    ...children.map(({ kind, index, detail }) =>
-      kind === 'note' || kind === 'output' ? abbreviate(detail, contentLength) : index,
-    ),
     description?.text?.replace(event.node!, ''),
     ...(description?.effects ?? []),
     // Nodes that ignore a message may do so for different reasons.

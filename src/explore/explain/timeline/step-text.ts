@@ -271,8 +271,11 @@ function describeOutcome(step: Step, { graph, findings }: TextContext): string {
   const { cause, detail } = graph.steps.at(-1)!.event
   if (cause === event.index && (detail as Violation).property === noCrash.name) return 'throws'
   // A task's calls may wait in a client's queue, and then appear in later steps.
-  if (description?.label === 'task') return ''
-  if (description !== undefined) return isIdleTimer(step) ? 'no visible effect' : ''
+  if (description?.label === 'task' || description?.label === 'sleep') return ''
+  if (description !== undefined) {
+    const isMessage = event.kind === 'deliver' && step.origin?.call === 0 && step.origin.to !== null
+    return isIdleTimer(step) || (isMessage && !hasEffect(step)) ? 'no visible effect' : ''
+  }
   if (
     !hasKnownChanges ||
     hasEffect(step) ||
@@ -306,7 +309,7 @@ function formatChild(
  */
 export function formatSends(step: Step, context: TextContext): string {
   const { event, description } = step
-  const { graph, shown, findings, relevance } = context
+  const { graph, shown, folded, findings, relevance } = context
   const sends = step.sends.filter(({ to, call }) => !description || (to !== null && call === 0))
   const getOutcomes = (send: Send) => graph.outcomes.get(send) ?? []
   const getRecipient = (send: Send) => send.to ?? getOutcomes(send)[0]?.event.node ?? 'a connection'
@@ -321,7 +324,9 @@ export function formatSends(step: Step, context: TextContext): string {
   let left = length
   const texts = groups.slice(0, sendsListedMax).map((copies) => {
     const { message } = copies[0]!
-    const isShown = copies.flatMap(getOutcomes).some((outcome) => shown.has(outcome))
+    const isShown = copies
+      .flatMap(getOutcomes)
+      .some((outcome) => shown.has(outcome) || folded?.has(outcome))
     const text =
       isShown || left <= length / 2
         ? message.type

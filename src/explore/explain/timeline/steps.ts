@@ -217,7 +217,8 @@ export function isRoutine({ description, children, changes }: Step): boolean {
 
 /** Whether a step is a timer without visible effects. It may still have changed a variable. */
 export function isIdleTimer(step: Step): boolean {
-  return step.event.kind === 'timeout' && !hasEffect(step) && step.description?.isIo !== true
+  const { isIo, hasStatements } = step.description ?? {}
+  return step.event.kind === 'timeout' && !hasEffect(step) && !isIo && !hasStatements
 }
 
 /** A step counts as part of the slice if it is in it, or sent a message or set a timer that is. */

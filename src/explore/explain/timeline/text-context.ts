@@ -19,6 +19,8 @@ export interface Detail {
 export interface TextContext extends Analysis, Detail {
   /** The steps that are printed, each with the number of its line if lines have numbers. */
   readonly shown: ReadonlyMap<Step | undefined, number | undefined>
+  /** The steps that are counted on a printed line. */
+  readonly folded?: ReadonlySet<Step>
   /** Whether a text of real code contains a value that the failure names. */
   isImportant(text: string): boolean
   /** Whether the property reads a field. */

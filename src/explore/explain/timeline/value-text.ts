@@ -11,12 +11,15 @@ import {
 import { equal } from '../../../simulator/data/equal.ts'
 import { classify, type Fields, isObject } from '../../../simulator/data/kind.ts'
 import { abbreviate } from '../../../simulator/trace/abbreviate.ts'
+import { listNamedChildren } from '../../../simulator/trace/named-children.ts'
 import { FormattedValue, shortJson } from '../../../simulator/trace/short-json.ts'
 
 /** Bounds the work on cyclic values. */
 const depthMax = 8
 /** A shorter value is never replaced by a name, because its fields are read at a glance. */
 const namedLengthMin = 64
+/** The same for an argument of real code, which its callee often stores in the same row. */
+const namedArgumentLengthMin = 48
 /** A shorter string is printed whole when it changes. */
 const partialLengthMin = 40
 /** Changed parts of a string with fewer characters between them are printed as one. */
@@ -36,6 +39,24 @@ export class ValuePrinter {
   format(value: unknown, length: number, noun?: string): string {
     const whole = shortJson(this.compact(value, noun, 0), Infinity)
     return whole.length <= length ? whole : abbreviate(value, length)
+  }
+
+  /** Lets the parts of a message of real code get names, although its runtime has formatted it. */
+  addArguments(message: unknown, noun = 'arg', depth = 0): void {
+    for (const [key, part] of listNamedChildren(message) ?? []) {
+      const text = shortJson(part, Infinity)
+      if (text.length < namedArgumentLengthMin || depth === depthMax) continue
+      const name = /^[a-z]+$/i.test(key) && key !== 'args' ? key : noun
+      this.addText(text, name)
+      this.addArguments(part, Array.isArray(part) ? name.replace(/s$/, '') : name, depth + 1)
+    }
+  }
+
+  /** Lets a long text get a name, unless a part of it is left out, which may differ between uses. */
+  addText(text: string, noun: string): void {
+    const isWhole = !/…|<\d+ bytes>/.test(text)
+    if (isWhole && text.length >= namedArgumentLengthMin && !this.nouns.has(text))
+      this.nouns.set(text, noun)
   }
 
   /**
@@ -74,8 +95,8 @@ export class ValuePrinter {
     else if (isRecord(value) && depth < depthMax)
       compacted = mapValues(value, (field, key) => this.compact(field, key, depth + 1))
     const text = shortJson(compacted, Infinity)
-    if (noun !== undefined && text.length >= namedLengthMin && !this.nouns.has(text))
-      this.nouns.set(text, /^[a-z]+$/i.test(noun) ? noun : 'value')
+    if (noun !== undefined && text.length >= namedLengthMin)
+      this.addText(text, /^[a-z]+$/i.test(noun) ? noun : 'value')
     return compacted
   }
 }

@@ -56,24 +56,22 @@ it("a program's socket timeout is printed, unless it ends an idle HTTP connectio
   expect(text.match(/its timeout of \d+ \w+/g)).toEqual(['its timeout of 700 ms'])
 })
 
-it('the events of a stream share a row, except the last', { tags: 'slow' }, async () => {
+it('the events of a long stream share a row, except the last', { tags: 'slow' }, async () => {
   const text = await report(async (sim) => {
     serve(sim, async (_, response) => {
       response.writeHead(200, { 'content-type': 'text/event-stream' })
-      for (const word of 'first then some other words come last'.split(' ')) {
+      const words = [...'abcdefghij'].flatMap((a, _, all) => all.map((b) => a + b))
+      for (const word of ['first', ...words, 'last']) {
         response.write(`data: {"text":"${word}"}\n\n`)
         await new Promise((resolve) => setTimeout(resolve, 50))
       }
       response.end()
     })
-    for (const path of ['one', 'two']) {
-      await (await fetch(`http://api/${path}`)).text()
-      await sim.sleep(ms(10))
-    }
+    await (await fetch('http://api/')).text()
     expect.fail()
   })
-  expect(text).toMatch(/(?:first.*5 more like it.*last.*){2}/s)
-  expect(text).not.toMatch(/"other"|\\r\\n/)
+  expect(text).toMatch(/first.*100 more like it.*last/s)
+  expect(text).not.toMatch(/"ee"|\\r\\n/)
 })
 
 it.each([
@@ -93,13 +91,13 @@ it.each([
 it('calls that differ only in their ids share a row', { tags: 'slow' }, async () => {
   const text = await report(async (sim) => {
     serve(sim, (_, response) => response.end())
-    for (let count = 0; count < 30; count++) await fetch(`http://api/${crypto.randomUUID()}`)
+    for (let count = 0; count < 45; count++) await fetch(`http://api/${crypto.randomUUID()}`)
     expect.fail()
   })
   expect(text.match(/calls api/g)!.length).toBeLessThan(6)
 })
 
-/** Reads 30 accounts after a request that a fault makes the test repeat, with the given effect. */
+/** Reads 45 accounts after a request that a fault makes the test repeat, with the given effect. */
 function reportBalances(isAffected: (account: number) => boolean): Promise<string> {
   const faults = [serviceFaults({ kinds: ['drop'] })]
   return report(
@@ -112,7 +110,7 @@ function reportBalances(isAffected: (account: number) => boolean): Promise<strin
       })
       await fetch('http://api/deposit').catch(() => fetch('http://api/deposit'))
       await sim.endFaults()
-      for (let account = 100; account < 130; account++)
+      for (let account = 100; account < 145; account++)
         await (await fetch(`http://api/${account}`)).text()
       if (deposits > 1) expect.fail()
     },
@@ -128,14 +126,14 @@ it('calls that differ from the run without faults have rows of their own', {
 }, async () => {
   const affected = [107, 111, 112, 120, 125]
   const text = await reportBalances((account) => affected.includes(account))
-  expect(listAccounts(text)).toEqual([100, ...affected, 129])
+  expect(listAccounts(text)).toEqual([100, ...affected, 144])
 })
 
 it('if most calls differ from the run without faults, they are folded apart from the others', {
   tags: 'slow',
 }, async () => {
   const text = await reportBalances((account) => account >= 110)
-  expect(listAccounts(text)).toEqual([100, 109, 110, 129])
+  expect(listAccounts(text)).toEqual([100, 110, 144])
 })
 
 it("a program's row has only the first line of an error that it prints", async () => {
@@ -159,7 +157,7 @@ it('calls that return a few different values share a row for each', { tags: 'slo
     for (let count = 0; count < 30; count++) await (await fetch('http://api/stock')).text()
     expect.fail()
   })
-  expect(text).toMatch(/'10' \(10 times.*'9' \(10 times.*'8' \(10 times/s)
+  expect(text).toMatch(/'10' \(10 times.*'9' \(10 times.*'8' \(9 times.*'8'/s)
 })
 
 it('calls that overlap a delayed call are not folded', { tags: 'slow' }, async () => {
@@ -168,7 +166,7 @@ it('calls that overlap a delayed call are not folded', { tags: 'slow' }, async (
       sim.node('db', (node) => node.onMessage(() => 'ok'))
       let key = 100
       const overtaken = sim.call('db', { type: 'LOAD' }).then(() => key)
-      for (; key < 130; key++) {
+      for (; key < 145; key++) {
         await sim.call('db', { type: 'GET', key })
         await sim.sleep(ms(50))
       }
@@ -350,7 +348,7 @@ it('keep-alive probes have no rows, unlike a message of that name', async () => 
     await sim.sleep(ms(100))
     expect.fail()
   })
-  expect(text.match(/\w+ (?:gets KEEPALIVE|continues)/g)).toEqual(['peer gets KEEPALIVE'])
+  expect(text.match(/\w+ (?:gets KEEPALIVE|continues(?! with))/g)).toEqual(['peer gets KEEPALIVE'])
 })
 
 it('a wait in a for await loop is quoted with its for', async () => {

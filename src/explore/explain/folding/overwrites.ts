@@ -1,0 +1,78 @@
+// Finds lost updates: a call stores one of its arguments in a field that another call has written
+// since the caller last called that recipient. The caller's earlier calls are those whose replies
+// led to this one, so two tasks of one node are told apart.
+
+import type { Change } from '../../../simulator/data/change.ts'
+import { isObject } from '../../../simulator/data/kind.ts'
+import { isMethodCall } from '../../../simulator/node/envelope.ts'
+import { listLeaves } from '../../../simulator/trace/named-children.ts'
+import { formatPath, getKeyName } from '../../../simulator/trace/state-changes.ts'
+import type { Analysis } from '../analysis.ts'
+import type { DescribedCall } from '../described-calls.ts'
+import type { Step } from '../timeline/steps.ts'
+
+export interface Overwrite {
+  /** The call whose write is replaced. */
+  readonly write: DescribedCall
+  /** The calls with which the two writers last read. */
+  readonly reads: readonly DescribedCall[]
+}
+
+/** How far back the causes of a call are followed. */
+const causesMax = 40
+
+export function findOverwrites({ calls, graph }: Analysis): Map<DescribedCall, Overwrite> {
+  const messages = calls.filter(({ protocol }) => protocol === 'message')
+  const byRequest = new Map(messages.map((call) => [call.request.deliveredIn, call]))
+  const byReply = new Map(messages.map((call) => [call.reply?.deliveredIn, call]))
+  /** Returns the latest first. */
+  const listEarlierCalls = ({ from, to, request }: DescribedCall) => {
+    const earlier: DescribedCall[] = []
+    let step: Step | undefined = graph.byEvent.get(request.sentIn!)
+    for (let count = 0; step?.event.node === from && count < causesMax; count++) {
+      const answered = byReply.get(step.event.index)
+      if (answered?.to === to) earlier.push(answered)
+      // A task does not continue the step in which it was scheduled.
+      if (step.description?.label === 'task') break
+      step = graph.byEvent.get(answered?.request.sentIn ?? step.timerFired?.step ?? -1)
+    }
+    return earlier
+  }
+  /** Prefers a call that names the same key. */
+  const findRead = (call: DescribedCall, { path }: Change) => {
+    const earlier = listEarlierCalls(call)
+    const keys = path.map(getKeyName)
+    const namesKey = (other: DescribedCall) => listArguments(other).some((it) => keys.includes(it))
+    return earlier.find(namesKey) ?? earlier[0]
+  }
+  const writers = new Map<string, { call: DescribedCall; after: unknown }>()
+  const overwrites = new Map<DescribedCall, Overwrite>()
+  for (const { event, changes } of graph.steps) {
+    const call = byRequest.get(event.index)
+    if (call === undefined) continue
+    const values = new Set(listArguments(call))
+    for (const change of changes) {
+      const { before, after, path } = change
+      const fields: string[] = path.map(
+        (_, index) => `${call.to} ${formatPath(path.slice(0, index + 1))}`,
+      )
+      // The old value may have been written as a part of a record or a list.
+      const write = fields
+        .map((field) => writers.get(field))
+        .findLast((it) => it && listLeaves(it.after).some(({ value }) => value === before))?.call
+      writers.set(fields.at(-1)!, { call, after })
+      if (!write || write === call || isObject(after) || !values.has(String(after))) continue
+      const read = findRead(call, change)
+      if (read === undefined || read.request.deliveredIn! >= write.request.deliveredIn!) continue
+      if (listEarlierCalls(call).includes(write)) continue
+      overwrites.set(call, { write, reads: [read, findRead(write, change) ?? read] })
+    }
+  }
+  return overwrites
+}
+
+function listArguments({ request: { message } }: DescribedCall): string[] {
+  return listLeaves(isMethodCall(message) ? message.args : message).map(({ value }) =>
+    String(value),
+  )
+}

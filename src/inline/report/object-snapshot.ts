@@ -1,0 +1,119 @@
+// The objects that a value reaches at one moment, with their private fields. Each object is read
+// once, breadth first, and keeps its identity, so that two snapshots show which object has changed.
+// Nothing here runs the user's code, so getters and proxies are skipped.
+
+import { Stream } from 'node:stream'
+import { types } from 'node:util'
+import { isObject } from '../../simulator/data/kind.ts'
+import { listPrivateFields, mayHavePrivateFields } from './hidden-values.ts'
+
+/** The items of a list or set, or the fields of any other object. Their objects are the originals. */
+export type Contents = readonly unknown[] | ReadonlyMap<string, unknown>
+
+const depthMax = 5
+/** The most objects to read, or to copy, of one value. */
+const objectsMax = 2_000
+/** One request to the inspector costs as much as reading this many objects. */
+const objectsPerRequest = 30
+const fieldsPerObject = 8
+
+export class ObjectSnapshot {
+  readonly root: unknown
+  /** Lacks the objects that lie too deep, or beyond the limit of their number. */
+  readonly contents = new Map<unknown, Contents>()
+  /** The cost of taking it, in objects. */
+  work = 0
+
+  /** Functions, promises, timers, sockets and streams become placeholders such as `<promise>`. */
+  constructor(value: unknown) {
+    this.root = replaceOpaque(value, true)
+    const depths = new Map(hasContents(this.root) ? [[this.root, 0]] : [])
+    let fieldCount = 0
+    for (const [object, depth] of depths) {
+      if (depth > depthMax || ++this.work > objectsMax) break
+      const contents = this.read(object)
+      this.contents.set(object, contents)
+      for (const child of contents.values()) {
+        fieldCount++
+        if (hasContents(child) && !depths.has(child)) depths.set(child, depth + 1)
+      }
+    }
+    this.work += fieldCount / fieldsPerObject
+  }
+
+  /** Returns the value as plain data. */
+  copy(): unknown {
+    return this.copyPart(this.root, [])
+  }
+
+  /** Returns a part of the value as plain data, without references to the objects that contain it. */
+  copyPart(part: unknown, owners: readonly unknown[]): unknown {
+    let count = 0
+    const visit = (value: unknown, ancestors: readonly unknown[]): unknown => {
+      if (!hasContents(value)) return value
+      if (ancestors.includes(value)) return undefined
+      const contents = this.contents.get(value)
+      if (contents === undefined || ancestors.length > depthMax || ++count > objectsMax) return '…'
+      const path = [...ancestors, value]
+      if (isList(contents)) return contents.map((item) => visit(item, path))
+      const fields = [...contents].map(([key, child]) => [key, visit(child, path)])
+      return Object.fromEntries(fields.filter(([, child]) => child !== undefined))
+    }
+    return visit(part, owners)
+  }
+
+  private read(object: object): Contents {
+    if (Array.isArray(object) || types.isSet(object)) {
+      const { values } = Array.isArray(object) ? Array.prototype : Set.prototype
+      return Array.from(Reflect.apply(values, object, []), (item) => replaceOpaque(item))
+    }
+    const entries = types.isMap(object)
+      ? Map.prototype.entries.call(object)
+      : this.listFields(object)
+    const fields = new Map<string, unknown>()
+    for (const [key, child] of entries)
+      fields.set(String(Object(key) === key ? fields.size : key), replaceOpaque(child))
+    return fields
+  }
+
+  private listFields(object: object): (readonly [string, unknown])[] {
+    const fields = Object.keys(object)
+      // These belong to Node's `EventEmitter` and streams.
+      .filter((key) => !/^_(?:events|eventsCount|maxListeners|(?:read|writ)ableState)$/.test(key))
+      .map((key) => [key, Object.getOwnPropertyDescriptor(object, key)!.value] as const)
+    if (!mayHavePrivateFields(object)) return fields
+    const hidden = listPrivateFields(object)
+    this.work += objectsPerRequest * (2 + hidden.length)
+    return [...fields, ...hidden]
+  }
+}
+
+export function isList(contents: Contents): contents is readonly unknown[] {
+  return Array.isArray(contents)
+}
+
+function hasContents(value: unknown): value is object {
+  return isObject(value) && !types.isDate(value)
+}
+
+function replaceOpaque(value: unknown, isRoot = false): unknown {
+  if (typeof value === 'function' || typeof value === 'symbol') return `<${typeof value}>`
+  if (!isObject(value)) return value
+  if (types.isProxy(value)) return undefined
+  if (types.isPromise(value)) return '<promise>'
+  if (value instanceof Stream && !isRoot) return '<stream>'
+  if ('unref' in value) return '<handle>'
+  if (types.isDate(value)) return new Date(value)
+  if (ArrayBuffer.isView(value)) return `<${value.byteLength} bytes>`
+  const queueLength = measureRingBuffer(value)
+  return queueLength === null ? value : `<${queueLength} queued>`
+}
+
+/** Returns the length of a queue of the package denque, which many database clients use. */
+function measureRingBuffer(value: object): number | null {
+  if (!Object.hasOwn(value, '_capacityMask')) return null
+  const read = (name: string): unknown => Object.getOwnPropertyDescriptor(value, name)?.value
+  const [head, tail, mask] = ['_head', '_tail', '_capacityMask'].map(read)
+  const isQueue = typeof head === 'number' && typeof tail === 'number' && typeof mask === 'number'
+  return isQueue ? (tail - head) & mask : null
+}

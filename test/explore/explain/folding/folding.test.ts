@@ -1,0 +1,178 @@
+import { at, crash, linearizable, ms, registerModel } from 'lightcone'
+import type { Sim } from 'lightcone/inline'
+import { describe, expect, it } from 'vitest'
+import { summarizeTest } from '../inline-summary.ts'
+
+/** Adds up the rows that contain a text, with the steps that they count. */
+function countSteps(summary: string, text: string): number {
+  const rows = summary.split('\n').filter((row) => row.includes(text))
+  return rows.reduce((total, row) => {
+    const [, count = 1, unit] = /\((\d+) (times|more like it)/.exec(row) ?? []
+    return total + Number(count) + Number(unit === 'more like it')
+  }, 0)
+}
+
+const toWord = (number: number) => String(number).replace(/\d/g, (digit) => 'qrstuvwxyz'[+digit]!)
+
+type Message = { type: string; [field: string]: unknown }
+
+/** Sends messages to `peer`, which stores each `level`. */
+async function sendAll(sim: Sim, count: number, create: (index: number) => Message) {
+  sim.node('other', () => {})
+  sim.node('peer', startPeer)
+  for (let index = 0; index < count; index++) {
+    sim.send('peer', create(index))
+    await sim.sleep(ms(10))
+  }
+}
+
+const startPeer = (node: Pick<Sim, 'onMessage'>) => {
+  const state = { level: 0 as unknown }
+  node.onMessage(({ level = state.level }: Message) => Object.assign(state, { level }))
+  return state
+}
+
+const summarizeMessages = (count: number, create: (index: number) => Message) =>
+  summarizeTest((sim) => sendAll(sim, count, create).then(() => expect.fail()))
+
+/** Goes up and down, so that no row breaks a trend. */
+const scatter = (index: number) => 100 + ((index * 37) % 61)
+
+class Store {
+  rows: Record<string, { count: number }> = {}
+  async get(key: string) {
+    return this.rows[key]?.count ?? 0
+  }
+  async set(key: string, count: number) {
+    this.rows[key] = { count }
+  }
+  async increment(key: string) {
+    this.rows[key]!.count++
+  }
+}
+
+it('a short run is printed whole', async () => {
+  const summary = await summarizeMessages(18, (index) => ({ type: 'set', level: index + 1 }))
+  expect(summary.match(/peer gets/g)).toHaveLength(18)
+})
+
+it('in a short run, equal replies are not folded across a change', async () => {
+  const summary = await summarizeTest(async (sim) => {
+    const store = sim.fake('store', new Store())
+    for (let index = 0; index < 7; index++) await (index === 4 ? store.set('b', 1) : store.get('a'))
+    expect.fail()
+  })
+  expect(summary).toMatch(/get.*\(4 times.*\n.*set.*\n.*get.*\n.*get/)
+})
+
+it('every kind of a long run has a row, and rows and counts add up to the run', async () => {
+  const getType = (index: number) => (index === 31 ? 'leave' : index % 3 ? 'ping' : 'ack')
+  const summary = await summarizeMessages(90, (seq) => ({ type: getType(seq), seq }))
+  const counts = ['ack', 'ping', 'leave'].map((type) => countSteps(summary, `peer gets ${type}`))
+  expect(counts).toEqual([30, 59, 1])
+  expect(countSteps(summary, 'sends')).toBe(90)
+  expect(summary.split('\n').length).toBeLessThan(15)
+  expect(summary).not.toContain('Not shown')
+})
+
+describe('a long run', { tags: 'slow' }, () => {
+  it('counts the kinds for which it has no room', async () => {
+    const summary = await summarizeMessages(60, (index) => ({ type: toWord(index) }))
+    expect(countSteps(summary, 'peer gets') + countSteps(summary, 'sends')).toBe(90)
+    expect(summary).toContain('Not shown: 30 steps of 30 other kinds.')
+  })
+
+  it.each<[string, (index: number) => object, object, string]>([
+    ['another word', (seq) => ({ seq, is: 'alive' }), { seq: 25, is: 'dead' }, '"dead"'],
+    ["the node's own name", (seq) => ({ seq, of: 'other' }), { seq: 25, of: 'peer' }, '"peer"'],
+    ['a negative number', (index) => ({ left: scatter(index) }), { left: -1 }, 'left: -1'],
+    ['a number that breaks a trend', (seq) => ({ seq: seq + 10 }), { seq: 3 }, '{seq: 3}'],
+    ['a field that goes down', (index) => ({ level: index + 10 }), { level: 3 }, '34 → 3'],
+    ['a new id that is ignored', () => ({ id: 'k1' }), { id: 'k2' }, '"k2"'],
+  ])('prints the one message with %s', async (_, createUsual, unusual, text) => {
+    const summary = await summarizeMessages(60, (index) => ({
+      type: 'news',
+      ...(index === 25 ? unusual : createUsual(index)),
+    }))
+    expect(summary).toContain(text)
+    expect(countSteps(summary, 'peer gets')).toBe(60)
+    expect(summary.match(/peer gets/g)!.length).toBeLessThan(8)
+  })
+
+  it('prints the first message after a restart', async () => {
+    const summary = await summarizeTest(async (sim) => {
+      const sending = sendAll(sim, 60, (seq) => ({ type: 'ping', seq }))
+      await sim.sleep(ms(259))
+      await Promise.all([sim.inject(crash('peer', { lasts: ms(20) })), sending])
+      expect.fail()
+    })
+    expect(summary).toMatch(/peer starts again.*peer gets ping \{seq: 28\}/s)
+  })
+
+  it('prints the previous write of what a late message changes', async () => {
+    const action = { type: 'hold', by: ms(105) } as const
+    const link = { from: 'test', to: 'peer', name: 'set', nth: 20, phase: 'request' } as const
+    const summary = await summarizeTest(
+      async (sim) => {
+        const peer = sim.node('peer', startPeer)
+        for (let seq = 0; seq < 30; seq++) {
+          sim.send('peer', { type: 'set', level: scatter(seq) })
+          await sim.sleep(ms(10))
+        }
+        expect(peer.value!.level).toBe(scatter(29))
+      },
+      { faults: [at(0, { type: 'call', ...link, action })] },
+    )
+    expect(summary).toMatch(/level: \d+ → 136.*\n! .*level: 136 → 132/)
+  })
+
+  it.each([
+    ['two nodes', ['w1', 'w2']],
+    ['two tasks of one node', ['w1', 'w1']],
+  ])('prints the reads and writes of an update that %s lose', async (_, names) => {
+    const summary = await summarizeTest(async (sim) => {
+      const store = sim.fake('store', new Store())
+      const nodes = new Map(['w1', 'w2'].map((name) => [name, sim.node(name, () => {})]))
+      const work = async (worker: number) => {
+        for (let round = 0; round < 30; round++) {
+          const key = `k${round === 17 ? 0 : worker}`
+          await store.set(key, (await store.get(key)) + 1 + worker)
+        }
+      }
+      await Promise.all(names.map((name, worker) => nodes.get(name)!.run(() => work(worker))))
+      expect.fail()
+    })
+    expect(summary.match(/get\("k0"\) → 17/g)).toHaveLength(2)
+    expect(summary).toMatch(/count: 17 → 18.*\n.*count: 18 → 19, over w1's write/)
+    expect(summary.match(/, over /g)).toHaveLength(1)
+    expect(countSteps(summary, 'calls store')).toBe(120)
+  })
+})
+
+it('an update within the fake is not called a write over another', async () => {
+  const summary = await summarizeTest(async (sim) => {
+    const store = sim.fake('store', new Store())
+    await store.set('a', 1)
+    await Promise.all([store.increment('a'), store.increment('a')])
+    expect.fail()
+  })
+  expect(summary).toContain('rows.a.count: 2 → 3')
+  expect(summary).not.toContain(', over ')
+})
+
+it('the rows of a history end with the operation in conflict', async () => {
+  const summary = await summarizeTest(
+    async (sim) => {
+      const store = sim.fake('store', new Store())
+      const timer = setInterval(() => {}, 300)
+      await sim.record({ f: 'write', key: 'x', value: 1 }, () => store.set('y', 1))
+      await sim.record({ f: 'read', key: 'x' }, () => store.get('x'))
+      await sim.sleep(ms(1_000))
+      clearInterval(timer)
+      await store.get('later')
+    },
+    { holds: [linearizable(registerModel())] },
+  )
+  expect(summary).toContain('get("x") → 0')
+  expect(summary).not.toMatch(/later|setInterval/)
+})

@@ -1,0 +1,83 @@
+import { runInThisContext } from 'node:vm'
+import { at, ms } from 'lightcone'
+import type { Sim } from 'lightcone/inline'
+import { expect, it } from 'vitest'
+import { summarizeTest } from '../inline-summary.ts'
+
+const createTable = (sim: Sim) =>
+  sim.fake('table', {
+    async put(_row: unknown) {},
+    async stamp() {
+      return { at: Date.now() }
+    },
+    async *scan() {
+      yield 1
+    },
+  })
+
+it('ids are short, times are relative, and a long argument that recurs has a name', async () => {
+  const summary = await summarizeTest(async (sim) => {
+    const table = createTable(sim)
+    await sim.sleep(ms(1_200))
+    const row = { id: crypto.randomUUID(), at: Date.now(), note: 'a text of some length' }
+    for (const each of [row, row, 0]) await table.put(each)
+    expect.fail()
+  })
+  expect(summary).toMatch(/put\(\$arg1=\{id: "\w{4}…", at: @1\.2s, .*\n.*put\(\$arg1\)/)
+  expect(summary).toContain('@ marks a clock reading')
+})
+
+it('arguments that differ in bytes that are not printed share no name', async () => {
+  const summary = await summarizeTest(async (sim) => {
+    const table = createTable(sim)
+    for (const text of 'abc') await table.put({ body: Buffer.from(text), note: 'long'.repeat(9) })
+    expect.fail()
+  })
+  expect(summary.match(/body: <1 bytes>/g)).toHaveLength(3)
+})
+
+it('an async generator is called once', async () => {
+  const summary = await summarizeTest(async (sim) => {
+    for await (const item of createTable(sim).scan()) expect(item).toBe(2)
+  })
+  expect(summary).toContain('table: scan().next() →')
+})
+
+it('a source line names its package', async () => {
+  const filename = '/app/node_modules/@acme/poller/dist/loop.js'
+  const poll = runInThisContext('(table) => setTimeout(() => table.put(1), 1)', { filename })
+  const summary = await summarizeTest(async (sim) => {
+    poll(createTable(sim))
+    await sim.sleep(ms(50))
+    expect.fail()
+  })
+  expect(summary).toContain('(@acme/poller/dist/loop.js:1)')
+})
+
+it('a reply that differs only in its time is not compared with the run without faults', async () => {
+  const call = { from: 'test', to: 'table', name: 'stamp', nth: 1, phase: 'request' } as const
+  const summary = await summarizeTest(
+    async (sim) => {
+      const start = Date.now()
+      expect((await createTable(sim).stamp()).at - start).toBeLessThan(90)
+    },
+    { faults: [at(0, { type: 'call', ...call, action: { type: 'hold', by: ms(100) } })] },
+  )
+  expect(summary).toContain('stamp() (delayed')
+  expect(summary).not.toContain('without faults')
+})
+
+it.each([
+  [['a'], 1],
+  [['a', 'b'], 0],
+])('if a timer lapses at %j of three nodes, %i are unlike the others', async (lapsing, count) => {
+  const summary = await summarizeTest(async (sim) => {
+    for (const name of 'abc')
+      sim.node(name, function wait() {
+        setTimeout(() => lapsing.includes(name) || wait(), 20)
+      })
+    await sim.sleep(ms(50))
+    expect.fail()
+  })
+  expect(summary.split('unlike at other nodes')).toHaveLength(count + 1)
+})

@@ -1,0 +1,73 @@
+import { ms } from 'lightcone'
+import { expect, it, vi } from 'vitest'
+import { summarizeTest } from '../../explore/explain/inline-summary.ts'
+
+class Table {
+  #rows = new Map<string, number>()
+  async put(key: string) {
+    this.putNow(key)
+  }
+  putNow(key: string) {
+    this.#rows.set(key, 1)
+  }
+}
+
+function createClosure(wrap = (put: Table['put']) => put) {
+  const rows = new Map<string, number>()
+  return {
+    put: wrap(async (key) => {
+      rows.set(key, 1)
+    }),
+  }
+}
+
+it.each([
+  ['private fields', () => new Table()],
+  ['a closure', () => createClosure()],
+  ['a mock', () => createClosure(vi.fn)],
+])("a fake's call shows what it changed in %s", async (_, create) => {
+  const summary = await summarizeTest(async (sim) => {
+    await sim.fake('db', create()).put('a')
+    expect.fail()
+  })
+  expect(summary).toMatch(/test calls db: put\("a"\); db: #?rows\.a = 1 \(/)
+})
+
+it('a direct change of a fake or a node is printed once, in the step that makes it', async () => {
+  const summary = await summarizeTest(async (sim) => {
+    const table = new Table()
+    const db = sim.fake('db', table)
+    const app = sim.node('app', () => ({ isPaused: false }))
+    await sim.sleep(ms(5))
+    table.putNow('a')
+    app.value!.isPaused = true
+    await sim.sleep(ms(5))
+    await app.run(() => db.putNow('b'))
+    await db.put('c')
+    expect.fail()
+  })
+  expect(summary).toMatch(/test continues .*: db\.#rows\.a = 1, app\.isPaused: false → true/)
+  expect(summary).toMatch(/app starts a task: db\.#rows\.b = 1/)
+  expect(summary.match(/rows\.\w|→ true/g)).toEqual(['rows.a', '→ true', 'rows.b', 'rows.c'])
+})
+
+it('the statements after a sleep are printed, although their effect is not visible', async () => {
+  const summary = await summarizeTest(async (sim) => {
+    const db = sim.fake('db', new Table())
+    const queue = { pause() {}, start() {} }
+    await sim.sleep(ms(5))
+    // A comment.
+    queue.pause()
+    await sim.sleep(ms(5))
+    queue.start()
+    await db.put('a')
+    for (const delay of [1, 2]) {
+      await sim.sleep(ms(delay))
+    }
+    expect.fail()
+  })
+  expect(summary.match(/(?<=continues with `).*(?=`)/g)).toEqual([
+    'queue.pause()',
+    "queue.start(); await db.put('a')",
+  ])
+})
