@@ -36,7 +36,7 @@ export function isUnreadable(part: unknown, kind: Kind | null): part is object {
 }
 
 /** Maps each unreadable object in a value to a copy of its `toJSON()`, if it has that method. */
-export function copyDeclaredContents(value: unknown): Map<object, unknown> {
+function copyDeclaredContents(value: unknown): Map<object, unknown> {
   const copies = new Map<object, unknown>()
   findUnsupported(value, (part, kind) => {
     if (!isUnreadable(part, kind)) return null

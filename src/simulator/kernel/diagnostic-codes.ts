@@ -11,6 +11,8 @@ export const diagnosticCodes = {
   'dropped-work': 'Work was still running when the body of an inline test returned.',
   'hidden-failure':
     'A check failed without failing the test, as when a `catch` swallows the error of an assertion.',
+  'hidden-state':
+    'The predicate of an `alwaysStep` used state that can be neither copied nor compared, so a change in place would go unnoticed.',
   'suspicious-code':
     'A run observed something that is usually a mistake, such as a read of a field that does not exist.',
   'stale-failure':

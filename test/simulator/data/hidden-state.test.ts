@@ -141,6 +141,19 @@ const checkSteps = (createCore, view, predicate, kinds = counter) =>
   simulate(createScenario(createCore, [alwaysStep('constant', kinds, view, predicate)]), {
     seed: 1,
   }).verdict
+
+/** Returns the verdict with the codes of its diagnostics. */
+function getOutcome(createCore, view, predicate, kinds = counter) {
+  const world = createScenario(createCore, [alwaysStep('constant', kinds, view, predicate)])
+  try {
+    const { verdict, diagnostics = [] } = simulate(world, { seed: 1 })
+    return [verdict, ...diagnostics.map(({ code }) => code)].join(' ')
+  } catch (error) {
+    expect(error.message).toContain('docs/cores.md')
+    return 'refused'
+  }
+}
+
 const isConstant = (before, after) => before.read() === after.read()
 
 function listSteps(createCore) {
@@ -152,9 +165,11 @@ function listSteps(createCore) {
     .join('\n')
 }
 
-describe.each(Object.entries(hiddenCores))('a core with %s', (_shape, createCore) => {
-  it('is refused by an alwaysStep that reads it', () => {
-    expect(() => checkSteps(createCore, ({ core }) => core, isConstant)).toThrow('docs/cores.md')
+describe.each(Object.entries(hiddenCores))('a core with %s', (shape, createCore) => {
+  it('never passes silently in an alwaysStep that reads it', () => {
+    // Nothing shows that this class has hidden state, so its calls are not compared.
+    const outcome = shape === 'compiled private fields' ? 'passed hidden-state' : 'refused'
+    expect(getOutcome(createCore, ({ core }) => core, isConstant)).toBe(outcome)
   })
 
   it('is refused inside collections, and in a view of several kinds', () => {
@@ -288,9 +303,121 @@ it('alwaysStep refuses a frozen core, whose private fields still change', () => 
   expect(() => checkSteps(createCore, ({ core }) => core, isConstant)).toThrow('docs/cores.md')
 })
 
-it('alwaysStep does not blame a private field for a lookup by identity', () => {
+it('alwaysStep only warns of a lookup by identity', () => {
   const role = new Public()
   const rules = new Map([[role, { isAllowed: true }]])
   const predicate = (before) => rules.get(before).isAllowed
-  expect(() => checkSteps(createClosure, () => role, predicate)).toThrow('identity')
+  expect(getOutcome(createClosure, () => role, predicate)).toBe('passed hidden-state')
+})
+
+class Money {
+  #cents
+  constructor(cents) {
+    this.#cents = cents
+    Object.freeze(this)
+  }
+  get cents() {
+    return this.#cents
+  }
+  get currency() {
+    return 'EUR'
+  }
+  get doubled() {
+    return new Money(2 * this.#cents)
+  }
+  get broken() {
+    throw new Error('never read')
+  }
+  valueOf() {
+    return this.#cents
+  }
+  read() {
+    return this.#cents
+  }
+  isAtLeast(other) {
+    return this.#cents >= other.#cents
+  }
+  add(cents = 1) {
+    this.#cents += cents
+  }
+}
+
+/** Like the classes of Temporal, which Node.js 20 lacks. */
+class Instant extends Money {
+  get [Symbol.toStringTag]() {
+    return 'Temporal.Instant'
+  }
+  toJSON() {
+    return `${this.cents}`
+  }
+}
+
+describe.each([
+  ['one kind', counter, ({ core }) => core.value],
+  ['several kinds', { counter }, ({ counter: [{ core }] }) => core.value],
+])('alwaysStep over %s', (_, kinds, view) => {
+  describe.each([
+    ['a getter', Money, (before, after) => after.cents >= before.cents, ''],
+    ['valueOf', Money, (before, after) => after >= before, ''],
+    ['Temporal', Instant, (before, after) => after.isAtLeast(before), ''],
+    ['a method', Money, (before, after) => after.read() >= before.read(), ' hidden-state'],
+    ['an argument', Money, (before, after) => after.isAtLeast(before), ' hidden-state'],
+    ['a new object', Money, (before, after) => after.doubled >= before.doubled, ' hidden-state'],
+  ])('that reads private fields through %s', (_way, Value, predicate, warning) => {
+    const check = (change) => {
+      const createCore = () => ({
+        value: new Value(0),
+        add() {
+          change(this)
+        },
+      })
+      return getOutcome(createCore, view, predicate, kinds)
+    }
+    const replace = (step) => (core) => {
+      core.value = new Value(core.value.cents + step)
+    }
+
+    it('checks a value that is replaced', () => {
+      expect([check(replace(1)), check(replace(-1))]).toEqual([
+        `passed${warning}`,
+        `violated${warning}`,
+      ])
+    })
+
+    it('refuses a value that changes in place, even if it is then replaced', () => {
+      expect(check(({ value }) => value.add(-1))).toBe('refused')
+      expect(check((core) => [core.value.add(-1), replace(0)(core)])).toBe('refused')
+    })
+  })
+})
+
+it.each([
+  ['accepts an unchanged getter', (before, after) => before.currency === after.currency, 'passed'],
+  ['refuses equal()', equal, 'refused'],
+  ['refuses a spread', (before, after) => equal({ ...before }, { ...after }), 'refused'],
+])('of an object that changes in place, alwaysStep %s', (_, predicate, outcome) => {
+  expect(
+    getOutcome(
+      () => new Money(0),
+      ({ core }) => core,
+      predicate,
+    ),
+  ).toBe(outcome)
+})
+
+it('alwaysStep refuses a change that a later step undoes', () => {
+  const createCore = () => ({
+    value: new Money(0),
+    add() {
+      this.value.add(this.value.cents ? -1 : 1)
+    },
+  })
+  const predicate = (before, after) => after.cents > 0 || after.cents >= before.cents
+  expect(getOutcome(createCore, ({ core }) => core.value, predicate)).toBe('refused')
+})
+
+it("alwaysStep checks a record's method that reads its fields", () => {
+  const createCore = () => ({ count: 0, add: Public.prototype.add, read: Public.prototype.read })
+  const grows = (before, after) => after.read() >= before.read()
+  expect(getOutcome(createCore, ({ core }) => core, grows)).toBe('passed hidden-state')
 })
