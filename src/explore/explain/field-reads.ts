@@ -4,6 +4,7 @@
 
 import { watchClocks } from '../../simulator/checkers/clock-reads.ts'
 import { findFailingNodes } from '../../simulator/checkers/failing-nodes.ts'
+import { overrideFields } from '../../simulator/checkers/node-view-fields.ts'
 import {
   MemoryMonitor,
   type Monitor,
@@ -145,7 +146,7 @@ export function findPropertyReads(
     watchedNodes = nodes.map((node) => {
       const get = () => tracker.watch(node.id, node.state, getSpec(node).definition)
       const clocked = watchClocks(node, (clock, time) => tracker.addClockRead(node.id, clock, time))
-      return Object.create(clocked, { state: { get } })
+      return overrideFields(clocked, { state: get })
     })
     // A predicate on one state is evaluated once, at the end.
     if (isStateless) return property.monitor(nodes)

@@ -3,6 +3,7 @@
 // change.
 
 import { watchClocks } from '../../simulator/checkers/clock-reads.ts'
+import { overrideFields } from '../../simulator/checkers/node-view-fields.ts'
 import type { Property, WatchedNodes } from '../../simulator/checkers/property.ts'
 import { getOrCreate, groupBy, sortBy } from '../../simulator/data/collections.ts'
 import { classify, isObject } from '../../simulator/data/kind.ts'
@@ -112,7 +113,7 @@ function findFieldsRead({ rule }: Property, nodes: WatchedNodes): Map<string, Se
       return Reflect.get(target, name)
     }
     const watched = isRecord(state) ? new Proxy(state, { get }) : state
-    return Object.create(node, { state: { value: watched } })
+    return overrideFields(node, { state: () => watched })
   })
   try {
     if (rule.begin(views)() === false) return fields

@@ -1,4 +1,5 @@
 import type { Micros } from '../kernel/time.ts'
+import { overrideFields } from './node-view-fields.ts'
 import type { ClockedNodeView, NodeView } from './property.ts'
 
 /**
@@ -12,12 +13,10 @@ export function watchClocks<View extends NodeView>(
   node: View,
   onRead: (clock: string, time: Micros) => void,
 ): View {
-  const watch = (clock: 'now' | 'steadyNow') => ({
-    get() {
-      const time = (node as NodeView as ClockedNodeView)[clock]
-      onRead(clock, time)
-      return time
-    },
-  })
-  return Object.create(node, { now: watch('now'), steadyNow: watch('steadyNow') })
+  const watch = (clock: 'now' | 'steadyNow') => () => {
+    const time = (node as NodeView as ClockedNodeView)[clock]
+    onRead(clock, time)
+    return time
+  }
+  return overrideFields(node, { now: watch('now'), steadyNow: watch('steadyNow') })
 }

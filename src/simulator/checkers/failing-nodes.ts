@@ -3,6 +3,7 @@
 // false when only that node keeps its own state.
 
 import { groupBy, sortBy } from '../data/collections.ts'
+import { overrideFields } from './node-view-fields.ts'
 import type { Answer, ClockedNodeView, NodeView, WatchedNodes } from './property.ts'
 
 /** The work grows with the square of a kind's nodes, and with the good states that are tried. */
@@ -20,10 +21,10 @@ export function findFailingNodes(
 ): string[] {
   const holdsWith = (replaced: readonly NodeView[], peer: NodeView) => {
     // A deadline in a state means something only on its own node's clock.
-    const borrow = (key: keyof ClockedNodeView) => ({ get: () => (peer as ClockedNodeView)[key] })
+    const borrow = (key: keyof ClockedNodeView) => () => (peer as ClockedNodeView)[key]
     const fields = { state: borrow('state'), now: borrow('now'), steadyNow: borrow('steadyNow') }
     const chosen = new Set(replaced)
-    const views = nodes.map((node) => (chosen.has(node) ? Object.create(node, fields) : node))
+    const views = nodes.map((node) => (chosen.has(node) ? overrideFields(node, fields) : node))
     try {
       return bind(views)() === true
     } catch {

@@ -1,6 +1,7 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { Delivery, Output, Send, SendWithOrigin } from '../../node/effects.ts'
+import { overrideFields } from '../node-view-fields.ts'
 import {
   type Ending,
   type NodeView,
@@ -119,7 +120,7 @@ export class GroupsMonitor extends CombinedMonitor implements TraceMonitor {
     if (node.isThere) this.joined.add(node)
     return this.findViolation(({ group, monitor }) => {
       // As for a joining node, the monitor of an ended group updates its members without a check.
-      const unchecked = this.hasEnded(group) ? { ...node, isThere: true } : null
+      const unchecked = this.hasEnded(group) ? overrideFields(node, { isThere: () => true }) : null
       let message: string | null = null
       for (const view of this.groups.listViews(group, node))
         message ??= monitor.regrouped?.(unchecked ?? view, now) ?? null

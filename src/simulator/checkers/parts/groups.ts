@@ -11,6 +11,7 @@ import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { NodeSpec } from '../../node/definition.ts'
 import { isTracked, requestTracking } from '../changes/change-tracking.ts'
+import { createFieldExposer } from '../node-view-fields.ts'
 import { nodeViewGuard } from '../node-view-guard.ts'
 import type { ClockedNodeView, ClockInspector, NodeView, WatchedNodes } from '../property.ts'
 import { listPartPaths, type PartPath } from './part-path.ts'
@@ -275,6 +276,7 @@ export class PartView implements NodeView {
     this.instanceIds = path.splitId(id)
     this.initialOptions = path.resolveOptions(nodeOptions, this.instanceIds, owner)
     this.initialState = path.definition.initial(this.initialOptions, node.id)
+    exposeFields(this)
   }
 
   get up(): boolean {
@@ -305,6 +307,10 @@ export class PartView implements NodeView {
     return isTracked(this.node)
   }
 
+  get hasClock(): boolean {
+    return !('hasClock' in this.node) || this.node.hasClock !== false
+  }
+
   get now(): Micros {
     return (this.node as ClockedNodeView).now
   }
@@ -325,3 +331,5 @@ export class PartView implements NodeView {
     return this.path.find(this.node.state, this.instanceIds) !== undefined
   }
 }
+
+const exposeFields = /* @__PURE__ */ createFieldExposer(PartView.prototype)

@@ -1,4 +1,5 @@
 import { clockReads } from '../../checkers/clock-reads.ts'
+import { createFieldExposer } from '../../checkers/node-view-fields.ts'
 import { nodeViewGuard } from '../../checkers/node-view-guard.ts'
 import type { ClockReading } from '../../checkers/property.ts'
 import type { Micros } from '../../kernel/time.ts'
@@ -27,6 +28,7 @@ export class InstanceView {
     this.id = instance.id
     this.index = instance.index
     this.kind = instance.spec.kind
+    exposeFields(this)
   }
 
   get up(): boolean {
@@ -82,3 +84,5 @@ export class InstanceView {
     this.instance.trackChanges()
   }
 }
+
+const exposeFields = /* @__PURE__ */ createFieldExposer(InstanceView.prototype)

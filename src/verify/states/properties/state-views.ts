@@ -1,14 +1,11 @@
-import { nodeViewGuard } from '../../../simulator/checkers/node-view-guard.ts'
 import type { WatchedNodes } from '../../../simulator/checkers/property.ts'
-import type { Micros } from '../../../simulator/kernel/time.ts'
-import type { NodeSpec } from '../../../simulator/node/definition.ts'
 import { PredicateGuard } from '../../../simulator/simulation/isolation/predicate-guard.ts'
 import type { Configurations } from '../configurations.ts'
-import { requireTime } from '../nodes/clock.ts'
 import type { LocalState } from '../nodes/local-state.ts'
+import { ModelNodeView, type NodeReads } from './model-node-view.ts'
 
 /** Reusable node views that present one global state at a time to properties. */
-export class StateViews {
+export class StateViews implements NodeReads {
   readonly nodes: WatchedNodes
   readonly guard = new PredicateGuard()
   /**
@@ -16,16 +13,15 @@ export class StateViews {
    * (`mayEnd`) receive them.
    */
   readonly states: Readonly<Record<string, unknown>>
-  /** The node being observed, and whether the property has read any other node. */
   observedNode = -1
   hasReadOthers = false
-  private readonly views: readonly TrackingView[]
+  private readonly views: readonly ModelNodeView[]
   private readonly configurations: Configurations
 
   constructor(configurations: Configurations) {
     const { local } = configurations
     this.configurations = configurations
-    this.views = local.ids.map((id, node) => new TrackingView(this, node, id, local.getSpec(node)))
+    this.views = local.ids.map((id, node) => new ModelNodeView(node, id, local.getSpec(node), this))
     for (const node of local.ids.keys()) this.loadNode(local.getInitialState(node))
     this.nodes = this.views
     const states = {}
@@ -52,57 +48,5 @@ export class StateViews {
     // `local.locals` is the table of interned per-node states.
     const { node, up, state, now } = this.configurations.local.locals.values[stateId]!
     this.views[node]!.update(up, state, now)
-  }
-}
-
-/** A node view that records reads of nodes other than the observed one. */
-class TrackingView {
-  static {
-    Object.setPrototypeOf(TrackingView.prototype, nodeViewGuard)
-  }
-
-  readonly id: string
-  readonly index: number
-  readonly kind: string
-  readonly options: unknown
-  /** The model checker has no membership changes or permanent faults. */
-  readonly isThere = true
-  readonly isHealthy = true
-  private readonly owner: StateViews
-  private isUp = false
-  private currentState: unknown = null
-  private time: Micros | undefined = undefined
-
-  constructor(owner: StateViews, index: number, id: string, { kind, options }: NodeSpec) {
-    this.owner = owner
-    this.index = index
-    this.id = id
-    this.kind = kind
-    this.options = options
-  }
-
-  get up(): boolean {
-    if (this.index !== this.owner.observedNode) this.owner.hasReadOthers = true
-    return this.isUp
-  }
-
-  get state(): unknown {
-    if (this.index !== this.owner.observedNode) this.owner.hasReadOthers = true
-    return this.currentState
-  }
-
-  get now(): Micros {
-    if (this.index !== this.owner.observedNode) this.owner.hasReadOthers = true
-    return requireTime(this.time)
-  }
-
-  get steadyNow(): Micros {
-    return this.now
-  }
-
-  update(up: boolean, state: unknown, time: Micros | undefined): void {
-    this.time = time
-    this.isUp = up
-    this.currentState = state
   }
 }

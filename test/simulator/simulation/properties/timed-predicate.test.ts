@@ -212,3 +212,91 @@ describe('verify', () => {
     )
   })
 })
+
+describe.each([
+  ['always', (check) => always('copied', holder, (_, nodes) => nodes.every(check))],
+  [
+    'each',
+    (check) =>
+      always(
+        'copied',
+        holder,
+        each((_, node) => check(node)),
+      ),
+  ],
+  [
+    'alwaysStep',
+    (check) =>
+      alwaysStep(
+        'copied',
+        holder,
+        ({ expiresAt }) => expiresAt,
+        (_a, _b, node) => check(node),
+      ),
+  ],
+  [
+    'alwaysWithMemory',
+    (check) =>
+      alwaysWithMemory(
+        'copied',
+        holder,
+        () => ({}),
+        (_a, _b, node) => check(node),
+      ),
+  ],
+])('a copy of a node in %s', (_, createProperty) => {
+  describe.each([
+    ['a node', holder],
+    ['a nested protocol', host],
+  ])('of %s', (_kind, kind) => {
+    const clock = { tick: ms(50), until: ms(300) }
+    const createPair = (check, bounds) =>
+      [(node) => check({ ...node }), check].map((each) =>
+        createScenario(createProperty(each), { nodes: { n1: kind() }, verify: bounds }),
+      )
+    const isEarly = ({ now, steadyNow }) => !(now >= ms(200) && steadyNow > 0)
+    const ignoresClocks = ({ id, up, isThere, state }) =>
+      id === 'n1' && up !== undefined && isThere && state.expiresAt !== 1
+
+    it.each([
+      [isEarly, 'violated'],
+      [ignoresClocks, 'passed'],
+    ])('gives the results of the node itself: %o', (check, verdict) => {
+      const [copied, direct] = createPair(check, { clock }).map((world) => {
+        const { hash, verdict } = simulate(world, { seed: 1 })
+        const { states, violations } = verify(world)
+        return { hash, verdict, states, violations: violations.length }
+      })
+      expect(copied).toEqual({ ...direct, verdict })
+    })
+
+    it('needs the bound clock only if it uses a clock', () => {
+      const timeless = defineNode('holder', {
+        initial: () => ({ expiresAt: null }),
+        boot(state) {
+          state.expiresAt = 0
+        },
+      })
+      const outer = defineNode('host', {
+        initial: () => ({}),
+        parts: [parts('leases', timeless, { initial: ['a'] })],
+      })
+      const nodes = { n1: kind === host ? outer() : timeless() }
+      const check = (predicate) =>
+        verify(createScenario(createProperty(predicate), { nodes, verify: {} }))
+      expect(check((node) => ignoresClocks({ ...node }))).toMatchObject({
+        verdict: 'verified',
+        states: check(ignoresClocks).states,
+      })
+      expect(() => check(({ id: _id, ...rest }) => isEarly(rest))).toThrow('bound clock')
+      expect(() => check((node) => ignoresClocks({ ...node }) && node.now !== 1)).toThrow(
+        'bound clock',
+      )
+    })
+  })
+})
+
+it('a report lists what a predicate read from a copy of a node', () => {
+  const world = createScenario(always('fresh', holder, (_, [node]) => !isExpired({ ...node })))
+  expect(explain(world, planOf(world, 1), 'fresh').statesRead).toMatch(/expiresAt.*now: /s)
+})
