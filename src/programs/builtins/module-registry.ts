@@ -22,6 +22,7 @@ import { runtime } from '../realm/lowered-operations.ts'
 import { share } from '../realm/patches.ts'
 import { installStreamAdapters } from '../web/stream-adapters.ts'
 import { EventEmitter } from './events.ts'
+import { allowNewOnFactories } from './factories.ts'
 import { createGlobal } from './globals.ts'
 import { refuseMember, refuseMissingMethods, SKIP_ADVICE } from './missing-members.ts'
 import { BUILTIN_SPECS, type Exports } from './module-specs.ts'
@@ -57,6 +58,7 @@ function createTemplate(name: string): Exports {
   const { overrides, pure, advice = SKIP_ADVICE } = BUILTIN_SPECS[name] ?? {}
   const realModule = loadRealModule(name)
   const exports: Exports = { ...overrides?.(realModule) }
+  allowNewOnFactories(exports, realModule)
   for (const key of Object.getOwnPropertyNames(realModule)) {
     if (key in exports || PER_PROCESS_MEMBERS.test(key)) continue
     const { enumerable, get } = Object.getOwnPropertyDescriptor(realModule, key)!
