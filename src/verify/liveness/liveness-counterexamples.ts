@@ -1,6 +1,7 @@
 import { warnOfAssumption } from '../../simulator/checkers/assumption-warnings.ts'
 import { listOriginals } from '../../simulator/checkers/parts/part-properties.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
+import type { VerifyBounds } from '../../simulator/simulation/scenario/verify-bounds.ts'
 import { type Counterexample, planViolates } from '../counterexample.ts'
 import { type LassoPath, reconstructLasso } from '../path.ts'
 import { createPlanForPath, type PathSetup } from '../path-plan.ts'
@@ -83,24 +84,46 @@ export function findLivenessViolations(
   return { counterexamples, unsettled, assumed }
 }
 
-/** Names the timers that are set throughout a cycle, but never fire. */
-function listPostponedTimers(graph: StepGraph, cycle: readonly number[]): string[] {
+interface PostponedTimer {
+  readonly name: string
+  readonly node: string
+}
+
+/** Lists the timers that are set throughout a cycle, but never fire. */
+function listPostponedTimers(graph: StepGraph, cycle: readonly number[]): PostponedTimer[] {
   const { ids, timers } = graph.system.local
   const timeouts = new Set(cycle.flatMap((step) => graph.listTimersSet(step)))
   for (const step of cycle) timeouts.delete(graph.actions.items[step]!)
   const isAlwaysSet = (timeout: number) =>
     cycle.every((step) => graph.isEnabled(graph.targets.items[step]!, timeout))
-  const names = [...timeouts].filter(isAlwaysSet).map((timeout) => {
+  return [...timeouts].filter(isAlwaysSet).map((timeout) => {
     const { node, detail } = graph.actionsById[timeout]!
-    return `the timer '${timers.getName(detail)}' of ${ids[node]}`
+    return { name: timers.getName(detail), node: ids[node]! }
   })
-  return [...new Set(names)]
+}
+
+/** The search ignores delays, so it also postpones a timer that would always fire in time. */
+function adviseOnPostponement(
+  postponed: readonly PostponedTimer[],
+  { synchronous }: VerifyBounds,
+  cycle: LassoPath['steps'],
+): string {
+  const names = [...new Set(postponed.map(({ name }) => `'${name}'`))].join(', ')
+  const mayOrderTimers = !synchronous && cycle.some(({ type }) => type === 'timeout')
+  const alternative = mayOrderTimers
+    ? ', or synchronous: true, under which shorter timers fire first'
+    : ''
+  return `If a timer always expires before it is set again, add the bound stronglyFair: [${names}]${alternative}`
 }
 
 function createLassoCounterexample(
   setup: PathSetup,
   property: string,
-  { summary, reason, postponed }: { summary: string; reason: string; postponed: readonly string[] },
+  {
+    summary,
+    reason,
+    postponed,
+  }: { summary: string; reason: string; postponed: readonly PostponedTimer[] },
   { steps, cycle }: LassoPath,
 ): Counterexample {
   const cycleSteps = cycle === null ? [] : steps.slice(cycle)
@@ -115,10 +138,13 @@ function createLassoCounterexample(
       ? 'the last step can be repeated'
       : `the last ${cycleSteps.length} steps can be repeated`
   const ending = cycle === null ? 'no further step is required' : `${repetition} for ever`
-  const cause = postponed.length > 0 ? `, postponing ${postponed.join(' and ')} each time` : ''
+  const timers = new Set(postponed.map(({ name, node }) => `the timer '${name}' of ${node}`))
+  const cause = timers.size > 0 ? `, postponing ${[...timers].join(' and ')} each time` : ''
+  const advice =
+    cause && `. ${adviseOnPostponement(postponed, setup.scenario.verify ?? {}, cycleSteps)}`
   return {
     property,
-    message: `${summary}, as ${ending}${cause}${reason && `: ${reason}`}`,
+    message: `${summary}, as ${ending}${cause}${reason && `: ${reason}`}${advice}`,
     depth,
     steps,
     cycle,

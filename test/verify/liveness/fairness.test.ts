@@ -234,3 +234,40 @@ describe('heartbeats in a set of messages', () => {
     })
   })
 })
+
+it('a periodic probe that postpones its deadline gets advice that verifies it', () => {
+  const monitor = defineNode('monitor', {
+    initial: () => ({ suspects: false }),
+    boot: (_state, ctx) => ctx.after(ms(50), 'probe'),
+    timeout: {
+      probe(_state, ctx) {
+        ctx.after(ms(10), 'deadline')
+        ctx.after(ms(50), 'probe')
+      },
+      deadline(state) {
+        state.suspects = true
+      },
+    },
+  })
+  const holds = [eventually('suspected', monitor, ([{ suspects }]) => suspects)]
+  const check = (bounds: VerifyBounds) =>
+    verify(
+      scenario({
+        title: 'A probe',
+        nodes: { n1: monitor() },
+        until: ms(300),
+        holds,
+        verify: bounds,
+      }),
+    )
+  expect(check({}).violations[0]?.message).toMatch(
+    /stronglyFair: \['deadline'\].*synchronous: true/,
+  )
+  expect(check({ stronglyFair: ['deadline'] }).verdict).toBe('verified')
+  expect(check({ synchronous: true }).verdict).toBe('verified')
+})
+
+it('synchronous is not advised if it is already set', () => {
+  const { violations } = verify(createFlush(store({ postpones: true }), { synchronous: true }))
+  expect(violations[0]?.message).toMatch(/stronglyFair: \['flush'\]$/)
+})
