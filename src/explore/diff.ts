@@ -2,6 +2,7 @@
 
 import { countBy, increment } from '../simulator/data/collections.ts'
 import { equal } from '../simulator/data/equal.ts'
+import { escapeControlCharacters } from '../simulator/data/format.ts'
 import { classify, isObject } from '../simulator/data/kind.ts'
 import { formatTime } from '../simulator/kernel/time.ts'
 import type { Plan } from '../simulator/simulation/scenario/plan.ts'
@@ -213,7 +214,7 @@ function valueAt(value: unknown, path: Path): unknown {
 
 function formatPath(path: Path): string {
   return path
-    .map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`))
+    .map((key) => (typeof key === 'number' ? `[${key}]` : `.${escapeControlCharacters(key)}`))
     .join('')
     .replace(/^\./, '')
 }

@@ -10,6 +10,7 @@ import { fsyncTimer, type TimerPin } from '../simulator/simulation/scenario/time
 import type { Pin } from '../simulator/simulation/transport/pinned-network.ts'
 import { describeLayout } from './audit/layouts.ts'
 import { pinDraws } from './path-draws.ts'
+import { parseTimerLabel } from './states/nodes/timer-labels.ts'
 import type { Step } from './step.ts'
 
 /** What a plan needs besides the steps of a path. */
@@ -176,8 +177,8 @@ function createPinScript() {
   /** Returns a pin for each time a timer was set. Those that never fire are due at `end`. */
   function listTimerPins(end: Micros): TimerPin[] {
     return timerSettings.map(({ node, label, nth, at, firesAt }) => {
-      const [timer, key] = label.split('\n') as [string, string?]
-      return { node, timer, ...(key !== undefined && { key }), nth, after: (firesAt ?? end) - at }
+      const [timer, key] = parseTimerLabel(label)
+      return { node, timer, ...(key !== '' && { key }), nth, after: (firesAt ?? end) - at }
     })
   }
 

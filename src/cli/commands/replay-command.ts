@@ -11,6 +11,7 @@ import {
   type ReplayTask,
   replayRun,
 } from '../../runner/workers/replay-worker.ts'
+import { escapeControlCharacters } from '../../simulator/data/format.ts'
 import { applyLevels, formatDiagnostic, isErrorLevel } from '../../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
@@ -216,7 +217,7 @@ function formatNodeStates(nodes: readonly NodeSnapshot[]): string {
       if (short.length + name.length < 100 || typeof state !== 'object' || state === null)
         return `${name}  ${short}`
       const fields = Object.entries(state).map(
-        ([field, value]) => `    ${field}: ${shortJson(value, 200)}`,
+        ([field, value]) => `    ${escapeControlCharacters(field)}: ${shortJson(value, 200)}`,
       )
       return [name, ...fields].join('\n')
     })

@@ -1,5 +1,7 @@
+import { escapeControlCharacters } from '../../simulator/data/format.ts'
 import { getDisconnectReason } from '../../simulator/node/connection.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
+import { parseTimerLabel } from '../../verify/states/nodes/timer-labels.ts'
 import type { Happening } from '../../verify/step.ts'
 
 /** Formats a model-checker transition, with its choices, as one line. */
@@ -18,8 +20,13 @@ function formatEvent({ type, node, from, message, timer, file, over }: Happening
   if (message !== undefined)
     return `${type} ${from} → ${node} ${shortJson(message)}${over === undefined ? '' : ` over ${over}`}`
   // A newline separates a timer's name from its key.
-  if (timer !== undefined) return `${type} ${node} ${timer.replace('\n', ' of ')}`
+  if (timer !== undefined) return `${type} ${node} ${formatTimer(timer)}`
   if (type === 'synced') return `fsync of ${file} ends at ${node}`
   if (type === 'writeBack') return `${node} writes ${file} back`
   return `${type} ${node}`
+}
+
+function formatTimer(label: string): string {
+  const [name, key] = parseTimerLabel(label)
+  return key === '' ? name : `${name} of ${escapeControlCharacters(key)}`
 }

@@ -1,5 +1,6 @@
 import { cloneGraph } from '../../simulator/data/clone.ts'
 import { appendTo, getOrCreate } from '../../simulator/data/collections.ts'
+import { escapeControlCharacters } from '../../simulator/data/format.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { AnyMessage, Delay } from '../../simulator/node/context.ts'
@@ -223,5 +224,5 @@ export function getMessage({ kind, detail }: TraceEvent): AnyMessage | undefined
 
 export function formatTimerLabel(timer: string, key: string): string {
   // The key of a nested protocol's timer starts with the id of its instance, which may be empty.
-  return `${timer} ${key.trimStart()}`.trimEnd()
+  return escapeControlCharacters(`${timer} ${key.trimStart()}`.trimEnd())
 }

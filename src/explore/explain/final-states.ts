@@ -1,4 +1,5 @@
 import { sortBy } from '../../simulator/data/collections.ts'
+import { escapeControlCharacters } from '../../simulator/data/format.ts'
 import type { NodeDefinition } from '../../simulator/node/definition.ts'
 import type { Wait } from '../../simulator/node/event-describer.ts'
 import { abbreviate } from '../../simulator/trace/abbreviate.ts'
@@ -126,7 +127,7 @@ function listFields(
   return Object.entries(state).flatMap(([name, value]) => {
     // `parts` holds the nested protocols, by kind and id.
     if (name !== 'parts' || kinds === undefined)
-      return `${prefix}${name}: ${abbreviate(value, length)}`
+      return `${escapeControlCharacters(prefix + name)}: ${abbreviate(value, length)}`
     return Object.entries(value ?? {}).flatMap(([kind, instances]) => {
       const nested = kinds.find((each) => each.name === kind)?.definition
       return Object.entries(instances ?? {}).flatMap(([id, instance]) =>

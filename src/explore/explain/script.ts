@@ -1,4 +1,5 @@
 import { fromKeys } from '../../simulator/data/collections.ts'
+import { escapeControlCharacters } from '../../simulator/data/format.ts'
 import { describeFault, describeTimedFault } from '../../simulator/faults/describe.ts'
 import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { sortByTime } from '../../simulator/faults/generator.ts'
@@ -122,7 +123,7 @@ export function describePin(
 
 /** Describes a pinned timer, such as `n1: timer election #2 fires after 3 ms`. */
 function describeTimerPin({ node, timer, key, nth, after }: TimerPin): string {
-  return `${node}: timer ${timer}${key ? ` of ${key}` : ''} #${nth} fires after ${formatTime(after)}`
+  return `${node}: timer ${timer}${key ? ` of ${escapeControlCharacters(key)}` : ''} #${nth} fires after ${formatTime(after)}`
 }
 
 function describeOperation(operation: unknown): string {

@@ -29,3 +29,13 @@ export function shorten(text: string, lengthMax: number): string {
 export function cutMiddle(text: string, length: number): string {
   return text.length <= length ? text : `${text.slice(0, length / 2)}…${text.slice(-length / 2)}`
 }
+
+/** Writes control characters as in a string literal, because a terminal would interpret them. */
+export function escapeControlCharacters(text: string): string {
+  return text.replace(/\p{Cc}/gu, (character) =>
+    // JSON escapes neither DEL nor the C1 controls.
+    character < '\x7f'
+      ? JSON.stringify(character).slice(1, -1)
+      : `\\u00${character.charCodeAt(0).toString(16)}`,
+  )
+}

@@ -1,5 +1,6 @@
 // Builds the error messages for invalid options. `where` is a phrase that names the option.
 
+import { escapeControlCharacters } from '../data/format.ts'
 import { builtInName } from '../data/kind.ts'
 import { UsageError } from '../kernel/errors.ts'
 import { didYouMean } from '../kernel/nearest.ts'
@@ -22,7 +23,9 @@ function format(value: unknown, depth: number): string {
   if (Array.isArray(value)) return `[${value.map((item) => format(item, depth + 1)).join(', ')}]`
   const type = builtInName(value)
   if (type !== 'Object') return `an instance of ${type}`
-  const fields = Object.entries(value).map(([key, item]) => `${key}: ${format(item, depth + 1)}`)
+  const fields = Object.entries(value).map(
+    ([key, item]) => `${escapeControlCharacters(key)}: ${format(item, depth + 1)}`,
+  )
   return fields.length === 0 ? '{}' : `{ ${fields.join(', ')} }`
 }
 

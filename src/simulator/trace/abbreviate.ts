@@ -1,4 +1,5 @@
 import { sortBy } from '../data/collections.ts'
+import { escapeControlCharacters } from '../data/format.ts'
 import { classify, isObject } from '../data/kind.ts'
 import { FormattedValue, shortJson } from './short-json.ts'
 
@@ -53,7 +54,9 @@ function format(value: unknown, length: number, depth: number): string {
     }
     case 'record':
     case 'instance': {
-      const fields = Object.entries(value).map(([key, child]): Member => [`${key}: `, child])
+      const fields = Object.entries(value).map(
+        ([key, child]): Member => [`${escapeControlCharacters(key)}: `, child],
+      )
       return fields.length > fieldsMax
         ? `{${formatList(fields.length, (index) => fields[index]!, length, depth)}}`
         : `{${formatFields(fields, length, depth)}}`

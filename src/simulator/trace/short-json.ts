@@ -1,4 +1,4 @@
-import { formatValue } from '../data/format.ts'
+import { escapeControlCharacters, formatValue } from '../data/format.ts'
 import { classify, isObject } from '../data/kind.ts'
 
 /** Stands for a value in some data, and is printed as the given text. */
@@ -15,9 +15,9 @@ export class FormattedValue {
  * `lengthMax` characters.
  */
 export function shortJson(value: unknown, lengthMax = 100): string {
-  const text = formatCompact(value)
+  const text = escapeControlCharacters(formatCompact(value))
   if (text.length <= lengthMax) return text
-  const shorter = formatCompact(value, 2)
+  const shorter = escapeControlCharacters(formatCompact(value, 2))
   return shorter.length <= lengthMax ? shorter : `${shorter.slice(0, lengthMax - 1)}…`
 }
 
@@ -27,12 +27,7 @@ function formatCompact(
   itemsMax = Infinity,
   ancestors: readonly object[] = [],
 ): string {
-  // Escape C1 control characters: JSON does not, and terminals would interpret them.
-  if (typeof value === 'string')
-    return JSON.stringify(value).replace(
-      /[\x7f-\x9f]/g,
-      (char) => `\\u00${char.charCodeAt(0).toString(16)}`,
-    )
+  if (typeof value === 'string') return JSON.stringify(value)
   if (!isObject(value)) return formatValue(value)
   if (value instanceof FormattedValue) return value.text
   if (ancestors.includes(value)) return '(cycle)'

@@ -1,5 +1,6 @@
 import type { Change, PathKey } from '../data/change.ts'
 import { equal } from '../data/equal.ts'
+import { escapeControlCharacters } from '../data/format.ts'
 import { classify, getField, isObject } from '../data/kind.ts'
 import type { ParentState } from '../node/parts/part-kind.ts'
 import { abbreviate } from './abbreviate.ts'
@@ -74,14 +75,14 @@ export function formatPath(path: readonly PathKey[]): string {
   return path
     .map((key, index) => {
       if (typeof key === 'string') return `${index === 0 ? '' : '.'}${formatFieldName(key)}`
-      return `[${getKeyName(key) || '""'}]`
+      return `[${escapeControlCharacters(getKeyName(key)) || '""'}]`
     })
     .join('')
 }
 
-/** Quotes a name that is empty, or would look like a path. */
+/** Quotes a name that is empty, has a control character, or would look like a path. */
 export function formatFieldName(name: string): string {
-  return /^$|[.["]/.test(name) ? JSON.stringify(name) : name
+  return /^$|[.["\p{Cc}]/u.test(name) ? shortJson(name, Infinity) : name
 }
 
 export function getKeyName(key: PathKey): string {

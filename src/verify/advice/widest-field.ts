@@ -2,6 +2,7 @@
 
 import { getOrCreate, groupBy, sortBy } from '../../simulator/data/collections.ts'
 import { stateFingerprint } from '../../simulator/data/fingerprint.ts'
+import { escapeControlCharacters } from '../../simulator/data/format.ts'
 import { classify, type Fields, isObject } from '../../simulator/data/kind.ts'
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { formatCount } from '../../simulator/kernel/number-format.ts'
@@ -74,7 +75,7 @@ function findWidestField(path: string, values: readonly unknown[], prefix: strin
       for (const [key, part] of Object.entries(value as Fields))
         getOrCreate(valuesByKey, key, () => []).push(part)
   return [...valuesByKey].flatMap(([key, parts]) => {
-    const subject = `${path}.${key}`
+    const subject = `${path}.${escapeControlCharacters(key)}`
     const count = countDistinct(parts)
     const inner = findWidestField(subject, parts, prefix).filter((each) => 2 * each.count > count)
     const message = `${prefix}${subject} has the most values (${formatCount(count)}); if it grows for ever, bound it with verify.within, or leave it out if it is only a statistic`

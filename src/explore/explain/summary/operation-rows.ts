@@ -2,6 +2,7 @@
 // answered in which role.
 
 import { getClientName, type Operation } from '../../../simulator/checkers/history.ts'
+import { escapeControlCharacters } from '../../../simulator/data/format.ts'
 import { type Fields, isObject } from '../../../simulator/data/kind.ts'
 import { abbreviate } from '../../../simulator/trace/abbreviate.ts'
 import type { Analysis } from '../analysis.ts'
@@ -137,7 +138,8 @@ function describeInput(input: unknown): string {
   if (typeof f !== 'string') return abbreviate(input, 200)
   const words = [
     f,
-    key !== undefined && (typeof key === 'string' ? key : abbreviate(key, 40)),
+    key !== undefined &&
+      (typeof key === 'string' ? escapeControlCharacters(key) : abbreviate(key, 40)),
     value !== undefined &&
       `${key !== undefined && /^(write|put|set)$/.test(f) ? '= ' : ''}${abbreviate(value, 200)}`,
     Object.keys(others).length > 0 && abbreviate(others, 200),

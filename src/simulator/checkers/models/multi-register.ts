@@ -1,5 +1,5 @@
 import { equal } from '../../data/equal.ts'
-import { formatValue } from '../../data/format.ts'
+import { escapeControlCharacters, formatValue } from '../../data/format.ts'
 import { getField } from '../../data/kind.ts'
 import * as is from '../../options/checks.ts'
 import { invalidValue } from '../../options/messages.ts'
@@ -85,8 +85,8 @@ export function multiRegister(
       (output ?? input.value)
         .map(([f, key, value]) =>
           f === 'w'
-            ? `${key} := ${formatValue(value)}`
-            : `${key} = ${output === undefined ? '?' : formatValue(output && value)}`,
+            ? `${escapeControlCharacters(String(key))} := ${formatValue(value)}`
+            : `${escapeControlCharacters(String(key))} = ${output === undefined ? '?' : formatValue(output && value)}`,
         )
         .join(', '),
   })

@@ -1,4 +1,5 @@
 import { appendTo, sortBy } from '../../data/collections.ts'
+import { escapeControlCharacters } from '../../data/format.ts'
 import * as is from '../../options/checks.ts'
 import type { History } from '../history.ts'
 import { formatIdentity, type Identity, toIdentity } from '../isolation/transaction.ts'
@@ -191,7 +192,7 @@ function checkValues(
           const expected = current
           report(
             () =>
-              `${describeOperation(history, operations, operationIndex)} found ${formatIdentity(value)} at ${key}, which held ${formatIdentity(expected)}${previousEvent === undefined ? ' from the beginning' : ` as of ${describeOperation(history, operations, previousEvent.operationIndex)}`}.`,
+              `${describeOperation(history, operations, operationIndex)} found ${formatIdentity(value)} at ${escapeControlCharacters(String(key))}, which held ${formatIdentity(expected)}${previousEvent === undefined ? ' from the beginning' : ` as of ${describeOperation(history, operations, previousEvent.operationIndex)}`}.`,
           )
           continue
         }

@@ -42,6 +42,7 @@ import {
   outcomesMax,
 } from './draws.ts'
 import type { ModelConnections, Outgoing } from './model-connections.ts'
+import { createTimerLabel } from './timer-labels.ts'
 
 /**
  * An output, or an invocation or a return of a client operation. Operations are numbered from 0 per
@@ -315,14 +316,14 @@ export class RecordingContext implements Context, SameKindCheck, Chooser {
     if (duration[0] > duration[1]) throwInvalidRange(...duration)
     if (typeof delay !== 'number') this.effects.draws.push(createDelayDraw(...duration))
     this.cancel(timeout, key)
-    const label = toLabel(timeout, key)
+    const label = createTimerLabel(timeout, key)
     this.effects.timers.set(label, duration)
     this.effects.settings.push(label)
   }
 
   cancel(timeout: string, key = ''): void {
     // As in a run, the keys 1 and '1' name one timer.
-    const label = toLabel(timeout, `${key}`)
+    const label = createTimerLabel(timeout, `${key}`)
     this.effects.timers.delete(label)
     this.effects.timers.delete(`${label}\nnumber`)
   }
@@ -419,9 +420,4 @@ export function createEffects(
     draws: [],
     hasReadCaller: false,
   }
-}
-
-/** A numeric key is marked, so that the timer's handler gets a number back. */
-function toLabel(timeout: string, key: string): string {
-  return key === '' ? timeout : `${timeout}\n${key}${typeof key === 'number' ? '\nnumber' : ''}`
 }

@@ -5,6 +5,7 @@ import { completeFsync, type Files, isDiskTimer, writeBack, writeBackTimer } fro
 import type { Envelope } from './local-state.ts'
 import { breakTimer } from './model-connections.ts'
 import type { RecordingContext } from './recording-context.ts'
+import { parseTimerLabel } from './timer-labels.ts'
 
 /** The input to a node in one step. */
 export type Stimulus = {
@@ -42,8 +43,8 @@ export function prepareInput(
   }
   if (stimulus.type !== 'timer') return { type: 'boot' }
   const { label } = stimulus
-  // A label is a timer's name, then a newline and its key (here a connection or file), if any.
-  const [name, key = '', keyType] = label.split('\n') as [string, string?, string?]
+  // The key of a built-in timer is a connection or a file.
+  const [name, key, keyType] = parseTimerLabel(label)
   if (name === breakTimer)
     return receive(
       getPeer(key, ctx.self),
