@@ -41,6 +41,7 @@ function readListeners(method: 'listeners' | 'rawListeners' | 'listenerCount'): 
 function failIfEndedByError(node: Incarnation): void {
   const latest = node.errorListeners?.latest
   if (!latest) return
+  node.describer?.addEffect('ends its process; the error is the last that its listener got')
   node.fail(latest.error)
   node.hasExited = true
   throw latest.error

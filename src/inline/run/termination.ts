@@ -19,6 +19,8 @@ export function deliverTermination(node: Incarnation): void {
   const listeners = (listenersByNode.get(node) ?? []).filter((own) => current.includes(own))
   node.describer?.setEventCause(`${node.name} gets SIGTERM`, null)
   node.hasReceivedTermination = true
+  // An exit is now due to the signal, and not to an error that the node has survived.
+  if (node.errorListeners !== null) node.errorListeners.latest = null
   if (listeners.length === 0) exit(node)
   for (const listener of listeners) listener.call(process, 'SIGTERM')
 }

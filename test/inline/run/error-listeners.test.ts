@@ -1,6 +1,6 @@
 import assert from 'node:assert'
 import net from 'node:net'
-import { crash, ms } from 'lightcone'
+import { crash, deploy, ms } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { runOnce } from '../run-once.ts'
 
@@ -68,6 +68,28 @@ describe.each(['unhandledRejection', 'uncaughtException'])("a node's listener of
       /^planted/,
     ),
   )
+
+  it.each([
+    ['a refusal', () => process.kill(process.pid, 0), 'cannot reproduce'],
+    ['a usage error', () => crash('worker', { planted: 1 }), 'planted'],
+  ])('does not hide %s', (_, misuse, text) =>
+    expect(
+      runNode((_record, sim) => [process.on(event, ignore), Promise.resolve(sim).then(misuse)]),
+    ).rejects.toThrow(text),
+  )
+
+  it('does not make an earlier error the cause of an exit in a deploy', () =>
+    runOnce(async (sim) => {
+      let exits = 0
+      sim.node('worker', () => {
+        process.on(event, ignore).on('SIGTERM', () => process.exit(++exits))
+        reject()
+      })
+      await sim.sleep(ms(1))
+      await sim.inject(deploy('worker'))
+      await sim.sleep(ms(100))
+      expect(exits).toBe(1)
+    }))
 
   it("does not get another node's error", async () => {
     let count = 0
