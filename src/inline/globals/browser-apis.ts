@@ -2,15 +2,28 @@
 // run, and a message arrives after the run. A test's own replacements of them are left alone.
 
 import workerThreads from 'node:worker_threads'
+import { emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { findCurrentNode, type Incarnation } from '../run/incarnation.ts'
-import { wrap, wrapFunctions } from './wrappers.ts'
+import { type VirtualFunction, wrap, wrapFunctions } from './wrappers.ts'
+
+const advice = 'Replace it with a fake (see docs/recipes/browser-tabs.md).'
 
 const createRefusal = (api: string) => (node: Incarnation) => {
-  throw node.refuse(`used ${api}`, 'Replace it with a fake (see docs/recipes/browser-tabs.md).')
+  throw node.refuse(`used ${api}`, advice)
 }
 
 const refuseLocks = createRefusal('navigator.locks')
 const refuseChannel = createRefusal('BroadcastChannel')
+
+/** The channel is from outside the run, and the test may not depend on its messages. */
+const postMessage: VirtualFunction = (_node, _args, callOriginal) => {
+  emitDiagnostic({
+    code: 'not-simulated',
+    subject: 'BroadcastChannel',
+    message: `a node posted to a real BroadcastChannel, whose messages arrive only after the run. ${advice}`,
+  })
+  return callOriginal()
+}
 
 export function refuseBrowserApis(): void {
   // Since Node.js 24.5.
@@ -21,7 +34,7 @@ export function refuseBrowserApis(): void {
       query: refuseLocks,
     })
   const { BroadcastChannel: original } = workerThreads
-  wrapFunctions(original.prototype, 'BroadcastChannel.', { postMessage: refuseChannel })
+  wrapFunctions(original.prototype, 'BroadcastChannel.', { postMessage })
   wrap(workerThreads, 'BroadcastChannel', {
     construct(target, args, newTarget) {
       const node = findCurrentNode()

@@ -171,10 +171,12 @@ export function generateKeyPairSync(type: string, options: KeyPairOptions = {}):
 }
 
 export function generateKeySync(
-  _type: string,
+  type: 'aes' | 'hmac',
   { length }: { readonly length: number },
 ): node.KeyObject {
-  return node.createSecretKey(entropy.draw(Math.floor(length / 8)))
+  // Node.js checks the arguments.
+  const { symmetricKeySize } = node.generateKeySync(type, { length })
+  return node.createSecretKey(entropy.draw(symmetricKeySize!))
 }
 
 /** The key argument of `crypto.sign`: a key in any form, with or without options. */

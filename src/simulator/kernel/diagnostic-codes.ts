@@ -26,7 +26,7 @@ export const diagnosticCodes = {
   'surviving-state':
     'The data of a fake outlived a run, so later runs did not start as the first did.',
   'not-simulated':
-    'A real program met a difference from production and went on, such as a file outside its working directory or an ignored module hook.',
+    'A real program or an inline node met a difference from production and went on, such as a file outside its working directory or an ignored module hook.',
   'unsimulated-database':
     'A connection to the usual port of MySQL or MongoDB found no server. These are not simulated.',
   departures:

@@ -1,6 +1,6 @@
 import workerThreads from 'node:worker_threads'
 import { expect, it, onTestFinished } from 'vitest'
-import { runOnce } from '../run-once.ts'
+import { listWarnings, runOnce } from '../run-once.ts'
 
 const locks = Object(Reflect.get(globalThis, 'navigator')).locks
 
@@ -15,9 +15,11 @@ it('BroadcastChannel is refused by name inside a run, and works outside', async 
   const received = new Promise((resolve) => {
     receiver.onmessage = resolve
   })
-  await expectRefusal('BroadcastChannel', () => sender.postMessage('inside'))
   sender.postMessage('outside')
   expect(await received).toHaveProperty('data', 'outside')
+  expect(await listWarnings(() => sender.postMessage(1))).toContain(
+    'not-simulated:BroadcastChannel',
+  )
 })
 
 it.runIf(locks)('navigator.locks is refused by name, and no real lock is taken', async () => {

@@ -88,6 +88,8 @@ const invalidUses: typeof probes = {
   'a short IV': () => encryptWith({ name: 'AES-CBC', iv: data }),
   'a use that the algorithm lacks': () => subtle.generateKey(hmac, true, ['encrypt']),
   'an invalid length of key': () => subtle.generateKey({ ...gcm, length: 64 }, true, ['encrypt']),
+  'an invalid length of AES key': async () =>
+    nodeCrypto.generateKey('aes', { length: 100 }, () => {}),
   'an invalid cost': async () => nodeCrypto.scrypt('a', 'b', 16, { N: 3 }, () => {}),
   'a missing callback': async () => Reflect.apply(nodeCrypto.scrypt, null, ['a', 'b', 16]),
 }
