@@ -25,6 +25,7 @@ const benchmarks: Record<string, { readonly prepare?: Command; readonly run: Com
   history: { prepare: install('bench/history'), run: ['bench/history/main.js'] },
   jobs: { prepare: install('test/servers', '--omit=dev'), run: ['bench/jobs.mjs'] },
   locks: { run: script('locks') },
+  races: { run: ['bench/races/main.mjs'] },
   replication: { run: script('replication') },
   saved: { run: script('saved') },
   search: { run: script('search') },

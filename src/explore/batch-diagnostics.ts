@@ -14,7 +14,13 @@ import { evaluateBatch, listIdleCallbacks } from './batch-verdict.ts'
 import { describeCoverageGaps } from './coverage-gaps.ts'
 import { describeDepartureCount } from './departures/departure-count.ts'
 import { describeIgnoredMessages } from './ignored-messages.ts'
-import { countRuns, type SearchKind, searchKinds, searchTraits } from './run-kinds.ts'
+import {
+  countRuns,
+  kindsBeforeSeeds,
+  type SearchKind,
+  searchKinds,
+  searchTraits,
+} from './run-kinds.ts'
 import { hasEffectiveFault } from './systematic/call-coverage.ts'
 import { describeUnusedInitialStates } from './unused-initial-states.ts'
 
@@ -75,9 +81,11 @@ export function listRunDiagnostics(
 export function listCheckDiagnostics(batch: Batch): readonly Diagnostic[] {
   const { diagnostics = [], logCandidates = [] } = batch
   // An undecided seed already keeps the scenario from passing, and explains the searches after it.
-  const beforeSeeds = ['systematic', 'dense'] as const
   if (batch.undecided > 0)
-    return [...diagnostics, ...beforeSeeds.flatMap((kind) => describeUndecidedRuns(batch, kind))]
+    return [
+      ...diagnostics,
+      ...kindsBeforeSeeds.flatMap((kind) => describeUndecidedRuns(batch, kind)),
+    ]
   return [
     ...diagnostics,
     ...searchKinds.flatMap((kind) => describeUndecidedRuns(batch, kind)),

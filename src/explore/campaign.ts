@@ -37,8 +37,9 @@ import { type DistinctFailure, DistinctFailures } from './distinct-failures.ts'
 import type { GuidedRunOptions } from './guided/guided-run.ts'
 import type { SearchEffort } from './guided/guided-run-budget.ts'
 import { GuidedSearch } from './guided/guided-search.ts'
+import { RaceSearch } from './races/race-search.ts'
 import { type RunKind, type SearchKind, searchStages, searchTraits } from './run-kinds.ts'
-import { type RunSequence, runToEnd } from './run-sequence.ts'
+import { createRunOptions, type RunSequence, runToEnd } from './run-sequence.ts'
 import {
   type CampaignRequest,
   type CampaignSchedule,
@@ -199,7 +200,7 @@ export class Campaign implements CampaignResult {
 
   /**
    * Fails each call in turn, if the scenario allows that, within the budget for `seedCount` seeds.
-   * With generated operations, dense runs follow.
+   * Dense and race runs may follow.
    * @param number Selects the seed that these runs share.
    */
   runSystematic(number: number, seedCount: number, limits?: SystematicLimits): void {
@@ -221,6 +222,13 @@ export class Campaign implements CampaignResult {
     })
     this.searchPosition = position ?? this.searchPosition
     this.add({ ...this.empty, callCoverage }, null, 'systematic')
+  }
+
+  /** Executes and counts the runs of one race search, until one fails. */
+  repeatRaceSearch(number: number): void {
+    const search = new RaceSearch(this.scenario, number)
+    while (search.upcomingPlans.length > 0 && this.tally.failed === 0)
+      search.runNext((plan) => this.runSearched(createRunOptions(plan), 'race'))
   }
 
   /** Executes and counts one run of a search whose seed labels generate its plans. */

@@ -36,15 +36,22 @@ export const searchTraits = {
   },
   dense: {
     formatSeed: formatDenseSeed,
-    parseNumber: createParser(/^dense (?:run )?(-?\d+)$/),
-    formatName: (number) => `dense run ${number}`,
+    parseNumber: createParser(/^dense (-?\d+)$/),
+    formatName: formatDenseSeed,
     storesPlan: true,
     counters: { runs: 'denseRuns', undecided: 'undecidedDense', events: 'eventsOfDenseRuns' },
   },
+  race: {
+    formatSeed: formatRaceSeed,
+    parseNumber: createParser(/^race (-?\d+)(?:\.\d+)?$/),
+    formatName: () => 'a race run',
+    storesPlan: true,
+    counters: { runs: 'raceRuns', undecided: 'undecidedRace', events: 'eventsOfRaceRuns' },
+  },
   jitter: {
     formatSeed: formatJitterSeed,
-    parseNumber: createParser(/^jitter (?:run )?(-?\d+)$/),
-    formatName: (number) => `jitter run ${number}`,
+    parseNumber: createParser(/^jitter (-?\d+)$/),
+    formatName: formatJitterSeed,
     storesPlan: true,
     counters: { runs: 'jitterRuns', undecided: 'undecidedJitter', events: 'eventsOfJitterRuns' },
   },
@@ -67,11 +74,16 @@ export const searchTraits = {
 export type SearchKind = keyof typeof searchTraits
 export type RunKind = 'seed' | SearchKind
 
-/** A search that is selected and scheduled by itself. Dense runs come with the systematic runs. */
-export type SearchStage = Exclude<SearchKind, 'dense'>
+/** The kinds of run in the systematic stage, which precedes the seeds. */
+export const kindsBeforeSeeds: readonly SearchKind[] = ['systematic', 'dense', 'race']
+
+/** A search that is selected and scheduled by itself. */
+export type SearchStage = Exclude<SearchKind, 'dense' | 'race'>
 
 export const searchKinds = Object.keys(searchTraits) as readonly SearchKind[]
-export const searchStages: readonly SearchStage[] = searchKinds.filter((kind) => kind !== 'dense')
+export const searchStages: readonly SearchStage[] = searchKinds.filter(
+  (kind) => kind !== 'dense' && kind !== 'race',
+)
 
 type Counters = (typeof searchTraits)[SearchKind]['counters']
 export type SearchCounter = Counters[keyof Counters]
@@ -82,6 +94,11 @@ export type SearchCounts = { readonly [Counter in SearchCounter]?: number }
 export const searchCounters: readonly SearchCounter[] = searchKinds.flatMap((kind) =>
   Object.values(searchTraits[kind].counters),
 )
+
+/** One search has several seeds: `race 1`, `race 1.1`, `race 1.2` and so on. */
+export function formatRaceSeed(number: number, seedIndex = 0): string {
+  return seedIndex === 0 ? `race ${number}` : `race ${number}.${seedIndex}`
+}
 
 function createParser(pattern: RegExp): SearchTraits['parseNumber'] {
   return (seed) => {

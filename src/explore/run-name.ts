@@ -3,8 +3,7 @@ import { type SearchKind, searchKinds, searchTraits } from './run-kinds.ts'
 
 export const { formatSeed: formatGuidedSeed, parseNumber: parseGuidedRunNumber } =
   searchTraits.guided
-export const { formatSeed: formatSystematicSeed, parseNumber: parseSystematicNumber } =
-  searchTraits.systematic
+export const formatSystematicSeed = searchTraits.systematic.formatSeed
 
 /** Parses the seed label or the displayed name of a search's run; `null` for an ordinary seed. */
 export function parseRunName(seed: string | number): { kind: SearchKind; number: number } | null {
@@ -22,6 +21,12 @@ export function parseRunName(seed: string | number): { kind: SearchKind; number:
 export function formatRunName(seed: string | number): string {
   const run = parseRunName(seed)
   return run === null ? `seed ${seed}` : searchTraits[run.kind].formatName(run.number)
+}
+
+/** Whether a seed label gives no plan by itself, so that its search must be repeated. */
+export function namesSearch(seed: string | number): boolean {
+  const kind = parseRunName(seed)?.kind
+  return kind === 'guided' || kind === 'systematic' || kind === 'race'
 }
 
 /** Formats a seed as `--seed` accepts it: `17`, or `guided run 3`. */

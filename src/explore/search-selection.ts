@@ -7,7 +7,8 @@ import { allowsRoughRuns, listReplacedFields } from '../simulator/simulation/sce
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { hasGuidedRuns } from './guided/guided-run-budget.ts'
 import type { SearchStage } from './run-kinds.ts'
-import { hasRealCode, supportsSystematicSearch } from './systematic/systematic-search.ts'
+import { hasRealCode } from './systematic/base-plan.ts'
+import { supportsSystematicSearch } from './systematic/systematic-search.ts'
 
 export interface SearchRequest {
   /** The searches that the front end has, without those that its user has turned off. */

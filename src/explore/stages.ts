@@ -1,10 +1,12 @@
 // The order, the budgets and the end of a campaign. Every front end executes what `listWork` yields.
 //
-// Systematic runs come first, then the seeds, and then jitter, guided and rough runs, whose budgets
-// follow from the runs before them. A campaign that ends at its first failure also gives guided and
-// rough runs turns between the blocks of seeds. A turn spends a part of their final budget, in the
-// same batches, so turns change the order of a pass and not its runs. Real code, whose runs are
-// expensive, gets guided runs wherever the front end can interrupt its seeds.
+// Systematic, dense and race runs come first, then the seeds, and then jitter, guided and rough runs,
+// whose budgets follow from the runs before them.
+//
+// A campaign that ends at its first failure also gives guided and rough runs turns between the blocks
+// of seeds. A turn spends a part of their final budget, in the same batches, so turns change the order
+// of a pass and not its runs. Real code, whose runs are expensive, gets guided runs wherever the front
+// end can interrupt its seeds.
 //
 // All decisions depend on counts of runs and events alone, and so not on threads or machines.
 
@@ -21,14 +23,20 @@ import {
 } from './guided/guided-run-budget.ts'
 import { countAffordableRoughRuns, countEarlyRoughRuns, getRoughShare } from './rough-run-budget.ts'
 import { runOverheads } from './run-costs.ts'
-import { countRuns, type SearchKind, type SearchStage, searchTraits } from './run-kinds.ts'
+import {
+  countRuns,
+  kindsBeforeSeeds,
+  type SearchKind,
+  type SearchStage,
+  searchTraits,
+} from './run-kinds.ts'
 import {
   describeOmittedSearches,
   type SearchRequest,
   type SearchSelection,
   selectSearches,
 } from './search-selection.ts'
-import { hasRealCode } from './systematic/systematic-search.ts'
+import { hasRealCode } from './systematic/base-plan.ts'
 
 /** The budgets of the searches, by the effort of a campaign. */
 const efforts = {
@@ -208,6 +216,6 @@ export function estimateProgress(schedule: CampaignSchedule, tally: Tally): numb
   if (searches.includes('rough')) planned += getRoughShare(seeds, effort.rough) * planned
   if (searches.includes('jitter')) planned += countJitterRuns(scenario, projected) * costPerSeed
   const spent = estimateCost(tally) + sumBy(['jitter', 'rough'] as const, getSpent)
-  const beforeSeeds = sumBy(['systematic', 'dense'] as const, getSpent)
+  const beforeSeeds = sumBy(kindsBeforeSeeds, getSpent)
   return Math.min(1, (beforeSeeds + spent) / (beforeSeeds + planned))
 }

@@ -8,7 +8,7 @@ import type { Batch } from '../explore/batch.ts'
 import { evaluateBatch } from '../explore/batch-verdict.ts'
 import { Campaign, type RunExecutor } from '../explore/campaign.ts'
 import { hasAimableFaults } from '../explore/guided/allowed-faults.ts'
-import { type RunKind, searchStages } from '../explore/run-kinds.ts'
+import { kindsBeforeSeeds, type SearchKind, searchStages } from '../explore/run-kinds.ts'
 import { formatRunName } from '../explore/run-name.ts'
 import type { RunSequence } from '../explore/run-sequence.ts'
 import { findSearchedFailure } from '../explore/searched-failure.ts'
@@ -240,13 +240,13 @@ export class InlineCampaign {
   }
 
   /** As with guided runs, one that cannot be decided does not count, and does not fail the test. */
-  private runSearched(runOptions: RunOptions, kind: RunKind): Run {
+  private runSearched(runOptions: RunOptions, kind: SearchKind): Run {
     const executed = this.executeObserved(runOptions, false)
     // Without its only fault, a systematic run is the first one again.
     const isSingleFault = kind === 'systematic' && executed.plan.faults.length === 1
     const run = isSingleFault ? executed : this.unmask(executed)
     if (run.verdict === 'undecided') return run
-    const precedesSeeds = kind === 'systematic' || kind === 'dense'
+    const precedesSeeds = kindsBeforeSeeds.includes(kind)
     this.check(run, precedesSeeds ? describeSystematicFailure(run.plan) : describeSeed(run))
     if (kind === 'systematic' && run.verdict === 'violated' && !this.isExpected(run))
       this.deferred.getFailingTrials(run).push(summarizeTrial(run))
@@ -413,7 +413,7 @@ export class InlineCampaign {
     }
   }
 
-  /** The `seed` of an error is the label of the guided or systematic runs, if they found it. */
+  /** The `seed` of an error is the label of the guided, systematic or race runs, if they found it. */
   private findGuidedPlan(): Plan | undefined {
     const { scenario, inline, options } = this
     inline.exposesValues = true

@@ -29,7 +29,7 @@ export class RunLog {
   /** Adds the run in progress, and returns its label. */
   add(): string {
     const seed = activeSimulation?.plan.seed ?? ''
-    if (/^(?:[a-z ]+ )?-?\d+$/.test(seed)) this.labels.add(seed)
+    if (/^(?:[a-z ]+ )?-?[\d.]+$/.test(seed)) this.labels.add(seed)
     return seed
   }
 
@@ -53,7 +53,7 @@ interface ProbeOptions {
 }
 
 export const probeFaults = [
-  serviceFaults({ kinds: ['drop', 'early-timers'] }),
+  serviceFaults({ kinds: ['drop', 'delay', 'early-timers'] }),
   crashes({ every: ms(30), downFor: [ms(1), ms(2)] }),
 ]
 

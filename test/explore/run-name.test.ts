@@ -8,8 +8,9 @@ import lock from '../testing/lock-server.ts'
 it.each([
   [17, 'seed 17'],
   ['game 3', 'guided run 3'],
-  ['jitter 3', 'jitter run 3'],
-  ['dense 3', 'dense run 3'],
+  ['jitter 3', 'jitter 3'],
+  ['dense 3', 'dense 3'],
+  ['race 3.2', 'a race run'],
   ['rough run 3', 'rough run 3'],
   ['systematic 3', 'a systematic run'],
   ['game over', 'seed game over'],

@@ -37,13 +37,13 @@ describe.each([
     const { scenario, log } = createKnownFlaw()
     const diagnostics = { ...scenario.diagnostics, 'not-searched:violates': 'error' }
     expect(() => test({ ...scenario, diagnostics })).toThrow('guided and rough runs were left out')
-    expect(log.order).toEqual(['systematic', 'seed'])
+    expect(log.order).toEqual(['systematic', 'race', 'seed'])
   })
 
   it.each(['flaw', 'crash'])('has all searches for one property, despite a known %s', (flaw) => {
     const { scenario, log } = createKnownFlaw(undefined, flaw)
     test(scenario, 'correct')
-    expect(log.order).toEqual(['systematic', 'seed', 'guided', 'rough'])
+    expect(log.order).toEqual(['systematic', 'race', 'seed', 'guided', 'rough'])
   })
 })
 
@@ -66,7 +66,10 @@ describe('lightcone run', () => {
   it('fails at a seed with both violations, and then calls none ignored', async () => {
     const { scenario, flawless } = createProbe({ behave: () => ['flaw', 'bug'] })
     const { batch } = await runInTasks({ ...scenario, violates: [flawless] }, seeds)
-    expect(batch).toMatchObject({ failed: seeds, ignoredViolations: { correct: 1 } })
+    expect(batch).toMatchObject({
+      failed: seeds,
+      ignoredViolations: { correct: 1 + batch.raceRuns! },
+    })
     expect(listCheckDiagnostics(batch)).toEqual([])
   })
 
@@ -87,7 +90,7 @@ describe('lightcone run', () => {
   it('has only the searches of serviceFaults() if all properties are under violates', async () => {
     const { scenario, log } = createKnownFlaw()
     expect(await listNotes({ ...scenario, holds: [] }, seeds)).toEqual([])
-    expect(log.order).toEqual(['systematic', 'seed'])
+    expect(log.order).toEqual(['systematic', 'race', 'seed'])
   })
 })
 

@@ -25,8 +25,8 @@ describe.each([
     expect(batch).toEqual((await run(without.scenario, false)).batch)
     expect(withTurns.log.labels).toEqual(without.log.labels)
     const round = ['seed', 'guided', 'rough']
-    expect(without.log.order).toEqual(['systematic', ...round])
-    expect(withTurns.log.order).toEqual(['systematic', ...round, ...round, ...round])
+    expect(without.log.order).toEqual(['systematic', 'race', ...round])
+    expect(withTurns.log.order).toEqual(['systematic', 'race', ...round, ...round, ...round])
   })
 
   it.each(['game 4', 'rough run 2'])('a failure of %s waits for only 32 seeds', async (label) => {
@@ -38,13 +38,13 @@ describe.each([
   it('a failure of the first 32 seeds waits for no guided or rough run', async () => {
     const { scenario, log } = failAt('31')
     expect((await run(scenario, true)).batch).toMatchObject({ seeds: 32, failed: 1 })
-    expect(log.order).toEqual(['systematic', 'seed'])
+    expect(log.order).toEqual(['systematic', 'race', 'seed'])
   })
 
   it('real code gets guided runs between its seeds even if all seeds are to run', async () => {
     const { scenario, log } = createProbe({ isReal: true })
     await run(scenario, false)
-    expect(log.order.join()).toMatch(/^systematic,(seed,guided,)+seed,jitter,guided,rough$/)
+    expect(log.order.join()).toMatch(/^systematic,race,(seed,guided,)+seed,jitter,guided,rough$/)
   })
 })
 

@@ -1,4 +1,4 @@
-// Relations 1, 2, 4 and 5 for inline tests with HTTP calls and fakes.
+// Relations 1, 2, 4, 5 and 6 for inline tests with HTTP calls and fakes.
 
 import fc from 'fast-check'
 import type { Plan } from 'lightcone'
@@ -28,9 +28,9 @@ const serviceCases: fc.Arbitrary<ServiceCase> = fc.record({
 
 /** @throws Any error but the failure of the test's own check. */
 async function runTest(input: ServiceCase, version: Version, overrides: SimulatedOptions) {
-  const { options, body } = buildInlineTest(input, version)
+  const { options, body, observed } = buildInlineTest(input, version)
   try {
-    return { result: await simulated({ ...options, corpus: false, ...overrides }, body) }
+    return { observed, result: await simulated({ ...options, corpus: false, ...overrides }, body) }
   } catch (error) {
     const { message } = error as Error
     if (!message.includes(failureMessage) || message.includes('Internal error')) throw error
@@ -63,9 +63,18 @@ async function* checkRelations(input: ServiceCase): AsyncGenerator<Alarm> {
   }
   if (!(await fails('bug', { replay: saved.path })))
     yield { name: 'a saved failure passes the bug', detail }
-  const { report } = await runTest(input, 'fix', { seeds, corpus, save: false })
+  const {
+    report,
+    result: pass,
+    observed,
+  } = await runTest(input, 'fix', { seeds, corpus, save: false })
   if (report !== undefined)
     yield { name: 'the fix fails, in its saved failure or a new run', detail: report }
+  if (observed?.hasSystematicUndo) {
+    const { calls, skipped, omittedCalls = [] } = pass.callCoverage!
+    if (![...calls, ...skipped.calls, ...omittedCalls].some((call) => call.endsWith('undo')))
+      yield { name: 'a revealed call is neither failed nor counted', detail: pass.callCoverage }
+  }
 }
 
 async function checkService(input: ServiceCase): Promise<Alarm[]> {
@@ -103,6 +112,7 @@ test.for<[string, ServiceCase]>([
 
 test.for<ServiceCase>([
   { service: 'payments', depth: 2, features: ['fakeStore', 'networkCard', 'handling'] },
+  { service: 'payments', depth: 1, features: ['fakeStore', 'undo'] },
   { service: 'orders', depth: 2, features: ['fakeStore', 'gateway'] },
 ])('$service on a fake raises no alarm', { tags: 'slow' }, async (input) => {
   expect(await checkService(input)).toEqual([])

@@ -5,7 +5,7 @@ import { formatTestCommand } from '../../corpus/inline-failure.ts'
 import { isFile } from '../../corpus/project.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { isToken, parseToken } from '../../explore/replay/token.ts'
-import { parseGuidedRunNumber, parseSystematicNumber } from '../../explore/run-name.ts'
+import { namesSearch } from '../../explore/run-name.ts'
 import { findScenarioFiles } from '../../runner/loader/scenario-files.ts'
 import {
   type LoadedScenario,
@@ -106,7 +106,7 @@ export async function recordGuidedRun(
   seed: string,
   stall: number,
 ): Promise<FailureRecord | null> {
-  if ((parseGuidedRunNumber(seed) ?? parseSystematicNumber(seed)) === null) return null
+  if (!namesSearch(seed)) return null
   const progressLine = new ProgressLine()
   progressLine.showIfSlow(() => `repeating the search of '${seed}': ${file.name}`)
   const failure = await runInWorker<SearchedFailureTask, never, FailureRecord | null>(
@@ -116,7 +116,7 @@ export async function recordGuidedRun(
   ).finally(() => progressLine.clear())
   if (failure === null)
     throw new UsageError(
-      `Expected a guided or systematic run that fails, but '${seed}' of ${file.name} violates nothing.`,
+      `Expected a guided, systematic or race run that fails, but '${seed}' of ${file.name} violates nothing.`,
     )
   return failure
 }

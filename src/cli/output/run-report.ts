@@ -70,12 +70,14 @@ export function formatRunTotals(report: RunReport): string {
   const guidedRuns = sumBy(batches, ({ games }) => games)
   const roughRuns = sumBy(batches, ({ roughRuns = 0 }) => roughRuns)
   const systematicRuns = sumBy(batches, ({ callCoverage }) => callCoverage?.runs ?? 0)
+  const raceRuns = sumBy(batches, (batch) => batch.raceRuns ?? 0)
   const runs = [
     pluralize(
       sumBy(batches, ({ seeds }) => seeds),
       'seed',
     ),
     ...(systematicRuns > 0 ? [`${formatCount(systematicRuns)} systematic`] : []),
+    ...(raceRuns > 0 ? [pluralize(raceRuns, 'race run')] : []),
     ...(guidedRuns > 0 ? [`${formatCount(guidedRuns)} guided`] : []),
     ...(roughRuns > 0 ? [`${formatCount(roughRuns)} rough`] : []),
     ...(saved.length > 0 ? [pluralize(saved.length, 'saved failure')] : []),

@@ -4,6 +4,7 @@ import type { ServiceFaultKind } from '../../simulator/faults/service-faults.ts'
 import { formatCount, pluralize } from '../../simulator/kernel/number-format.ts'
 import { isDenseSeed } from '../../simulator/simulation/scenario/dense-runs.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import { parseRunName } from '../run-name.ts'
 
 /** What the systematic runs of a test covered. Only faults that took effect are counted. */
 export interface CallCoverage {
@@ -31,10 +32,16 @@ export interface CallCoverage {
   readonly omittedFaults?: number
   /** How many repetitions of calls, such as polls, no budget would fail. Absent if none. */
   readonly omittedRepeats?: number
+  /** The calls that only faults revealed, and that no budget would fail. Absent if none. */
+  readonly omittedCalls?: readonly string[]
   /** The kinds that apply to some call, but are off without the option `include`. Absent if none. */
   readonly unusedKinds?: readonly ServiceFaultKind[]
   /** The passing runs with long generated lists and many random faults. Absent if none. */
   readonly denseRuns?: number
+  /** The passing runs that reversed, delayed or dropped calls of earlier runs. Absent if none. */
+  readonly raceRuns?: number
+  /** Whether the budget ended the race runs before they had tried every change. Absent if not. */
+  readonly hasUntriedChanges?: true
 }
 
 export type FaultCounts = CallCoverage['skipped']
@@ -45,6 +52,8 @@ const optionalCounts = [
   'inconclusiveFaults',
   'omittedFaults',
   'omittedRepeats',
+  'denseRuns',
+  'raceRuns',
 ] as const
 
 type OptionalCounts = Pick<CallCoverage, (typeof optionalCounts)[number]>
@@ -75,11 +84,16 @@ export function addCallCoverage(a: CallCoverage, b: CallCoverage): CallCoverage 
   const survived = addFaultCounts(a, b)
   const skipped = addFaultCounts(a.skipped, b.skipped)
   const unusedKinds = unite(a.unusedKinds, b.unusedKinds)
+  const omittedCalls = unite(a.omittedCalls, b.omittedCalls).filter(
+    (call) => !survived.calls.includes(call) && !skipped.calls.includes(call),
+  )
   return {
     runs: a.runs + b.runs,
     ...survived,
     skipped: { ...skipped, calls: skipped.calls.filter((call) => !survived.calls.includes(call)) },
     ...omitZeros(fromKeys(optionalCounts, (key) => (a[key] ?? 0) + (b[key] ?? 0))),
+    ...(omittedCalls.length > 0 && { omittedCalls }),
+    ...((a.hasUntriedChanges || b.hasUntriedChanges) && { hasUntriedChanges: true }),
     ...(unusedKinds.length > 0 && { unusedKinds }),
   }
 }
@@ -101,13 +115,18 @@ const namedCallsMax = 3
 
 /** For example: `6 calls survived 29 single faults and 62 pairs.` */
 export function formatCallCoverage(coverage: CallCoverage): string {
-  const { calls, skipped, omittedRepeats, unusedKinds, denseRuns } = coverage
+  const { calls, skipped, omittedRepeats, omittedCalls, unusedKinds, denseRuns, raceRuns } =
+    coverage
   const sentences = [
     `${pluralize(calls.length, 'call')} survived ${formatFaultCounts(coverage)}.`,
     denseRuns && `${pluralize(denseRuns, 'dense run')} passed.`,
     formatRemainder(coverage),
     skipped.singleFaults + skipped.pairs > 0 && formatSkipped(skipped),
     omittedRepeats && `${pluralize(omittedRepeats, 'repeated call')} got no fault.`,
+    omittedCalls &&
+      `${pluralize(omittedCalls.length, 'call')} that only faults reveal got no systematic fault (${formatCalls(omittedCalls)}).`,
+    raceRuns &&
+      `${pluralize(raceRuns, 'race run')} passed, with ${coverage.hasUntriedChanges ? 'more changes' : 'no change'} left to try.`,
     unusedKinds && `Not included: ${unusedKinds.join(', ')}.`,
   ]
   return sentences.filter(Boolean).join(' ')
@@ -138,13 +157,15 @@ function formatRemainder(coverage: CallCoverage): string {
   return `Of ${pluralize(possibleFaults, 'possible single fault')}, ${clauses.join(clauses.length > 2 ? ', ' : ' and ')}.`
 }
 
+function formatCalls(calls: readonly string[]): string {
+  return (calls.length > namedCallsMax ? [...calls.slice(0, namedCallsMax), '…'] : calls).join(', ')
+}
+
 function formatSkipped(skipped: FaultCounts): string {
-  const names = skipped.calls.slice(0, namedCallsMax)
-  if (skipped.calls.length > namedCallsMax) names.push('…')
   const untested =
-    names.length === 0
+    skipped.calls.length === 0
       ? ''
-      : `; ${pluralize(skipped.calls.length, 'call')} got no fault (${names.join(', ')})`
+      : `; ${pluralize(skipped.calls.length, 'call')} got no fault (${formatCalls(skipped.calls)})`
   const counts =
     skipped.singleFaults > 0 ? formatFaultCounts(skipped) : pluralize(skipped.pairs, 'pair')
   return `The budget, which grows with the seeds, left out ${counts}${untested}.`
@@ -162,11 +183,13 @@ function isEndlessSilence(fault: Fault): boolean {
   return fault.action.how === 'silence' && fault.action.lasts === undefined
 }
 
-/** Says which systematic or dense run fails. */
+/** Says which systematic, dense or race run fails. */
 export function describeSystematicFailure({ seed, faults }: Plan): string {
   if (isDenseSeed(seed))
     return `A dense run, with a long list of operations and many faults, fails. Its seed is '${seed}'.`
   const count = faults.filter(({ fault }) => fault.type === 'call').length
+  if (parseRunName(seed)?.kind === 'race')
+    return `A race run ${count === 0 ? 'without faults at calls' : `with ${pluralize(count, 'fault')}`} fails.`
   const note = faults.some(({ fault }) => isEndlessSilence(fault)) ? ` ${endlessSilenceNote}` : ''
   return count === 0
     ? 'The first systematic run fails, before any fault is placed at a call.'

@@ -6,7 +6,7 @@ import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { getDealtPosition } from '../shard.ts'
-import { measureCost, type SystematicLimits } from './systematic-search.ts'
+import { isWithinLimits, measureCost, type SystematicLimits } from './systematic-search.ts'
 
 export class DenseSearch {
   private readonly scenario: Scenario
@@ -23,7 +23,7 @@ export class DenseSearch {
 
   /** Yields runs until they have cost `budget` events. */
   *run(budget: number, execute: (plan: Plan) => Run): Generator<Run> {
-    while (this.allowsRun(this.cost, budget)) {
+    while (isWithinLimits(this.cost, budget, this.limits)) {
       const run = execute(planOf(this.scenario, this.getSeed(this.runCount)))
       this.runCount++
       this.cost += measureCost(run)
@@ -37,13 +37,8 @@ export class DenseSearch {
    */
   *listUpcoming(budget: number, initialCost: number): Generator<string> {
     const meanCost = this.runCount === 0 ? initialCost : this.cost / this.runCount
-    for (let count = 0; this.allowsRun(this.cost + count * meanCost, budget); count++)
+    for (let count = 0; isWithinLimits(this.cost + count * meanCost, budget, this.limits); count++)
       yield this.getSeed(this.runCount + count)
-  }
-
-  private allowsRun(cost: number, budget: number): boolean {
-    const { ignoresBudget = false, isOutOfTime } = this.limits
-    return budget > 0 && (cost < budget || ignoresBudget) && !isOutOfTime?.()
   }
 
   private getSeed(index: number): string {

@@ -24,14 +24,22 @@ export function findRecovery(
   const onLink = calls.filter((call) => getLayer(call) === 0 && identifyLink(call) === link)
   const ofName = onLink.filter(({ name }) => name === fault.name)
   if (ofName.length === 0) return null
-  const listCallsAfter = (time: Micros) => {
-    const isLater = ({ request }: Call) => request.at > time
-    return (ofName.some(isLater) ? ofName : onLink).filter(isLater)
-  }
-  // A node may call in the instant of its restart.
-  const faultEnd = Math.max(at, at + getActionDuration(fault.action) - 1)
-  const firstSuccess = listCallsAfter(faultEnd).find(hasSucceeded)
+  const selectCalls = (isLater: (call: Call) => boolean) =>
+    (ofName.some(isLater) ? ofName : onLink).filter(isLater)
+  const faultEnd = at + getActionDuration(fault.action)
+  const firstSuccess = selectCalls((call) => isAfterFault(call, faultEnd)).find(hasSucceeded)
   if (firstSuccess === undefined) return null
-  const { request, reply } = firstSuccess
-  return { firstSuccess, laterCalls: listCallsAfter((reply ?? request).at) }
+  const { reply } = firstSuccess
+  const laterCalls = selectCalls(({ request }) =>
+    reply ? request.sequence > reply.sequence : request.at > firstSuccess.request.at,
+  )
+  return { firstSuccess, laterCalls }
+}
+
+/**
+ * Whether a call follows a fault that begins or ends at this time. An undo in a `catch` is sent in
+ * the instant of the fault, and a node may call in the instant of its restart.
+ */
+export function isAfterFault({ request }: Call, time: Micros): boolean {
+  return request.at > time || (request.at === time && request.followsFault === true)
 }

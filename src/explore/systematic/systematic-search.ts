@@ -4,7 +4,6 @@
 // share one seed, so a run equals the one that it was derived from until its last fault. The order
 // of the trials does not depend on the budget, so the seed's label alone finds a failure again.
 
-import type { FaultGenerator } from '../../simulator/faults/generator.ts'
 import {
   type CallFaultKind,
   failsCalls,
@@ -14,15 +13,21 @@ import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { assert } from '../../simulator/kernel/errors.ts'
 import { ServiceModel } from '../../simulator/simulation/calls/service-model.ts'
 import { hasAcceptedViolation } from '../../simulator/simulation/faults/fault-log.ts'
-import { createPlanWithout, type Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { drawParameters, selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import type { Call } from '../../simulator/trace/calls/call.ts'
 import { runOverheads } from '../run-costs.ts'
 import { formatSystematicSeed } from '../run-name.ts'
 import type { RunForecast } from '../run-sequence.ts'
 import { countInShard, type Shard } from '../shard.ts'
+import {
+  addCallFaults,
+  createBasePlan,
+  listChaosOnRealCode,
+  selectSearchedVariant,
+  throttleLoops,
+} from './base-plan.ts'
 import { addFaultCounts, type CallCoverage, type FaultCounts, omitZeros } from './call-coverage.ts'
 import { describeFailedBaseline, describeUntestedCalls } from './call-diagnostics.ts'
 import { ChaosModel } from './chaos-model.ts'
@@ -39,14 +44,11 @@ const siteRunsMax = 30
 /** The whole budget of `chaos()`. */
 const chaosRunsPerSeed = 1.25
 
-/** A loop of `setImmediate` keeps its speed for at least this many iterations. */
-const fastIterationsMin = 2_000
-
 export interface SystematicLimits {
   /** Tries only this shard's single faults, and the pairs that begin with them. */
   readonly shard?: Shard | undefined
-  /** Ends the search early. It is called after each run with a fault. */
-  readonly isOutOfTime?: (() => boolean) | undefined
+  /** Whether a share of the stage's time, by default all, has passed. That ends a search early. */
+  readonly isOutOfTime?: ((share?: number) => boolean) | undefined
   /** Leaves `isOutOfTime` as the only limit. */
   readonly ignoresBudget?: boolean
   readonly resumeFrom?: SearchPosition | undefined
@@ -62,12 +64,15 @@ export interface SearchPosition {
   readonly postponed: number
   /** Absent before the campaign's first systematic run. */
   readonly state?: SearchState
+  /** The race runs that have passed in this campaign. */
+  readonly raceRuns?: number
 }
 
 interface SearchState {
   readonly queue: QueueState<Trial>
   readonly hasSingles: boolean
   readonly knownSites: readonly string[]
+  readonly revealedCalls: readonly string[]
   readonly triedSites: readonly string[]
   readonly tried: readonly string[]
   readonly survived: FaultCounts
@@ -83,7 +88,8 @@ export class SystematicSearch {
   listUpcoming: () => Iterable<Plan> = () => []
   runCount = 0
   private readonly base: Plan
-  private readonly scenario: Scenario
+  /** The variant that the runs' parameters select. */
+  readonly scenario: Scenario
   private readonly planner: TrialPlanner
   private readonly isFurther: boolean
   private baselineCalls: readonly Call[] = []
@@ -101,18 +107,16 @@ export class SystematicSearch {
    * @param isFurther Whether another generated workload has been searched before this one.
    */
   constructor(declared: Scenario, number: number, isFurther = false) {
-    const scenario = selectSearchedVariant(declared, number)
-    const generators = listChaosOnRealCode(scenario)
-    const plan = createPlanWithout(generators, declared, formatSystematicSeed(number))
-    const conditions = plan.conditions.filter((index) => !isServiceFaults(scenario.faults[index]))
-    this.base = { ...plan, conditions }
+    const seed = formatSystematicSeed(number)
+    const scenario = selectSearchedVariant(declared, seed)
+    this.base = createBasePlan(declared, seed)
     this.scenario = scenario
     this.isFurther = isFurther
     this.planner = new TrialPlanner(scenario, [
       ...scenario.faults
         .filter(isServiceFaults)
         .map(({ service }) => new ServiceModel(scenario, service)),
-      ...generators.map((generator) => new ChaosModel(scenario, generator)),
+      ...listChaosOnRealCode(scenario).map((generator) => new ChaosModel(scenario, generator)),
     ])
   }
 
@@ -151,14 +155,8 @@ export class SystematicSearch {
       baselineCost,
       seedCount,
     )
-    const createPlan = (trial: Trial): Plan => ({
-      ...base,
-      // Code may poll throughout a long fault. A long loop without faults is work, not a wait.
-      ...(hasRealCode(this.scenario) && {
-        throttleLoopsAfter: 2 * baseline.events + fastIterationsMin,
-      }),
-      faults: [...listFaults(trial).map((fault) => ({ at: 0, fault })), ...base.faults],
-    })
+    const throttled = throttleLoops(this.scenario, base, baseline)
+    const createPlan = (trial: Trial) => addCallFaults(throttled, listFaults(trial))
     this.listUpcoming = function* () {
       const estimate = budget.copy()
       for (const trial of takeTrials(planner.queue.copy(), estimate, ignoresBudget)) {
@@ -189,12 +187,13 @@ export class SystematicSearch {
 
   /** Returns `null` if a run has failed, or no trial is left. */
   save(): SearchState | null {
-    const { queue, knownSites } = this.planner
+    const { queue, knownSites, revealedCalls } = this.planner
     if (this.hasFailed || queue.listRemaining().length === 0) return null
     return {
       queue: queue.save(),
       hasSingles: queue.hasSingles,
       knownSites: [...knownSites],
+      revealedCalls: [...revealedCalls],
       triedSites: [...this.triedSites],
       tried: [...this.tried],
       survived: this.survived,
@@ -208,6 +207,7 @@ export class SystematicSearch {
     if (state === undefined) return
     this.triedSingles = planner.queue.restore(state.queue)
     planner.knownSites = new Set(state.knownSites)
+    planner.revealedCalls = new Set(state.revealedCalls)
     this.triedSites = new Set(state.triedSites)
     this.tried = new Set(state.tried)
     this.survived = state.survived
@@ -233,6 +233,9 @@ export class SystematicSearch {
     const { acceptedFaults } = this
     const inconclusiveFaults = this.triedSingles - this.survived.singleFaults - acceptedFaults
     const unusedKinds = this.listUnusedKinds()
+    const omittedCalls = [...this.planner.revealedCalls].filter(
+      (label) => !this.tried.has(label) && !skipped.calls.includes(label),
+    )
     return {
       runs: this.runCount,
       ...this.survived,
@@ -244,6 +247,7 @@ export class SystematicSearch {
         omittedFaults,
         omittedRepeats,
       }),
+      ...(omittedCalls.length > 0 && { omittedCalls }),
       ...(unusedKinds.length > 0 && { unusedKinds }),
     }
   }
@@ -300,8 +304,17 @@ function listFaults({ parent, fault }: Trial): Trial['fault'][] {
 
 /** Whether a scenario has systematic runs: with `serviceFaults()`, or `chaos()` on real code. */
 export function supportsSystematicSearch(declared: Scenario, number: number): boolean {
-  const scenario = selectSearchedVariant(declared, number)
+  const scenario = selectSearchedVariant(declared, formatSystematicSeed(number))
   return scenario.faults.some(isServiceFaults) || listChaosOnRealCode(scenario).length > 0
+}
+
+/** Whether dense or race runs that have cost this many events may go on. */
+export function isWithinLimits(
+  cost: number,
+  budget: number,
+  { ignoresBudget = false, isOutOfTime }: SystematicLimits,
+): boolean {
+  return budget > 0 && (cost < budget || ignoresBudget) && !isOutOfTime?.()
 }
 
 /** In events. */
@@ -322,25 +335,9 @@ function getDenseRunsPerSeed({ faults, drawOperations, nodes }: Scenario): numbe
   return hasFunction ? 0.25 : 0
 }
 
-/** Whether the system under test has an async node, a program or a database. */
-export function hasRealCode({ nodes }: Scenario): boolean {
-  return Object.values(nodes).some(({ definition }) => definition.isReal && !definition.client)
-}
-
-function selectSearchedVariant(declared: Scenario, number: number): Scenario {
-  const parameters = drawParameters(declared, formatSystematicSeed(number))
-  return parameters ? selectVariant(declared, { parameters }) : declared
-}
-
-/** Other generators keep their faults, since a test may rely on those to occur. */
-function listChaosOnRealCode(scenario: Scenario): FaultGenerator[] {
-  const generators = scenario.faults.filter((source) => 'generate' in source)
-  return hasRealCode(scenario) ? generators.filter(({ name }) => name === 'chaos') : []
-}
-
 /** Lists the calls that were made before the test ended the faults. */
-function listOpenCalls({ calls, callFaultsEndedAt = Infinity }: Run): Call[] {
-  return calls!.filter(({ request }) => request.at <= callFaultsEndedAt)
+function listOpenCalls({ calls }: Run): Call[] {
+  return calls!.filter(({ request }) => !request.followsEndOfFaults)
 }
 
 function summarizeTrials(trials: readonly Trial[]): FaultCounts {

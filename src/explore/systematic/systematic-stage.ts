@@ -1,15 +1,17 @@
 // The first stage of a campaign: the systematic runs of one workload and, if the operations are
-// generated, those of further workloads and then dense runs.
+// generated, those of further workloads and then dense runs. Race runs end it.
 
 import type { DiagnosticSet } from '../../simulator/kernel/diagnostics.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { Run, SimulationOptions } from '../../simulator/simulation/simulation.ts'
+import { computeRaceBudget, hasRaceRuns, RaceRuns } from '../races/race-runs.ts'
 import type { SearchKind } from '../run-kinds.ts'
-import type { RunSequence } from '../run-sequence.ts'
-import { addCallCoverage, type CallCoverage } from './call-coverage.ts'
+import { createRunOptions, type RunSequence } from '../run-sequence.ts'
+import { addCallCoverage, type CallCoverage, omitZeros } from './call-coverage.ts'
 import { DenseSearch } from './dense-search.ts'
 import {
+  measureCost,
   type SearchPosition,
   type SystematicLimits,
   SystematicSearch,
@@ -37,14 +39,64 @@ interface StageResult {
 /** Further generated workloads are searched until the systematic runs number this many per seed. */
 const workloadRunsPerSeed = 1.5
 
+/** With a time limit, the runs before the race runs get this share of the stage's time. */
+const timeShareBeforeRaces = 0.75
+
 /** @param number Selects the seed that the runs of the first workload share. */
 export function* runSystematicStage(
   scenario: Scenario,
   number: number,
   context: StageContext,
 ): RunSequence<StageResult> {
-  const { seedCount, limits } = context
+  const { seedCount, limits, execute } = context
+  const { postponed = 0, raceRuns: earlierRaceRuns = 0 } = limits.resumeFrom ?? {}
   const first = new SystematicSearch(scenario, number)
+  // A stage that is continued must not repeat its race runs.
+  const races = new RaceRuns(scenario, number + postponed + earlierRaceRuns, limits)
+  let earlierCost = 0
+  const getRaceBudget = () =>
+    computeRaceBudget(first.scenario, { seedCount, baselineCost: first.baselineCost, earlierCost })
+  const listRaceRuns = () => races.listUpcoming(getRaceBudget(), first.baselineCost)
+  const timeShare = hasRaceRuns(first.scenario) ? timeShareBeforeRaces : 1
+  const coverage = yield* searchWorkloads(scenario, number, first, {
+    ...context,
+    limits: {
+      ...limits,
+      isOutOfTime: () => limits.isOutOfTime?.(timeShare) ?? false,
+      onForecast: (listRuns) =>
+        limits.onForecast?.(function* () {
+          yield* listRuns()
+          yield* listRaceRuns()
+        }),
+    },
+    execute(options, kind) {
+      const run = execute(options, kind)
+      earlierCost += measureCost(run)
+      return run
+    },
+  })
+  limits.onForecast?.(listRaceRuns)
+  const runs = races.run(getRaceBudget(), (plan) => execute(createRunOptions(plan), 'race'))
+  const raceRuns = earlierRaceRuns + (yield* countPassing(runs, context))
+  const state = limits.resumeFrom && first.save()
+  return {
+    callCoverage: {
+      ...coverage,
+      ...omitZeros({ raceRuns }),
+      ...(raceRuns > 0 && races.hasUntriedChanges && { hasUntriedChanges: true }),
+    },
+    position: state ? { ...limits.resumeFrom!, state, raceRuns } : undefined,
+  }
+}
+
+/** Executes the systematic and the dense runs. */
+function* searchWorkloads(
+  scenario: Scenario,
+  number: number,
+  first: SystematicSearch,
+  context: StageContext,
+): RunSequence<CallCoverage> {
+  const { seedCount, limits, execute } = context
   const dense = new DenseSearch(scenario, number, limits)
   const listDenseRuns = () => dense.listUpcoming(first.denseBudget, first.baselineCost)
   // A bug may need both a fault and an input that the first generated workload lacks.
@@ -61,8 +113,6 @@ export function* runSystematicStage(
   }
   limits.onForecast?.(() => listRunsFrom(first, 0))
   let callCoverage = yield* searchWorkload(first, context)
-  const state = limits.resumeFrom && first.save()
-  const position = state ? { ...limits.resumeFrom!, state } : undefined
   const canContinue = () => context.countFailures() === 0 && !limits.isOutOfTime?.()
   const fromStart = { ...context, limits: { ...limits, resumeFrom: undefined } }
   for (let next = number + 1; callCoverage.runs < runsMax && canContinue(); next++) {
@@ -71,15 +121,15 @@ export function* runSystematicStage(
     callCoverage = addCallCoverage(callCoverage, yield* searchWorkload(further, fromStart))
   }
   limits.onForecast?.(listDenseRuns)
-  const denseRuns = yield* searchDense(dense, first.denseBudget, context)
-  return { callCoverage: denseRuns > 0 ? { ...callCoverage, denseRuns } : callCoverage, position }
+  const runs = dense.run(first.denseBudget, (plan) => execute({ plan }, 'dense'))
+  return { ...callCoverage, ...omitZeros({ denseRuns: yield* countPassing(runs, context) }) }
 }
 
 function* searchWorkload(
   search: SystematicSearch,
   { seedCount, limits, failuresMax, diagnostics, execute, countFailures }: StageContext,
 ): RunSequence<CallCoverage> {
-  const runPlan = (plan: Plan) => execute({ plan, recordCalls: true }, 'systematic')
+  const runPlan = (plan: Plan) => execute(createRunOptions(plan), 'systematic')
   for (const _run of search.run(seedCount, runPlan, limits)) {
     if (countFailures() >= failuresMax) break
     yield
@@ -88,16 +138,13 @@ function* searchWorkload(
   return search.coverage
 }
 
-/** Returns the number of passing runs. */
-function* searchDense(
-  search: DenseSearch,
-  budget: number,
-  { failuresMax, execute, countFailures }: StageContext,
+function* countPassing(
+  runs: Iterable<Run>,
+  { failuresMax, countFailures }: StageContext,
 ): RunSequence<number> {
   if (countFailures() >= failuresMax) return 0
   let passed = 0
-  const runPlan = (plan: Plan) => execute({ plan }, 'dense')
-  for (const run of search.run(budget, runPlan)) {
+  for (const run of runs) {
     if (run.verdict === 'passed') passed++
     if (countFailures() >= failuresMax) break
     yield

@@ -40,7 +40,7 @@ import {
   listPossibleFaults,
   type PossibleFault,
 } from './possible-faults.ts'
-import { findRecovery } from './recovery.ts'
+import { findRecovery, isAfterFault } from './recovery.ts'
 import { supplementaryPools, TrialQueue } from './trial-queue.ts'
 
 /** Why a call is failed, if it is not the workload's first of a site. `rank` multiplies the mode's. */
@@ -105,6 +105,8 @@ export class TrialPlanner {
   readonly workloadSites = new Map<string, string>()
   /** The sites that have trials, so that a call of theirs is not taken for recovery. */
   knownSites = new Set<string>()
+  /** The calls that faults have revealed in some run to which no further fault could be added. */
+  revealedCalls = new Set<string>()
   private readonly scenario: Scenario
   private readonly models: readonly CallFaultModel[]
   /** Different modes, or calls that are sent together, may give the same run. */
@@ -152,28 +154,38 @@ export class TrialPlanner {
   addPairs(parent: Trial, calls: readonly Call[], isThorough = true): void {
     const { stage, mode } = parent
     const isFirstOfSite = stage === 'workload' || stage === 'startUp'
-    if (isFirstOfSite) this.addPairsBySite(parent, calls, isThorough)
+    const later = calls.filter((call) => isAfterFault(call, parent.at))
+    if (isFirstOfSite) this.addPairsBySite(parent, later, isThorough)
+    else
+      for (const [site, [call]] of groupBySite(later))
+        if (!this.knownSites.has(site)) this.addRevealedCall(site, call!, parent)
     if (isThorough && (isFirstOfSite || stage === 'middle') && outageModes.includes(mode))
       this.addSecondOutage(parent, calls)
   }
 
-  private addPairsBySite(parent: Trial, calls: readonly Call[], pairsAllSites: boolean): void {
-    const { mode, at, fault } = parent
-    const later = calls.filter(({ request }) => request.at > at)
+  private addPairsBySite(parent: Trial, later: readonly Call[], pairsAllSites: boolean): void {
+    const { mode, fault } = parent
     if (fault.action.type === 'kill' && mode.target === 'from') {
       const first = later.find((call) => call.from === fault.from && getLayer(call) === 0)
       if (first !== undefined) this.addTrials('restart', first, [mode], parent)
     }
     const isLoss = mode.kind === 'drop' || mode.kind === 'close'
     for (const [site, [call]] of groupBySite(later)) {
-      if (!this.knownSites.has(site)) {
-        if (this.addTrials('recovery', call!, basicModes, parent)) this.knownSites.add(site)
-      } else if (site === parent.site && basicModes.includes(mode))
+      if (!this.knownSites.has(site)) this.addRevealedCall(site, call!, parent)
+      else if (site === parent.site && basicModes.includes(mode))
         this.addTrials('retry', call!, [mode], parent)
       else if (isLoss && call!.isHandshake) this.addTrials('reconnection', call!, [mode], parent)
       else if (mode.kind === 'drop' && pairsAllSites)
         this.addTrials('following', call!, firstModes, parent)
     }
+  }
+
+  private addRevealedCall(site: string, call: Call, parent: Trial): void {
+    const isSingleFault = parent.parent === null
+    if (isSingleFault && this.addTrials('recovery', call, basicModes, parent))
+      this.knownSites.add(site)
+    else if (failureModes.some((mode) => listPossibleFaults(this.models, call, mode).length > 0))
+      this.revealedCalls.add(formatCall(call))
   }
 
   /** A recovery may leave a wrong state, such as a stale position, that only the next one uses. */

@@ -2,7 +2,7 @@
 // no mark on its test: what it covers and observes is returned as data, and counts only when the
 // campaign adopts the run.
 
-import type { PlannedRun } from '../../explore/run-sequence.ts'
+import { createRunOptions, type PlannedRun } from '../../explore/run-sequence.ts'
 import { DiagnosticSet, emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { captureHandlerRuns, recordHandlerRuns } from '../../simulator/node/own-handlers.ts'
 import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
@@ -73,7 +73,9 @@ export class EarlyRuns {
     const plan = isSystematic ? planned : planOf(inline.scenario, planned)
     const emitted = new DiagnosticSet()
     const execute = () => {
-      const run = emitted.collect(() => this.simulate({ plan, recordCalls: isSystematic }))
+      const run = emitted.collect(() =>
+        this.simulate(isSystematic ? createRunOptions(plan) : { plan }),
+      )
       // Reading the message of a violation may repeat the run, so it is captured too.
       return { run, identity: getIdentity(run) }
     }

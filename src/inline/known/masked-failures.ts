@@ -2,7 +2,9 @@
 // is therefore repeated without the accepted faults.
 
 import { mayFollow } from '../../explore/systematic/trial-planner.ts'
+import { sumBy } from '../../simulator/data/collections.ts'
 import { equal } from '../../simulator/data/equal.ts'
+import { getActionSpan } from '../../simulator/faults/call-fault.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import { sortByTime } from '../../simulator/faults/generator.ts'
 import { isServiceFaults } from '../../simulator/faults/service-faults.ts'
@@ -54,6 +56,8 @@ function keepsOutagesApart(scenario: Scenario, { loggedFaults = [] }: Run): bool
     fault.type === 'call' ? { fault, at } : [],
   )
   return scenario.faults.filter(isServiceFaults).every(({ service }) => {
+    const total = sumBy(faults, ({ fault }) => getActionSpan(fault.action))
+    if (service.delaysManyCalls && total <= service.lastFor[1]) return true
     const { gap } = new ServiceModel(scenario, service)
     return faults.every((later, index) =>
       faults.slice(0, index).every((earlier) => mayFollow(earlier, later, gap)),

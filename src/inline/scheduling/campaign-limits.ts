@@ -55,7 +55,7 @@ export class CampaignLimits {
   }
 
   get systematic(): SystematicLimits {
-    const isOutOfTime = () => this.hasSpent(stageEnds.systematic)
+    const isOutOfTime = (share = 1) => this.hasSpent(share * stageEnds.systematic)
     return { shard: this.shard, ...(this.isTimed && { isOutOfTime, ignoresBudget: true }) }
   }
 

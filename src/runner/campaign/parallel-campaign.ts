@@ -22,8 +22,8 @@ import {
   type SearchWork,
   scheduleCampaign,
 } from '../../explore/stages.ts'
+import { hasRealCode } from '../../explore/systematic/base-plan.ts'
 import { isAboutUntestedCalls } from '../../explore/systematic/call-diagnostics.ts'
-import { hasRealCode } from '../../explore/systematic/systematic-search.ts'
 import { sumBy } from '../../simulator/data/collections.ts'
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { showsSharedObject } from '../../simulator/simulation/isolation/shared-objects.ts'

@@ -113,7 +113,7 @@ export function getSeedLabel(
   run: Pick<RunError, 'kind' | 'seed'> & { readonly plan?: Plan },
 ): number | string {
   if (run.kind === 'seed') return run.seed
-  // Only its plan tells a dense run from the systematic runs of its task.
+  // Only its plan tells a dense or race run from the systematic runs of its task.
   return run.plan?.seed ?? searchTraits[run.kind].formatSeed(run.seed)
 }
 
@@ -258,7 +258,7 @@ export function* iterateTask(scenario: Scenario, task: RunTask): RunSequence<Wor
 
   function iterateSystematic(number: number, work: SystematicWork): RunSequence {
     const { budget, timeLimitMs = Infinity, ...limits } = work
-    const isOutOfTime = () => performance.now() - startTime >= timeLimitMs
+    const isOutOfTime = (share = 1) => performance.now() - startTime >= share * timeLimitMs
     return campaign.iterateSystematic(number, { ...limits, seedCount: budget, isOutOfTime })
   }
 

@@ -158,8 +158,8 @@ const checkRaceOptions = is.options<RaceOptions>({ ...targetsShape, lastFor: tim
 
 /**
  * Slow calls without failures, to find races in a test that handles no errors. Each distinct request
- * and reply is delayed in turn, and then each seed delays many at random. It ends as
- * {@link serviceFaults} does.
+ * and reply is delayed in turn, further runs reverse conflicting calls, and then each seed delays
+ * many at random. It ends as {@link serviceFaults} does.
  * @throws UsageError for an unknown option or an invalid value.
  * @example
  * faults: [races()]

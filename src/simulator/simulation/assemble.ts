@@ -326,7 +326,7 @@ function trackCalls(
   if (!recordCalls && !hasCallFaults) return { calls: null, callFaults: null }
   const calls = new CallTracker(eventList, recorder, clusterEvents.instances, recordCalls)
   clusterEvents.transmission.enableCalls(calls)
-  const callFaults = new CallFaults(faults, eventList, clusterEvents)
+  const callFaults = new CallFaults(faults, eventList, clusterEvents, recorder)
   calls.listeners.push(callFaults)
   for (const index of conditions) {
     const source = scenario.faults[index]

@@ -1,6 +1,7 @@
 import type { NodeView, WatchedNodes } from '../checkers/property.ts'
 import type { Micros } from '../kernel/time.ts'
 import * as is from '../options/checks.ts'
+import type { CallRecording } from '../trace/calls/call.ts'
 import type { Interceptor } from './interceptor.ts'
 import type { MessageMode } from './isolation/message-mutation.ts'
 import type { SharingReport } from './isolation/shared-objects.ts'
@@ -48,7 +49,7 @@ export interface SimulationOptions {
    */
   readonly recordSent?: boolean
   /** @internal List the run's calls in `Run.calls`. */
-  readonly recordCalls?: boolean
+  readonly recordCalls?: CallRecording
   /**
    * Collect fault coverage in `Run.perils`: which situations that exercise recovery code occurred.
    * @defaultValue false
@@ -101,7 +102,7 @@ export const checkSimulationOptions = is.options<SimulationOptions>(
     messages: is.oneOf<MessageMode>(['shared', 'checked', 'trusted', 'copied', 'frozen']),
     rewindable: is.boolean(),
     recordSent: is.boolean(),
-    recordCalls: is.boolean(),
+    recordCalls: is.oneOf([true, false, 'with-causes']),
     perils: is.boolean(),
     vitals: is.anything,
     states: is.oneOf(['plain', 'immutable']),

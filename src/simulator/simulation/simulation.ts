@@ -607,16 +607,17 @@ export class Simulation {
       ...(faultLog && violations.length > 0 && { loggedFaults: faultLog.entries }),
       ...(acceptedFailures.length > 0 && { acceptedFailures }),
       ...(faultCoverage && { perils: faultCoverage.getCoverage(this.hosts) }),
-      ...(journal && {
-        trace: {
-          scenario,
-          plan,
-          events: journal,
-          handled: recorder.events,
-          checkpoints: this.checkpoints!,
-          ...(injected.length > 0 && { injected }),
-        },
-      }),
+      ...(journal &&
+        this.checkpoints && {
+          trace: {
+            scenario,
+            plan,
+            events: journal,
+            handled: recorder.events,
+            checkpoints: this.checkpoints,
+            ...(injected.length > 0 && { injected }),
+          },
+        }),
     }
   }
 }

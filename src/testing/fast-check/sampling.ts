@@ -1,7 +1,7 @@
 // Draws values from fast-check's arbitraries with lightcone's random streams. It does not import
 // fast-check, which is optional for inline tests.
 
-import { parseSystematicNumber } from '../../explore/run-name.ts'
+import { parseRunName } from '../../explore/run-name.ts'
 import { Random } from '../../simulator/kernel/random.ts'
 import {
   drawLongest,
@@ -45,7 +45,8 @@ export function drawWorkload(
   client: string,
   draw: (seed: string) => readonly unknown[],
 ): readonly unknown[] {
-  const isLong = parseSystematicNumber(runSeed) !== null || isDenseSeed(runSeed)
+  const kind = parseRunName(runSeed)?.kind
+  const isLong = kind === 'systematic' || kind === 'race' || isDenseSeed(runSeed)
   return drawLongest(isLong ? longListSamples : 1, (index) => draw(`${runSeed}/${client}/${index}`))
 }
 

@@ -93,3 +93,27 @@ test('a later message is lost, and then the first new one after the backlog', as
   }
   expect((await catchFailure(run({ kinds: ['drop'] }, feed))).seed).toBe('systematic 1')
 })
+
+/** Makes six charges. Only a failure of the given one is undone, and a failed undo is reported. */
+const undoCharge = (position: number, mayReport: boolean) => async (sim: Sim) => {
+  const bank = sim.fake('bank', { async charge() {}, async refund() {}, async report() {} })
+  const report = () => {
+    expect(mayReport).toBe(true)
+    return bank.report().catch(() => {})
+  }
+  for (let count = 1; count <= 6; count++)
+    await bank.charge().catch(() => count === position && bank.refund().catch(report))
+}
+
+test.for([1, 4, 6])(
+  'an undo in the instant of a fault at call %i gets a second fault',
+  async (position) => {
+    const { message } = await catchFailure(run({ kinds: ['drop'] }, undoCharge(position, false)))
+    expect(message).toContain('A systematic run with 2 faults fails.')
+  },
+)
+
+test('a call that only two faults reveal is counted', async () => {
+  const { callCoverage } = await run({ kinds: ['drop'] }, undoCharge(1, true))
+  expect(callCoverage!.omittedCalls).toEqual(['test → bank: report'])
+})

@@ -30,8 +30,8 @@ function* followCampaign(options: SimulatedOptions) {
     getParts: () => parts,
   })
   const runs: PlannedRun[] = []
-  const campaign = new Campaign(scenario, (runOptions, kind) => {
-    runs.push(kind === 'systematic' ? runOptions.plan : runOptions.plan.seed)
+  const campaign = new Campaign(scenario, (runOptions) => {
+    runs.push(runOptions.recordCalls ? runOptions.plan : runOptions.plan.seed)
     return runSimulation(scenario, runOptions)
   })
   const limits = new CampaignLimits(options, {})

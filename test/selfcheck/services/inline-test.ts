@@ -6,6 +6,7 @@ import fc from 'fast-check'
 import { constant, megabits, ms, us } from 'lightcone'
 import type { Sim, SimulatedOptions } from 'lightcone/inline'
 import { expect } from 'vitest'
+import { activeSimulation } from '../../../src/simulator/simulation/simulation.ts'
 import type { Version } from '../generator/specification.ts'
 import { type Request, type Routes, services, sleep } from './services.ts'
 
@@ -30,6 +31,7 @@ const codeFeatures = [
   'knownFailure',
   'callFromBody',
   'fakeStore',
+  'undo',
 ] as const
 
 type FeatureName = keyof typeof optionFeatures | (typeof codeFeatures)[number]
@@ -57,12 +59,13 @@ const sendByHttp: Send = (url, method, body) =>
       .end(body)
   })
 
-function createClient(host: string, send: Send): Request {
+function createClient(host: string, send: Send, hasUndo = false): Request {
   return async (route, body) => {
     const [method, path] = route.split(' ') as [string, string]
     for (;;) {
       const reply = await send(`http://${host}${path}`, method, body).catch(() => null)
       if (reply !== null) return reply
+      if (hasUndo) await send(`http://${host}/undo`, 'POST').catch(() => {})
       await sleep(300)
     }
   }
@@ -107,10 +110,20 @@ export function buildInlineTest({ service, depth, features }: ServiceCase, versi
   const hasFake = has('fakeStore') && service !== 'documents'
   const sendOnSocket = has('httpRequest') ? sendByHttp : sendByFetch
   const ids = Array.from({ length: depth }, (_, index) => index + 1)
+  const observed = { hasSystematicUndo: false }
+
+  function undo(): string {
+    observed.hasSystematicUndo ||= activeSimulation!.plan.seed.startsWith('systematic')
+    return 'undone'
+  }
 
   async function body(sim: Sim): Promise<void> {
     const { createStore, operate, isCorrect } = create((id) => version === 'bug' && id === depth)
-    const createRoutes = (): Routes => ({ ...createStore(), 'GET /health': () => 'up' })
+    const createRoutes = (): Routes => ({
+      ...createStore(),
+      'GET /health': () => 'up',
+      'POST /undo': undo,
+    })
     const send = hasFake ? sendToFake(sim, createRoutes(), sendOnSocket) : sendOnSocket
     if (!hasFake)
       sim.node('store', () => {
@@ -122,7 +135,7 @@ export function buildInlineTest({ service, depth, features }: ServiceCase, versi
     if (has('ticker')) sim.node('ticker', () => setInterval(() => {}, 500))
     if (has('invariant')) sim.always(() => ids.length === depth)
     const api = sim.node('api', () => {})
-    const request = createClient(has('gateway') ? 'gateway' : 'store', send)
+    const request = createClient(has('gateway') ? 'gateway' : 'store', send, has('undo'))
     const runOperations = async () => {
       for (const id of ids) {
         if (has('earlierReads')) await request('GET /health')
@@ -135,5 +148,5 @@ export function buildInlineTest({ service, depth, features }: ServiceCase, versi
     if (has('knownFailure')) sim.knownFailure('a known bug', () => expect(ids).toEqual([]))
     if (!isCorrect(ids)) throw new Error(failureMessage)
   }
-  return { options, body }
+  return { options, body, observed }
 }

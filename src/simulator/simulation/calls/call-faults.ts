@@ -22,6 +22,7 @@ import { type CallPoint, findAffectedNode } from '../faults/fault-log.ts'
 import type { ClusterEvents } from '../loop/cluster-events.ts'
 import { type EventList, entryKinds } from '../loop/event-list.ts'
 import type { TimerTarget } from '../reactions/run-controls.ts'
+import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { CallListener } from './call-tracker.ts'
 
 interface ArmedFault {
@@ -49,8 +50,16 @@ export class CallFaults implements CallListener {
   private postponed: Injection[] = []
   private readonly eventList: EventList
   private readonly cluster: ClusterEvents
+  private readonly recorder: RunRecorder
+  private hasInjected = false
 
-  constructor(faults: readonly TimedFault[], eventList: EventList, cluster: ClusterEvents) {
+  constructor(
+    faults: readonly TimedFault[],
+    eventList: EventList,
+    cluster: ClusterEvents,
+    recorder: RunRecorder,
+  ) {
+    this.recorder = recorder
     this.eventList = eventList
     this.cluster = cluster
     for (const { at, fault } of faults)
@@ -70,6 +79,8 @@ export class CallFaults implements CallListener {
   }
 
   onCall(call: Call, phase: CallPhase): void {
+    if (this.hasInjected) call[phase]!.followsFault = true
+    if (this.stoppedAt !== null) call[phase]!.followsEndOfFaults = true
     for (const injection of this.postponed) injection.onCall(call, phase)
     for (const armed of this.armed.get(call.name) ?? []) {
       const { at, fault } = armed
@@ -124,6 +135,14 @@ export class CallFaults implements CallListener {
 
   inject(injection: Injection): void {
     this.postponed = this.postponed.filter((other) => other !== injection)
+    this.hasInjected = true
+    const { journal } = this.recorder
+    const start = journal?.length ?? 0
+    this.apply(injection)
+    if (journal) injection.call[injection.fault.phase]!.faultEntries = [start, journal.length]
+  }
+
+  private apply(injection: Injection): void {
     const { fault, call, latestCall } = injection
     const { cluster } = this
     const { action, phase, before } = fault

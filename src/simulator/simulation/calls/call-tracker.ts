@@ -8,13 +8,14 @@ import type { AnyMessage, NodeId } from '../../node/context.ts'
 import { getContents, isMethodCall, thrownType } from '../../node/envelope.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { readPacket } from '../../node/packet.ts'
-import type { Call, CallOutcome, CallPart } from '../../trace/calls/call.ts'
+import type { Call, CallOutcome, CallPart, CallRecording } from '../../trace/calls/call.ts'
 import type { Side } from '../../trace/calls/frame.ts'
 import { maskIds, nameMessage } from '../../trace/calls/names.ts'
 import { type ByteRange, StreamReader } from '../../trace/calls/stream-reader.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
 import type { EventList } from '../loop/event-list.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
+import { addCauses } from './call-causes.ts'
 
 export interface CallListener {
   /** Called when a request or reply is sent, before the network decides its delivery. */
@@ -43,6 +44,8 @@ export class CallTracker {
   readonly listeners: CallListener[] = []
   /** `null` unless the run lists its calls. */
   private readonly calls: Call[] | null
+  private readonly listsCauses: boolean
+  private partCount = 0
   private readonly counts = new Map<string, number>()
   /** The requests of handlers and async nodes that have no reply yet, by caller, callee and id. */
   private readonly awaited = new Map<string, Call>()
@@ -55,11 +58,12 @@ export class CallTracker {
     eventList: EventList,
     recorder: RunRecorder,
     instances: readonly NodeInstance[],
-    listsCalls: boolean,
+    listsCalls: CallRecording,
   ) {
     this.eventList = eventList
     this.recorder = recorder
     this.instances = instances
+    this.listsCauses = listsCalls === 'with-causes'
     this.calls = listsCalls ? [] : null
     for (const instance of instances) instance.disk.observer = this
   }
@@ -133,6 +137,7 @@ export class CallTracker {
       request.deliveredIn = findDelivery(request, to)?.index ?? null
       if (reply !== null) reply.deliveredIn = findDelivery(reply, from)?.index ?? null
     }
+    if (this.listsCauses) addCauses(this.calls, journal)
     return this.calls
   }
 
@@ -183,7 +188,16 @@ export class CallTracker {
   private createPart(message: AnyMessage, range = noBytes): CallPart {
     const { currentEntry } = this.recorder
     const sentIn = currentEntry < 0 ? null : currentEntry
-    return { at: this.eventList.now, message, ...range, sentIn, deliveredIn: null, hitBy: null }
+    const sequence = this.partCount++
+    return {
+      at: this.eventList.now,
+      sequence,
+      message,
+      ...range,
+      sentIn,
+      deliveredIn: null,
+      hitBy: null,
+    }
   }
 
   private createSentPart(message: AnyMessage, range = noBytes): CallPart {

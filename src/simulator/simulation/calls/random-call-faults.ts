@@ -15,7 +15,8 @@ import type { CallListener } from './call-tracker.ts'
 import { type FailureMode, serviceKinds } from './service-kinds.ts'
 import type { ServiceModel } from './service-model.ts'
 
-const faultsMax = 6
+/** The most faults that `serviceFaults()` places in one run. */
+export const faultsMax = 6
 /** The range of `rarity`. */
 const rarities = [3, 63] as const
 /** The same in a dense run. At the lower rates, the faults reach the end of a long list. */

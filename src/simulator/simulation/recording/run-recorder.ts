@@ -9,6 +9,7 @@ import type { AnyMessage, NodeId } from '../../node/context.ts'
 import type { AnyRecord, Delivery, Output } from '../../node/effects.ts'
 import { exposeContents } from '../../node/envelope.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import type { CallRecording } from '../../trace/calls/call.ts'
 import { type EventKind, eventKinds, Journal, kindNumbers } from '../../trace/journal.ts'
 import { abbreviateValue } from '../abbreviate-value.ts'
 import type { FaultHits } from '../calls/fault-hits.ts'
@@ -26,6 +27,7 @@ import { Counters, type LossReason, type Statistics } from './statistics.ts'
 interface RecordOptions {
   /** Keep a journal: the ordered log of all events. */
   readonly record?: boolean
+  readonly recordCalls?: CallRecording
   /** Freeze a sample of the sent messages, to catch later mutation. */
   readonly freeze?: boolean
   /** Whether receivers share the sender's message object, or it is copied or frozen. */
@@ -102,7 +104,8 @@ export class RunRecorder {
 
   constructor(eventList: EventList, nodes: readonly NodeId[], options: RecordOptions) {
     this.eventList = eventList
-    this.journal = options.record ? new Journal(nodes) : null
+    this.journal =
+      options.record || options.recordCalls === 'with-causes' ? new Journal(nodes) : null
     this.messageMode = options.messages ?? 'shared'
     this.freezes = options.freeze || this.messageMode === 'frozen'
     this.history = new HistoryRecorder(this.freezes || options.record)

@@ -8,10 +8,19 @@ export type CallProtocol = 'message' | 'tcp' | 'http' | 'websocket' | 'postgres'
 /** `empty` is a reply without a result, such as that of a poll that finds no work. */
 export type CallOutcome = 'ok' | 'empty' | 'error'
 
+/** Whether a run lists its calls. Their causes need a journal, which the run then does not keep. */
+export type CallRecording = boolean | 'with-causes'
+
 /** The request or the reply of a call. */
 export interface CallPart {
   /** When it was sent, in µs. */
   readonly at: Micros
+  /** Its position in the order of sending, among all requests and replies of the run. */
+  readonly sequence: number
+  /** Whether a fault at a call had begun when it was sent, if only earlier in the same instant. */
+  followsFault?: true
+  /** Whether the test had ended its faults by then. */
+  followsEndOfFaults?: true
   /** The message that carried it. Of several packets, the one with which it was recognized. */
   readonly message: AnyMessage
   /** Its bytes on a socket, one character each; otherwise `''`. */
@@ -24,6 +33,12 @@ export interface CallPart {
   readonly sentIn: number | null
   /** The journal index of its first delivery, set when the run ends; `null` if there was none. */
   deliveredIn: number | null
+  /** With `recordCalls: 'with-causes'`: the time of that delivery, in µs. */
+  deliveredAt?: Micros
+  /** With that option: the `sequence` of the part whose arrival or fault led to it, also by a timer. */
+  causedBy?: number | undefined
+  /** The range of the journal in which a fault that is tied to it began. */
+  faultEntries?: readonly [start: number, end: number]
   /** If a fault let only the start of its packet arrive, the journal index of the loss of the rest. */
   restLostIn?: number
   /** Whether that start had some of its own bytes, and not only those of earlier calls. */

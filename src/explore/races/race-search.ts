@@ -1,0 +1,161 @@
+// Finds races that need several delays, by changing one thing in a run that it has seen: it reverses
+// two conflicting calls, delays a message for long, or drops one. A passing run is kept for further
+// changes if a task saw new results, or conflicting requests came in a new order.
+//
+// The runs depend only on the search's number, which is in their seed labels. A budget merely ends
+// the sequence, so the label alone finds a failure again.
+
+import { isServiceFaults } from '../../simulator/faults/service-faults.ts'
+import { Random } from '../../simulator/kernel/random.ts'
+import { ServiceModel } from '../../simulator/simulation/calls/service-model.ts'
+import { hasAcceptedViolation } from '../../simulator/simulation/faults/fault-log.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
+import type { Run } from '../../simulator/simulation/simulation.ts'
+import { formatRaceSeed } from '../run-kinds.ts'
+import { addCallFaults, createBasePlan, throttleLoops } from '../systematic/base-plan.ts'
+import { ChangeQueue, hashChange } from './change-queue.ts'
+import { applyChange, type Change, findCorrection, listChanges } from './changes.ts'
+import { FaultSet, type PlacedFault } from './fault-set.ts'
+import { listTransfers, type Transfer } from './transfers.ts'
+
+/** Runs are planned this far ahead, whatever the number of jobs, so that jobs can share them. */
+const lookahead = 4
+/** One in this many runs has no faults and a new seed, for other latencies and random values. */
+const newSeedInterval = 12
+/** A search ends if this many seeds have offered no change. */
+const firstSeedsMax = 8
+/** These bound the memory of a search, and the time to repeat it. */
+const runsMax = 500
+const keptTransfersMax = 200_000
+/** A run with this many more calls than those without faults has polled for long, and is not kept. */
+const callGrowthMax = { factor: 4, calls: 20 }
+
+interface Trial {
+  readonly plan: Plan
+  readonly base: Plan
+  readonly models: readonly ServiceModel[]
+  readonly placed: readonly PlacedFault[]
+  readonly depth: number
+  /** The change to correct if it falls short. A correction has none. */
+  readonly change?: Change
+}
+
+export class RaceSearch {
+  private readonly scenario: Scenario
+  private readonly number: number
+  private readonly random: Random
+  private readonly queue: ChangeQueue
+  private readonly upcoming: Trial[] = []
+  private readonly knownPlans = new Set<string>()
+  private readonly knownBehaviours = new Set<number>()
+  private seedCount = 0
+  private runCount = 0
+  private keptTransfers = 0
+  private baselineCallsMax = 0
+
+  constructor(scenario: Scenario, number: number) {
+    this.scenario = scenario
+    this.number = number
+    this.random = new Random(`${formatRaceSeed(number)}/changes`)
+    this.queue = new ChangeQueue(this.random)
+    this.planNewSeed()
+  }
+
+  get hasUntriedChanges(): boolean {
+    return !this.queue.isEmpty || this.upcoming.length > 0
+  }
+
+  /** The plans of the next runs. The search has ended if there are none. */
+  get upcomingPlans(): Plan[] {
+    return this.upcoming.map(({ plan }) => plan)
+  }
+
+  /** @param execute Runs a plan with `recordCalls: 'with-causes'`. */
+  runNext(execute: (plan: Plan) => Run): Run {
+    const trial = this.upcoming.shift()!
+    const run = execute(trial.plan)
+    this.runCount++
+    if (run.verdict === 'passed' && !hasAcceptedViolation(run.acceptedFailures))
+      this.observe(trial, run)
+    this.planAhead()
+    return run
+  }
+
+  private observe({ base, models, placed, depth, change }: Trial, run: Run): void {
+    const calls = run.calls!
+    if (depth === 0) this.baselineCallsMax = Math.max(this.baselineCallsMax, calls.length)
+    if (calls.length > callGrowthMax.factor * this.baselineCallsMax + callGrowthMax.calls) return
+    const { sent, arrived } = listTransfers(calls)
+    const effective = placed
+      .filter(({ fault }) => run.callFaults!.includes(fault))
+      .map((each) => ({
+        ...each,
+        target: sent.find((transfer) => transfer.isTargetOf(each.fault))!,
+      }))
+    const changes = listChanges({
+      base: depth === 0 ? throttleLoops(this.scenario, base, run) : base,
+      faults: new FaultSet(models, effective),
+      arrived,
+      depth,
+    })
+    const correction = change && findCorrection(change, changes)
+    if (correction) this.planChange(correction, 'correction')
+    const behaviour = hashBehaviour(sent, changes)
+    if (this.knownBehaviours.has(behaviour)) return
+    this.knownBehaviours.add(behaviour)
+    this.keptTransfers += sent.length
+    this.queue.add(changes, sent)
+  }
+
+  private planAhead(): void {
+    const { upcoming, queue } = this
+    // The first seeds may have no calls, or end in a known failure.
+    if (queue.isEmpty && this.knownPlans.size === 0 && this.seedCount < firstSeedsMax)
+      this.planNewSeed()
+    while (upcoming.length < lookahead && !queue.isEmpty) {
+      const position = this.runCount + upcoming.length
+      if (position >= runsMax || (position > lookahead && this.keptTransfers > keptTransfersMax))
+        return
+      if (position % newSeedInterval === 0) this.planNewSeed()
+      else this.planChange(...queue.take())
+    }
+  }
+
+  private planNewSeed(): void {
+    const base = createBasePlan(this.scenario, formatRaceSeed(this.number, this.seedCount++))
+    const variant = selectVariant(this.scenario, base)
+    const models = variant.faults
+      .filter(isServiceFaults)
+      .map(({ service }) => new ServiceModel(variant, service))
+    this.upcoming.push({ plan: base, base, models, placed: [], depth: 0 })
+  }
+
+  private planChange(change: Change, attempt: 'first' | 'later' | 'correction'): void {
+    const changed = applyChange(change, attempt === 'first', this.random)
+    if (changed === null) return
+    const { models, placed } = changed
+    const { base, depth } = change.parent
+    const faults = placed.map(({ fault }) => fault)
+    const key = JSON.stringify([base.seed, faults])
+    if (this.knownPlans.has(key)) return
+    this.knownPlans.add(key)
+    this.upcoming.push({
+      plan: addCallFaults(base, faults),
+      base,
+      models,
+      placed,
+      ...(attempt === 'correction' ? { depth } : { depth: depth + 1, change }),
+    })
+  }
+}
+
+/** Equal for runs in which each task sees the same, and conflicting requests have the same order. */
+function hashBehaviour(transfers: readonly Transfer[], changes: readonly Change[]): number {
+  const hashes = new Set(transfers.map(({ history }) => history))
+  for (const change of changes)
+    if (change.kind === 'conflict' || change.kind === 'ordered')
+      hashes.add(hashChange(change, 'history'))
+  return [...hashes].reduce((sum, hash) => (sum + hash) | 0, 0)
+}

@@ -1,0 +1,55 @@
+import { deserialize, serialize } from 'node:v8'
+import { expect, test } from 'vitest'
+import { races, serviceFaults, simulate } from '../../../src/engine.ts'
+import { Campaign } from '../../../src/explore/campaign.ts'
+import { computeRaceBudget } from '../../../src/explore/races/race-runs.ts'
+import { RaceSearch } from '../../../src/explore/races/race-search.ts'
+import { createRunOptions } from '../../../src/explore/run-sequence.ts'
+import { createCounters, listRaceRuns } from './counter-scenario.ts'
+
+test.each([
+  ['races()', races(), 750_000],
+  ['serviceFaults()', serviceFaults(), 300_000],
+  ['faults without delays', serviceFaults({ exclude: ['delay'] }), 0],
+])('the budget of a large test under %s', (_name, source, budget) => {
+  const size = { seedCount: 20, baselineCost: 5_000, earlierCost: 900_000 }
+  expect(computeRaceBudget(createCounters(source), size)).toBe(budget)
+})
+
+test('a search makes the same runs if their calls come from another process', () => {
+  const counters = createCounters(serviceFaults())
+  const search = new RaceSearch(counters, 1)
+  for (const expected of listRaceRuns(counters, 30))
+    search.runNext((plan) => {
+      expect(plan).toEqual(expected.plan)
+      const run = simulate(counters, createRunOptions(plan))
+      return { ...run, calls: deserialize(serialize(run.calls)) }
+    })
+})
+
+test('first seeds that end in an expected failure do not end the search', () => {
+  const counters = createCounters(races())
+  const search = new RaceSearch(counters, 1)
+  search.runNext((plan) => ({ ...simulate(counters, createRunOptions(plan)), verdict: 'violated' }))
+  expect(search.upcomingPlans.map(({ seed }) => seed)).toEqual(['race 1.1'])
+})
+
+test('race runs get a quarter of a time limit, and a continued stage does not repeat them', () => {
+  const counters = createCounters(serviceFaults())
+  const labels = new Set<string>()
+  let runCount = 0
+  const campaign = new Campaign(counters, (options) => {
+    runCount++
+    labels.add(options.plan.seed)
+    return simulate(counters, options)
+  })
+  for (const raceRuns of [5, 10]) {
+    runCount = 0
+    campaign.runSystematic(1, 1, {
+      isOutOfTime: (share = 1) => runCount >= 20 * share,
+      resumeFrom: campaign.searchPosition ?? { number: 1, postponed: 0 },
+    })
+    expect(campaign.batch.callCoverage).toMatchObject({ raceRuns, hasUntriedChanges: true })
+  }
+  expect([...labels]).toEqual(['systematic 1', 'race 1', 'race 6'])
+})
