@@ -261,6 +261,7 @@ export class FakeClient {
     use.args = this.values.toFake(args, use, use, use.copies)
     use.signal = findSignal(use.args) ?? access.signal
     use.endsSession = use.session?.isEndedBy?.(key, [receiver, ...use.args]) ?? false
+    asProgram(caller)?.listeners.noteCall(use)
     return use
   }
 

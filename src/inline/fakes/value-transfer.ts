@@ -68,6 +68,7 @@ export class ValueTransfer {
   /** Returns what the caller sees of a property. `access.document` is that of its receiver. */
   viewProperty(value: unknown, access: Access): unknown {
     const { document, key } = access
+    if (isObject(value)) asProgram(getCurrentOwner())?.listeners.noteResult(value, { access })
     const substitute = this.findSubstitute(value, getCurrentOwner())
     if (substitute !== undefined) return substitute
     if (document === undefined || !isObject(value) || this.proxies.has(value))
@@ -89,7 +90,7 @@ export class ValueTransfer {
     const { sharing } = this.fake.context
     const stored =
       this.proxies.get(value as object)?.target ??
-      asProgram(getCurrentOwner())?.adaptAssigned(value) ??
+      asProgram(getCurrentOwner())?.adaptAssigned(value, target) ??
       value
     const write = () => Reflect.set(target, key, stored)
     // This configures the fake, or adds a listener.
@@ -265,6 +266,7 @@ export class ValueTransfer {
   private handOut(part: object, use: MethodUse, route: Route): object {
     const { name, root, pool, context } = this.fake
     const isNew = part !== root && part !== use.access.receiver
+    if (isNew) asProgram(use.caller)?.listeners.noteResult(part, use)
     let { session } = use
     if (isNew && !session?.connection && context.classes.isRemote(part) && startsSession(part)) {
       const connection = use.connection ?? pool.acquire(use.caller)
@@ -356,6 +358,7 @@ export class ValueTransfer {
   private wrapCallback(original: Method, use: MethodUse): Method {
     // As in `manager.find(User)`.
     if (isClass(original)) return original
+    asProgram(use.caller)?.listeners.add(use)
     const known = getOrCreate(this.callbacks, use.caller, () => new WeakMap())
     const earlier = known.get(original)
     // `off` must get the same function as `on`.

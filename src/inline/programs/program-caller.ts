@@ -17,6 +17,7 @@ import {
 } from '../run/ownership.ts'
 import type { RunState } from '../run/run-state.ts'
 import { CallerDescriber } from './caller-describer.ts'
+import { Listeners } from './listeners.ts'
 
 type Method = (...args: unknown[]) => unknown
 
@@ -59,9 +60,8 @@ export class ProgramCaller extends Incarnation implements FakeCaller {
   readonly boundary: Boundary
   readonly modules: ReadonlyMap<string, object>
   readonly testGlobals = (jestFile?.sandbox ?? globalThis) as typeof globalThis
+  readonly listeners = new Listeners()
   private readonly fakes: Fakes
-  /** The functions that it has passed to a method, except those which that method has called. */
-  private readonly listeners = new Set<Method>()
   private isTurnRequested = false
 
   constructor(
@@ -84,7 +84,7 @@ export class ProgramCaller extends Incarnation implements FakeCaller {
   }
 
   get hasListeners(): boolean {
-    return this.listeners.size > 0
+    return !this.listeners.isEmpty
   }
 
   isFake(node: string): boolean {
@@ -148,19 +148,18 @@ export class ProgramCaller extends Incarnation implements FakeCaller {
   }
 
   /** Converts a value that the program assigns to a client. A function is a listener. */
-  adaptAssigned(value: unknown): unknown {
-    if (typeof value === 'function')
-      return this.adaptCallback(value as Method, { isRunning: false })
-    return types.isDate(value) ? new this.testGlobals.Date(value.getTime()) : value
+  adaptAssigned(value: unknown, receiver: object): unknown {
+    if (types.isDate(value)) return new this.testGlobals.Date(value.getTime())
+    if (typeof value !== 'function') return value
+    this.listeners.add({ access: { receiver } })
+    return this.adaptCallback(value as Method, { isRunning: false })
   }
 
   /** Returns a native function that runs `callback` in the process, in the current async context. */
   adaptCallback(callback: Method, use: Use): Method {
-    const { boundary, listeners } = this
+    const { boundary } = this
     const { context } = boundary
-    listeners.add(callback)
     function run(this: unknown, ...args: unknown[]): unknown {
-      if (use.isRunning) listeners.delete(callback)
       try {
         return boundary.enter(() => Reflect.apply(callback, this, args), context)
       } catch (error) {

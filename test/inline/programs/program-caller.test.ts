@@ -74,9 +74,8 @@ test.for(['async () => { await sleep(1); return read() }', '() => sleep(1).then(
   async (callback) => {
     const code = `import { AsyncLocalStorage } from 'node:async_hooks'
       const storage = new AsyncLocalStorage(), read = () => storage.getStore(), work = ${callback}
-      for (const id of [1, 2]) await storage.run(id, async () => { await db.compute(work); see(await db.get()) })
-      process.on('exit', () => see('exit'))`
-    expect(await runScript(() => new Cell(), code)).toEqual([1, 2, 'exit'])
+      for (const id of [1, 2]) await storage.run(id, async () => { await db.compute(work); see(await db.get()) })`
+    expect(await runScript(() => new Cell(), code)).toEqual([1, 2])
   },
 )
 
@@ -138,6 +137,24 @@ test('listeners keep a process alive until it gets a signal, and can be removed'
   expect(await runScript(createServer, code, { act })).toEqual([1, 2, 'exit'])
 })
 
+test.for([
+  ['await a.watch().get()', true],
+  ['await a.watch().lend(() => {})', false],
+  ['await a.watch().lend(() => {}); await a.close()', true],
+  ['await a.cell.lend(() => {}); await a.close()', true],
+  ['await a.watch().lend(() => {}); await new db.Client().close()', false],
+  ['a.onmessage = () => {}', false],
+  ['await new db.Client(() => {}).close()', true],
+] as const)('after %s, whether the process exits is %s', async ([use, exits]) => {
+  class Client {
+    readonly cell = new Cell()
+    watch = () => new Cell()
+    async close() {}
+  }
+  const code = `process.on('exit', see.bind(null, 'exit')); const a = new db.Client(); ${use}`
+  expect(await runScript(() => ({ Client }), code)).toEqual(exits ? ['exit', 0] : [])
+})
+
 test("an exit in a listener restarts the process, and does not fail the publisher's call", async () => {
   const code = "see('start'); db.on('message', () => process.exit(1))"
   const seen = await runScript(createServer, code, {
@@ -175,7 +192,7 @@ describe('two programs that count in one fake', { tags: 'slow' }, () => {
       count('const ids = await db.list()\nawait db.replace([...ids, id])', { faults: [races()] }),
     )
     expect(message).toMatch(/a calls db: list\(\) → \[\] \(main.mjs:3\)/)
-    expect(message).toMatch(/b calls db: replace\(\["b"\]\).* \(main.mjs:4\)/)
+    expect(message).toMatch(/b calls db: replace\(\["b"\]\).*\s+\(main.mjs:4\)/)
   })
 
   test('a repeated write fails, is saved, and passes once it is idempotent', async () => {
