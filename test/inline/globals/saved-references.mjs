@@ -1,6 +1,14 @@
 // Saves the real functions, and then loads the entry point whose URL is the argument.
 import assert from 'node:assert/strict'
+import crypto from 'node:crypto'
+import { promisify } from 'node:util'
 
+const saveFunctions = () => [
+  Date.now,
+  setTimeout.bind(null, () => {}),
+  promisify(crypto.scrypt).bind(null, 'password', 'salt', 8, { N: 16 }),
+]
+const savedEarly = saveFunctions()
 const [RealDate, now, random] = [Date, Date.now, Math.random]
 const { simulated } = await import(process.argv[2])
 const runOnce = (body) => simulated({ seed: 1, corpus: false }, body)
@@ -32,3 +40,14 @@ for (const earlierTest of earlierTests)
       )
     }
   }
+
+// The advice, to import lightcone first, works in a test with a fake.
+const runWithFake = (use) =>
+  runOnce(async (sim) => {
+    const db = sim.fake('db', { get: async () => 1 })
+    await use()
+    assert.equal(await db.get(), 1)
+  })
+for (const use of savedEarly)
+  await assert.rejects(runWithFake(use), /Import lightcone\/inline before/)
+for (const use of saveFunctions()) await runWithFake(use)

@@ -155,6 +155,12 @@ test.for([
   expect(await runScript(() => ({ Client }), code)).toEqual(exits ? ['exit', 0] : [])
 })
 
+test('the reply to a commit does not reach the next process', async () => {
+  const code = `if (db.row) { see('restarted'); await sleep(1e6) }
+    else { db.row = 1; see(await db.compute(async () => { setTimeout(process.exit, 1); return 1 })) }`
+  expect(await runScript(() => new Cell(), code, { restartAfter: 1 })).toEqual(['restarted'])
+})
+
 test("an exit in a listener restarts the process, and does not fail the publisher's call", async () => {
   const code = "see('start'); db.on('message', () => process.exit(1))"
   const seen = await runScript(createServer, code, {

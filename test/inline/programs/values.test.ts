@@ -65,6 +65,7 @@ describe.for(Object.entries(ways))("a program's value as %s", ([, way]) => {
 test("a fake's error keeps its class and fields, but has none of the test's frames", async () => {
   class ServerError extends Error {
     code = 11_000
+    override stack = 'Error: duplicate\n    at insert (/home/ann/fake.js:1:1)'
   }
   const createFake = () => ({
     ServerError,
