@@ -7,6 +7,7 @@ import type { Property } from '../simulator/checkers/property.ts'
 import { clone } from '../simulator/data/clone.ts'
 import { equal } from '../simulator/data/equal.ts'
 import { measureJson } from '../simulator/data/serialize.ts'
+import type { Diagnostic } from '../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { formatTime, type Micros } from '../simulator/kernel/time.ts'
 import type { AnyMessage } from '../simulator/node/context.ts'
@@ -25,11 +26,12 @@ import type {
   Scenario,
   ScenarioParts,
 } from '../simulator/simulation/scenario/scenario.ts'
-import { Simulation } from '../simulator/simulation/simulation.ts'
+import { runSimulation, Simulation } from '../simulator/simulation/simulation.ts'
 import { refuseSharedQueue, releaseRun } from './checks/dropped-timers.ts'
 import { warnOfDoneCallback } from './checks/run-warnings.ts'
 import { observeRun, TestObservations } from './checks/test-observations.ts'
 import type { AsyncMembers } from './fakes/async-members.ts'
+import { listSynchronousFakes } from './fakes/fake-usage.ts'
 import { GeneratedWorkload } from './generated/generated-workload.ts'
 import { emptyRandomPools } from './globals/random-pools.ts'
 import { hideCallsOfEarlierRuns } from './globals/spies.ts'
@@ -67,7 +69,8 @@ interface InstanceHolder {
 /** What a scenario has besides its nodes. */
 export type InlineParts = Omit<ScenarioParts<Nodes>, 'nodes'>
 
-interface InlineTest extends Pick<SimulatedOptions, 'swarm' | 'operations' | 'messageType'> {
+interface InlineTest
+  extends Pick<SimulatedOptions, 'swarm' | 'operations' | 'messageType' | 'deepHash'> {
   readonly body: (sim: Sim) => unknown
   readonly getParts: (parameters: Parameters) => InlineParts
   readonly asyncMembers: AsyncMembers
@@ -77,6 +80,8 @@ interface InlineTest extends Pick<SimulatedOptions, 'swarm' | 'operations' | 'me
 interface Variant {
   readonly parameters: Parameters
   readonly parts: InlineParts
+  /** Boots the test node without handling any event. */
+  readonly discover: () => unknown
   discovered: ReadonlyMap<string, NodeDeclaration> | null
   scenario: Scenario | null
 }
@@ -132,6 +137,14 @@ export class InlineScenario {
     return this.latestRun.state.refusal ?? this.test.asyncMembers.restartCause
   }
 
+  /** Says what the runs so far have not simulated of their fakes. */
+  listFakeWarnings(): Diagnostic[] {
+    return [
+      ...listSynchronousFakes(this.getObservations().fakesWithCalls),
+      ...this.test.asyncMembers.survivingState.listWarnings(),
+    ]
+  }
+
   private addWorkload(declared: Scenario): Scenario {
     const { workload } = this
     if (workload === undefined) return declared
@@ -144,11 +157,11 @@ export class InlineScenario {
   private defineVariant(parameters: Parameters): ScenarioParts<Nodes> {
     const parts = this.test.getParts(parameters)
     const { title, until, continuations = defaultContinuations, holds = [] } = parts
-    const variant: Variant = { parameters, parts, discovered: null, scenario: null }
+    const discover = () => new Simulation(this.addWorkload(discovery), { seed: 1 }).runUntil(-1)
+    const variant: Variant = { parameters, parts, discover, discovered: null, scenario: null }
     const nodes: Record<string, NodeSpec> = { [testNodeName]: this.createSpec('test', variant) }
     const discovery = scenario({ title, nodes: { ...nodes }, until, continuations })
-    // Boots the test node without handling any event.
-    new Simulation(this.addWorkload(discovery), { seed: 1 }).runUntil(-1)
+    discover()
     const { state, declarations, fakes } = this.latestRun
     // A refusal is a usage error, such as real I/O.
     if (state.refusal !== null) throw state.refusal
@@ -286,6 +299,10 @@ export class InlineScenario {
       enforceDeadline(control, until + (this.longerWait?.by ?? 0))
     this.runs.set(environment, run)
     this.latestRun = run
+    const replay = () => runSimulation(this.scenario, { plan: control.plan })
+    const repeat = state.isDiscovery ? variant.discover : replay
+    if (this.test.deepHash !== false)
+      this.test.asyncMembers.latestRun = { log: run.fakes.log, repeat }
     if (this.isObserving) this.runToObserve = run
     this.latestParameters = parameters
     if (getDescriber(instance) !== undefined)

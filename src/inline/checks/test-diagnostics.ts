@@ -8,7 +8,6 @@ import { fromKeys, getOrCreate } from '../../simulator/data/collections.ts'
 import { DiagnosticSet } from '../../simulator/kernel/diagnostics.ts'
 import type { AcceptedFailure } from '../../simulator/simulation/faults/fault-log.ts'
 import { reportDiagnostics } from '../../testing/report-diagnostics.ts'
-import { listSynchronousFakes } from '../fakes/fake-usage.ts'
 import type { OuterProperty } from '../generated/outer-property.ts'
 import type { InlineScenario } from '../inline-scenario.ts'
 import type { RunState } from '../run/run-state.ts'
@@ -93,13 +92,13 @@ export class TestDiagnostics {
     const { scenario } = inline
     if (batch.failed === 0) this.addUncheckedCode()
     if (!isSingleRun) this.addFixedFailures()
-    const { hiddenFailure, fakesWithCalls } = inline.getObservations()
+    const { hiddenFailure } = inline.getObservations()
     if (hiddenFailure)
       found.add({ code: 'hidden-failure', subject: 'assertion', message: hiddenFailure })
     const listDiagnostics = isSingleRun ? listPartialBatchDiagnostics : listBatchDiagnostics
     const all = [
       ...found.list(),
-      ...(batch.failed === 0 ? listSynchronousFakes(fakesWithCalls) : []),
+      ...(batch.failed === 0 ? inline.listFakeWarnings() : []),
       ...(isSingleRun ? listSkippedDistributions(scenario) : []),
       // A run that fails as expected ends before it has exercised everything.
       ...listDiagnostics(scenario, batch).filter(

@@ -5,11 +5,23 @@
 
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { RunState } from '../run/run-state.ts'
+import { findChangedReply, type LoggedMessage } from './call-log.ts'
+import { SurvivingState } from './surviving-state.ts'
+
+interface RepeatableRun {
+  readonly log: readonly LoggedMessage[]
+  readonly repeat: () => unknown
+}
 
 /** What a test's runs have shown about the asynchronous methods of its fakes, and their classes. */
 export class AsyncMembers {
   /** The refusal that abandoned a run, until the restart. A search may have ignored it. */
   restartCause: UsageError | null = null
+  readonly survivingState = new SurvivingState()
+  /** The run that started last; `null` if the test allows its data to differ between runs. */
+  latestRun: RepeatableRun | null = null
+  /** The first run that was abandoned, until the restart. */
+  abandonedRun: RepeatableRun | null = null
   private names = new Set<string>()
 
   has(name: string): boolean {
@@ -18,10 +30,11 @@ export class AsyncMembers {
 
   /** Returns a function that forgets all that is found from now on. */
   save(): () => void {
-    const { restartCause } = this
+    const { restartCause, abandonedRun } = this
     const names = new Set(this.names)
     return () => {
       this.restartCause = restartCause
+      this.abandonedRun = abandonedRun
       this.names = names
     }
   }
@@ -34,6 +47,7 @@ export class AsyncMembers {
   /** Returns the error that abandons the run. */
   addAndRestart(name: string, run: RunState): UsageError {
     this.names.add(name)
+    this.abandonedRun ??= this.latestRun
     this.restartCause = new UsageError(`The test starts again, having discovered: ${name}.`)
     return run.refuse(this.restartCause)
   }
@@ -45,13 +59,31 @@ export function* discoverAsyncMembers<Pause, Result>(
 ): Generator<Pause | undefined, Result, void> {
   const members = new AsyncMembers()
   for (;;) {
+    const forgetDiscoveries = members.save()
     try {
       const result = yield* runTest(members)
       if (members.restartCause === null) return result
     } catch (error) {
       if (members.restartCause === null) throw error
     }
-    members.restartCause = null
+    repeatAbandonedRun(members, forgetDiscoveries)
+    members.restartCause = members.abandonedRun = null
     yield
   }
+}
+
+/** @throws UsageError if the run has left state behind that changes it. */
+function repeatAbandonedRun(members: AsyncMembers, forgetDiscoveries: () => void): void {
+  const { abandonedRun } = members
+  if (abandonedRun === null) return
+  const restoreDiscoveries = members.save()
+  forgetDiscoveries()
+  try {
+    abandonedRun.repeat()
+  } catch (error) {
+    if (error !== members.restartCause) throw error
+  }
+  restoreDiscoveries()
+  const reply = findChangedReply(abandonedRun.log, members.latestRun!.log)
+  if (reply !== null) members.survivingState.noteChangedReply(reply)
 }

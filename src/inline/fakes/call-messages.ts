@@ -85,7 +85,8 @@ function describeValue(value: unknown, ancestors: readonly object[] = []): unkno
   if (typeof value === 'function' || typeof value === 'symbol') return `<${typeof value}>`
   if (!isReference(value)) return value
   if (ancestors.includes(value) || ancestors.length > depthMax) return '…'
-  const describe = (child: unknown) => describeValue(child, [...ancestors, value])
+  const path = [...ancestors, value]
+  const describe = (child: unknown) => describeValue(child, path)
   if (types.isNativeError(value))
     return `${value.name === 'Error' ? className(value) : value.name}: ${value.message}`
   if (types.isRegExp(value) || value instanceof URL) return String(value)

@@ -11,6 +11,7 @@ import { bindAsyncContext } from '../run/ownership.ts'
 import { createRejection } from '../sim-node.ts'
 import type { CapturedStack } from '../stack-frames.ts'
 import { watchSignal } from './abort-signals.ts'
+import type { LoggedMessage } from './call-log.ts'
 import { createReply } from './call-messages.ts'
 
 /** What a crashed caller has already sent may still arrive during this time. */
@@ -56,9 +57,15 @@ export class ConnectionPool {
   private readonly createCustomError: (() => unknown) | undefined
   private readonly open = new Map<Incarnation, Set<PooledConnection>>()
   private readonly byName = new Map<string, PooledConnection>()
+  private readonly log: LoggedMessage[]
   private wasServerUp = false
 
-  constructor(serverName: string, createCustomError: (() => unknown) | undefined) {
+  constructor(
+    serverName: string,
+    createCustomError: (() => unknown) | undefined,
+    log: LoggedMessage[],
+  ) {
+    this.log = log
     this.serverName = serverName
     this.createCustomError = createCustomError
   }
@@ -103,6 +110,7 @@ export class ConnectionPool {
         isAborted: false,
       })
       if (signal) watchSignal(signal, caller.run, () => this.abort(connection, id))
+      this.record(caller, 'request', message.type, message)
       caller.refCount++
       caller.runInOwnEvent(() => this.send(connection, id, request))
     })
@@ -166,6 +174,15 @@ export class ConnectionPool {
     }
   }
 
+  record(
+    { run }: Incarnation,
+    kind: LoggedMessage['kind'],
+    call: string,
+    message: AnyMessage,
+  ): void {
+    this.log.push({ kind, at: run.environment.now, fake: this.serverName, call, message })
+  }
+
   private abort({ caller, calls }: PooledConnection, id: number): void {
     const call = calls.get(id)
     if (call === undefined) return
@@ -195,6 +212,7 @@ export class ConnectionPool {
     const { caller: address } = server.instance.ctx
     const reply = (value: unknown, isThrown: boolean) => {
       const message = createReply(value, isThrown)
+      this.record(server, 'reply', call.request.message.type, message)
       call.settle = () => (isThrown ? call.reject(value) : call.resolve(value))
       server.runInOwnEvent(() => {
         server.instance.ctx.replyTo(address, message)

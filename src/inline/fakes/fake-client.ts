@@ -5,6 +5,7 @@
 import { types } from 'node:util'
 import { classify } from '../../simulator/data/kind.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import type { AnyMessage } from '../../simulator/node/context.ts'
 import { isThenable } from '../../simulator/node/step.ts'
 import { asProgram, callTestMethod, leaveProgram } from '../programs/program-caller.ts'
 import { isInCondition } from '../run/conditions.ts'
@@ -15,6 +16,7 @@ import { findSignal } from './abort-signals.ts'
 import {
   appendArguments,
   appendKey,
+  createReply,
   createRequest,
   type MemberPath,
   nameMethod,
@@ -213,6 +215,7 @@ export class FakeClient {
           this.refuse(
             `${this.nameMember(access)}() returned a promise with further methods, whose work has begun before its request is complete. Return an object that does the work in a method named then.`,
           )
+        this.recordDiscovery(caller, createRequest(access.path, args), result)
         throw members.addAndRestart(this.nameMember(access), run)
       }
       if (use.endsSession) use.session!.end!(access.key!)
@@ -221,6 +224,17 @@ export class FakeClient {
     } finally {
       use.isRunning = false
     }
+  }
+
+  private recordDiscovery(
+    caller: Incarnation,
+    request: AnyMessage,
+    result: Promise<unknown>,
+  ): void {
+    const recordResult = (isThrown: boolean) => (value: unknown) =>
+      this.pool.record(caller, 'discovery', request.type, createReply(value, isThrown))
+    this.pool.record(caller, 'request', request.type, request)
+    result.then(recordResult(false), recordResult(true))
   }
 
   /** A row's synchronous method changes it for the service, unless it leads to a part of the fake. */
@@ -258,7 +272,7 @@ export class FakeClient {
       session,
       endsSession: false,
     }
-    use.args = this.values.toFake(args, use, use, use.copies)
+    use.args = args.map((value) => this.values.toFake(value, use, use, use.copies))
     use.signal = findSignal(use.args) ?? access.signal
     use.endsSession = use.session?.isEndedBy?.(key, [receiver, ...use.args]) ?? false
     asProgram(caller)?.listeners.noteCall(use)

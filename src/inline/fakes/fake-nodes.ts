@@ -8,6 +8,7 @@ import { invalidValue } from '../../simulator/options/messages.ts'
 import type { Incarnation } from '../run/incarnation.ts'
 import type { RunState } from '../run/run-state.ts'
 import type { AsyncMembers } from './async-members.ts'
+import type { LoggedMessage } from './call-log.ts'
 import { ClassObserver } from './class-observer.ts'
 import { ConnectionPool } from './connection-pool.ts'
 import { FakeClient } from './fake-client.ts'
@@ -25,6 +26,7 @@ const checkOptions = is.options<{
 const firstUses = new WeakMap<object, FakeContext>()
 
 export class FakeNodes {
+  readonly log: LoggedMessage[] = []
   readonly usage = new FakeUsage()
   private readonly pools = new Map<string, ConnectionPool>()
   private readonly objects = new Map<string, object>()
@@ -68,7 +70,8 @@ export class FakeNodes {
     )
     const { error, local = [] } = checkOptions(options, where)
     firstUses.set(fake, this.context)
-    const pool = new ConnectionPool(name, error)
+    this.context.members.survivingState.noteFake(name, fake)
+    const pool = new ConnectionPool(name, error, this.log)
     this.pools.set(name, pool)
     this.objects.set(name, fake)
     return new FakeClient({ name, root: fake, pool, context: this.context }, local).proxy
@@ -98,13 +101,18 @@ export class FakeNodes {
 
   /** Runs an event of any node. */
   runEvent(node: Incarnation, event: () => void): void {
-    if (this.has(node.name)) this.context.sharing.runAs('fake', event)
-    else event()
+    if (this.has(node.name)) {
+      this.context.members.survivingState.forgetCleared()
+      this.context.sharing.runAs('fake', event)
+    } else event()
   }
 
   /** Call it when the test has finished or failed. It may refuse the run. */
   finish(): void {
-    for (const shared of this.context.sharing.fakes) shared.finish()
+    const { run, sharing, members } = this.context
+    if (run.refusal !== null) return
+    for (const shared of sharing.fakes) shared.finish()
+    members.survivingState.finishRun(run, this.log)
   }
 
   /** Call it after every event. */

@@ -23,6 +23,7 @@ import {
   hasBehaviour,
   isClass,
   isClassInstance,
+  isReference,
   type Method,
   mayBeRow,
   readField,
@@ -107,6 +108,7 @@ export class ValueTransfer {
     attachments: Attachments,
     copies = new Map<object, object>(),
   ): Value {
+    if (!isReference(value)) return value
     const { name, context } = this.fake
     const conversion = asProgram(use.caller)?.boundary.values
     const share = (part: object) => {
@@ -147,6 +149,7 @@ export class ValueTransfer {
   }
 
   toCaller(value: unknown, use: MethodUse, route: Route): unknown {
+    if (!isReference(value)) return value
     const { root, context } = this.fake
     const { classes } = context
     const isCopied = (part: object) =>
@@ -194,8 +197,9 @@ export class ValueTransfer {
    * has assigned to the copies, and returns one that assigns it to the originals.
    */
   watchArguments(use: MethodUse): () => () => void {
+    if (use.copies.size === 0) return () => () => {}
     const watched = [...use.copies]
-      .filter(([, copy]) => copy !== use.args && classify(copy) !== 'binary')
+      .filter(([, copy]) => classify(copy) !== 'binary')
       .map(([original, copy]) => ({ original, listChanges: watchFields(copy) }))
     return () => {
       const assignments = watched.flatMap(({ original, listChanges }) =>

@@ -26,8 +26,10 @@ export const isMock = (value: object): boolean => Reflect.get(value, '_isMockFun
 
 /** Whether it is a stream, an error, a URL or the like, which both sides use as it is. */
 export function isPlatformObject(value: object): boolean {
+  const kind = classify(value)
+  if (kind === 'record' || kind === 'array') return false
   if (value instanceof Stream) return true
-  return classify(value) === 'opaque' && builtInName(value) !== 'Object' && !isIterator(value)
+  return kind === 'opaque' && builtInName(value) !== 'Object' && !isIterator(value)
 }
 
 const isIterator = (value: object) => /Generator|Iterator/.test(builtInName(value))

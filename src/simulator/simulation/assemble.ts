@@ -280,15 +280,16 @@ export function assembleRun(
   }
   // A driver node runs the body of an inline test, and may control the whole run.
   if (!isReportBundle && instances.some(({ spec }) => spec.definition.isDriver))
-    environment.control = createDriverControl(components)
+    environment.control = createDriverControl(components, plan)
   return components
 }
 
-function createDriverControl(components: RunComponents): DriverControl {
+function createDriverControl(components: RunComponents, plan: Plan): DriverControl {
   const { instances, delays, eventList, observer, checker, callFaults } = components
   const faultLog = new FaultLog()
   components.clusterEvents.faultLog = faultLog
   return {
+    plan,
     instances,
     delays,
     faultLog,

@@ -3,6 +3,7 @@ import type { Micros } from '../../kernel/time.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import type { FaultLog } from '../faults/fault-log.ts'
 import type { MessageDelays } from '../faults/message-delays.ts'
+import type { Plan } from '../scenario/plan.ts'
 
 /** `isWithinEvent` is set for a program's state that its runtime is about to overwrite. */
 export type StateListener = (isWithinEvent?: true) => void
@@ -12,6 +13,7 @@ export type StateListener = (isWithinEvent?: true) => void
  * test. Because the driver is a node, the run is still a function of its scenario and its inputs.
  */
 export interface DriverControl {
+  readonly plan: Plan
   readonly instances: readonly NodeInstance[]
   readonly delays: MessageDelays
   readonly faultLog: FaultLog

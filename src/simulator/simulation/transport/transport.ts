@@ -203,7 +203,7 @@ export class Transport {
     if (payload !== null) this.order.noteSend(pair, end, payload.message, now)
     // A delayed message holds up only its own connection, not the others on the link.
     if (payload !== null && this.delays !== null)
-      arrival = this.delays.postpone(arrival, { ...payload, from, to })
+      arrival = this.delays.postpone(arrival, { from, to, ...payload })
     if (arrival > linkArrival) end.heldUntil = Math.max(end.heldUntil, arrival)
     end.latestArrival = Math.max(arrival, linkArrival, end.latestArrival)
     return end.latestArrival
