@@ -30,7 +30,7 @@ export class ExampleProject {
       cpSync(name, join(this.root, 'node_modules/lightcone', name), { recursive: true })
     link('lightcone/node_modules', 'node_modules')
     link('vitest', 'node_modules/vitest')
-    for (const name of ['pg', 'ioredis', 'ws', '@types'])
+    for (const name of ['pg', 'ioredis', 'ws', '@types', '@aws-sdk', 'aws-sdk-client-mock'])
       link(name, `test/servers/node_modules/${name}`)
     for (const [name, folder] of Object.entries(packages)) link(name, folder)
     this.write('.', { 'package.json': '{ "type": "module" }' })

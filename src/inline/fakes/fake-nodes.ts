@@ -62,7 +62,7 @@ export class FakeNodes {
     )
     is.ensure(
       (firstUses.get(fake) ?? this.context) === this.context,
-      `${where} got the same object in two runs, so each run would start with the data of the last. Create it inside the test body. For a module or a plain object without state, pass { ...fake }.`,
+      `${where} got the same object in two runs, so each run would start with the data of the last. Create it inside the test body. For a module or a plain object without state, pass { ...fake }. For a client, wrap its methods: { send: async (command) => client.send(command) }.`,
     )
     is.ensure(
       !isFactory(fake),
