@@ -32,6 +32,7 @@ import { warnOfDoneCallback } from './checks/run-warnings.ts'
 import { observeRun, TestObservations } from './checks/test-observations.ts'
 import type { AsyncMembers } from './fakes/async-members.ts'
 import { listSynchronousFakes } from './fakes/fake-usage.ts'
+import { excludeFromFakes } from './fakes/held-objects.ts'
 import { GeneratedWorkload } from './generated/generated-workload.ts'
 import { emptyRandomPools } from './globals/random-pools.ts'
 import { hideCallsOfEarlierRuns } from './globals/spies.ts'
@@ -313,7 +314,9 @@ export class InlineScenario {
     run.startTest(
       instance,
       (sim, test) => {
-        const result = body(addOperations({ ...sim, parameters: { ...parameters } }, test, values))
+        const complete = addOperations({ ...sim, parameters: { ...parameters } }, test, values)
+        excludeFromFakes(complete)
+        const result = body(complete)
         warnOfDoneCallback(body, result)
         return result
       },

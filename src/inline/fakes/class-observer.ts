@@ -26,7 +26,7 @@ export class ClassObserver {
   private readonly instances = new WeakSet<object>()
   private readonly prototypes = new Set<object>()
   private readonly programPrototypes = new Set<object>()
-  private readonly useCounts = new Map<object, number | null>()
+  private readonly useCounts = new Map<object, number>()
   /** The proxies of all fakes. */
   readonly clients = new WeakSet<object>()
 
@@ -85,13 +85,9 @@ export class ClassObserver {
     this.members.add(nameActive(value))
   }
 
-  /**
-   * Counts the calls of an instance's methods, which can change its private fields.
-   * @returns `null` if it has other code that can: a setter, an async method or an arrow function.
-   */
-  countUses(value: object): number | null {
+  /** Counts the calls of an instance's synchronous methods, which can change its private fields. */
+  countUses(value: object): number {
     return getOrCreate(this.useCounts, value, () => {
-      if (hasBehaviour(value) || listPrototypes(value).some(hasSetter)) return null
       this.wrapMethods(value)
       return 0
     })
@@ -100,9 +96,11 @@ export class ClassObserver {
   private wrapMethods(value: object): void {
     if (this.run.isOver) return
     for (const prototype of listPrototypes(value)) {
-      if (this.prototypes.has(prototype)) continue
+      if (this.prototypes.has(prototype) || prototype === EventEmitter.prototype) continue
       this.prototypes.add(prototype)
       for (const [name, method] of listOwnMethods(prototype)) {
+        // A wrapper would hide that it is async.
+        if (types.isAsyncFunction(method)) continue
         Reflect.set(prototype, name, this.wrap(method, this.programPrototypes.has(prototype)))
         this.run.cleanups.push(() => Reflect.set(prototype, name, method))
       }
@@ -111,7 +109,7 @@ export class ClassObserver {
 
   private noteUse(instance: object): void {
     const count = this.useCounts.get(instance)
-    if (typeof count === 'number') this.useCounts.set(instance, count + 1)
+    if (count !== undefined) this.useCounts.set(instance, count + 1)
   }
 
   private wrap(method: Method, isOfProgram: boolean): Method {
@@ -134,11 +132,13 @@ export class ClassObserver {
 }
 
 const nameClass = (instance: object) => `A method of ${className(instance)}`
-const nameEntity = (instance: object) => `The entity ${className(instance)}`
-const nameActive = (instance: object) => `The collaborator ${className(instance)}`
+const nameEntity = (instance: object) => `The entity ${identifyClass(instance)}`
+const nameActive = (instance: object) => `The collaborator ${identifyClass(instance)}`
 
-function hasSetter(prototype: object): boolean {
-  return Object.values(Object.getOwnPropertyDescriptors(prototype)).some(({ set }) => set)
+/** A class may be created again in each run, and may have the name of another. */
+function identifyClass(instance: object): string {
+  const members = Object.getOwnPropertyNames(Object.getPrototypeOf(instance) ?? {})
+  return `${className(instance)} with ${members.join(', ')}`
 }
 
 /** A function in a field, or a listener, would go on using the original. */

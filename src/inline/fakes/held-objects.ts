@@ -1,11 +1,15 @@
 // Finds the objects that a fake holds: in its fields, in private ones, and in the variables that its
 // methods have captured. The search passes no proxy, and so no client and no caller's callback.
 
+import { EventEmitter } from 'node:events'
 import { types } from 'node:util'
 import { classify } from '../../simulator/data/kind.ts'
-import { listCapturedVariables, listPrivateFields } from '../report/hidden-values.ts'
+import {
+  findFunctionLocation,
+  listCapturedVariables,
+  listPrivateFields,
+} from '../report/hidden-values.ts'
 import { Incarnation } from '../run/incarnation.ts'
-import { RunState } from '../run/run-state.ts'
 import { readEntries } from './entries.ts'
 import {
   isClass,
@@ -27,10 +31,32 @@ const statelessMethods = new WeakSet<object>()
 /** The maps in which compiled code keeps the private fields of a class, by its prototype. */
 const fieldMaps = new WeakMap<object, (readonly [string, WeakMap<object, unknown>])[]>()
 
-/** Yields each object once. What needs no captured variable comes first. */
-export function* listHeldObjects(fake: object): Generator<object> {
-  const visited = new Set<object>()
+const simulatorApi = new WeakSet<object>()
+
+/** A fake may use `sim`, whose members lead to all nodes. */
+export function excludeFromFakes(sim: object): void {
+  simulatorApi.add(sim)
+  for (const member of readEntries(sim).values()) if (isReference(member)) simulatorApi.add(member)
+}
+
+/**
+ * Yields each object once, and returns whether the search was complete. What needs no captured
+ * variable comes first.
+ */
+export function* listHeldObjects(fake: object): Generator<object, boolean> {
+  const visited = new Set<object>(
+    listOwnMethods(EventEmitter.prototype).map(([, method]) => method),
+  )
+  const sources = new Set<string>()
   const functions: object[] = []
+  // A library may create hundreds of commands from one function.
+  const repeatedFunctions: object[] = []
+  function enqueue(method: object): void {
+    const source = Function.prototype.toString.call(method)
+    if (sources.has(source)) repeatedFunctions.push(method)
+    else functions.push(method)
+    sources.add(source)
+  }
   function* visit(pending: unknown[]): Generator<object> {
     for (const value of pending) {
       if (!isReference(value) || visited.has(value) || !mayHoldState(value)) continue
@@ -38,7 +64,7 @@ export function* listHeldObjects(fake: object): Generator<object> {
       if (typeof value === 'function') {
         // A mock's list of calls is the test's record, not the fake's state.
         if (isMock(value)) pending.push(Object(value).getMockImplementation?.())
-        else if (!statelessMethods.has(value)) functions.push(value)
+        else if (!statelessMethods.has(value)) enqueue(value)
         continue
       }
       yield value
@@ -49,13 +75,42 @@ export function* listHeldObjects(fake: object): Generator<object> {
     }
   }
   yield* visit(isClass(fake) ? [...readEntries(fake).values()] : [fake])
-  for (let index = 0; index < Math.min(functions.length, inspectedFunctionsMax); index++)
-    yield* visit(listCapturedState(functions[index]!))
+  for (let count = 0; count < inspectedFunctionsMax; ) {
+    const method = functions.shift() ?? repeatedFunctions.shift()
+    if (method === undefined) return canReadHiddenValues()
+    yield* visit(listCapturedState(method))
+    if (!statelessMethods.has(method)) count++
+  }
+  return false
+}
+
+/** Returns the first of the objects that the fake holds, or `unknown` if the search was cut short. */
+export function findHeld(fake: object, objects: readonly object[]): object | 'none' | 'unknown' {
+  if (objects.length === 0) return 'none'
+  const wanted = new Set(objects)
+  const search = listHeldObjects(fake)
+  for (;;) {
+    const { done, value } = search.next()
+    if (done) return value ? 'none' : 'unknown'
+    if (wanted.has(value)) return value
+  }
 }
 
 export function holdsAny(fake: object, objects: readonly object[]): boolean {
-  for (const held of listHeldObjects(fake)) if (objects.includes(held)) return true
-  return false
+  return isReference(findHeld(fake, objects))
+}
+
+/** Whether an object's own functions have captured data, which a copy of it would share. */
+export function hasClosureState(value: object): boolean {
+  const variables = listOwnMethods(value).flatMap(([, method]) => listCapturedVariables(method))
+  return variables.some(([, variable]) => typeof variable !== 'function')
+}
+
+let hasInspector: boolean | undefined
+
+export function canReadHiddenValues(): boolean {
+  hasInspector ??= findFunctionLocation(canReadHiddenValues) !== undefined
+  return hasInspector
 }
 
 /** Also reads those that TypeScript, Babel or esbuild has compiled. */
@@ -83,14 +138,12 @@ function listFieldMaps(prototype: object): (readonly [string, WeakMap<object, un
 
 function listCapturedState(method: object): unknown[] {
   const values = listCapturedVariables(method, false, scopeKinds).map(([, value]) => value)
-  // A member of `sim` leads to all nodes.
-  if (values.some((value) => value instanceof Incarnation || value instanceof RunState)) return []
   if (values.every(isClass)) statelessMethods.add(method)
   return values
 }
 
 function mayHoldState(value: object): boolean {
-  if (types.isProxy(value) || value instanceof Incarnation) return false
+  if (types.isProxy(value) || value instanceof Incarnation || simulatorApi.has(value)) return false
   if (typeof value === 'function') return !isClass(value)
   // A timer leads to its node.
   return !isPlatformObject(value) && !('unref' in value)

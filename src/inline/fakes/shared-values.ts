@@ -11,55 +11,32 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { RunState } from '../run/run-state.ts'
 import type { ClassObserver } from './class-observer.ts'
 import { type Entries, listChangedKeys, readEntries } from './entries.ts'
-import { holdsAny, listHeldObjects, readPrivateFields } from './held-objects.ts'
-import { hasBehaviour, isPlatformObject } from './values.ts'
+import {
+  canReadHiddenValues,
+  findHeld,
+  hasClosureState,
+  holdsAny,
+  readPrivateFields,
+} from './held-objects.ts'
+import {
+  createInstance,
+  createPart,
+  hasOnlyEmptiedLists,
+  type Instance,
+  type Intent,
+  listChildren,
+  needsCall,
+  type Part,
+} from './shared-parts.ts'
+import { hasBehaviour, isGetter, isPlatformObject } from './values.ts'
 
 export type Side = 'service' | 'fake'
 
-/**
- * What is known about the purpose of a change.
- * - `sent`: the service has since tried to pass the object to this fake.
- * - `edit`: it has changed a row.
- * - `unclear`: it may have used a handle, as in `message.ack()`, or stored the row in another fake.
- * - `cleanup`: it has emptied a list after saving, as with the events of an aggregate.
- */
-type Intent = 'sent' | 'edit' | 'unclear' | 'cleanup'
+/** For each class and run. Later changes are looked up in the fake only at the run's end. */
+const searchesMax = 8
 
-interface Instance {
-  readonly value: object
-  /** The method through which it first passed. */
-  readonly method: string
-  /** Whether the service has the instance itself. If not, its methods may be the fake's API. */
-  isExposed: boolean
-  /** Whether nested objects are compared too. */
-  isDeep: boolean
-  /** Whether the service had it first. */
-  isFromService: boolean
-  wasArgument: boolean
-  wasReturned: boolean
-  /** Whether it last passed from the service to the fake. */
-  wasSaved: boolean
-  /** Whether the service has changed it while the fake held it. */
-  hasLeaked: boolean
-  /** The calls that have it as an argument, and those of its own methods. */
-  runningCalls: number
-  runningMethods: number
-}
-
-/** An instance, or an object within it. */
-interface Part {
-  readonly value: object
-  owner: Instance
-  entries: Entries
-  privateFields: (readonly [string, unknown])[]
-  /** See `ClassObserver.countUses`. */
-  useCount: number | null
-  wasReturned: boolean
-  change: { readonly before: Entries; intent: Intent } | null
-}
-
-/** For each class and run. After these, only changes that stay pending start a search of the fake. */
-const fruitlessSearchesMax = 8
+/** The inspector is slow, so only this many objects with `hasUncountedUses` are read every time. */
+const polledPartsMax = 4
 
 const advice =
   'Let the fake store a copy, as in rows.set(row.id, structuredClone(row.toJSON())), and build a new instance for each read (see docs/fake-rules.md#shared-instances).'
@@ -72,7 +49,15 @@ export class SharedValues {
   private readonly classes: ClassObserver
   private readonly instances = new Map<object, Instance>()
   private readonly parts = new Map<object, Part>()
-  private readonly fruitlessSearches = new Map<string, number>()
+  private readonly searchCounts = new Map<string, number>()
+  /** Objects that the service has changed, and for which the fake has not been searched. */
+  private readonly unsearched = new Set<object>()
+  /** The instances that the service has edited while the fake held them. */
+  private readonly leaked = new Set<Instance>()
+  /** In the order in which they last passed. */
+  private readonly polled = new Set<Part>()
+  /** The originals of the arguments that are plain objects with functions, by their copies. */
+  private readonly records = new Map<object, Pick<Instance, 'value' | 'method'>>()
   /** The instances that a call has brought since the last comparison. */
   private readonly arrivals = new Set<Instance>()
   /** The objects of which the service has assigned a field through a proxy. */
@@ -85,7 +70,7 @@ export class SharedValues {
     this.classes = classes
   }
 
-  has(value: object): boolean {
+  private has(value: object): boolean {
     return this.instances.has(value)
   }
 
@@ -95,6 +80,8 @@ export class SharedValues {
     instance.isExposed ||= access === 'direct'
     instance.isDeep ||= access !== 'proxy'
     this.watchParts(value, instance)
+    for (const part of this.listParts(value)) if (part.hasUncountedUses) this.poll(part)
+    if (classify(value) === 'opaque' && !canReadHiddenValues()) this.warn(instance, false)
     return instance
   }
 
@@ -123,6 +110,10 @@ export class SharedValues {
     instance.isFromService ||= isNew
     instance.wasArgument = instance.wasSaved = true
     for (const { change } of this.listParts(value)) if (change !== null) change.intent = 'sent'
+  }
+
+  noteRecord(original: object, copy: object, method: string): void {
+    this.records.set(copy, { value: original, method })
   }
 
   noteAssignment(value: object): void {
@@ -158,50 +149,92 @@ export class SharedValues {
 
   /** @param side Whose code has run since the last comparison. */
   compare(side: Side): void {
-    for (const part of this.parts.values()) {
-      const { owner, entries: before } = part
-      this.read(part)
-      if (listChangedKeys(before, part.entries).length === 0) continue
-      this.watchParts(part.value, owner)
-      // An entity's async method is the service's code, although it runs as a call.
-      if (side === 'service' || (owner.isFromService && owner.runningMethods > 0))
-        this.noteChange(part, before)
-      else if (owner.isFromService && !this.arrivals.has(owner))
-        this.classes.noteActive(owner.value)
-    }
+    for (const part of this.parts.values()) this.comparePart(part, side)
     if (this.arrivals.size > 0) this.arrivals.clear()
   }
 
   /** Call it when the run ends. It may refuse the run, or restart the test. */
   finish(): void {
-    for (const part of this.parts.values()) part.useCount = null
     this.compare('service')
+    for (const part of this.parts.values()) this.comparePart(part, 'service', true)
+    this.warnOfClosures()
+    this.warnIfHeld([...this.unsearched], false)
     const unsaved = [...this.parts.values()].filter(
       (part) => needsCall(part) && this.isRow(part.owner),
     )
-    const held = findHeld(this.root, unsaved)
-    if (held) held.owner.hasLeaked = true
-    for (const instance of this.instances.values())
-      if (instance.hasLeaked) this.copyClassIfPossible(instance)
+    const held = this.warnIfHeld(unsaved.map(({ value }) => value))
+    if (held) this.leaked.add(held.owner)
+    for (const instance of this.leaked) this.copyClassIfPossible(instance)
     if (held && this.run.failure === null) this.refuse(held, 'no call delivered that change')
   }
 
+  private poll(part: Part): void {
+    this.polled.delete(part)
+    this.polled.add(part)
+    if (part.wasSkipped) this.comparePart(part, 'service', true)
+    const [oldest] = this.polled
+    if (this.polled.size > polledPartsMax) this.polled.delete(oldest!)
+  }
+
+  /** @param catchesUp Whether to read the private fields that earlier comparisons have skipped. */
+  private comparePart(part: Part, side: Side, catchesUp = false): void {
+    const { owner, entries: before, wasSkipped } = part
+    if (catchesUp) part.useCount = null
+    this.read(part)
+    if (listChangedKeys(before, part.entries).length === 0) return
+    this.watchParts(part.value, owner)
+    if (catchesUp && wasSkipped) {
+      if (this.allowsSearch(part)) this.warnIfHeld([part.value], false)
+    }
+    // An entity's async method is the service's code, although it runs as a call.
+    else if (side === 'service' || (owner.isFromService && owner.runningMethods > 0))
+      this.noteChange(part, before)
+    else if (owner.isFromService && !this.arrivals.has(owner)) this.classes.noteActive(owner.value)
+  }
+
   private noteChange(part: Part, previous: Entries): void {
-    const { owner, change } = part
+    const { value, owner, change } = part
     const before = change?.before ?? previous
     const intent = change?.intent === 'sent' ? 'sent' : this.inferIntent(part, before)
     part.change = listChangedKeys(before, part.entries).length > 0 ? { before, intent } : null
-    const type = className(owner.value)
-    if (owner.hasLeaked || this.fruitlessSearches.get(type) === fruitlessSearchesMax) return
-    if (!holdsAny(this.root, [part.value])) {
-      increment(this.fruitlessSearches, type)
-      return
-    }
-    owner.hasLeaked = intent !== 'cleanup' && owner.runningCalls === 0
+    const isHeld = this.allowsSearch(part) && this.warnIfHeld([value])
+    if (isHeld && intent !== 'cleanup' && owner.runningCalls === 0) this.leaked.add(owner)
+  }
+
+  /** Counts a search of the fake for a changed object, or leaves it to the run's end. */
+  private allowsSearch({ value, owner }: Part): boolean {
+    const isAllowed = increment(this.searchCounts, className(owner.value)) <= searchesMax
+    if (!isAllowed) this.unsearched.add(value)
+    return isAllowed
+  }
+
+  /** Returns the first of the changed objects that the fake is known to hold. */
+  private warnIfHeld(changed: readonly object[], isAuthorKnown = true): Part | undefined {
+    const held = findHeld(this.root, changed)
+    if (held === 'none') return undefined
+    const part = this.parts.get(isObject(held) ? held : changed[0]!)!
+    this.warn(part.owner, isAuthorKnown && isObject(held))
+    return isObject(held) ? part : undefined
+  }
+
+  /** An entity from a factory function has getters or is read again, unlike a set of handlers. */
+  private warnOfClosures(): void {
+    const rows = [...this.records.keys()].filter(
+      (copy) => this.has(copy) || Object.keys(copy).some((key) => isGetter(copy, key)),
+    )
+    const held = findHeld(this.root, rows)
+    const original = isObject(held) && this.records.get(held)!
+    if (original && hasClosureState(original.value)) this.warn(original, false)
+  }
+
+  private warn(instance: Pick<Instance, 'value' | 'method'>, isCertain: boolean): void {
+    const finding = isCertain
+      ? `your code changed ${this.describe(instance)}, so the fake saw the change without a call`
+      : `your code may change ${this.describe(instance)} without a call, which lightcone cannot check`
     emitDiagnostic({
       code: 'shared-with-fake',
-      subject: `${this.name}/${type}`,
-      message: `your code changed ${this.describe(owner)}, so the fake saw the change without a call. If that is stored data, a lost write or update can go unnoticed. ${advice}`,
+      subject: `${this.name}/${className(instance.value)}`,
+      message: `${finding}. If that is stored data, a lost write or update can go unnoticed. ${advice}`,
     })
   }
 
@@ -259,15 +292,16 @@ export class SharedValues {
     if (classify(value) !== 'opaque') return part
     // The inspector is slow, so it reads only what may have changed.
     const useCount = this.classes.countUses(value)
-    if (useCount === null || useCount !== part.useCount)
-      part.privateFields = readPrivateFields(value)
+    const isRead = useCount !== part.useCount || this.polled.has(part)
+    if (isRead) part.privateFields = readPrivateFields(value)
+    part.wasSkipped = part.hasUncountedUses && !isRead
     part.useCount = useCount
     // A class and its base may have private fields of the same name.
     for (const [index, [, field]] of part.privateFields.entries()) part.entries.set(index, field)
     return part
   }
 
-  private describe({ value, method }: Instance): string {
+  private describe({ value, method }: Pick<Instance, 'value' | 'method'>): string {
     const type = classify(value) === 'record' ? 'object' : className(value)
     return `the ${type} that it shares with '${this.name}' since ${method}()`
   }
@@ -278,54 +312,5 @@ export class SharedValues {
         `Your code changed ${this.describe(owner)}, and ${problem}. A real store would not have it, so this run proves nothing. Private fields or methods keep the object from being copied. ${advice}`,
       ),
     )
-  }
-}
-
-const needsCall = ({ change }: Part) => change?.intent === 'sent' || change?.intent === 'edit'
-
-const listChildren = ({ entries }: Part) =>
-  [...entries.keys(), ...entries.values()].filter(isObject)
-
-function findHeld(fake: object, parts: readonly Part[]): Part | undefined {
-  if (parts.length === 0) return undefined
-  const byValue = new Map(parts.map((part) => [part.value, part]))
-  for (const held of listHeldObjects(fake)) if (byValue.has(held)) return byValue.get(held)
-  return undefined
-}
-
-function hasOnlyEmptiedLists({ value, entries }: Part, before: Entries): boolean {
-  const isEmptyList = (item: unknown) => Array.isArray(item) && item.length === 0
-  return (
-    isEmptyList(value) ||
-    listChangedKeys(before, entries).every((key) => isEmptyList(entries.get(key)))
-  )
-}
-
-function createInstance(value: object, method: string): Instance {
-  return {
-    value,
-    method,
-    isExposed: false,
-    isDeep: false,
-    isFromService: false,
-    wasArgument: false,
-    wasReturned: false,
-    wasSaved: false,
-    hasLeaked: false,
-    runningCalls: 0,
-    runningMethods: 0,
-  }
-}
-
-function createPart(value: object, owner: Instance): Part {
-  const entries = new Map()
-  return {
-    value,
-    owner,
-    entries,
-    privateFields: [],
-    useCount: null,
-    wasReturned: false,
-    change: null,
   }
 }

@@ -114,6 +114,7 @@ export class ValueTransfer {
     const share = (part: object) => {
       if (isClassInstance(part) && this.isDocument(part)) attachments.shared.add(part)
     }
+    let hasFunctions = false
     const replace = (part: object) => {
       const proxied = this.proxies.get(part)
       if (proxied !== undefined) {
@@ -135,6 +136,7 @@ export class ValueTransfer {
             `${name}.${use.name}() got a promise, whose work has begun outside that call. Await it first. For a batch such as $transaction([…]), let the fake's methods return objects that do their work in a method named then (see docs/fake-rules.md#query-builders).`,
           ),
         )
+      hasFunctions ||= typeof part === 'function'
       if (typeof part === 'function') return this.wrapCallback(part as Method, use)
       if (types.isProxy(part)) return part
       const substitute = conversion?.toFake(part)
@@ -145,6 +147,9 @@ export class ValueTransfer {
     }
     const result = copyValue(value, replace, copies)
     if (conversion) for (const copy of copies.values()) conversion.adoptInTest(copy)
+    if (hasFunctions)
+      for (const [original, copy] of copies)
+        if (hasBehaviour(copy)) this.shared.noteRecord(original, copy, use.name)
     return result
   }
 

@@ -1,4 +1,4 @@
-import { serviceFaults } from 'lightcone'
+import { crash, serviceFaults } from 'lightcone'
 import { expect, test } from 'vitest'
 import { runOnce } from '../run-once.ts'
 import { Database, Store, search, sleep } from './stores.ts'
@@ -57,3 +57,16 @@ test('a signal that fires after the reply leaves the hash as it is', async () =>
     })
   expect((await run(true))[0].hash).toBe((await run(false))[0].hash)
 })
+
+test('a signal does not resume a caller that has crashed', () =>
+  runOnce(async (sim) => {
+    const db = sim.fake('db', { wait: async (_: AbortSignal) => sleep(5_000) })
+    const controller = new AbortController()
+    const errors: unknown[] = []
+    sim.node('api', () => db.wait(controller.signal).catch((error) => errors.push(error)))
+    await sleep(100)
+    await sim.inject(crash('api'))
+    controller.abort()
+    await sleep(100)
+    expect(errors).toEqual([])
+  }))

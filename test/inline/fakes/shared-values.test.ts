@@ -236,3 +236,62 @@ test('a failure that sharing may have caused has the warning', async () => {
   })
   await expect(test).rejects.toThrow('[shared-with-fake:db/PrivateCounter]')
 })
+
+class Settable {
+  #count = 0
+  set count(count: number) {
+    this.#count += count
+  }
+}
+
+async function saveSettables(sim: Sim): Promise<Settable[]> {
+  const rows = Array.from({ length: 10 }, () => new Settable())
+  await sim.fake('db', new Store<Settable[]>()).put('a', rows)
+  return rows
+}
+
+test('a change through a setter is refused for a recent row', async () => {
+  const test = runOnce(async (sim) => Object.assign((await saveSettables(sim))[9], { count: 1 }))
+  await expect(test).rejects.toThrow(undelivered)
+})
+
+test.for<[string, (sim: Sim) => unknown]>([
+  [
+    'who changed an old row through a setter',
+    async (sim) => Object.assign((await saveSettables(sim))[0], { count: 1 }),
+  ],
+  [
+    'whether a fake with many closures holds a row',
+    (sim) => {
+      const createTable = (rows: Row[] = []) => ({ save: async (row: Row) => rows.push(row) })
+      return changeAfterSave(
+        sim.fake(
+          'db',
+          Array.from({ length: 70 }, () => createTable()),
+        )[69],
+      )
+    },
+  ],
+  [
+    "whether an entity's closure has changed",
+    async (sim) => {
+      let count = 0
+      const db = sim.fake('db', new Store<object>())
+      await db.put('a', { increment: () => count++ })
+      await db.get('a')
+    },
+  ],
+  [
+    'whether a row was held when it changed, after many that were not',
+    async (sim) => {
+      const db = sim.fake('db', Object.assign(new Store<Row>(), { async save() {} }))
+      for (let count = 0; count < 10; count++) await changeAfterSave(db)
+      const row = new PrivateCounter()
+      await db.put('a', row)
+      row.increment()
+      await db.put('a', row)
+    },
+  ],
+])('there is a warning if it is unknown %s', async ([, body]) =>
+  expect(await listWarnings(body)).toEqual(warning),
+)

@@ -51,11 +51,25 @@ test('generated', () => {
   })
 })
 
+class Order {
+  isPaid = false
+  async render() {}
+}
+
 test('fake', () =>
   record('fake', { seeds: 200 }, async (sim) => {
+    const orders = []
     // Each process must find out that this method is asynchronous.
-    const store = sim.fake('store', { get: () => Promise.resolve(1) })
+    const store = sim.fake('store', {
+      get: () => Promise.resolve(1),
+      save: async (order) => orders.push(order),
+    })
     expect(await store.get()).toBe(1)
+    // And that this class is copied.
+    const order = new Order()
+    await store.save(order)
+    order.isPaid = true
+    expect(orders[0].isPaid).toBe(false)
   }))
 
 test('guided', () => record('guided', { seeds: 70, faults: [chaos()], healAt: ms(50) }, storeKeys))

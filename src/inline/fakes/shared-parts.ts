@@ -1,0 +1,99 @@
+// What `SharedValues` records of each instance that is not copied, and of each object in it.
+
+import { classify, isObject } from '../../simulator/data/kind.ts'
+import { type Entries, listChangedKeys } from './entries.ts'
+import { hasBehaviour, listPrototypes } from './values.ts'
+
+/**
+ * What is known about the purpose of a change.
+ * - `sent`: the service has since tried to pass the object to this fake.
+ * - `edit`: it has changed a row.
+ * - `unclear`: it may have used a handle, as in `message.ack()`, or stored the row in another fake.
+ * - `cleanup`: it has emptied a list after saving, as with the events of an aggregate.
+ */
+export type Intent = 'sent' | 'edit' | 'unclear' | 'cleanup'
+
+export interface Instance {
+  readonly value: object
+  /** The method through which it first passed. */
+  readonly method: string
+  /** Whether the service has the instance itself. If not, its methods may be the fake's API. */
+  isExposed: boolean
+  /** Whether nested objects are compared too. */
+  isDeep: boolean
+  /** Whether the service had it first. */
+  isFromService: boolean
+  wasArgument: boolean
+  wasReturned: boolean
+  /** Whether it last passed from the service to the fake. */
+  wasSaved: boolean
+  /** The calls that have it as an argument, and those of its own methods. */
+  runningCalls: number
+  runningMethods: number
+}
+
+/** An instance, or an object within it. */
+export interface Part {
+  readonly value: object
+  owner: Instance
+  entries: Entries
+  privateFields: (readonly [string, unknown])[]
+  /** See `ClassObserver.countUses`. */
+  useCount: number | null
+  /** Whether a setter, an async method or an arrow function may change its private fields. */
+  readonly hasUncountedUses: boolean
+  /** Whether comparisons have skipped those fields, so that the author of a change is unknown. */
+  wasSkipped: boolean
+  wasReturned: boolean
+  change: { readonly before: Entries; intent: Intent } | null
+}
+
+export const needsCall = ({ change }: Part): boolean =>
+  change?.intent === 'sent' || change?.intent === 'edit'
+
+export const listChildren = ({ entries }: Part): object[] =>
+  [...entries.keys(), ...entries.values()].filter(isObject)
+
+export function hasOnlyEmptiedLists({ value, entries }: Part, before: Entries): boolean {
+  const isEmptyList = (item: unknown) => Array.isArray(item) && item.length === 0
+  return (
+    isEmptyList(value) ||
+    listChangedKeys(before, entries).every((key) => isEmptyList(entries.get(key)))
+  )
+}
+
+export function createInstance(value: object, method: string): Instance {
+  return {
+    value,
+    method,
+    isExposed: false,
+    isDeep: false,
+    isFromService: false,
+    wasArgument: false,
+    wasReturned: false,
+    wasSaved: false,
+    runningCalls: 0,
+    runningMethods: 0,
+  }
+}
+
+export function createPart(value: object, owner: Instance): Part {
+  const entries = new Map()
+  return {
+    value,
+    owner,
+    entries,
+    privateFields: [],
+    useCount: null,
+    hasUncountedUses:
+      classify(value) === 'opaque' &&
+      (hasBehaviour(value) || listPrototypes(value).some(hasSetter)),
+    wasSkipped: false,
+    wasReturned: false,
+    change: null,
+  }
+}
+
+function hasSetter(prototype: object): boolean {
+  return Object.values(Object.getOwnPropertyDescriptors(prototype)).some(({ set }) => set)
+}
