@@ -11,8 +11,10 @@ import { callTestMethod } from '../programs/program-caller.ts'
 import type { RunState } from '../run/run-state.ts'
 import type { AsyncMembers } from './async-members.ts'
 import {
+  asyncWrappers,
   canCopy,
   hasBehaviour,
+  isAsyncMethod,
   isClassInstance,
   isReference,
   listOwnMethods,
@@ -27,6 +29,7 @@ export class ClassObserver {
   private readonly prototypes = new Set<object>()
   private readonly programPrototypes = new Set<object>()
   private readonly useCounts = new Map<object, number>()
+  private readonly asyncListeners = new WeakMap<object, () => void>()
   /** The proxies of all fakes. */
   readonly clients = new WeakSet<object>()
 
@@ -52,7 +55,7 @@ export class ClassObserver {
 
   /** Call it for each object that a caller gets without a proxy. */
   observe(value: object): void {
-    if (!isClassInstance(value) || this.run.isOver) return
+    if (!isClassInstance(value) || this.run.isOver || this.isCopied(value)) return
     if (this.programPrototypes.has(Object.getPrototypeOf(value))) return
     this.instances.add(value)
     this.wrapMethods(value)
@@ -93,16 +96,40 @@ export class ClassObserver {
     })
   }
 
-  private wrapMethods(value: object): void {
+  /** Calls `listener` whenever an async method of the instance starts. */
+  watchAsyncMethods(value: object, listener: () => void): void {
+    this.asyncListeners.set(value, listener)
+    const apply = (method: Method, receiver: object, args: unknown[]) => {
+      this.asyncListeners.get(receiver)?.()
+      return Reflect.apply(method, receiver, args)
+    }
+    for (const prototype of listPrototypes(value))
+      for (const [name, method] of listOwnMethods(prototype)) {
+        if (!isAsyncMethod(method) || asyncWrappers.has(method)) continue
+        const wrapper = new Proxy(method, { apply })
+        asyncWrappers.add(wrapper)
+        this.replaceMethod(prototype, name, wrapper)
+      }
+  }
+
+  private replaceMethod(prototype: object, name: string, wrapper: Method): void {
     if (this.run.isOver) return
+    const method: unknown = Reflect.get(prototype, name)
+    Reflect.set(prototype, name, wrapper)
+    this.run.cleanups.push(() => Reflect.set(prototype, name, method))
+  }
+
+  private wrapMethods(value: object): void {
     for (const prototype of listPrototypes(value)) {
       if (this.prototypes.has(prototype) || prototype === EventEmitter.prototype) continue
       this.prototypes.add(prototype)
       for (const [name, method] of listOwnMethods(prototype)) {
-        // A wrapper would hide that it is async.
-        if (types.isAsyncFunction(method)) continue
-        Reflect.set(prototype, name, this.wrap(method, this.programPrototypes.has(prototype)))
-        this.run.cleanups.push(() => Reflect.set(prototype, name, method))
+        if (types.isAsyncFunction(method) || asyncWrappers.has(method)) continue
+        this.replaceMethod(
+          prototype,
+          name,
+          this.wrap(method, this.programPrototypes.has(prototype)),
+        )
       }
     }
   }

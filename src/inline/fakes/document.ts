@@ -38,12 +38,14 @@ export class FakeDocument {
   /** Returns the caller's copy of a field, which follows the fake's until the caller changes it. */
   readField(key: PropertyKey, original: object): unknown {
     const field = this.fields.get(key)
-    const isValid =
-      field?.original === original &&
-      (!field.copy.isOutdated || field.copy.listChangedOriginals().length > 0)
-    const copy = isValid ? field.copy : new WorkingCopy(original, this.source.copier)
-    this.fields.set(key, { original, copy })
-    return copy.value
+    if (field?.original === original) field.copy.refresh()
+    else this.fields.set(key, { original, copy: new WorkingCopy(original, this.source.copier) })
+    return this.fields.get(key)!.copy.value
+  }
+
+  /** Call it when one of its methods has returned to the caller. */
+  refresh(): void {
+    for (const { copy } of this.fields.values()) copy.refresh()
   }
 
   /** Call it before the fake's code uses the document, and call its result when that code starts. */

@@ -175,7 +175,10 @@ export class FakeClient {
       }
     }
     const message = createRequest(access.path, args)
-    const onReply = () => updateArguments()
+    const onReply = () => {
+      updateArguments()
+      access.document?.refresh()
+    }
     const onLoss = () => {
       if (access.document?.source.isDraft === false && connection.isLost)
         context.usage.noteFailedRowMethod(this.name, use.name)
@@ -220,6 +223,7 @@ export class FakeClient {
       }
       if (use.endsSession) use.session!.end!(access.key!)
       collectChanges()()
+      access.document?.refresh()
       return this.values.toCaller(result, use, 'synchronous')
     } finally {
       use.isRunning = false

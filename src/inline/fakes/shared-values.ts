@@ -8,6 +8,7 @@ import { getOrCreate, increment } from '../../simulator/data/collections.ts'
 import { classify, className, isObject } from '../../simulator/data/kind.ts'
 import { emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import { findCurrentNode } from '../run/incarnation.ts'
 import type { RunState } from '../run/run-state.ts'
 import type { ClassObserver } from './class-observer.ts'
 import { type Entries, listChangedKeys, readEntries } from './entries.ts'
@@ -28,7 +29,14 @@ import {
   needsCall,
   type Part,
 } from './shared-parts.ts'
-import { hasBehaviour, isGetter, isPlatformObject } from './values.ts'
+import {
+  hasBehaviour,
+  isAsyncMethod,
+  isGetter,
+  isHandle,
+  isPlatformObject,
+  listOwnMethods,
+} from './values.ts'
 
 export type Side = 'service' | 'fake'
 
@@ -108,6 +116,7 @@ export class SharedValues {
     const isNew = !this.has(value)
     const instance = this.watch(value, method, 'direct')
     instance.isFromService ||= isNew
+    if (isNew) this.detectConsumer(instance)
     instance.wasArgument = instance.wasSaved = true
     for (const { change } of this.listParts(value)) if (change !== null) change.intent = 'sent'
   }
@@ -244,9 +253,21 @@ export class SharedValues {
     if (this.assigned.has(value)) return 'edit'
     // A running method may wait for the change, as for a token that cancels it.
     if (!owner.isExposed || owner.runningCalls > 0) return 'unclear'
-    // A handle such as a lock is not stored, and changes the fake's own table, which is nested in it.
+    if (!owner.isFromService && isHandle(owner.value)) return 'unclear'
+    // Other handles are not stored, and change a table of the fake that is nested in them.
     const isRow = owner.wasArgument || value === owner.value || holdsAny(this.root, [owner.value])
     return isRow ? 'edit' : 'unclear'
+  }
+
+  /** A fake calls the async methods of a consumer later. Those in fields cannot be observed. */
+  private detectConsumer(instance: Instance): void {
+    const { classes } = this
+    const { value } = instance
+    if (listOwnMethods(value).some(([, method]) => isAsyncMethod(method))) classes.noteActive(value)
+    classes.watchAsyncMethods(value, () => {
+      const isInCall = instance.runningCalls + instance.runningMethods > 0
+      if (findCurrentNode()?.name === this.name && !isInCall) classes.noteActive(value)
+    })
   }
 
   /** A consumer that the service has registered is meant to be shared. */

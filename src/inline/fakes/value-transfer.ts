@@ -23,6 +23,7 @@ import {
   hasBehaviour,
   isClass,
   isClassInstance,
+  isHandle,
   isReference,
   type Method,
   mayBeRow,
@@ -240,7 +241,11 @@ export class ValueTransfer {
       const access = { path: use.resultPath, session: use.connection ? use : use.access.session }
       if (!isObject(value) || !this.isDocument(value))
         return this.findSubstitute(value, use.caller) ?? this.view(value, access)
-      if (!this.needsProxy(value)) return createDraft(value)
+      if (!this.needsProxy(value)) {
+        if (!isHandle(value)) return createDraft(value)
+        this.shared.watch(value, use.name, 'methods')
+        return value
+      }
       const target = classes.isCopied(value) ? createDraft(value) : value
       const document = this.createDocument(target, use, target === value)
       this.shared.noteReturn(target, use.name, 'proxy')

@@ -11,8 +11,12 @@ export type Method = (...args: unknown[]) => unknown
 /** Whether a value is an object or a function. */
 export const isReference = (value: unknown): value is object => Object(value) === value
 
+/** The proxies through which async methods are observed. */
+export const asyncWrappers = new WeakSet<object>()
+
 export const isAsyncMethod = (value: unknown): boolean =>
-  types.isAsyncFunction(value) && !types.isGeneratorFunction(value)
+  asyncWrappers.has(value as object) ||
+  (types.isAsyncFunction(value) && !types.isGeneratorFunction(value))
 
 export const isClass = (value: unknown): boolean =>
   typeof value === 'function' &&
@@ -72,8 +76,17 @@ export function hasBehaviour(value: object): boolean {
     listOwnMethods(value).length > 0 ||
     listPrototypes(value)
       .flatMap(listOwnMethods)
-      .some(([name, method]) => name === 'then' || types.isAsyncFunction(method))
+      .some(
+        ([name, method]) =>
+          name === 'then' || types.isAsyncFunction(method) || asyncWrappers.has(method),
+      )
   )
+}
+
+/** Whether its synchronous methods seem to act on the fake, as those of a message or a lock do. */
+export function isHandle(value: object): boolean {
+  const methods = listPrototypes(value).flatMap(listOwnMethods)
+  return methods.some(([name]) => ['ack', 'nack', 'release'].includes(name))
 }
 
 /** Whether it may be stored data, unlike a function, a query, a cursor or a stream. */

@@ -28,9 +28,16 @@ export class WorkingCopy {
     for (const [part, copy] of copies) this.link(copy, part)
   }
 
-  /** Whether the fake has changed the original since it was copied or written. */
-  get isOutdated(): boolean {
-    return [...this.pairs.values()].some((pair) => hasChanged(pair.original, pair.originalEntries))
+  /** Takes over the fake's changes, in the objects that the caller has not changed. */
+  refresh(): void {
+    const copies = new Map([...this.pairs].map(([copy, { original }]) => [original, copy]))
+    const toCaller = (value: unknown) => this.copier.toCaller(value, copies)
+    for (const [original, copy] of copies) {
+      const pair = this.pairs.get(copy)
+      if (pair && hasChanged(copy, pair.copyEntries)) continue
+      if (pair) prepareChanges(pair.originalEntries, readEntries(original), copy, toCaller)()
+      this.link(copy, original)
+    }
   }
 
   /** Lists the objects of the fake that a write would change. */
@@ -49,13 +56,9 @@ export class WorkingCopy {
     for (const [copy, original] of originals) {
       const entries = readEntries(copy)
       const pair = this.pairs.get(copy)
-      const keys = pair ? listChangedKeys(pair.copyEntries, entries) : []
-      for (const key of keys) {
-        const [name, value] = [toFake(key), toFake(entries.get(key))]
-        if (entries.has(key)) writes.push(() => writeEntry(original, name, value))
-        else writes.push(() => deleteEntry(original, name))
-      }
-      if (!pair || keys.length > 0) writes.push(() => this.link(copy, original, entries))
+      if (pair && !hasChanged(copy, pair.copyEntries)) continue
+      if (pair) writes.push(prepareChanges(pair.copyEntries, entries, original, toFake))
+      writes.push(() => this.link(copy, original, entries))
     }
     return () => {
       for (const write of writes) write()
@@ -78,4 +81,23 @@ export class WorkingCopy {
 
 function hasChanged(value: object, before: Entries): boolean {
   return listChangedKeys(before, readEntries(value)).length > 0
+}
+
+/** Converts the changed entries now, and returns a function that writes them to `target`. */
+function prepareChanges(
+  before: Entries,
+  after: Entries,
+  target: object,
+  convert: (value: unknown) => unknown,
+): () => void {
+  const changes = listChangedKeys(before, after).map((key) => ({
+    key: convert(key),
+    value: convert(after.get(key)),
+    isDeleted: !after.has(key),
+  }))
+  return () => {
+    for (const { key, value, isDeleted } of changes)
+      if (isDeleted) deleteEntry(target, key)
+      else writeEntry(target, key, value)
+  }
 }

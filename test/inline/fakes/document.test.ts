@@ -48,11 +48,12 @@ test("a document's methods and getters see its caller's changes, and the caller 
     })
     const order = await db.find()
     const line = { count: 1 }
-    order.lines.push(line)
+    const { lines } = order
+    lines.push(line)
     expect(order.size).toBe(1)
     line.count++
     await order.add()
-    expect(order.lines).toEqual([{ count: 2 }, { count: 2 }])
+    expect(lines).toEqual([{ count: 2 }, { count: 2 }])
   }))
 
 test('a job with methods is redelivered without the changes of its failed handler', () =>

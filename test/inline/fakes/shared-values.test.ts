@@ -4,7 +4,7 @@ import { type Sim, simulated } from 'lightcone/inline'
 import { expect, test, vi } from 'vitest'
 import { catchFailure, listWarnings, runOnce } from '../run-once.ts'
 import { drops, retry, Store, search, sleep } from './stores.ts'
-import { ArrowCounter, AsyncCounter, type Counter, PrivateCounter } from './value-kinds.ts'
+import { ArrowCounter, AsyncCounter, Counter, PrivateCounter } from './value-kinds.ts'
 
 type Row = Readonly<Counter>
 type Repository = { save(row: Row): Promise<unknown> }
@@ -166,6 +166,61 @@ test.for<[string, (sim: Sim) => unknown]>([
       await bus.publish()
       consumer.increment()
       expect(consumer.count).toBe(2)
+    },
+  ],
+  ...[
+    class {
+      isStarted = false
+      async handle() {
+        return this.isStarted
+      }
+    },
+    class {
+      isStarted = false
+      handle = async () => this.isStarted
+    },
+  ].map((Consumer, index): [string, (sim: Sim) => unknown] => [
+    `starting a consumer whose handler is ${['a method', 'a field'][index]}`,
+    async (sim) => {
+      const consumer = new Consumer()
+      const all: (typeof consumer)[] = []
+      const bus = sim.fake('bus', {
+        subscribe: async (each: (typeof all)[0]) => all.push(each),
+        publish: async () => all[0].handle(),
+      })
+      await bus.subscribe(consumer)
+      consumer.isStarted = true
+      expect(await bus.publish()).toBe(true)
+    },
+  ]),
+  [
+    'acknowledging a message after its callback',
+    async (sim) => {
+      class Message extends Counter {
+        ack() {
+          this.increment()
+        }
+      }
+      const message = new Message()
+      const queue = sim.fake('queue', {
+        consume: async (handle: (each: Message) => void) => handle(message),
+      })
+      const received: Message[] = []
+      await queue.consume((each) => received.push(each))
+      received[0].ack()
+      expect(message.count).toBe(1)
+    },
+  ],
+  [
+    'releasing a stored lock',
+    async (sim) => {
+      class Lock extends PrivateCounter {
+        release() {
+          this.increment()
+        }
+      }
+      const lock = await readSeeded(sim, new Lock())
+      lock.release()
     },
   ],
   [
