@@ -4,6 +4,7 @@
 
 import { types } from 'node:util'
 import type { Boundary, FakeCaller } from '../../programs/fakes/boundary.ts'
+import { assert } from '../../simulator/kernel/errors.ts'
 import type { AnyMessage } from '../../simulator/node/context.ts'
 import { jestFile } from '../jest/jest-state.ts'
 import type { NodeDescriber } from '../report/node-describer.ts'
@@ -100,6 +101,7 @@ export class ProgramCaller extends Incarnation implements FakeCaller {
   }
 
   runAsProgram<Result>(work: () => Result): Result {
+    assert(running === null, 'a process is left before another is entered')
     running = { caller: this, active: getActiveOwner() }
     try {
       return runWithOwners(null, null, work)

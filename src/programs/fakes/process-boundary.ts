@@ -44,8 +44,11 @@ export class ProcessBoundary implements Boundary {
   runTurn(body: () => void): void {
     this.caller.runEvent(() => {
       this.isInTurn = true
-      this.process.runTurn(body)
-      this.isInTurn = false
+      try {
+        this.process.runTurn(body)
+      } finally {
+        this.isInTurn = false
+      }
     })
   }
 

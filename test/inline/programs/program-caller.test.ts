@@ -161,6 +161,24 @@ test('the reply to a commit does not reach the next process', async () => {
   expect(await runScript(() => new Cell(), code, { restartAfter: 1 })).toEqual(['restarted'])
 })
 
+test("one program's synchronous call can run the listener of another", () => {
+  const listener = writeTempFile(
+    "const db = require('db'); db.on('ping', () => db.log.push(process.env.HOSTNAME, require('os').hostname()))",
+  )
+  const sender = writeTempFile(
+    "const db = require('db'); db.emit('ping'); db.publish(require('os').hostname())",
+  )
+  return runOnce(async (sim) => {
+    const server = new Server()
+    server.onmessage = (value) => server.log.push(String(value))
+    const modules = { db: sim.fake('db', server) }
+    sim.node('a', program(listener, { modules }))
+    sim.node('b', program(sender, { modules }))
+    await sim.sleep(seconds(1))
+    expect(server.log).toEqual(['a', 'a', 'b'])
+  })
+})
+
 test("an exit in a listener restarts the process, and does not fail the publisher's call", async () => {
   const code = "see('start'); db.on('message', () => process.exit(1))"
   const seen = await runScript(createServer, code, {
