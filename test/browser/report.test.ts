@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { cpSync, readFileSync } from 'node:fs'
+import { cpSync, existsSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -610,6 +610,11 @@ test('a stuck run opens on its fault, and has its numbers in order in the trace'
   await page.close()
 })
 
+function linkPackage(): void {
+  if (!existsSync(join(command.folder, 'node_modules/lightcone')))
+    command.link('node_modules/lightcone', join(command.main, '../../..'))
+}
+
 test("a service's summary shows what each call changes, and opens on the last change", async () => {
   command.write(
     'stock.mjs',
@@ -628,7 +633,7 @@ test("a service's summary shows what each call changes, and opens on the last ch
       assert.equal(stock.lamps, 8)
     }).catch(({ message }) => console.log(message))`,
   )
-  command.link('node_modules/lightcone', join(command.main, '../../..'))
+  linkPackage()
   const out = execFileSync(process.execPath, ['stock.mjs'], {
     cwd: command.folder,
     encoding: 'utf8',
@@ -647,5 +652,34 @@ test("a service's summary shows what each call changes, and opens on the last ch
   await page.locator('.step-action').first().click()
   await page.locator('.step-action', { hasText: '/take/b' }).click()
   expect(await page.locator('.source mark').textContent()).toContain('fetch(')
+  await page.close()
+})
+
+test("the summary has a fake's changes, the counts of folded calls, and room for a long time", async () => {
+  command.write(
+    'counter.mjs',
+    `import assert from 'node:assert'
+    import { seconds } from 'lightcone'
+    import { simulated } from 'lightcone/inline'
+    await simulated({ seeds: 1, corpus: false, until: seconds(20_000) }, async (sim) => {
+      const db = sim.fake('db', { count: 0, async add() { this.count++ } })
+      await sim.sleep(seconds(12_040))
+      for (let count = 0; count < 50; count++) await db.add()
+      assert.fail()
+    }).catch(({ message }) => console.log(message))`,
+  )
+  linkPackage()
+  const out = execFileSync(process.execPath, ['counter.mjs'], {
+    cwd: command.folder,
+    encoding: 'utf8',
+  })
+  const page = await browser.newPage({ offline: true, viewport: laptop })
+  await page.goto(/file:\S+\.html/.exec(out)![0])
+  const calls = page.locator('.step-title', { hasText: 'calls db' })
+  expect(await calls.first().textContent()).toMatch(/db: count: 0 → 1\(48 more like it/)
+  expect(await calls.count()).toBe(out.match(/calls db/g)!.length)
+  expect(await page.locator('[aria-current] .step-effect').textContent()).toContain('49 → 50')
+  const time = page.locator('[aria-current] time')
+  expect(await time.evaluate((it) => it.scrollWidth - it.clientWidth)).toBe(0)
   await page.close()
 })

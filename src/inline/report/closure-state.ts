@@ -61,16 +61,18 @@ export class ClosureState {
     )
   }
 
-  /** Call it before an event. */
-  remember(): void {
+  /** Call it before an event. Returns its cost, in objects. */
+  remember(): number {
     const { variables, work } = this
     this.before = work > workMax ? null : { snapshot: this.takeSnapshot(), variables }
+    return this.work - work
   }
 
   /** Call it after the event. A variable that was not followed throughout has not changed. */
   listChanges(compared: Set<unknown>): Change[] {
     const { before, variables } = this
     if (before === null) return []
+    this.before = null
     return listSnapshotChanges(before.snapshot, this.takeSnapshot(), compared).filter(
       ({ path: [name] }) => before.variables.has(name as string) && variables.has(name as string),
     )

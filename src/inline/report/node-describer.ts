@@ -29,7 +29,7 @@ import {
 import { listCapturedVariables } from './hidden-values.ts'
 import { ObjectSnapshot } from './object-snapshot.ts'
 import { type AwaitingNode, listPendingAwaits } from './pending-awaits.ts'
-import { quoteAwait, quoteStatementsAfter } from './source-quotes.ts'
+import { quoteAwait, quoteStatementsAfter, quoteStatementsBefore } from './source-quotes.ts'
 import { StateObserver } from './state-observer.ts'
 
 interface DraftDescription {
@@ -39,8 +39,9 @@ interface DraftDescription {
   isAnomaly?: boolean
   isRefusal?: boolean
   changes?: Change[]
-  /** Where the `sim.sleep` that ends was called. Files cannot be read until the event is over. */
-  sleepFrame?: string | undefined
+  /** Where the sleeps that end and begin were called. Files are read only after the event. */
+  endedSleep?: string[]
+  startedSleep?: string[]
   readonly effects: string[]
   readonly localEffects: string[]
   /** Whether the event only resumes waiting code. Without effects, it counts as routine. */
@@ -78,7 +79,7 @@ export class NodeDescriber implements EventDescriber {
   /** One for each incarnation. */
   private readonly timers: TimerActivity[] = []
   private readonly timerEndings = new Map<string, TimerEnding>()
-  /** The code after each `sim.sleep`, by its frame. */
+  /** The code around each sleep, by its side and frame. */
   private readonly quotes = new Map<string, string>()
 
   constructor(instance: NodeInstance) {
@@ -97,6 +98,8 @@ export class NodeDescriber implements EventDescriber {
   /** Follows a timer of the user's code or of a package, but none of Node.js or the simulator. */
   noteTimerSet(key: string, name: string, delay: Micros, origin: CapturedStack | null): void {
     if (!['setTimeout', 'setInterval', 'sim.sleep'].includes(name)) return
+    const draft = this.drafts.at(-1)
+    if (draft && this.maySleep(name)) draft.startedSleep = listSleepFrames(origin)
     const location = formatFrame(listUserAndPackageFrames(origin ?? {})[0])
     if (location !== null)
       this.timerEndings.set(key, this.timers.at(-1)!.add(name, delay, location))
@@ -141,13 +144,13 @@ export class NodeDescriber implements EventDescriber {
     if (innermost === undefined && text.includes('setImmediate')) this.markAsWakeUp()
   }
 
-  /**
-   * Describes the end of a `sim.sleep`. The local variables of the code that continues cannot be
-   * read, so its next statements stand for what it does.
-   */
-  noteSleepEnd(origin: CapturedStack | null): void {
-    const sleepFrame = findUserFrame(origin ?? {})
-    Object.assign(this.drafts.at(-1)!, { label: 'sleep', isWakeUp: true, sleepFrame })
+  /** Call it when a timer fires, which may end a sleep. */
+  noteSleepEnd(name: string, origin: CapturedStack | null): void {
+    if (!this.maySleep(name)) return
+    this.drafts.at(-1)!.endedSleep = listSleepFrames(origin)
+    if (name !== 'sim.sleep') return
+    this.markAsWakeUp()
+    this.state.noteSleepEnd()
   }
 
   /** Makes the current event routine if it has no effects. */
@@ -217,14 +220,9 @@ export class NodeDescriber implements EventDescriber {
     if (kind === 'crash') this.state.noteCrash()
     const draft = ['boot', 'deliver', 'timeout'].includes(kind) ? this.drafts.shift() : undefined
     if (draft === undefined) return {}
-    const { isWakeUp, sleepFrame, ...description } = draft
-    const code =
-      sleepFrame && getOrCreate(this.quotes, sleepFrame, () => quoteStatementsAfter(sleepFrame))
-    if (code) {
-      const hasStatements = !/^[^;]*\bawait\b/.test(code)
-      return { ...description, text: `${this.node!.name} continues with ${code}`, hasStatements }
-    }
-    return { ...description, isRoutine: isWakeUp && draft.effects.length === 0 }
+    const { isWakeUp, endedSleep, startedSleep, ...description } = draft
+    const isRoutine = isWakeUp && draft.effects.length === 0
+    return { ...description, isRoutine, ...(kind !== 'boot' && this.describeCode(draft)) }
   }
 
   listPending(): Wait[] {
@@ -257,6 +255,32 @@ export class NodeDescriber implements EventDescriber {
   locateRequests(connection: string, requests: readonly RequestPosition[]): (string | null)[] {
     return this.node ? locateRequests(this.node.instance.environment, connection, requests) : []
   }
+
+  private maySleep(timerName: string): boolean {
+    return timerName === 'sim.sleep' || (timerName === 'setTimeout' && this.state.isTest)
+  }
+
+  /** Local variables cannot be read, so the statements next to a sleep stand for what they do. */
+  private describeCode(draft: DraftDescription): EventDescription {
+    const { endedSleep = [], startedSleep = [], effects, changes = [] } = draft
+    for (const frame of endedSleep) {
+      const code = getOrCreate(this.quotes, `after ${frame}`, () => quoteStatementsAfter(frame))
+      if (code === '') continue
+      return {
+        text: `${this.node!.name} continues with ${code}`,
+        source: formatFrame(frame)!,
+        label: 'sleep',
+        hasStatements: !/^[^;]*\bawait\b/.test(code),
+        isRoutine: false,
+      }
+    }
+    for (const frame of effects.length + changes.length === 0 ? startedSleep : []) {
+      const code = getOrCreate(this.quotes, `before ${frame}`, () => quoteStatementsBefore(frame))
+      if (code !== '')
+        return { effects: [`runs ${code}`], localEffects: [`runs ${code}`], isRoutine: false }
+    }
+    return {}
+  }
 }
 
 /** Formats the value that a node sent, without its envelope. */
@@ -265,6 +289,12 @@ export function formatContents(message: AnyMessage): string {
   return contents === message
     ? formatMessage(message, messageLength, abbreviate)
     : abbreviate(contents, messageLength)
+}
+
+/** A helper that sleeps has two frames of its own, before that of its caller. */
+function listSleepFrames(origin: CapturedStack | null): string[] {
+  const frames = listUserAndPackageFrames(origin ?? {}).slice(0, 3)
+  return frames.filter((frame) => !frame.includes('node_modules'))
 }
 
 function withSource(text: string): string {

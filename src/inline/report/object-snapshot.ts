@@ -15,6 +15,9 @@ const depthMax = 5
 const objectsMax = 2_000
 /** One request to the inspector costs as much as reading this many objects. */
 const objectsPerRequest = 30
+const requestsMax = 200
+/** A longer buffer has only its size. */
+const bytesMax = 32
 const fieldsPerObject = 8
 
 export class ObjectSnapshot {
@@ -22,7 +25,8 @@ export class ObjectSnapshot {
   /** Lacks the objects that lie too deep, or beyond the limit of their number. */
   readonly contents = new Map<unknown, Contents>()
   /** The cost of taking it, in objects. */
-  work = 0
+  readonly work: number
+  private requestCount = 0
 
   /** Functions, promises, timers, sockets and streams become placeholders such as `<promise>`. */
   constructor(value: unknown) {
@@ -30,7 +34,8 @@ export class ObjectSnapshot {
     const depths = new Map(hasContents(this.root) ? [[this.root, 0]] : [])
     let fieldCount = 0
     for (const [object, depth] of depths) {
-      if (depth > depthMax || ++this.work > objectsMax) break
+      if (depth > depthMax || this.contents.size === objectsMax) break
+      if (this.requestCount > requestsMax && mayHavePrivateFields(object)) continue
       const contents = this.read(object)
       this.contents.set(object, contents)
       for (const child of contents.values()) {
@@ -38,7 +43,8 @@ export class ObjectSnapshot {
         if (hasContents(child) && !depths.has(child)) depths.set(child, depth + 1)
       }
     }
-    this.work += fieldCount / fieldsPerObject
+    this.work =
+      this.contents.size + fieldCount / fieldsPerObject + this.requestCount * objectsPerRequest
   }
 
   /** Returns the value as plain data. */
@@ -83,7 +89,7 @@ export class ObjectSnapshot {
       .map((key) => [key, Object.getOwnPropertyDescriptor(object, key)!.value] as const)
     if (!mayHavePrivateFields(object)) return fields
     const hidden = listPrivateFields(object)
-    this.work += objectsPerRequest * (2 + hidden.length)
+    this.requestCount += 3 + hidden.filter(([, value]) => Object(value) === value).length
     return [...fields, ...hidden]
   }
 }
@@ -104,6 +110,8 @@ function replaceOpaque(value: unknown, isRoot = false): unknown {
   if (value instanceof Stream && !isRoot) return '<stream>'
   if ('unref' in value) return '<handle>'
   if (types.isDate(value)) return new Date(value)
+  if (Buffer.isBuffer(value) && value.length <= bytesMax)
+    return `<bytes ${value.toString('latin1')}>`
   if (ArrayBuffer.isView(value)) return `<${value.byteLength} bytes>`
   const queueLength = measureRingBuffer(value)
   return queueLength === null ? value : `<${queueLength} queued>`

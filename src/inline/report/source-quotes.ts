@@ -8,7 +8,8 @@ import { parseFrames } from '../../simulator/kernel/stack-frames.ts'
 const awaitLength = 64
 const statementsLength = 100
 
-const sleepStatement = /^\s*await (?:\w+\.)?sleep\([^;]*\)(?:;|$)/
+const sleepStatement =
+  /^\s*await (?:(?:\w+\.)?(?:sleep|delay|setTimeout)|new Promise\([\w() ]+=> setTimeout)\([^;]*\)(?:;|$)/
 
 export function quoteAwait(frame: string): string {
   const { path, line } = parseFrames(frame)[0]!
@@ -23,11 +24,7 @@ export function quoteAwait(frame: string): string {
  * Returns `''` if there is none, or if the sleep is only a part of a statement.
  */
 export function quoteStatementsAfter(frame: string): string {
-  const { path, line } = parseFrames(frame)[0]!
-  const read = (offset: number) =>
-    readSourceLine(path, line + offset)
-      ?.replace(/(?:^|\s)\/\/.*/, '')
-      .trimEnd()
+  const read = createLineReader(frame)
   const first = read(0) ?? ''
   if (!sleepStatement.test(first)) return ''
   let code = first.replace(sleepStatement, '').trim()
@@ -39,5 +36,32 @@ export function quoteStatementsAfter(frame: string): string {
     const isNewStatement = /[\w)\]'"]$/.test(code) && /^\s*\w/.test(text)
     code = `${code}${isNewStatement ? ';' : ''} ${text.trim()}`.trimStart()
   }
+  return quote(code)
+}
+
+/** Quotes the calls and assignments, of one line each, just before a statement that sleeps. */
+export function quoteStatementsBefore(frame: string): string {
+  const read = createLineReader(frame)
+  const last = read(0) ?? ''
+  if (!sleepStatement.test(last)) return ''
+  const statements: string[] = []
+  for (let offset = -1; ; offset--) {
+    const text = read(offset) ?? ''
+    const isPlain = /^\s*[\w$.!?[\]]+(?:\(.*\)| = .*);?$/.test(text) && !/\bawait\b/.test(text)
+    if (!isPlain || text.search(/\S/) !== last.search(/\S/)) return quote(statements.join('; '))
+    statements.unshift(text.trim().replace(/;$/, ''))
+  }
+}
+
+/** Returns a function that reads a line, without its comment, by its distance from a frame. */
+function createLineReader(frame: string): (offset: number) => string | undefined {
+  const { path, line } = parseFrames(frame)[0]!
+  return (offset) =>
+    readSourceLine(path, line + offset)
+      ?.replace(/(?:^|\s)\/\/.*/, '')
+      .trimEnd()
+}
+
+function quote(code: string): string {
   return code && `\`${shorten(code.replace(/;$/, ''), statementsLength)}\``
 }

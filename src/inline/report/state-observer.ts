@@ -13,14 +13,25 @@ import { summarizeValue } from './value-summary.ts'
 /** After this many objects, only the public fields of a node's value are compared. */
 const workMax = 500_000
 
-/** The observers of each run, by its environment. */
-const observersByRun = new WeakMap<object, StateObserver[]>()
+/** After this many objects in a run, nodes are compared only in their own events. */
+const foreignWorkMax = 100_000
+
+interface ObservedRun {
+  readonly observers: StateObserver[]
+  /** The cost of comparing nodes in the events of others, in objects. */
+  foreignWork: number
+}
+
+/** By environment. */
+const runs = new WeakMap<object, ObservedRun>()
 
 export class StateObserver {
   readonly variables = new ClosureState()
   private readonly name: string
-  private readonly isTest: boolean
-  private readonly observers: readonly StateObserver[]
+  readonly isTest: boolean
+  private readonly run: ObservedRun
+  /** The other nodes that the current event may change directly. */
+  private others: StateObserver[] = []
   private isFake = false
   private value: unknown
   private snapshot = new ObjectSnapshot(undefined)
@@ -32,9 +43,8 @@ export class StateObserver {
   constructor({ id, environment, spec }: NodeInstance) {
     this.name = id
     this.isTest = spec.definition.isDriver === true
-    const observers = getOrCreate(observersByRun, environment, () => [])
-    observers.push(this)
-    this.observers = observers
+    this.run = getOrCreate(runs, environment, () => ({ observers: [], foreignWork: 0 }))
+    this.run.observers.push(this)
   }
 
   /** Makes a fake's object the value of its node. */
@@ -53,11 +63,21 @@ export class StateObserver {
   beginEvent(): void {
     this.variables.read()
     this.variables.remember()
+    const isAffordable = this.run.foreignWork <= foreignWorkMax
+    this.others = this.run.observers.filter(
+      (other) => isAffordable && other !== this && (this.isTest || other.isFake),
+    )
+    for (const other of this.others)
+      if (!other.isFake)
+        other.unreported = other.unreported.concat(this.compareOther(other, new Set()))
+    // A direct change that was not seen must not be put down to a call.
+    if (this.isFake && !isAffordable) this.compareValue(new Set())
+  }
+
+  /** Call it when a sleep ends. The test body may then change the variables that nodes capture. */
+  noteSleepEnd(): void {
     if (!this.isTest) return
-    for (const other of this.listOthers()) {
-      other.variables.remember()
-      if (!other.isFake) other.unreported = other.unreported.concat(other.compareValue(new Set()))
-    }
+    for (const { variables } of this.others) this.run.foreignWork += 2 * variables.remember()
   }
 
   /**
@@ -69,26 +89,33 @@ export class StateObserver {
     this.variables.noteValue(this.value)
     this.variables.read()
     const compared = new Set<unknown>()
-    const others = this.listOthers()
+    const { others } = this
     const changes = [
       ...this.unreported.splice(0),
       ...this.compareValue(compared),
-      ...others.flatMap((other) => other.addName(other.compareValue(compared))),
+      ...others.flatMap((other) => other.addName(this.compareOther(other, compared))),
       ...this.variables.listChanges(compared),
-      ...(this.isTest ? others.flatMap(({ variables }) => variables.listChanges(compared)) : []),
+      ...others.flatMap(({ variables }) => variables.listChanges(compared)),
     ]
     const remarks: string[] = []
     if (this.variables.isLastRead) remarks.push('(later assignments to variables are not shown)')
-    if (this.work > workMax && !this.hasReportedLimit) {
+    if (this.work > this.workLimit && !this.hasReportedLimit) {
       this.hasReportedLimit = true
       remarks.push('(later changes of nested and private fields are not shown)')
     }
     return { changes, remarks }
   }
 
-  /** Lists the other nodes that this one may change directly. */
-  private listOthers(): StateObserver[] {
-    return this.observers.filter((other) => other !== this && (this.isTest || other.isFake))
+  /** Fakes share one limit. */
+  private get workLimit(): number {
+    return this.isFake
+      ? workMax / this.run.observers.filter(({ isFake }) => isFake).length
+      : workMax
+  }
+
+  private compareOther(other: StateObserver, compared: Set<unknown>): Change[] {
+    this.run.foreignWork += other.snapshot.work
+    return other.compareValue(compared)
   }
 
   private addName(changes: readonly Change[]): Change[] {
@@ -99,11 +126,11 @@ export class StateObserver {
   private compareValue(compared: Set<unknown>): Change[] {
     const { value, snapshot: before } = this
     const summarize = () => new ObjectSnapshot(value && summarizeValue(value))
-    const isAffordable = this.work <= workMax
+    const isAffordable = this.work <= this.workLimit
     const after = isAffordable ? new ObjectSnapshot(value) : summarize()
     this.work += after.work
     // A summary can be compared only with another.
-    this.snapshot = isAffordable && this.work > workMax ? summarize() : after
+    this.snapshot = isAffordable && this.work > this.workLimit ? summarize() : after
     return listSnapshotChanges(before, after, compared)
   }
 }

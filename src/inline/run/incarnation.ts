@@ -182,7 +182,7 @@ export class Incarnation implements Owner {
         : `${this.name}: ${name}(${formatTime(timer.delay)}) fires`,
       timer.origin,
     )
-    if (name === 'sim.sleep') this.describer?.noteSleepEnd(timer.origin)
+    this.describer?.noteSleepEnd(name, timer.origin)
     if (name === 'socket') this.describer?.markAsWakeUp()
     timer.scope.runInAsyncScope(timer.callback)
   }

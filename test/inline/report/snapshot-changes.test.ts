@@ -5,11 +5,19 @@ import { formatChange } from '../../../src/simulator/trace/state-changes.ts'
 
 function createValue() {
   const job = { tries: 0 }
-  return { index: { job }, job, open: [job], done: [] as object[], date: new Date(0) }
+  return {
+    index: { job },
+    job,
+    open: [job],
+    done: [] as object[],
+    date: new Date(0),
+    body: Buffer.from('ab'),
+  }
 }
 
 it.each<[string, (value: ReturnType<typeof createValue>) => unknown, string[]]>([
   ['nothing', () => {}, []],
+  ['a write to a buffer', ({ body }) => body.write('c'), ['body: "<bytes ab>" → "<bytes cb>"']],
   ['a change of a shared object', ({ job }) => job.tries++, ['job.tries: 0 → 1']],
   [
     'its replacement in two fields',

@@ -71,3 +71,33 @@ it('the statements after a sleep are printed, although their effect is not visib
     "queue.start(); await db.put('a')",
   ])
 })
+
+it('so are those after a helper that sleeps, and between another wait and a sleep', async () => {
+  const sleep = (delay: number) => new Promise((resolve) => setTimeout(resolve, delay))
+  const summary = await summarizeTest(async (sim) => {
+    const app = sim.node('app', () => {})
+    const queue = { pause() {}, clear() {} }
+    await sleep(5)
+    queue.pause()
+    await app.run(() => {})
+    queue.clear()
+    await sim.sleep(ms(5))
+    expect.fail()
+  })
+  expect(summary).toMatch(/continues with `queue\.pause\(\);.*runs `queue\.clear\(\)`/s)
+})
+
+it('a direct change is not put down to a call, also in a costly run', {
+  tags: 'slow',
+}, async () => {
+  const summary = await summarizeTest(async (sim) => {
+    const rows = Array.from({ length: 1_500 }, () => ({}))
+    const table = { rows, isOpen: true, async ping() {} }
+    const db = sim.fake('db', table)
+    for (let count = 0; count < 70; count++) await sim.sleep(ms(1))
+    table.isOpen = false
+    await db.ping()
+    expect.fail()
+  })
+  expect(summary).toMatch(/ping\(\) → undefined \(/)
+})

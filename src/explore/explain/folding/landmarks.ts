@@ -33,6 +33,7 @@ export function listLandmarks(
   const changed = findChangedCalls(analysis)
   const lastExchange = findLastExchange(rows, analysis)
   const isInLastExchange = (row: Row) => listOwnSteps(row).some((step) => lastExchange.has(step))
+  const firstFault = rows.find(({ isFault }) => isFault)?.event ?? Infinity
   const firsts = kinds.map(([first]) => first!)
   const ends = new Set([...firsts, ...kinds.map((kind) => kind.at(-1)!)])
   return [
@@ -44,6 +45,7 @@ export function listLandmarks(
       rows,
     ),
     ...firsts.map((row) => listOvertakers(row, rows)),
+    kinds.flatMap((kind) => kind.find(({ call, event }) => call && event > firstFault) ?? []),
     listFirstOverlap(rows),
     ...findEqualRequests(rows),
     ...kinds.map((kind) => findExceptions(kind, changed)),
@@ -69,6 +71,7 @@ function listOverwritten({ call, overwrites }: Row, rows: readonly Row[]): Row[]
 /** Lists the first copy of each message that a fault hit, and the last writes of what it changes. */
 function listPredecessors(hit: readonly Row[], rows: readonly Row[]): Row[] {
   const hitSteps = new Set(hit.flatMap(listOwnSteps).filter(({ origin }) => origin))
+  if (hitSteps.size === 0) return []
   const writers = new WriterIndex()
   const found = new Set<Step | undefined>()
   for (const step of rows.flatMap(listOwnSteps)) {

@@ -3,6 +3,7 @@
 // led to this one, so two tasks of one node are told apart.
 
 import type { Change } from '../../../simulator/data/change.ts'
+import { sortBy } from '../../../simulator/data/collections.ts'
 import { isObject } from '../../../simulator/data/kind.ts'
 import { isMethodCall } from '../../../simulator/node/envelope.ts'
 import { listLeaves } from '../../../simulator/trace/named-children.ts'
@@ -16,6 +17,12 @@ export interface Overwrite {
   readonly write: DescribedCall
   /** The calls with which the two writers last read. */
   readonly reads: readonly DescribedCall[]
+}
+
+interface Write {
+  readonly event: number
+  readonly call: DescribedCall | undefined
+  readonly change: Change
 }
 
 /** How far back the causes of a call are followed. */
@@ -45,23 +52,24 @@ export function findOverwrites({ calls, graph }: Analysis): Map<DescribedCall, O
     const namesKey = (other: DescribedCall) => listArguments(other).some((it) => keys.includes(it))
     return earlier.find(namesKey) ?? earlier[0]
   }
-  const writers = new Map<string, { call: DescribedCall; after: unknown }>()
+  const writers = new Map<string, Write>()
   const overwrites = new Map<DescribedCall, Overwrite>()
   for (const { event, changes } of graph.steps) {
     const call = byRequest.get(event.index)
-    if (call === undefined) continue
-    const values = new Set(listArguments(call))
+    const values = new Set(call && changes.length > 0 ? listArguments(call) : [])
     for (const change of changes) {
       const { before, after, path } = change
-      const fields: string[] = path.map(
-        (_, index) => `${call.to} ${formatPath(path.slice(0, index + 1))}`,
+      // The old value may have been written as a part of a record.
+      const fields = path.map((_, index) => `${event.node} ${formatPath(path.slice(0, index + 1))}`)
+      const [latest] = sortBy(
+        fields.flatMap((field) => writers.get(field) ?? []),
+        (it) => -it.event,
       )
-      // The old value may have been written as a part of a record or a list.
-      const write = fields
-        .map((field) => writers.get(field))
-        .findLast((it) => it && listLeaves(it.after).some(({ value }) => value === before))?.call
-      writers.set(fields.at(-1)!, { call, after })
-      if (!write || write === call || isObject(after) || !values.has(String(after))) continue
+      writers.set(fields.at(-1)!, { event: event.index, call, change })
+      const write = latest?.call
+      if (!call || !write || !replacesValue(change, latest.change)) continue
+      // A caller that passes the old value, as to a compare-and-set, knows it.
+      if (isObject(after) || !values.has(String(after)) || values.has(String(before))) continue
       const read = findRead(call, change)
       if (read === undefined || read.request.deliveredIn! >= write.request.deliveredIn!) continue
       if (listEarlierCalls(call).includes(write)) continue
@@ -69,6 +77,13 @@ export function findOverwrites({ calls, graph }: Analysis): Map<DescribedCall, O
     }
   }
   return overwrites
+}
+
+function replacesValue({ kind, path, before }: Change, earlier: Change): boolean {
+  const written = path
+    .slice(earlier.path.length)
+    .reduce((value, key) => Object(value)[getKeyName(key)], earlier.after)
+  return kind === 'set' && earlier.kind === 'set' && written === before
 }
 
 function listArguments({ request: { message } }: DescribedCall): string[] {

@@ -27,6 +27,7 @@ function identify(call: Call): string {
 
 /** Finds the calls that the run without faults makes less often or never, or with another reply. */
 export function findChangedCalls({ calls, baseline }: Analysis): Set<DescribedCall> {
+  if (baseline.calls.length === 0) return new Set()
   const getKey = (call: Call) =>
     maskIdsAndTimes(`${identify(call)} ${call.reply && getContents(call, call.reply)}`)
   const expectedCounts = countBy(baseline.calls.filter(isExchange), getKey)

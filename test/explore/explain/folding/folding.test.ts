@@ -43,7 +43,7 @@ class Store {
   async get(key: string) {
     return this.rows[key]?.count ?? 0
   }
-  async set(key: string, count: number) {
+  async set(key: string, count: number, _expected?: number) {
     this.rows[key] = { count }
   }
   async increment(key: string) {
@@ -109,6 +109,20 @@ describe('a long run', { tags: 'slow' }, () => {
     expect(summary).toMatch(/peer starts again.*peer gets ping \{seq: 28\}/s)
   })
 
+  it('prints the first calls that overlap, and the first call after a fault', async () => {
+    const summary = await summarizeTest(async (sim) => {
+      sim.node('other', () => {})
+      sim.node('server', (node) => node.onMessage(() => sim.sleep(ms(20))))
+      const load = (key: number) => sim.call('server', { type: 'load', key })
+      for (let key = 0; key < 120; key += 2) {
+        if (key === 80) await sim.inject(crash('other'))
+        await Promise.all((key === 40 ? [key, key + 1] : [key]).map(load))
+      }
+      expect.fail()
+    })
+    expect(summary.match(/(?<=key: )\d+/g)).toEqual(['0', '40', '41', '78', '80', '118'])
+  })
+
   it('prints the previous write of what a late message changes', async () => {
     const action = { type: 'hold', by: ms(105) } as const
     const link = { from: 'test', to: 'peer', name: 'set', nth: 20, phase: 'request' } as const
@@ -149,11 +163,15 @@ describe('a long run', { tags: 'slow' }, () => {
   })
 })
 
-it('an update within the fake is not called a write over another', async () => {
+it.each<[string, (store: Store) => Promise<void>]>([
+  ['an update within the fake', (store) => store.increment('a')],
+  ['a compare-and-set', (store) => store.set('a', 3, 2)],
+  ['a write after a read', async (store) => store.set('a', (await store.get('a')) + 1)],
+])('%s is not called a write over another', async (_, update) => {
   const summary = await summarizeTest(async (sim) => {
     const store = sim.fake('store', new Store())
     await store.set('a', 1)
-    await Promise.all([store.increment('a'), store.increment('a')])
+    await Promise.all([store.increment('a'), sim.sleep(ms(20)).then(() => update(store))])
     expect.fail()
   })
   expect(summary).toContain('rows.a.count: 2 → 3')
