@@ -6,7 +6,7 @@ import { clone } from '../../simulator/data/clone.ts'
 import { classify, className, type Fields, isObject, setField } from '../../simulator/data/kind.ts'
 import type { AnyMessage } from '../../simulator/node/context.ts'
 import { contentsKey, type MethodCall, thrownType } from '../../simulator/node/envelope.ts'
-import { abbreviate } from '../../simulator/trace/abbreviate.ts'
+import { abbreviateWithRawKeys } from '../../simulator/trace/abbreviate.ts'
 import { maskIds, nameSql, normalizeSql } from '../../simulator/trace/calls/names.ts'
 import { hasBehaviour, isReference } from './values.ts'
 
@@ -37,7 +37,7 @@ export function appendKey(path: MemberPath, key: string | symbol): MemberPath {
 
 /** Returns the path of a synchronous method's result. */
 export function appendArguments(path: MemberPath, args: readonly unknown[]): MemberPath {
-  const texts = args.map((value) => abbreviate(describeValue(value), argumentLength))
+  const texts = args.map((value) => abbreviateWithRawKeys(describeValue(value), argumentLength))
   return {
     ...path,
     code: `${path.code}(${texts.join(', ')})`,

@@ -18,6 +18,11 @@ const depthMax = 8
  * and long collections lose their oldest items.
  */
 export function abbreviate(value: unknown, length: number): string {
+  return escapeControlCharacters(abbreviateWithRawKeys(value, length))
+}
+
+/** For text that enters a hash. Keys keep their control characters, so escape it when printing. */
+export function abbreviateWithRawKeys(value: unknown, length: number): string {
   return format(value, length, 0)
 }
 
@@ -54,9 +59,7 @@ function format(value: unknown, length: number, depth: number): string {
     }
     case 'record':
     case 'instance': {
-      const fields = Object.entries(value).map(
-        ([key, child]): Member => [`${escapeControlCharacters(key)}: `, child],
-      )
+      const fields = Object.entries(value).map(([key, child]): Member => [`${key}: `, child])
       return fields.length > fieldsMax
         ? `{${formatList(fields.length, (index) => fields[index]!, length, depth)}}`
         : `{${formatFields(fields, length, depth)}}`

@@ -1,3 +1,4 @@
+import { escapeControlCharacters } from '../data/format.ts'
 import { isReportBundle } from '../kernel/report-bundle.ts'
 import { contentsKey, isMethodCall } from '../node/envelope.ts'
 import { formatTcpData, summarizeTcpData } from './packet-text.ts'
@@ -20,7 +21,10 @@ export function formatMessage(
   if (isMethodCall(payload)) {
     const args = payload.args?.map((value) => formatPayload(value as object, lengthMax))
     // The code has a second pair of parentheses where a `for await` has asked for the iterator.
-    const method = payload.$method.replace(/\)\(\)(?=\.(?:next|return|throw)$)/, ')')
+    const method = escapeControlCharacters(payload.$method).replace(
+      /\)\(\)(?=\.(?:next|return|throw)$)/,
+      ')',
+    )
     return args ? `${method}(${args.join(', ')})` : method
   }
   // An inline test sends a value without a `type` in an envelope.

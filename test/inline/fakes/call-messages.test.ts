@@ -81,3 +81,17 @@ test('calls to different collections each get every fault', async () => {
   })
   expect(callCoverage!.singleFaults).toBe(callCoverage!.possibleFaults)
 })
+
+test('a key with control characters is escaped in the report, and keeps the hash of 0.6.0', async () => {
+  const key = 'k\x1b[8m\x07\x9b\nz'
+  const { hash, message } = await catchFailure(
+    runOnce(async (sim) => {
+      const db = sim.fake('db', { find: (_filter) => ({ update: async (row) => row }) })
+      await db.find({ [key]: 1, nested: { [key]: key } }).update({ [key]: 2 })
+      throw new Error('planted')
+    }),
+  )
+  expect(hash).toBe('b9ee9e87374a8135')
+  expect(message).toContain(String.raw`find({k\u001b[8m\u0007\u009b\nz: 1`)
+  expect(message).not.toMatch(/(?!\n)\p{Cc}/u)
+})
