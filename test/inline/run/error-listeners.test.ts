@@ -17,7 +17,11 @@ const runNode = (start, check = ignore) =>
     async (sim) => {
       const seen = []
       sim.node('worker', () => {
-        start((...args) => seen.push(args), sim)
+        const worker = {
+          on: (event, listener) => process.on(event, listener),
+          once: (event, listener) => process.once(event, listener),
+        }
+        start({ worker, sim, record: (...args) => seen.push(args) })
       })
       await sim.sleep(ms(100))
       check(seen)
@@ -30,7 +34,7 @@ describe.each(['unhandledRejection', 'uncaughtException'])("a node's listener of
     'gets a rejection once, if added with %s',
     (method) =>
       runNode(
-        (record) => [process[method](event, record), reject()],
+        ({ record }) => [process[method](event, record), reject()],
         (seen) => {
           const second = event === 'unhandledRejection' ? expect.any(Promise) : 'unhandledRejection'
           expect(seen).toEqual([[new Error('planted'), second]])
@@ -40,22 +44,22 @@ describe.each(['unhandledRejection', 'uncaughtException'])("a node's listener of
 
   it("runs on the node's clock, and is the only one that the node sees", () =>
     runNode(
-      (record) => {
-        process.on(event, () => setTimeout(record, 50, process.listenerCount(event)))
+      ({ worker, record }) => {
+        worker.on(event, () => setTimeout(record, 50, process.listenerCount(event)))
         reject()
       },
       (seen) => expect(seen).toEqual([[1]]),
     ))
 
   it.each([
-    ['was removed', () => process.on(event, ignore).off(event, ignore)],
-    ['was used up', () => [process.once(event, ignore), reject()]],
-    ['throws', () => process.on(event, throwError)],
-    ['exits', () => process.on(event, () => process.exit(1))],
-    ['exits later', () => process.on(event, () => setTimeout(() => process.exit(), 5))],
-    ['signals its process', () => process.on(event, () => process.kill(process.pid))],
+    ['was removed', ({ worker }) => worker.on(event, ignore).off(event, ignore)],
+    ['was used up', ({ worker }) => [worker.once(event, ignore), reject()]],
+    ['throws', ({ worker }) => worker.on(event, throwError)],
+    ['exits', ({ worker }) => worker.on(event, () => process.exit(1))],
+    ['exits later', ({ worker }) => worker.on(event, () => setTimeout(() => process.exit(), 5))],
+    ['signals its process', ({ worker }) => worker.on(event, () => process.kill(process.pid))],
   ])('does not help if it %s', (_, listen) =>
-    expect(runNode(() => [listen(), reject()])).rejects.toThrow(/^planted/),
+    expect(runNode((context) => [listen(context), reject()])).rejects.toThrow(/^planted/),
   )
 
   it.each([
@@ -64,7 +68,7 @@ describe.each(['unhandledRejection', 'uncaughtException'])("a node's listener of
     ['an invariant', (sim) => sim.always(() => performance.now() < 1_001 || throwError())],
     ["the node's function", throwError],
   ])('does not hide an error of %s', (_, fail) =>
-    expect(runNode((_record, sim) => [process.on(event, ignore), fail(sim)])).rejects.toThrow(
+    expect(runNode(({ worker, sim }) => [worker.on(event, ignore), fail(sim)])).rejects.toThrow(
       /^planted/,
     ),
   )
@@ -74,7 +78,7 @@ describe.each(['unhandledRejection', 'uncaughtException'])("a node's listener of
     ['a usage error', () => crash('worker', { planted: 1 }), 'planted'],
   ])('does not hide %s', (_, misuse, text) =>
     expect(
-      runNode((_record, sim) => [process.on(event, ignore), Promise.resolve(sim).then(misuse)]),
+      runNode(({ worker, sim }) => [worker.on(event, ignore), Promise.resolve(sim).then(misuse)]),
     ).rejects.toThrow(text),
   )
 
@@ -94,7 +98,9 @@ describe.each(['unhandledRejection', 'uncaughtException'])("a node's listener of
   it("does not get another node's error", async () => {
     let count = 0
     const test = runOnce(async (sim) => {
-      process.on(event, () => count++)
+      sim.node('bystander', () => {
+        process.on(event, () => count++)
+      })
       sim.node('worker', reject)
       await sim.sleep(ms(1))
     })
@@ -121,7 +127,11 @@ it.each([
   ['an interval', () => setInterval(throwError, 40), 2],
   ['a tick', () => process.nextTick(throwError), 1],
   ['a microtask', () => queueMicrotask(throwError), 1],
-  ['a listener of rejections', () => [process.on('unhandledRejection', throwError), reject()], 1],
+  [
+    'a listener of rejections',
+    ({ worker }) => [worker.on('unhandledRejection', throwError), reject()],
+    1,
+  ],
   [
     'a socket',
     () => {
@@ -133,16 +143,16 @@ it.each([
   ],
 ])('a listener of uncaughtException gets the errors of %s', (_, fail, count) =>
   runNode(
-    (record) => [process.on('uncaughtException', record), fail()],
+    ({ worker, record }) => [worker.on('uncaughtException', record), fail({ worker })],
     (seen) => expect(seen).toEqual(Array(count).fill([new Error('planted'), 'uncaughtException'])),
   ),
 )
 
 it.each([
-  ['a monitor', () => [process.on('uncaughtExceptionMonitor', ignore), reject()]],
+  ['a monitor', ({ worker }) => [worker.on('uncaughtExceptionMonitor', ignore), reject()]],
   [
     'a listener of another event',
-    () => [process.on('unhandledRejection', ignore), setTimeout(throwError)],
+    ({ worker }) => [worker.on('unhandledRejection', ignore), setTimeout(throwError)],
   ],
   [
     'the removal of all listeners',
