@@ -157,15 +157,15 @@ function describeProcessChange(node: SyntaxNode, source: Source): string | null 
     /^(process\.(chdir|on|once)|vi\.(stub|useFake|setSystem).*)$/.test(
       `${findRootName(callee)}.${callee.property.name}`,
     )
-  return changesProcess || (callsForChange && !isSimulatedSignalListener(node, source))
+  return changesProcess || (callsForChange && !isSimulatedListener(node, source))
     ? 'changes the process, which it shares with the tests of other files; start one, or pass the value'
     : null
 }
 
-/** Inside `sim.node(…)`, a signal listener belongs to the simulated node, and ends with its run. */
-function isSimulatedSignalListener({ start }: SyntaxNode, { nodes, text }: Source): boolean {
+/** Inside `sim.node(…)`, a listener belongs to the simulated node, and ends with its run. */
+function isSimulatedListener({ start }: SyntaxNode, { nodes, text }: Source): boolean {
   return (
-    /^process\.(on|once)\('SIG/.test(text.slice(start)) &&
+    /^process\.(on|once)\(/.test(text.slice(start)) &&
     nodes.some(
       (outer) =>
         outer.type === 'CallExpression' &&

@@ -7,7 +7,9 @@ import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
 /** No real event can fire during a run, so a listener is harmless if it ends with its run. */
 const listen: VirtualFunction = (node, [name, listener]: [string, () => void], callOriginal) => {
   if (name === 'SIGTERM') addTerminationListener(node, listener)
-  node.run.cleanups.push(() => process.off(name, listener))
+  // Removing a function may hit its wrapper from `once` instead, so the wrappers go first.
+  const isOnceWrapper = 'listener' in Object(listener)
+  node.run.cleanups[isOnceWrapper ? 'unshift' : 'push'](() => process.off(name, listener))
   // The first listener of a signal creates a native handle.
   return ignoreLeaks(callOriginal)
 }

@@ -161,3 +161,12 @@ it.each([
 ])('an error fails the test despite %s', (_, start) =>
   expect(runNode(start)).rejects.toThrow(/^planted/),
 )
+
+it.each(['unhandledRejection', 'uncaughtException', 'SIGTERM', 'exit', 'warning'])(
+  "leaves no node's listener of %s on the real process",
+  async (event) => {
+    const listener = () => {}
+    await runNode(({ worker }) => [worker.on(event, listener), worker.once(event, listener)])
+    expect(process.listeners(event)).not.toContain(listener)
+  },
+)
