@@ -29,7 +29,10 @@ let command: BuiltCommand
 beforeAll(() => {
   command = new BuiltCommand()
   command.write('scenarios/keys.ts', source)
-  command.write('scenarios/quoted.ts', source.replace('get(key)))', "$& || 'has \\x07'"))
+  command.write(
+    'scenarios/quoted.ts',
+    source.replace('get(key))', "$& || 'has ' + key.slice(5, 7)"),
+  )
 })
 afterAll(() => command.remove())
 
@@ -45,3 +48,13 @@ it.each([
   expect((out + err).split('\n').filter((text) => /\p{Cc}/u.test(text))).toEqual([])
   expect(out + err).toContain(String.raw`k\u001b[8m\u0007\u009b\r\nz`)
 })
+
+it.each(['run quoted --seeds 1', 'replay quoted --seed 1', 'verify quoted'])(
+  "%s escapes the control characters of a property's message",
+  { tags: 'slow' },
+  async (line) => {
+    const { out, err } = await command.run(line.split(' '))
+    expect((out + err).replaceAll('\n', '')).not.toMatch(/\p{Cc}/u)
+    expect(out + err).toContain(String.raw`has \u0007\u009b`)
+  },
+)

@@ -11,7 +11,7 @@ import { sumBy } from '../../simulator/data/collections.ts'
 import type { DiagnosticCode } from '../../simulator/kernel/diagnostic-codes.ts'
 import type { ReportedDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { formatCount, pluralize } from '../../simulator/kernel/number-format.ts'
-import { hasOwnMessage } from '../../simulator/trace/violation-text.ts'
+import { getMessage, hasOwnMessage } from '../../simulator/trace/violation-text.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import type { TestResult } from '../reporters/test-result.ts'
 import { formatMark } from './colors.ts'
@@ -200,7 +200,7 @@ function formatUnexpectedOutcome({
   return [
     `${formatMark('failed')} ${path}: '${property}' still does not hold`,
     ...(message !== null && hasOwnMessage({ property, message })
-      ? [message.replace(/^/gm, '  ')]
+      ? [getMessage({ property, message }).replace(/^/gm, '  ')]
       : []),
     // `explain` takes whichever plan fails.
     ...(note === undefined ? [] : [`  ${note}`]),

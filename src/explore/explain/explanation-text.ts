@@ -1,5 +1,5 @@
 import { groupBy, sortBy } from '../../simulator/data/collections.ts'
-import { escapeControlCharacters } from '../../simulator/data/format.ts'
+import { escapeForTerminal } from '../../simulator/data/format.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { formatRunName } from '../run-name.ts'
 import type { PlanSize } from '../shrink/plan-size.ts'
@@ -60,11 +60,6 @@ export function listSections(explanation: Explanation, full: boolean): string[] 
     ...(full ? listCausalTrace(explanation) : []),
   ]
   return sections.filter((section) => section !== '').map(escapeForTerminal)
-}
-
-/** A user's own message may quote any key. Its lines, tabs and colours stay. */
-function escapeForTerminal(text: string): string {
-  return text.replace(/(?![\n\t]|\r\n)\p{Cc}(?!\[[\d;]*m)/gu, escapeControlCharacters)
 }
 
 function listDetails({ commands = [], brief, finalStates, violation }: Explanation): string[] {

@@ -30,7 +30,7 @@ export function describeCause(
   vitals?: Int32Array,
 ): string {
   // `hasOwnMessage` is false if the predicate only returned `false`, with no description.
-  if (hasOwnMessage(violation)) return violation.message
+  if (hasOwnMessage(violation)) return getMessage(violation)
   // Rebuild the scenario with the parameter values that the plan (the run's inputs) records.
   const scenario = restrictToProperty(selectVariant(declaredScenario, plan), violation.property)
   let nodes: WatchedNodes = []

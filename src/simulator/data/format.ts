@@ -39,3 +39,8 @@ export function escapeControlCharacters(text: string): string {
       : `\\u00${character.charCodeAt(0).toString(16)}`,
   )
 }
+
+/** A user's own message may quote any key. Its lines, tabs and colours stay. */
+export function escapeForTerminal(text: string): string {
+  return text.replace(/(?![\n\t]|\r\n)\p{Cc}(?!\[[\d;]*m)/gu, escapeControlCharacters)
+}

@@ -1,3 +1,4 @@
+import { escapeForTerminal } from '../data/format.ts'
 import { findUserFrames, type StackFrame } from '../kernel/stack-frames.ts'
 
 interface ViolationText {
@@ -15,12 +16,14 @@ export function hasOwnMessage({ property, message }: ViolationText): boolean {
 
 /** Returns the text to show under a heading that already names the property. */
 export function getMessage(violation: ViolationText): string {
-  return hasOwnMessage(violation) ? violation.message : 'The predicate returned false.'
+  return hasOwnMessage(violation)
+    ? escapeForTerminal(violation.message)
+    : 'The predicate returned false.'
 }
 
 /** Returns `: message`, or nothing for the default message. */
 export function formatMessageSuffix(violation: ViolationText): string {
-  return hasOwnMessage(violation) ? `: ${violation.message}` : ''
+  return hasOwnMessage(violation) ? `: ${getMessage(violation)}` : ''
 }
 
 /** Formats a violation as a line of a trace. */
