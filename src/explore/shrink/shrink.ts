@@ -55,19 +55,25 @@ export function shrink(
     const same = rivals.filter(({ identity }) => identity === primary.identity)
     return selectBest([primary, ...same]).getResult()
   }
+  const cutOnce = (session: ShrinkSession) => {
+    const cut = session.cutTime()
+    if (cut !== null) sessions.push(cut)
+    cut?.resume(firstRoundBudget)
+    return cut
+  }
+  // The first cut of a long run shows whether cutting is promising.
+  const { events } = primary
+  const unusedCuts = events.current > longRunEvents ? [cutOnce(primary)] : []
+  const afterCut = unusedCuts[0]?.events.current ?? 0
   // A cut plan is no rival of the others: those are ranked by their entries, and it has many pins.
   const shrinkCut = (): Shrunk | null => {
     let session = primary
     // With fewer faults and operations, further periods can go.
     for (let round = 0; round < cutRounds; round++) {
-      const cut = session.cutTime()
-      if (cut === null) break
+      const cut = unusedCuts.length > 0 ? unusedCuts.pop() : cutOnce(session)
+      if (!cut) break
       session = cut
-      sessions.push(session)
-      session.resume(firstRoundBudget)
       if (session.events.current <= longRunEvents) break
-      if (round === 0 && session.events.current > remainingFractionMax * primary.events.current)
-        return null
     }
     if (session === primary) return null
     session.resume()
@@ -75,7 +81,10 @@ export function shrink(
   }
 
   const measure = (result: Shrunk, goal: number) => measureSlice(scenario, result, goal, options)
-  const shrunk = selectShorter(shrinkFirstWay(primary.events, shrinkUncut, shrinkCut), measure)
+  const shrunk = selectShorter(
+    shrinkFirstWay({ ...events, afterCut }, shrinkUncut, shrinkCut),
+    measure,
+  )
   return { ...shrunk, trials: sumBy(sessions, ({ trialCount }) => trialCount) }
 }
 
@@ -83,12 +92,14 @@ export function shrink(
 const longRunEvents = 250
 /** How often cutting alternates with the other passes. */
 const cutRounds = 3
-/** Cutting is given up if its first round leaves a long run, with more than this fraction of the events. */
+/** A cut achieves little if it leaves a long run, with more than this fraction of the events. */
 const remainingFractionMax = 0.5
 /** The uncut plan is given up if its run is this many times longer than the result of cutting. */
 const hopelessRatio = 15
 /** A report has room for a slice of about this many steps: it omits most boots, and adds faults. */
 const printableSteps = 90
+/** A cut that achieved little is taken up again for a slice of up to this many steps. */
+const nearlyPrintableSteps = 3 * printableSteps
 /** A slice of this many steps is read at a glance, so a shorter one is not worth a second search. */
 const shortSliceSteps = 30
 /** The work for a slice that is only measured, in events. */
@@ -100,16 +111,20 @@ interface Attempt {
   readonly fallback?: () => Shrunk | null
   /** The longest slice of `first` for which the fallback is skipped. */
   readonly lengthGoal?: number
+  /** The longest one for which it is tried. */
+  readonly lengthMax?: number
 }
 
 /** Shrinks in the more promising way. A run that was cut may still shrink less far than the original. */
 export function shrinkFirstWay(
-  events: ShrinkSession['events'],
+  events: ShrinkSession['events'] & { readonly afterCut: number },
   shrinkUncut: () => Shrunk,
   shrinkCut: () => Shrunk | null,
 ): Attempt {
   if (events.current <= longRunEvents)
     return { first: shrinkUncut(), ...(events.original > longRunEvents && { fallback: shrinkCut }) }
+  if (events.afterCut > Math.max(longRunEvents, remainingFractionMax * events.current))
+    return { first: shrinkUncut(), fallback: shrinkCut, lengthMax: nearlyPrintableSteps }
   const cut = shrinkCut()
   if (cut === null) return { first: shrinkUncut() }
   const isHopeless = events.current >= hopelessRatio * cut.run.events
@@ -119,11 +134,11 @@ export function shrinkFirstWay(
 
 /** Takes the fallback if the first result is too long, and the fallback's is shorter. */
 export function selectShorter(
-  { first, fallback, lengthGoal = printableSteps }: Attempt,
+  { first, fallback, lengthGoal = printableSteps, lengthMax = Infinity }: Attempt,
   measure: (result: Shrunk, lengthGoal: number) => number,
 ): Shrunk {
   const length = fallback ? measure(first, lengthGoal) : 0
-  const second = length > lengthGoal ? fallback?.() : null
+  const second = length > lengthGoal && length <= lengthMax ? fallback?.() : null
   return second && measure(second, length - 1) < length ? second : first
 }
 

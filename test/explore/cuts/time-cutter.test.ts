@@ -49,9 +49,16 @@ it.each([
   ['or if that gives a shorter slice than a long one', [900, 900], 50, [100], 50],
   ['a worse fallback is ignored', [900, 900], 200, [100], 100],
   ['a very long run is cut again instead', [9_000, 9_000], 10, [100, 60], 60],
-])('%s', (_, [original, current], uncut, cuts, expected) => {
+  ['a cut that achieves little is given up', [900, 900, 800], 500, [400], 500],
+  ['also if the uncut slice is printable', [900, 900, 800], 80, [10], 80],
+  ['but not if that is nearly printable', [900, 900, 800], 130, [70], 70],
+])('%s', (_, [original, current, afterCut = 0], uncut, cuts, expected) => {
   const results = cuts.map((events) => ({ run: { events } }))
   const shrinkUncut = () => ({ run: { events: uncut } })
-  const attempt = shrinkFirstWay({ original, current }, shrinkUncut, () => results.shift() ?? null)
+  const attempt = shrinkFirstWay(
+    { original, current, afterCut },
+    shrinkUncut,
+    () => results.shift() ?? null,
+  )
   expect(selectShorter(attempt, ({ run }) => run.events).run.events).toBe(expected)
 })
