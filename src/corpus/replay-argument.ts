@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto'
-import { mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseToken } from '../explore/replay/token.ts'
 import { writeFailure } from './corpus.ts'
-import { formatPath, getReportFolder } from './project.ts'
+import { formatPath, getReportFolder, projectFolder } from './project.ts'
 
 /** Six lines of a report. */
 const tokenLengthMax = 720
@@ -14,13 +15,16 @@ const tokenLengthMax = 720
  */
 export function createReplayArgument(token: string): string {
   if (token.length <= tokenLengthMax) return token
-  const folder = getReportFolder()
-  const digest = createHash('sha256').update(token).digest('hex').slice(0, 12)
-  const path = join(folder, `failure-${digest}.json`)
+  const name = `failure-${createHash('sha256').update(token).digest('hex').slice(0, 12)}.json`
   try {
+    // A project without node_modules, as under Yarn Plug'n'Play, does not get one.
+    const folder = existsSync(join(projectFolder(), 'node_modules'))
+      ? formatPath(getReportFolder())
+      : mkdtempSync(join(tmpdir(), 'lightcone-'))
+    const path = `${folder}/${name}`
     mkdirSync(folder, { recursive: true })
     writeFailure(path, parseToken(token))
-    return formatPath(path)
+    return path
   } catch {
     // In a read-only project, the token is all that keeps the run.
     return token

@@ -1,6 +1,6 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { at, crash, ms, planOf } from 'lightcone'
 import { beforeEach, expect, it } from 'vitest'
 import { readFailure } from '../../src/corpus/corpus.ts'
@@ -35,10 +35,18 @@ it('a short token is printed, and needs no file', () => {
 })
 
 it('each long token gets a file with its contents', () => {
+  mkdirSync('node_modules')
   const tokens = [20, 21].map(createToken)
   expect(tokens.map(createReplayArgument).map((path) => readFailure(path))).toEqual(
     tokens.map(parseToken),
   )
+})
+
+it('a project without node_modules does not get one', () => {
+  const path = createReplayArgument(createToken(20))
+  expect(readFailure(path).plan.faults).toHaveLength(20)
+  expect(readdirSync('.')).toEqual(['package.json'])
+  rmSync(dirname(path), { recursive: true })
 })
 
 it('a long token is printed if its file cannot be written', () => {
