@@ -53,9 +53,7 @@ it('a long script is truncated to fit a screen, and a long trace keeps its last 
   ).text()
   expect(text).toContain('\nWith more time it may get smaller: { budget: seconds(60) }.\n\n')
   expect(text).toMatch(/\n {4}fault#\d+: at [^\n]*\n {4}… 47 faults more\n/)
-  expect(text).toMatch(
-    /holds: false → true.*\n(.*\n)? {2}Not shown: \d+ steps, including \d+ faults/,
-  )
+  expect(text).toMatch(/holds: false → true.*\n\nCounterexample/)
 })
 
 it('a scenario without a file of its own needs one for the command line, and says so', {

@@ -44,7 +44,7 @@ export const sliceObstacles = {
   connections: 'the run uses connections',
   files: 'the run syncs files',
   'foreign messages': 'a message is damaged, or comes from no step of a node',
-  'outside effects': 'a node acts outside its own steps',
+  'outside effects': 'some events of the run belong to no step of a node',
   'real code': 'the state of real code is hidden',
   liveness: 'a liveness property also fails without any step',
   'final check': 'the property is checked at the end, where leaving out steps could violate it',
@@ -158,7 +158,7 @@ function computeStepSlice(
   if (typeof recorded === 'string') return recorded
   const steps = recorded.steps.filter(({ kind }) => kind !== 'boot')
   const handled = events.filter(({ kind }) => ['deliver', 'timeout', 'worked'].includes(kind))
-  if (steps.length !== handled.length) return 'no recurrence'
+  if (steps.length !== handled.length) return 'outside effects'
   const slice = sliceSteps(scenario, recorded, {
     ...options,
     budget: workBudget,

@@ -1,5 +1,5 @@
 // Lists the steps of a run that violates no property, but fails a test's own assertion. That can be
-// evaluated only on a whole run, so there is no slice: the run is printed whole, or else ranked.
+// evaluated only on a whole run, so there is no slice: the run is printed whole, or else folded.
 
 import { traceProperty } from '../../simulator/checkers/trace-property.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
@@ -9,7 +9,7 @@ import { simulate } from '../../simulator/simulation/simulate.ts'
 import { findBase } from '../departures/base.ts'
 import { investigate } from './investigation.ts'
 import type { SourceLocator } from './step-sources.ts'
-import { createSummary, reportStyle } from './summary/summary.ts'
+import { createSummary } from './summary/summary.ts'
 import { formatSummaryBody } from './summary/summary-text.ts'
 
 /**
@@ -53,10 +53,7 @@ export function formatAssertionSteps(
       stopSlicing: () => true,
     },
   )
-  const { summary } = createSummary(analysis, facts, {
-    ...reportStyle,
-    rankedRowsMax: reportStyle.sliceRowsMax,
-  })
+  const { summary } = createSummary(analysis, facts)
   // No run has tested which faults the assertion needs.
   return formatSummaryBody({ ...summary, introduction: [] })
 }

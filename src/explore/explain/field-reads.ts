@@ -108,7 +108,7 @@ export function findPropertyReads(
   if (property === undefined || property.type === 'history') return none
   if (property.kinds.length === 0 && property.type === 'eventually' && !property.readsTrace)
     return none
-  const arePrinted = !hasOwnMessage(run.violations[0]!)
+  const arePrinted = property.type === 'eventually' || !hasOwnMessage(run.violations[0]!)
   const tracker = new ReadTracker(arePrinted ? predicateReadsMax : undefined)
   const ever = new Map<string, Reads>()
   const events: number[] = []

@@ -50,8 +50,8 @@ const maxShownEvents = 16
 /** A slice is shown whole, but a selection only as far as it fits on a screen. */
 const feedbackStyle = {
   ...reportStyle,
-  rankedRowsMax: captionStyle.rankedRowsMax,
-  rankedDetail: captionStyle.rankedDetail,
+  excerptRowsMax: captionStyle.excerptRowsMax,
+  runDetail: captionStyle.runDetail,
 }
 /** A lab's runs are long, so it spends only this share of the effort. */
 const labEffortShare = 0.05

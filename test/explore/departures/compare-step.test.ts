@@ -203,10 +203,12 @@ describe('the report', () => {
       },
     })
     const holds = [always('small', counter, ([state]) => state!.log.length < 100)]
-    const { marks, ending, explanation } = report(server(), 100, { holds })
-    expect(ending.at(-1)).toMatch(/^Not shown/)
-    const { steps, departures } = explanation.overview
-    expect(steps).toHaveLength(90)
+    const { marks, explanation } = report(server(), 100, { holds })
+    const { steps, departures, introduction } = explanation.overview
+    expect(introduction).toContain(
+      'These steps, with those that they count, suffice for the failure:',
+    )
+    expect(steps.length).toBeLessThanOrEqual(90)
     expect(steps.at(-1)!.departure).toBeDefined()
     expect(departures![0]).toContain(`, and in ${100 - marks.length} other steps.`)
     expect(new Set(marks).size).toBe(2)

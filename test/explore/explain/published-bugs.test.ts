@@ -39,3 +39,12 @@ it('a campaign during a backlog of work has a complete slice', { tags: 'slow' },
   expect(text).toContain('These steps suffice')
   expect(text).toMatch(/has done apply \(15 times, until .*\): applied: 0 → 15; at .* voters/)
 })
+
+it('editors that diverge are shown with what was lost, and what followed', { tags: 'slow' }, () => {
+  const text = explainStored('sync')
+  expect(text).toMatch(
+    /e2 never gets changes .*\n(.*\n)*.* server gets join \{has: \{e2: 3.* from e2/,
+  )
+  expect(text).toContain('The property read e1 {doc.e1: 11}; e2 {doc.e1: 1}.')
+  expect(text).not.toMatch(/keeps sending|repeat until|Not shown/)
+})

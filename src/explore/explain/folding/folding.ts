@@ -40,12 +40,14 @@ const repetitionsMin = 4
 /**
  * @param rows In the order of the run.
  * @param isForced Selects further rows that are never folded.
+ * @param landmarks Further sets of rows, each of which is printed if it still fits.
  */
 export function foldRows(
   rows: readonly Row[],
   analysis: Analysis,
   rowsMax: number,
   isForced: (row: Row) => boolean = () => false,
+  landmarks: Groups = [],
 ): FoldedRows {
   const kinds = new RowKinds(analysis)
   const essential = rows.filter((row) => isForced(row) || isEssential(row, analysis))
@@ -54,7 +56,7 @@ export function foldRows(
   const shortMax = Math.min(shortRunRowsMax, rowsMax)
   const choose = (groups: Groups) => {
     const printed = listRequired(groups)
-    addWithin(printed, listLandmarks(rows, groups, analysis), rowsMax)
+    addWithin(printed, [...landmarks, ...listLandmarks(rows, groups, analysis)], rowsMax)
     addWithin(printed, groups.map(listLastChange).reverse(), shortMax)
     const rarestFirst = sortBy(groups.filter(isWorthUnfolding), ({ length }) => length)
     addWithin(printed, rarestFirst, Math.min(rowsMin, rowsMax))

@@ -87,6 +87,7 @@ export class RowKinds {
         this.describeInput(row),
         ...steps.map((step) => this.describeEffects(step)),
         ...steps.map((step) => this.circumstances.get(step)),
+        ...steps.map((step) => this.describeHandler(step)),
       ].join('\n')
     })
   }
@@ -115,6 +116,21 @@ export class RowKinds {
       return this.listWords(step.description?.text ?? '', node)
     const isNewAndIgnored = !hasEffect(step) && step.firstDelivery === undefined
     return `${this.describeValue(message, node)} ${isNewAndIgnored}`
+  }
+
+  /** A handler may ignore a message for several reasons, or omit only a timer or a job. */
+  private describeHandler(step: Step): string {
+    if (step.description !== undefined) return ''
+    const { event, reads, changes, timersSet, timersCancelled, workStarted } = step
+    const reasons = changes.length === 0 ? [...(reads ?? [])] : []
+    const facts = [
+      ...reasons.map(([path, { value }]) => `${path} ${isObject(value) ? '' : String(value)}`),
+      ...timersSet.map(({ label }) => `sets ${label}`),
+      ...timersCancelled.map((label) => `cancels ${label}`),
+      ...workStarted.map(({ message }) => `starts ${message?.type}`),
+    ]
+    const isUnrelated = this.analysis.findings.subject?.unrelated.has(step)
+    return `${isUnrelated} ${joinDistinct(facts.map((fact) => this.mask(fact, event.node)))}`
   }
 
   private describeEffects({ event: { node }, changes, children, description }: Step): string {

@@ -100,7 +100,8 @@ export function describeDepartures(
   if (marked.length > 0) {
     const count = listUnprinted(rows, analysis).length
     const bases = [...new Set(marked.map(getBaseName))].join(' and ')
-    const areUnneeded = isSlice && !omitted.some(isMarked)
+    const unprinted = [...omitted, ...rows.flatMap(({ repetitions = [] }) => repetitions)]
+    const areUnneeded = isSlice && !unprinted.some(isMarked)
     const others = `${pluralize(count, 'other step')}${areUnneeded ? ' that the failure does not need' : ''}`
     sentences.push(
       `◆ The code differs from ${bases} in ${name(marked)}${count === 0 ? '' : `, and in ${others}`}.`,

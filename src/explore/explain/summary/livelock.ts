@@ -10,7 +10,7 @@ import type { Analysis } from '../analysis.ts'
 import { getMessage } from '../effect-recorder.ts'
 import { formatRoundedTime, joinPhrases } from '../event-text.ts'
 import { listEnclosingPaths } from '../read-tracker.ts'
-import { createStuckTest, isRecurring } from '../timeline/anchors.ts'
+import { createHeartbeatTest, createStuckTest, isRecurring } from '../timeline/anchors.ts'
 import {
   getDeparture,
   hasEffect,
@@ -40,19 +40,24 @@ interface Series {
   readonly key: string
 }
 
-const recurringKinds: ReadonlySet<string> = new Set(['deliver', 'lost', 'timeout'])
+const recurringKinds: ReadonlySet<string> = new Set(['deliver', 'lost', 'timeout', 'worked'])
 const fieldsListedMax = 4
 
 export function findLivelock(analysis: Analysis, rowsMax: number): Livelock {
   const { steps, outcomes } = analysis.graph
   const seriesByStep = findSeries(steps)
   const isStuck = createStuckTest(analysis.findings)
+  const jobs = groupBy(
+    steps.filter(({ event }) => event.kind === 'worked'),
+    ({ event }) => event.cause,
+  )
   const followed = new Set<Series>()
   const follow = (step: Step): Step[] => {
     const series = seriesByStep.get(step)
     if (series === undefined || followed.has(series)) return []
     followed.add(series)
-    return [step, ...followAll(step.sends.flatMap((send) => outcomes.get(send) ?? []))]
+    const deliveries = step.sends.flatMap((send) => outcomes.get(send) ?? [])
+    return [step, ...followAll([...deliveries, ...(jobs.get(step.event.index) ?? [])])]
   }
   // The same exchange with another peer is omitted only as a whole, so that none has a gap. That
   // of a stuck node is the one to stay.
@@ -67,6 +72,10 @@ export function findLivelock(analysis: Analysis, rowsMax: number): Livelock {
   }
   const starts = steps.filter((step) => seriesByStep.has(step) && !isIdleTimer(step))
   const round = followAll(sortBy(starts, ({ event }) => Number(event.kind !== 'timeout')))
+  const messages = round.filter(({ origin }) => origin !== undefined)
+  const isIdle =
+    messages.length > 0 && messages.every(createHeartbeatTest(steps, analysis.findings))
+  if (isIdle) return { rows: [], steps: new Set(), shown: [] }
   const all = omitHealthyExchanges(round, analysis).map((step) =>
     createStepRow([step], analysis, describeSeries(step, seriesByStep.get(step)!)),
   )

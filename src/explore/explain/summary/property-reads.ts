@@ -19,7 +19,7 @@ const entryLength = 120
 /** Limits the entries that are compared, since a state may have cycles. */
 const entriesMax = 20_000
 
-/** Lists what a predicate read, for a property that describes nothing itself. */
+/** Lists what a predicate read in the evaluation that failed. */
 export function describePropertyReads(propertyReads: PropertyReads): string[] {
   const { last, memory } = propertyReads
   const outliers = findOutliers(propertyReads)
@@ -40,6 +40,10 @@ export function describePropertyReads(propertyReads: PropertyReads): string[] {
   )
   if (memory !== undefined) texts.push(`its memory ${formatFields(memory, [])}`)
   return texts.length === 0 ? [] : [`The property read ${texts.join('; ')}.`]
+}
+
+export function hasDifferingEntries({ last }: PropertyReads): boolean {
+  return findDifferingPaths([...last.values()].map(listEntries)).length > 0
 }
 
 /** The last reads of a predicate are those that made it fail. */

@@ -1,12 +1,11 @@
-// Chooses the rows of a summary. A slice that is proved to suffice is printed whole, and a run of
-// real code is folded. Ranking is the last resort: for liveness, and for runs that could not be made
-// small. Steps that depart from their base come first, and take up to half of the room of a slice.
+// Chooses the rows of a summary. A slice that is proved to suffice is printed whole, if it fits. Any
+// other list of steps is folded. Steps that depart from their base take up to half of the room.
 
-import { increment, sortBy, sumBy } from '../../../simulator/data/collections.ts'
+import { sumBy } from '../../../simulator/data/collections.ts'
 import { type Analysis, hasRealCode } from '../analysis.ts'
-import { foldRows } from '../folding/folding.ts'
-import { sortByRelevance } from '../timeline/relevance.ts'
-import type { Step } from '../timeline/steps.ts'
+import { type FoldedRows, foldRows } from '../folding/folding.ts'
+import { createSliceTest, type Step } from '../timeline/steps.ts'
+import { listAftermath } from './aftermath.ts'
 import { separateLateReplies } from './call-rows.ts'
 import {
   includeDepartures,
@@ -14,10 +13,12 @@ import {
   isMarked,
   takeDepartures,
 } from './departure-rows.ts'
+import { excerptRun, excerptSlice } from './excerpt.ts'
 import { findLivelock } from './livelock.ts'
 import type { Row } from './row.ts'
 import { listRows, listUnfoldedRows, sortRows } from './rows.ts'
 import { listSliceRows } from './slice-rows.ts'
+import { createStepRow } from './step-rows.ts'
 
 export interface Selection {
   /** In the order of the run. */
@@ -35,57 +36,108 @@ export interface Selection {
 }
 
 export interface SelectionLimits {
-  readonly sliceRowsMax: number
-  readonly rankedRowsMax: number
+  readonly rowsMax: number
+  /** Asks for an excerpt in place of folding: of so many rows, or of `rowsMax` for a slice. */
+  readonly excerptRowsMax?: number
   /** Nothing before this time, in µs, is selected. */
   readonly since?: number
 }
 
-const similarRowsMax = 8
-const backgroundRowsMax = 6
+/** The most rows for one round of an exchange that repeats. */
+const roundRowsMax = 18
+/** A protocol with many kinds of steps gets up to this multiple of the room, so that none is hidden. */
+const overflowMax = 2
+/** This share of the rows goes to the end of a slice that is too long. */
+const sliceEndShare = 1 / 3
 
 export function selectRows(analysis: Analysis, limits: SelectionLimits): Selection {
-  const { sliceRowsMax, rankedRowsMax, since = 0 } = limits
-  const { isSliceProved, isLiveness, subject } = analysis.findings
-  const isRecent = ({ at }: Row) => at >= since
-  if (isSliceProved) {
-    const rows = includeSomeDeparture(listSliceRows(analysis), analysis).filter(isRecent)
-    const marked = takeDepartures(rows, sliceRowsMax / 2)
-    const parts = partition(rows, [...new Set([...marked, ...rank(rows)])].slice(0, sliceRowsMax))
-    return {
-      ...parts,
-      omittedStepCount: countSteps(parts.omitted),
-      isSlice: true,
-      repeating: [],
-    }
+  if (analysis.findings.isSliceProved) return selectFromSlice(analysis, limits)
+  const { excerptRowsMax } = limits
+  if (excerptRowsMax === undefined || hasRealCode(analysis)) return foldRun(analysis, limits)
+  return selectExcerpt(analysis, limits, excerptRowsMax)
+}
+
+function selectFromSlice(
+  analysis: Analysis,
+  { rowsMax, excerptRowsMax, since = 0 }: SelectionLimits,
+): Selection {
+  const all = includeSomeDeparture(listSliceRows(analysis), analysis).filter(
+    ({ at }) => at >= since,
+  )
+  const choose = () => {
+    if (all.length <= rowsMax) return { rows: all, omitted: [] }
+    if (excerptRowsMax !== undefined) return partition(all, excerptSlice(all, rowsMax))
+    const end = all
+      .slice(-sliceEndShare * rowsMax)
+      .reverse()
+      .map((row) => [row])
+    return fold(all, analysis, rowsMax, [...listAftermath(all, analysis), ...end])
   }
-  if (hasRealCode(analysis)) {
-    const all = includeDepartures(listUnfoldedRows(analysis), analysis).filter(isRecent)
-    const marked = takeDepartures(all, sliceRowsMax / 2)
-    const folded = foldRows(all, analysis, sliceRowsMax, (row) => marked.includes(row))
-    return {
-      ...folded,
-      rows: sortRows(separateLateReplies(folded.rows, analysis)),
-      omittedStepCount: countSteps(folded.omitted),
-      isSlice: false,
-      repeating: [],
-    }
-  }
-  const livelock = isLiveness ? findLivelock(analysis, rankedRowsMax / 2) : null
+  const chosen = choose()
+  return { ...chosen, omittedStepCount: countSteps(chosen.omitted), isSlice: true, repeating: [] }
+}
+
+function foldRun(analysis: Analysis, { rowsMax, since = 0 }: SelectionLimits): Selection {
+  const isProtocol = !hasRealCode(analysis)
+  const livelock =
+    isProtocol && analysis.findings.isLiveness ? findLivelock(analysis, roundRowsMax) : null
   const repeating = livelock?.rows ?? []
-  const all = includeDepartures(listRows(analysis), analysis).filter(isRecent)
+  const all = includeDepartures(listUnfoldedRows(analysis), analysis).filter(
+    ({ at }) => at >= since,
+  )
+  const rest = omitSteps(all, new Set(livelock?.shown), analysis)
+  const isNeeded = createSliceTest(analysis.graph, analysis.findings.slice)
+  const landmarks = isProtocol
+    ? [rest.filter(({ steps }) => steps.some(isNeeded)), ...listAftermath(rest, analysis)]
+    : []
+  let folded = fold(rest, analysis, rowsMax - repeating.length, landmarks)
+  if (isProtocol && folded.omittedKindCount > 0)
+    folded = fold(rest, analysis, overflowMax * rowsMax - repeating.length, landmarks)
+  return {
+    ...folded,
+    rows: sortRows([...separateLateReplies(folded.rows, analysis), ...repeating]),
+    omittedStepCount: countSteps(folded.omitted),
+    isSlice: false,
+    repeating,
+  }
+}
+
+function fold(
+  rows: readonly Row[],
+  analysis: Analysis,
+  rowsMax: number,
+  landmarks: readonly Row[][],
+): FoldedRows {
+  const marked = takeDepartures(rows, rowsMax / 2)
+  return foldRows(rows, analysis, rowsMax, (row) => marked.includes(row), landmarks)
+}
+
+/** A broadcast keeps its row for the recipients that remain. */
+function omitSteps(rows: readonly Row[], omitted: ReadonlySet<Step>, analysis: Analysis): Row[] {
+  return rows.flatMap((row) => {
+    const steps = row.steps.filter((step) => !omitted.has(step))
+    if (row.kind !== 'step' || steps.length === row.steps.length) return row
+    return steps.length === 0 ? [] : createStepRow(steps, analysis)
+  })
+}
+
+function selectExcerpt(
+  analysis: Analysis,
+  { rowsMax, since = 0 }: SelectionLimits,
+  count: number,
+): Selection {
+  const livelock = analysis.findings.isLiveness ? findLivelock(analysis, count / 2) : null
+  const repeating = livelock?.rows ?? []
+  const all = includeDepartures(listRows(analysis), analysis).filter(({ at }) => at >= since)
   const candidates = all.filter(
     (row) =>
       !(row.kind === 'step' && !row.standsForFault && livelock?.steps.has(row.steps.at(-1)!)),
   )
-  const related = candidates.filter(
-    (row) => !isMarked(row) && (row.standsForFault || !subject?.unrelated.has(row.steps[0]!)),
-  )
   const chosen = [
-    ...takeDepartures(candidates, sliceRowsMax / 2),
-    ...takeVaried(rank(related), repeating.length > 0 ? rankedRowsMax / 2 : rankedRowsMax),
+    ...takeDepartures(candidates, rowsMax / 2),
+    ...excerptRun(candidates, analysis, repeating.length > 0 ? count / 2 : count),
   ]
-  const { rows, omitted } = partition(candidates, chosen.slice(0, sliceRowsMax))
+  const { rows, omitted } = partition(candidates, chosen.slice(0, rowsMax))
   return {
     rows: sortRows([...rows, ...repeating]),
     omitted: omitted.filter((row) => !isMarked(row)),
@@ -93,28 +145,6 @@ export function selectRows(analysis: Analysis, limits: SelectionLimits): Selecti
     isSlice: false,
     repeating,
   }
-}
-
-/** Idle timers are left out before anything else. */
-function rank(rows: readonly Row[]): Row[] {
-  return sortBy(sortByRelevance(rows), (row) => {
-    if (row.isBackground) return 1
-    return row.distance <= 0 ? -1 : 0
-  })
-}
-
-/**
- * If not all rows fit, a kind of routine step does not get all the room that is left, and idle timers
- * and handshakes get none.
- */
-function takeVaried(ranked: readonly Row[], count: number): readonly Row[] {
-  const foreground = ranked.filter(({ isBackground }) => !isBackground)
-  if (foreground.length <= count)
-    return ranked.slice(0, Math.min(count, foreground.length + backgroundRowsMax))
-  const counts = new Map<string, number>()
-  const isSurplus = ({ shape, distance }: Row) =>
-    distance > 0 && increment(counts, shape) > similarRowsMax
-  return foreground.filter((row) => !isSurplus(row)).slice(0, count)
 }
 
 /** A call or an operation counts as one step, like the row that would print it. */

@@ -15,7 +15,7 @@ import { describeChangedCall, describeMissingCall } from './baseline.ts'
 import { describeDepartures } from './departure-rows.ts'
 import { describeComparison, describeUnhandledEvent, describeWaits } from './ending.ts'
 import { describeConflict } from './operation-rows.ts'
-import { describePropertyReads } from './property-reads.ts'
+import { describePropertyReads, hasDifferingEntries } from './property-reads.ts'
 import { formatRows } from './row-text.ts'
 import { type Selection, type SelectionLimits, selectRows } from './selection.ts'
 import type { FailureSummary } from './summary-text.ts'
@@ -34,29 +34,28 @@ export interface FailureFacts extends Pick<FailureSummary, 'headline' | 'message
 
 export interface SummaryStyle extends SelectionLimits {
   readonly sliceDetail: Detail
-  readonly rankedDetail: Detail
+  readonly runDetail: Detail
   readonly isNumbered: boolean
   /** Printed under each marked step in place of what the base would do, which may be a solution. */
   readonly departureText?: string
 }
 
 export const reportStyle: SummaryStyle = {
-  sliceRowsMax: 90,
-  rankedRowsMax: 36,
+  rowsMax: 90,
   // A message that the slice does not deliver has no bearing on the failure.
   sliceDetail: { messageLength: 800, valueLength: 600, changesMax: 100, sentLength: 0 },
-  rankedDetail: { messageLength: 240, valueLength: 120, changesMax: 10, sentLength: 100 },
+  runDetail: { messageLength: 240, valueLength: 120, changesMax: 10, sentLength: 100 },
   isNumbered: true,
 }
 
 const shortDetail: Detail = { messageLength: 100, valueLength: 50, changesMax: 3, sentLength: 50 }
 
 /** For captions, which must fit beside a picture. */
-export const captionStyle: SummaryStyle = {
-  sliceRowsMax: 14,
-  rankedRowsMax: 14,
+export const captionStyle: SummaryStyle & { readonly excerptRowsMax: number } = {
+  rowsMax: 14,
+  excerptRowsMax: 14,
   sliceDetail: { ...shortDetail, sentLength: 0 },
-  rankedDetail: shortDetail,
+  runDetail: shortDetail,
   isNumbered: false,
 }
 
@@ -73,10 +72,12 @@ export function createSummary(
   const { headline, message, source, historyEvidence } = facts
   const selection = selectRows(analysis, style)
   const isRealCode = hasRealCode(analysis)
-  const detail = selection.isSlice ? style.sliceDetail : style.rankedDetail
-  const reads = hasOwnMessage(facts.violation)
-    ? []
-    : describePropertyReads(analysis.findings.propertyReads)
+  const detail = selection.isSlice ? style.sliceDetail : style.runDetail
+  const { propertyReads, isLiveness } = analysis.findings
+  const showsReads = isLiveness
+    ? !isRealCode && hasDifferingEntries(propertyReads)
+    : !hasOwnMessage(facts.violation)
+  const reads = showsReads ? describePropertyReads(propertyReads) : []
   const ending = [
     ...[...reads, ...listEnding(analysis, facts, selection)].slice(0, endingsMax),
     ...describeOmissions(selection),
@@ -100,7 +101,7 @@ export function createSummary(
     steps,
     ending: ending.map((sentence) => truncateLine(shorten(sentence), sentenceLength)),
     ...(reads.length > 0 && { hasPropertyReads: true }),
-    ...(analysis.findings.isLiveness && { isLiveness: true }),
+    ...(isLiveness && { isLiveness: true }),
   }
   return { summary, selection }
 }
@@ -122,7 +123,11 @@ function listIntroduction(
     )
   if (shorteningLosses > 1)
     sentences.push('The plan also fails without all those losses and delays.')
-  if (isSlice && omitted.length === 0) sentences.push('These steps suffice for the failure:')
+  const counted = rows.some(({ repetitions }) => repetitions?.length)
+    ? ', with those that they count,'
+    : ''
+  if (isSlice && omitted.length === 0)
+    sentences.push(`These steps${counted} suffice for the failure:`)
   if (repeating.length > 0) {
     const numbers = formatRanges(rows.map((row) => repeating.includes(row)))
     const subject = repeating.length === 1 ? `Step ${numbers} repeats` : `Steps ${numbers} repeat`

@@ -4,7 +4,7 @@
 // program's steps have a `description`: its runtime's own account of the event.
 
 import { getClientName, type History } from '../../../simulator/checkers/history.ts'
-import { appendTo, groupBy, sortBy } from '../../../simulator/data/collections.ts'
+import { appendTo, countBy, groupBy, sortBy } from '../../../simulator/data/collections.ts'
 import { isObject } from '../../../simulator/data/kind.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { PropertyReads } from '../field-reads.ts'
@@ -157,10 +157,12 @@ export function findRetries(steps: readonly Step[], findings: Findings): Step[][
     (step) =>
       step.event.kind === 'heal' || (mayBeStuck(step) && listChangedPaths(step).some(isWatched)),
   )
+  const isHeartbeat = createHeartbeatTest(steps, findings)
   const groups = new Map<string, Step[]>()
   for (const step of steps.slice(start + 1)) {
     const { kind, node, peer } = step.event
-    const isCandidate = kind === 'deliver' && step.description?.isRoutine !== true
+    const isCandidate =
+      kind === 'deliver' && step.description?.isRoutine !== true && !isHeartbeat(step)
     if (isCandidate) appendTo(groups, `${peer} ${node} ${step.content}`, step)
   }
   const end = steps.at(-1)?.event.at ?? 0
@@ -168,6 +170,31 @@ export function findRetries(steps: readonly Step[], findings: Findings): Step[][
     .filter((group) => isRecurring(group, end) && (stuckNodes.length === 0 || isStuck(group[0]!)))
     .sort((a, b) => Number(hasEffect(a[0]!)) - Number(hasEffect(b[0]!)) || a.length - b.length)
   return sortBy(retries, ([step]) => Number(!isStuck(step!)))
+}
+
+/**
+ * Returns a test of whether a message already recurred on several links while the run made progress.
+ * Unless a node is known to be stuck, such a message says nothing about the failure.
+ */
+export function createHeartbeatTest(
+  steps: readonly Step[],
+  findings: Findings,
+): (step: Step) => boolean {
+  if (listStuckNodes(findings).length > 0) return () => false
+  const isWatched = createWatchTest(findings.propertyReads)
+  const lastProgress = steps.findLastIndex((step) => listChangedPaths(step).some(isWatched))
+  const deliveries = steps
+    .slice(0, lastProgress + 1)
+    .filter(({ event }) => event.kind === 'deliver')
+  const series = groupBy(
+    deliveries,
+    ({ event, content }) => `${event.peer} ${event.node} ${content}`,
+  )
+  const linkCounts = countBy(
+    [...series.values()].filter(({ length }) => length >= retriesMin),
+    ([step]) => step!.content,
+  )
+  return ({ content }) => (linkCounts.get(content) ?? 0) > 1
 }
 
 /** Whether a series of similar steps goes on until about the time `end`. */

@@ -1,4 +1,4 @@
-// Ranks the steps of a failing run, for the summary, the timeline and the list of commands. A step's
+// Ranks the steps of a failing run, for excerpts that have no room for every kind of step. A step's
 // distance is the length of the shortest path to it from a step that shows the failure. Paths lead
 // from a step to what it acted on: the sending of its message, the writes of the fields that it
 // read, and the setting of its timer. One such link has a length of about 1.

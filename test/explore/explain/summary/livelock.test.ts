@@ -59,7 +59,7 @@ function summarize(nodes: Scenario['nodes']) {
 it('a round that visits two peers in the same way has no gap', () => {
   const refuser = server({ refuses: true })
   const { texts } = summarize({ a: refuser, b: refuser, w1: worker() })
-  expect(texts.map((text) => text.split(' (')[0])).toEqual([
+  expect(texts.slice(-5).map((text) => text.split(' (')[0])).toEqual([
     'w1: timeout poll',
     'a gets want from w1',
     'w1 gets refuse from a',
@@ -77,12 +77,12 @@ it('peers that are ignored for different reasons are all shown and named', () =>
   expect(texts.join('\n')).toMatch(/a gets want from w1.*a gets want from w2.*jobs.w2: 3/s)
 })
 
-it('each step is counted once, by a row or as not shown', () => {
+it('each step is counted once', () => {
   const { texts, ending } = summarize({ a: server(), ...cluster(2, worker(), 'w') })
   const counts = texts.map((text) => Number(/(\d+) times/.exec(text)![1]))
-  expect(counts).toHaveLength(2)
   // Each worker polls 20 times.
-  expect(ending.at(-1)).toBe(`Not shown: ${2 * 2 * 20 - counts[0]! - counts[1]!} steps.`)
+  expect(counts.reduce((sum, count) => sum + count)).toBe(2 * 2 * 20)
+  expect(ending.join()).not.toContain('Not shown')
 })
 
 it.each(['c1', 'c2', 'c9'])('the heading and the round are about %s, if it is stuck', (stuck) => {
@@ -141,7 +141,8 @@ it('the round omits healthy peers, but not the retries of others', () => {
     holds: [eventually('served', client, (all) => all.every(({ count }) => count > 0))],
   })
   const { steps } = explain(world, planOf(world, 1), 'served').overview
-  const round = steps.filter(({ at }) => at > ms(103))
+  // The last writes of what the property read follow later.
+  const round = steps.filter(({ at }) => at > ms(103) && at < ms(150))
   expect(round.map(({ node }) => node).sort()).toEqual(['a', 'c1', 's', 'w'])
 })
 

@@ -1,0 +1,90 @@
+import {
+  always,
+  at,
+  cluster,
+  constant,
+  defineNode,
+  eventually,
+  explanationText,
+  isolate,
+  ms,
+  planOf,
+  scenario,
+  traceProperty,
+} from 'lightcone'
+import { expect, it } from 'vitest'
+import { explainUnchanged } from '../stored-failures.ts'
+
+function report(settings): string {
+  const world = scenario({
+    title: 'A run',
+    network: { latency: constant(ms(1)) },
+    until: ms(1_005),
+    ...settings,
+  })
+  return explanationText(explainUnchanged(world, planOf(world, 1), 'p'))
+}
+
+/** n1 acts every 10 ms. */
+const createTicker = (act, on = {}) =>
+  defineNode('ticker', {
+    initial: () => ({ count: 0 }),
+    boot(_state, ctx) {
+      if (ctx.self === 'n1') ctx.after(ms(10), 'tick')
+    },
+    timeout: {
+      tick(state, ctx) {
+        act(ctx, ++state.count)
+        ctx.after(ms(10), 'tick')
+      },
+      flush() {},
+    },
+    on: { item() {}, disconnected() {}, ...on },
+    synced: { saved() {} },
+  })
+
+const never = (ticker) => [eventually('p', ticker, () => false)]
+
+it.each([
+  ['uses connections', (ctx) => ctx.send(ctx.connect('n2'), { type: 'item' })],
+  ['syncs files', (ctx) => ctx.disk.fsync('log', 'saved')],
+])('a safety report says that it has no slice because the run %s', (reason, act) => {
+  const ticker = createTicker(act)
+  const holds = [always('p', ticker, ([{ count }]) => count < 5)]
+  expect(report({ nodes: cluster(2, ticker()), holds })).toContain(
+    `slice, because the run ${reason}.`,
+  )
+})
+
+it('a report on a check at the end says that it has no slice', () => {
+  const holds = [traceProperty('p', { memory: () => ({}), atEnd: () => false })]
+  expect(report({ nodes: cluster(1, createTicker(() => {})()), holds })).toContain(
+    'because the property is checked at the end',
+  )
+})
+
+it('each fault has its first loss, and the next step of its victim', () => {
+  const ticker = createTicker((ctx, id) => ctx.send('n2', { type: 'item', id }), {
+    item(state) {
+      state.count++
+    },
+  })
+  const faults = [205, 405].map((time) => at(ms(time), isolate('n2', { lasts: ms(50) })))
+  const text = report({ nodes: cluster(2, ticker()), faults, holds: never(ticker) })
+  for (const id of [21, 41]) expect(text).toContain(`n2 never gets item {id: ${id}}`)
+  for (const id of [26, 46]) expect(text).toContain(`n2 gets item {id: ${id}}`)
+  expect(text).not.toContain('Not shown')
+})
+
+it('a step that only omits a timer is not folded with those that set it', () => {
+  const ticker = createTicker((ctx, id) => id === 33 || ctx.after(ms(1), 'flush'))
+  expect(report({ nodes: cluster(1, ticker()), holds: never(ticker) })).toContain('count: 32 → 33')
+})
+
+it('a protocol with more than 90 kinds of steps has a row for each', () => {
+  const types = [...'abcdefgh'].flatMap((first) => [...'abcdefgh'].map((second) => first + second))
+  const on = Object.fromEntries(types.map((type) => [type, () => {}]))
+  const ticker = createTicker((ctx, id) => ctx.send('n2', { type: types[id % types.length] }), on)
+  const text = report({ nodes: cluster(2, ticker()), holds: never(ticker) })
+  expect(types.filter((type) => !text.includes(`n2 gets ${type} `))).toEqual([])
+})
