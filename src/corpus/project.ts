@@ -34,8 +34,8 @@ export function scenarioFolder(): string {
 }
 
 /** Returns the folder of the files that reports refer to, which may be deleted at any time. */
-export function getReportFolder(): string {
-  return join(projectFolder(), 'node_modules/.cache/lightcone-reports')
+export function getReportFolder(project = projectFolder()): string {
+  return join(project, 'node_modules/.cache/lightcone-reports')
 }
 
 /** Returns the default folder of saved failures (the corpus), relative to the working directory. */

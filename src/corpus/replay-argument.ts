@@ -13,13 +13,13 @@ const tokenLengthMax = 720
  * Returns the argument of `replay` for a failure outside the corpus: its token or, if that is long,
  * the path of a file with the same contents.
  */
-export function createReplayArgument(token: string): string {
+export function createReplayArgument(token: string, project = projectFolder()): string {
   if (token.length <= tokenLengthMax) return token
   const name = `failure-${createHash('sha256').update(token).digest('hex').slice(0, 12)}.json`
   try {
     // A project without node_modules, as under Yarn Plug'n'Play, does not get one.
-    const folder = existsSync(join(projectFolder(), 'node_modules'))
-      ? formatPath(getReportFolder())
+    const folder = existsSync(join(project, 'node_modules'))
+      ? formatPath(getReportFolder(project))
       : mkdtempSync(join(tmpdir(), 'lightcone-'))
     const path = `${folder}/${name}`
     mkdirSync(folder, { recursive: true })

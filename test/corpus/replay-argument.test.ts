@@ -19,37 +19,34 @@ function createToken(crashCount: number): string {
   )
 }
 
+let project: string
+
 beforeEach(() => {
-  const [previous, folder] = [process.cwd(), mkdtempSync(join(tmpdir(), 'lightcone-'))]
-  process.chdir(folder)
-  writeFileSync('package.json', '{}')
-  return () => {
-    process.chdir(previous)
-    rmSync(folder, { recursive: true })
-  }
+  project = mkdtempSync(join(tmpdir(), 'lightcone-'))
+  return () => rmSync(project, { recursive: true })
 })
 
 it('a short token is printed, and needs no file', () => {
-  expect(createReplayArgument(createToken(1))).toBe(createToken(1))
-  expect(readdirSync('.')).toEqual(['package.json'])
+  expect(createReplayArgument(createToken(1), project)).toBe(createToken(1))
+  expect(readdirSync(project)).toEqual([])
 })
 
 it('each long token gets a file with its contents', () => {
-  mkdirSync('node_modules')
+  mkdirSync(join(project, 'node_modules'))
   const tokens = [20, 21].map(createToken)
-  expect(tokens.map(createReplayArgument).map((path) => readFailure(path))).toEqual(
-    tokens.map(parseToken),
-  )
+  expect(
+    tokens.map((token) => createReplayArgument(token, project)).map((path) => readFailure(path)),
+  ).toEqual(tokens.map(parseToken))
 })
 
 it('a project without node_modules does not get one', () => {
-  const path = createReplayArgument(createToken(20))
+  const path = createReplayArgument(createToken(20), project)
   expect(readFailure(path).plan.faults).toHaveLength(20)
-  expect(readdirSync('.')).toEqual(['package.json'])
+  expect(readdirSync(project)).toEqual([])
   rmSync(dirname(path), { recursive: true })
 })
 
 it('a long token is printed if its file cannot be written', () => {
-  writeFileSync('node_modules', '')
-  expect(createReplayArgument(createToken(20))).toBe(createToken(20))
+  writeFileSync(join(project, 'node_modules'), '')
+  expect(createReplayArgument(createToken(20), project)).toBe(createToken(20))
 })

@@ -141,8 +141,7 @@ it('the round omits healthy peers, but not the retries of others', () => {
     holds: [eventually('served', client, (all) => all.every(({ count }) => count > 0))],
   })
   const { steps } = explain(world, planOf(world, 1), 'served').overview
-  // The last writes of what the property read follow later.
-  const round = steps.filter(({ at }) => at > ms(103) && at < ms(150))
+  const round = steps.filter(({ at, text }) => at > ms(103) && text.includes(' times, until'))
   expect(round.map(({ node }) => node).sort()).toEqual(['a', 'c1', 's', 'w'])
 })
 

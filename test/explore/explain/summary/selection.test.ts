@@ -40,7 +40,7 @@ const createTicker = (act, on = {}) =>
       flush() {},
     },
     on: { item() {}, disconnected() {}, ...on },
-    synced: { saved() {} },
+    disk: { saved() {} },
   })
 
 const never = (ticker) => [eventually('p', ticker, () => false)]

@@ -5,15 +5,15 @@ import { expect, it } from 'vitest'
 import { explanationText } from '../../../src/explore/explain/explanation-text.ts'
 import { explainWithinBudget } from '../../../src/runner/reports/budgeted-explanation.ts'
 import { checkPrintedPlan } from '../../selfcheck/relations/printed-plan.ts'
-import epochs from './published-bugs/epochs.ts'
-import members from './published-bugs/members.ts'
-import sync from './published-bugs/sync.ts'
+import epochs from './investigation/epochs.ts'
+import members from './investigation/members.ts'
+import sync from './investigation/sync.ts'
 
 const scenarios = { epochs, members, sync }
 
 function explainStored(name: keyof typeof scenarios): string {
   const { plan, property } = readFileSync(
-    new URL('published-bugs/plans.jsonl', import.meta.url),
+    new URL('investigation/plans.jsonl', import.meta.url),
     'utf8',
   )
     .trim()
