@@ -1,5 +1,5 @@
-// Guesses from its contents which data a call touches. A wrong guess changes only the order in which
-// race runs try their changes, and never a verdict.
+// Guesses from its contents which data a call touches. A wrong guess can make the race runs try a
+// change late or never, but cannot fail correct code.
 
 import { isMethodCall } from '../../simulator/node/envelope.ts'
 import type { Call, CallPart } from '../../simulator/trace/calls/call.ts'

@@ -7,7 +7,7 @@ import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Call, CallProtocol } from '../../simulator/trace/calls/call.ts'
 import { getLayer } from '../systematic/call-sites.ts'
-import { areInConflict, ConflictIndex } from './conflict-index.ts'
+import { areInConflict, ConflictIndex, haveCommonKey } from './conflict-index.ts'
 import type { FaultSet } from './fault-set.ts'
 import type { Transfer } from './transfers.ts'
 
@@ -24,8 +24,8 @@ export const changeKinds = {
   ordered: { cost: 2, attempts: 2 },
   /** A reply and another transfer change places, since the tasks of a node may share memory. */
   reply: { cost: 2.5, attempts: 2 },
-  /** Like `conflict`, for requests whose keys differ. */
-  otherKey: { cost: 3, attempts: 2 },
+  /** Like `conflict`, for requests whose keys differ, or that both seem to read, as `getNextId` does. */
+  unlikely: { cost: 3, attempts: 2 },
 } as const
 
 /** A passing run that the search builds on. */
@@ -87,10 +87,10 @@ function classifyReversal(
 ): Change['kind'] | null {
   if (target.history === rival.history) return null
   if (target.phase === 'reply' || rival.phase === 'reply') return 'reply'
-  if (target.isRead && rival.isRead) return null
+  if (target.isRead && rival.isRead && !haveCommonKey(target, rival)) return null
   const isOrdered = index.seemsOrdered(target, rival)
   if (areInConflict(target, rival)) return isOrdered ? 'ordered' : 'conflict'
-  return isOrdered ? null : 'otherKey'
+  return isOrdered ? null : 'unlikely'
 }
 
 /**

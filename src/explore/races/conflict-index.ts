@@ -118,9 +118,13 @@ export class ConflictIndex {
 /** Whether two requests touch the same data, and one of them changes it. */
 export function areInConflict(a: Transfer, b: Transfer): boolean {
   if (a.recipient !== b.recipient || a.phase === 'reply' || b.phase === 'reply') return false
+  return !(a.isRead && b.isRead) && haveCommonKey(a, b)
+}
+
+export function haveCommonKey(a: Transfer, b: Transfer): boolean {
   const touches = ({ keys }: Transfer, other: Transfer) =>
     keys.length === 0 || other.keys.includes(keys[0]!)
-  return !(a.isRead && b.isRead) && (touches(a, b) || touches(b, a))
+  return touches(a, b) || touches(b, a)
 }
 
 function listIndexTerms([main, ...others]: readonly string[]): string[] {
@@ -129,7 +133,7 @@ function listIndexTerms([main, ...others]: readonly string[]): string[] {
     : ['all', `main ${main}`, ...others.map((key) => `other ${key}`)]
 }
 
-/** These find the keys that `areInConflict` accepts. */
+/** These find the keys that `haveCommonKey` accepts. */
 function listQueryTerms(keys: readonly string[]): string[] {
   return keys.length === 0
     ? ['all']

@@ -88,6 +88,22 @@ test('it is found beside a known failure, and can be one', { tags: 'slow' }, asy
   expect((await run(checkCache(declareFake), { fails: /stale/ })).failed).toBeGreaterThan(0)
 })
 
+test('it is found if the writes are named like reads', () =>
+  expectRace(
+    checkCache((sim, name) => {
+      const register = sim.fake(name, {
+        value: '',
+        async get() {
+          return this.value
+        },
+        async load({ value }: { value: string }) {
+          this.value = value
+        },
+      })
+      return { get: () => register.get(), set: (value) => register.load({ value }) }
+    }),
+  ))
+
 test('two calls are slow enough to time out, although their delays have one limit', () =>
   expectRace(async (sim) => {
     const db = declareFake(sim, 'db')
