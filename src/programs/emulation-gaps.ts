@@ -12,7 +12,8 @@ import type { NodeInstance } from '../simulator/node/instance/node-instance.ts'
 interface Gap {
   readonly feature: string
   readonly advice: string
-  readonly thrownAt: Micros
+  /** Absent if the error has not been seen yet. */
+  readonly thrownAt?: Micros
   /** When the program last printed the error. */
   printedAt?: Micros
 }
@@ -55,6 +56,11 @@ export class EmulationGaps {
       feature.split('.')[0]!,
       `has a package that tried ${feature} at start-up, which is not simulated. If it needs that, replace it with the option modules.`,
     )
+  }
+
+  /** Records a part of the message of an error that the JavaScript engine may throw next. */
+  expectError(message: string, feature: string, advice: string): void {
+    if (!this.thrown.has(message)) this.thrown.set(message, { feature, advice })
   }
 
   private noteCatchable(error: Error, feature: string, advice: string): void {

@@ -76,7 +76,7 @@ function findSql({ keys }: MemberPath, argument: unknown): string {
 }
 
 /** The AWS SDK has one method, `send`, and a class for each operation. */
-function isCommand(value: unknown): value is { readonly input?: unknown } {
+export function isCommand(value: unknown): value is { readonly input?: unknown } {
   return isObject(value) && className(value).endsWith('Command')
 }
 

@@ -18,6 +18,7 @@ import {
   appendKey,
   createReply,
   createRequest,
+  isCommand,
   type MemberPath,
   nameMethod,
   rootPath,
@@ -83,15 +84,26 @@ export class FakeClient {
         return result
       },
       construct: (args, newTarget) => {
-        const instance = this.runAtOnce(access, args, (received) =>
-          Reflect.construct(method, received),
-        ) as object
+        const instance = this.construct(method, access, args)
         return newTarget === proxy ? instance : this.extend(instance, newTarget)
       },
     })
     this.values.proxies.set(proxy, { target, access })
     this.context.classes.clients.add(proxy)
     return proxy
+  }
+
+  private construct(type: Method, access: Access, args: unknown[]): object {
+    let input: unknown
+    const instance = this.runAtOnce(access, args, (received) => {
+      input = received[0]
+      return Reflect.construct(type, received)
+    }) as object
+    const target = this.values.proxies.get(instance)?.target ?? instance
+    // A program may change the parameters of a command until it sends that, as for a next page.
+    if (asProgram(findCurrentNode()) && isCommand(target) && input && target.input === input)
+      Reflect.set(target, 'input', args[0])
+    return instance
   }
 
   /** Makes an instance of a fake's class, such as an error, one of a program's subclass. */

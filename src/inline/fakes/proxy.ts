@@ -1,6 +1,7 @@
 import { types } from 'node:util'
 import { getOrCreate } from '../../simulator/data/collections.ts'
-import { leaveProgram } from '../programs/program-caller.ts'
+import { asProgram, leaveProgram } from '../programs/program-caller.ts'
+import { getCurrentOwner } from '../run/ownership.ts'
 import { isMock } from './values.ts'
 
 interface ProxyHandlers {
@@ -20,6 +21,10 @@ export function createProxy(target: object, handlers: ProxyHandlers): object {
   function readView(key: string | symbol): unknown {
     handlers.prepareRead(key)
     const value: unknown = Reflect.get(target, key)
+    const program = asProgram(getCurrentOwner())
+    const assigned = program?.assignedFunctions.find(target, key, value)
+    if (assigned) return assigned.value
+    if (value === undefined && typeof key === 'string') program?.boundary.noteMissingMember(key)
     if (isLocalProperty(target, key, value)) return value
     const byValue = getOrCreate(views, key, () => new Map())
     const view = byValue.get(value) ?? handlers.read(key, value)
@@ -34,7 +39,12 @@ export function createProxy(target: object, handlers: ProxyHandlers): object {
     has: (_, key) => key in target,
     ownKeys: () => Reflect.ownKeys(target),
     getPrototypeOf: () => Reflect.getPrototypeOf(target),
-    defineProperty: (_, key, field) => Reflect.defineProperty(target, key, field),
+    defineProperty: (_, key, field) =>
+      leaveProgram(() =>
+        typeof field.value === 'function' && asProgram(getCurrentOwner())
+          ? handlers.write(key, field.value)
+          : Reflect.defineProperty(target, key, field),
+      ),
     deleteProperty: (_, key) => Reflect.deleteProperty(target, key),
     getOwnPropertyDescriptor(_, key) {
       const field = Reflect.getOwnPropertyDescriptor(target, key)

@@ -10,6 +10,7 @@ import { isThenable } from '../../simulator/node/step.ts'
 import { asProgram } from '../programs/program-caller.ts'
 import type { Incarnation } from '../run/incarnation.ts'
 import { getCurrentOwner, runWithOwner } from '../run/ownership.ts'
+import { isCommand } from './call-messages.ts'
 import { Callback, type CallbackRun } from './callbacks.ts'
 import type { ConnectionPool } from './connection-pool.ts'
 import { FakeDocument } from './document.ts'
@@ -90,11 +91,11 @@ export class ValueTransfer {
   /** Assigns a property for the caller. */
   assign(target: object, key: PropertyKey, value: unknown, { document }: Access): boolean {
     const { sharing } = this.fake.context
-    const stored =
-      this.proxies.get(value as object)?.target ??
-      asProgram(getCurrentOwner())?.adaptAssigned(value, target) ??
-      value
-    const write = () => Reflect.set(target, key, stored)
+    const program = asProgram(getCurrentOwner())
+    const stored = this.proxies.get(value as object)?.target ?? value
+    const write = () =>
+      program?.assign(target, key, typeof value === 'function' ? value : stored) ??
+      Reflect.set(target, key, stored)
     // This configures the fake, or adds a listener.
     if (document === undefined || typeof value === 'function') return sharing.runAs('fake', write)
     const isWritten = write()
@@ -116,12 +117,17 @@ export class ValueTransfer {
       if (isClassInstance(part) && this.isDocument(part)) attachments.shared.add(part)
     }
     let hasFunctions = false
-    const replace = (part: object) => {
+    const replace = (part: object): object | undefined => {
       const proxied = this.proxies.get(part)
       if (proxied !== undefined) {
         const { target, access } = proxied
         // As in `insertOne(order, { session })`.
         if (attachments === use && access.session?.connection) use.session = access.session
+        // Its input is still the program's: see `FakeClient.construct`.
+        if (conversion && isCommand(target) && target.input)
+          return Object.assign(Object.create(Object.getPrototypeOf(target)), target, {
+            input: copyValue(target.input, replace, copies),
+          })
         if (access.document?.target !== target) return target
         if (context.classes.isCopied(target)) {
           access.document.prepareWrite()()

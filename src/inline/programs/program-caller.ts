@@ -17,6 +17,7 @@ import {
   runWithOwners,
 } from '../run/ownership.ts'
 import type { RunState } from '../run/run-state.ts'
+import { AssignedFunctions } from './assigned-functions.ts'
 import { CallerDescriber } from './caller-describer.ts'
 import { Listeners } from './listeners.ts'
 
@@ -61,7 +62,9 @@ export class ProgramCaller extends Incarnation implements FakeCaller {
   readonly boundary: Boundary
   readonly modules: ReadonlyMap<string, object>
   readonly testGlobals = (jestFile?.sandbox ?? globalThis) as typeof globalThis
+  readonly assignedFunctions = new AssignedFunctions()
   readonly listeners = new Listeners()
+  protected override readonly refusalReason = ''
   private readonly fakes: Fakes
   private isTurnRequested = false
 
@@ -149,12 +152,19 @@ export class ProgramCaller extends Incarnation implements FakeCaller {
     runAsOwner(this, () => this.fireTimer(name, key))
   }
 
-  /** Converts a value that the program assigns to a client. A function is a listener. */
-  adaptAssigned(value: unknown, receiver: object): unknown {
-    if (types.isDate(value)) return new this.testGlobals.Date(value.getTime())
-    if (typeof value !== 'function') return value
-    this.listeners.add({ access: { receiver } })
-    return this.adaptCallback(value as Method, { isRunning: false })
+  /** Assigns a property of a fake's object for the program. */
+  assign(target: object, key: PropertyKey, value: unknown): boolean {
+    if (typeof value === 'function')
+      return this.assignedFunctions.set(target, key, value as Method, () => {
+        this.listeners.add({ access: { receiver: target } })
+        return this.adaptCallback(value as Method, { isRunning: false })
+      })
+    this.assignedFunctions.delete(target, key)
+    return Reflect.set(
+      target,
+      key,
+      types.isDate(value) ? new this.testGlobals.Date(value.getTime()) : value,
+    )
   }
 
   /** Returns a native function that runs `callback` in the process, in the current async context. */

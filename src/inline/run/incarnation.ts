@@ -88,6 +88,7 @@ export class Incarnation implements Owner {
   hasExited = false
   /** Whether a crash only suspends its code until `resume`, as for a fake. */
   isDurable = false
+  protected readonly refusalReason: string = ', which an inline test cannot reproduce'
   private crashCount: number
   private readonly timers = new Map<string, PendingTimer>()
   /** Timers without delay, which may be set by other nodes and so carry no async scope. */
@@ -235,7 +236,7 @@ export class Incarnation implements Owner {
       frames.find((frame) => !/node_modules[\\/]@?vitest[\\/]/.test(frame)),
     )
     const error = new UsageError(
-      `'${this.name}' ${action}${location === null ? '' : ` at ${location}`}, which an inline test cannot reproduce. ${advice}`,
+      `'${this.name}' ${action}${location === null ? '' : ` at ${location}`}${this.refusalReason}. ${advice}`,
     )
     error.stack = [`${error.name}: ${error.message}`, ...frames].join('\n')
     return this.run.refuse(error)

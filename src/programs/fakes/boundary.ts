@@ -27,6 +27,8 @@ export interface Boundary {
   enter(work: () => unknown, context?: AsyncContext): unknown
   /** The process stays alive until the promise has settled, as for any request. */
   importPromise(native: Promise<unknown>): object
+  /** Notes that the program has read a property which a fake's object lacks. */
+  noteMissingMember(name: string): void
   /** Returns the program's frames, with the real paths and lines of their sources. */
   captureStack(): { readonly stack: string }
 }

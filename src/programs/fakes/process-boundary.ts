@@ -101,6 +101,16 @@ export class ProcessBoundary implements Boundary {
     })
   }
 
+  noteMissingMember(name: string): void {
+    // Every `await` looks for it.
+    if (name === 'then') return
+    this.process.gaps.expectError(
+      `.${name} is not a function`,
+      `the method ${name}, which a fake lacks`,
+      'add it to the fake',
+    )
+  }
+
   captureStack(): { readonly stack: string } {
     const frames = captureCallSites(this.process.launch.image).map(
       ({ source, line, column }) => `\n    at ${source.path}:${line}:${column}`,

@@ -77,7 +77,7 @@ export class ValueConverter implements ValueConversion {
     if (value instanceof Stream || asynchronousTypes.test(builtInName(value)))
       throw boundary.caller.refuse(
         `got a ${className(value)} from a fake`,
-        'Let the fake return a Buffer, a stream from Readable.from, or a plain object with the methods that the program uses.',
+        'A program cannot use that. Let the fake return a Buffer, a stream from Readable.from, or a plain object with the methods that the program uses.',
       )
     return undefined
   }

@@ -2,6 +2,7 @@
 
 import { execFileSync } from 'node:child_process'
 import { generateKeyPairSync, generatePrimeSync } from 'node:crypto'
+import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
@@ -210,4 +211,26 @@ test('a replacement file can define a base class that calls the fake', () => {
     "new (class extends require('queue').Worker { async handle() { return Date.now() } })().start()",
   )
   return runWithFake((sim, db) => sim.node('api', program(main, { modules: { queue, db } })))
+})
+
+test("the manual's adapter gives a driver with callbacks the calls of a fake", () => {
+  const [, adapter] = /with callbacks\n.*?```js\n(.*?)```/s.exec(
+    readFileSync('docs/program-fakes.md', 'utf8'),
+  )!
+  const mysql2 = writeTempFile(adapter!, 'mysql2.mjs')
+  const main = writeTempFile(
+    "require('mysql2').createPool().getConnection((_, link) => link.query('select 1', (_, rows) => link.release(rows)))",
+  )
+  return runOnce(
+    async (sim) => {
+      const release = vi.fn()
+      const db = sim.fake('db', {
+        getConnection: async () => ({ query: async () => [1], release }),
+      })
+      sim.node('api', program(main, { modules: { mysql2, db } }))
+      await sim.sleep(ms(500))
+      expect(release).toHaveBeenCalledWith([1])
+    },
+    { diagnostics: 'off' },
+  )
 })

@@ -4,7 +4,7 @@ import { program, signal } from 'lightcone/host'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
 import { describe, expect, test } from 'vitest'
 import { emptyFolder, writeTempFile } from '../../programs/inline-programs.ts'
-import { catchFailure, runOnce } from '../run-once.ts'
+import { catchFailure, listWarnings, runOnce } from '../run-once.ts'
 import { Cell, runScript } from './scripts.ts'
 
 describe('a fake as a module', () => {
@@ -177,6 +177,63 @@ test("one program's synchronous call can run the listener of another", () => {
     await sim.sleep(seconds(1))
     expect(server.log).toEqual(['a', 'a', 'b'])
   })
+})
+
+test.for(['cell.get = wrapper', "Object.defineProperty(cell, 'get', { value: wrapper })"])(
+  '%s stays in its process',
+  async (replace) => {
+    const code = `const { cell } = db, { get } = cell, wrapper = async () => (await get()) + 1
+    ${replace}
+    cell.helper ??= () => cell.get()
+    await cell.put(1)
+    see(await cell.helper())`
+    const act = async (sim: Sim, { cell }: { cell: Cell }) => {
+      expect(await cell.get()).toBe(1)
+      await sim.inject(crash('api', { lasts: ms(1) }))
+    }
+    expect(await runScript(() => ({ cell: new Cell() }), code, { act })).toEqual([2, 2])
+  },
+)
+
+test.for(['ScanCommand', 'QueryCommand'])(
+  'a %s has its parameters as they are when it is sent',
+  async (name) => {
+    class ScanCommand {
+      readonly input: object
+      constructor(input: object) {
+        this.input = input
+      }
+    }
+    class QueryCommand extends ScanCommand {
+      serialize = () => {}
+    }
+    const createFake = () => ({
+      ScanCommand,
+      QueryCommand,
+      send: async ({ input }: ScanCommand) => input,
+    })
+    const code = `const input = { page: 1 }, command = new db.${name}(input), first = db.send(command)
+    input.page++
+    command.input.page++
+    see(await first, await db.send(command))`
+    expect(await runScript(createFake, code)).toEqual([{ page: 1 }, { page: 3 }])
+  },
+)
+
+test('a method that the fake lacks is named if the program prints its error, or dies of it', async () => {
+  const run = (code: string) => {
+    const file = writeTempFile(`const { cell } = require('db'); cell.get(); ${code}`)
+    return listWarnings((sim) => {
+      sim.node('api', program(file, { modules: { db: sim.fake('db', { cell: new Cell() }) } }))
+      return sim.sleep(seconds(1))
+    })
+  }
+  const warning = 'not-simulated:the method insert, which a fake lacks'
+  expect(await run('try { cell.insert() } catch (error) { console.error(error) }')).toContain(
+    warning,
+  )
+  expect(await run('cell.insert?.()')).not.toContain(warning)
+  await expect(run('cell.insert()')).rejects.toThrow('add it to the fake')
 })
 
 test("an exit in a listener restarts the process, and does not fail the publisher's call", async () => {
