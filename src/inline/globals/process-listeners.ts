@@ -1,8 +1,8 @@
 import { ErrorListeners, errorEvents } from '../run/error-listeners.ts'
-import { type Incarnation, programAdvice } from '../run/incarnation.ts'
+import { findCurrentNode, type Incarnation, programAdvice } from '../run/incarnation.ts'
 import { ignoreLeaks } from '../run/ownership.ts'
 import { addTerminationListener, exit } from '../run/termination.ts'
-import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
+import { type VirtualFunction, wrap, wrapFunctions } from './wrappers.ts'
 
 /** No real event can fire during a run, so a listener is harmless if it ends with its run. */
 const listen: VirtualFunction = (node, [name, listener]: [string, () => void], callOriginal) => {
@@ -32,11 +32,15 @@ function changeListeners(
   }
 }
 
-function readListeners(method: 'listeners' | 'rawListeners' | 'listenerCount'): VirtualFunction {
-  return (node, args: [string], callOriginal) =>
-    errorEvents.has(args[0])
-      ? (node.errorListeners ?? new ErrorListeners())[method](...args)
-      : callOriginal()
+/** In a forked process, Node.js itself counts listeners in a tick, which may belong to no node. */
+function wrapReader(method: 'listeners' | 'rawListeners' | 'listenerCount'): void {
+  wrap(process, method, {
+    apply(original, self, args: [string]) {
+      const node = errorEvents.has(args[0]) ? findCurrentNode() : null
+      if (node === null) return Reflect.apply(original, self, args)
+      return (node.errorListeners ?? new ErrorListeners())[method](...args)
+    },
+  })
 }
 
 /** A listener that logs an error and ends the process has not recovered from it. */
@@ -73,10 +77,8 @@ export function wrapProcessListeners(): void {
     off: changeListeners('off', passOn),
     removeListener: changeListeners('off', passOn),
     removeAllListeners: changeListeners('removeAllListeners', passOn),
-    listeners: readListeners('listeners'),
-    rawListeners: readListeners('rawListeners'),
-    listenerCount: readListeners('listenerCount'),
     exit: exitNode,
     kill: signalNode,
   })
+  for (const method of ['listeners', 'rawListeners', 'listenerCount'] as const) wrapReader(method)
 }

@@ -13,8 +13,8 @@ import { program } from 'lightcone/host'
 import type { Sim } from 'lightcone/inline'
 import { expect, test, vi } from 'vitest'
 import { writeProject, writeTempFile } from '../../programs/inline-programs.ts'
+import { Cell } from '../programs/scripts.ts'
 import { runOnce } from '../run-once.ts'
-import { Cell } from './scripts.ts'
 
 type Body = (sim: Sim, db: Cell) => unknown
 
@@ -223,13 +223,14 @@ test("the manual's adapter gives a driver with callbacks the calls of a fake", (
   )
   return runOnce(
     async (sim) => {
-      const release = vi.fn()
+      const released: unknown[] = []
+      const release = (rows: unknown) => released.push(rows)
       const db = sim.fake('db', {
         getConnection: async () => ({ query: async () => [1], release }),
       })
       sim.node('api', program(main, { modules: { mysql2, db } }))
       await sim.sleep(ms(500))
-      expect(release).toHaveBeenCalledWith([1])
+      expect(released).toEqual([[1]])
     },
     { diagnostics: 'off' },
   )

@@ -5,11 +5,13 @@ import { fileURLToPath } from 'node:url'
 import { crash, ms } from 'lightcone'
 import type { Sim } from 'lightcone/inline'
 import { describe, expect, test } from 'vitest'
-import { valueKinds } from '../fakes/value-kinds.ts'
-import { Cell, runScript } from './scripts.ts'
+import { valueKinds } from '../../inline/fakes/value-kinds.ts'
+import { Cell, runScript } from '../../inline/programs/scripts.ts'
 
 const createCell = () => new Cell()
-const kindsFile = JSON.stringify(fileURLToPath(new URL('../fakes/value-kinds.ts', import.meta.url)))
+const kindsFile = JSON.stringify(
+  fileURLToPath(new URL('../../inline/fakes/value-kinds.ts', import.meta.url)),
+)
 
 /** Each stores `value`, and passes what the program then has of it to `use`. */
 const ways = {
