@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events'
 import { races } from 'lightcone'
 import { type Sim, simulated } from 'lightcone/inline'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { catchFailure, listWarnings, runOnce } from '../run-once.ts'
 import { drops, retry, Store, search, sleep } from './stores.ts'
 import { ArrowCounter, AsyncCounter, Counter, PrivateCounter } from './value-kinds.ts'
@@ -18,18 +18,17 @@ async function changeAfterSave(db: Repository): Promise<void> {
   row.increment()
 }
 
-test.for<[string, (rows: Row[]) => Repository]>([
-  ['a variable', (rows) => ({ save: async (row) => rows.push(row) })],
-  ['the variable of a mock', (rows) => ({ save: vi.fn(async (row) => rows.push(row)) })],
-])('an unsaved change to a row that the fake holds in %s is refused', ([, create]) =>
-  expect(runOnce((sim) => changeAfterSave(sim.fake('db', create([]))))).rejects.toThrow(
-    undelivered,
-  ),
-)
+test('an unsaved change is refused if a variable holds the row, and the fake gave it an id', async () => {
+  const test = runOnce((sim) => {
+    const rows: Row[] = []
+    const save = async (row: Row) => Object.assign(row, { id: rows.push(row) }).id
+    return changeAfterSave(sim.fake('db', { save }))
+  })
+  await expect(test).rejects.toThrow(undelivered)
+})
 
 test.for<[string, (sim: Sim, counts: number[]) => Repository]>([
   ['stores a copy', (_, counts) => ({ save: async ({ count }) => counts.push(count) })],
-  ['is a mock', () => ({ save: vi.fn(async () => {}) })],
   ['uses sim', (sim) => ({ save: async () => sim.sleep(1) })],
 ])('a row may change if the fake only %s', async ([, create]) => {
   expect(await listWarnings((sim) => changeAfterSave(sim.fake('db', create(sim, []))))).toEqual([])
@@ -109,7 +108,24 @@ test.for<[string, (sim: Sim) => unknown]>([
     'a change while the save is in flight',
     async (sim) => {
       const row = new PrivateCounter()
-      await Promise.all([sim.fake('db', new Store<Row>()).put('a', row), row.increment()])
+      const db = sim.fake('db', new Store<Row>())
+      await db.put('a', row)
+      row.increment()
+      await Promise.all([db.put('a', row), row.increment()])
+    },
+  ],
+  [
+    'a change to a loaded row that the fake also changes',
+    async (sim) => {
+      const store = new Store<Row>()
+      const db = sim.fake(
+        'db',
+        Object.assign(store, { add: async () => store.peek('a')!.increment() }),
+      )
+      await db.put('a', new PrivateCounter())
+      await db.add()
+      const row = await db.get('a')
+      row.increment()
     },
   ],
 ])('%s is refused without a further call', ([, body]) =>
@@ -350,3 +366,13 @@ test.for<[string, (sim: Sim) => unknown]>([
 ])('there is a warning if it is unknown %s', async ([, body]) =>
   expect(await listWarnings(body)).toEqual(warning),
 )
+
+test('the test may fill a table that the fake has returned', async () => {
+  const body = async (sim: Sim) => {
+    const table = new Store()
+    const client = await readSeeded(sim, table)
+    await table.put('a', 1)
+    expect(await client.get('a')).toBe(1)
+  }
+  expect(await listWarnings(body)).toEqual([])
+})

@@ -1,6 +1,7 @@
 import { type Sim, simulated } from 'lightcone/inline'
 import { expect, it, vi } from 'vitest'
 import { listCallNames } from '../fakes/stores.ts'
+import { PrivateCounter } from '../fakes/value-kinds.ts'
 import { listWarnings } from '../run-once.ts'
 
 it.for([
@@ -75,4 +76,17 @@ it('a mock of a fake that returns nothing is warned of', async () => {
     expect(mailer.send).toHaveBeenCalled()
   })
   expect(warnings).toEqual(['not-exercised:mailer.send', 'synchronous-fake:mailer'])
+})
+
+it("a fake holds what a mock's implementation stores, but not its list of calls", async () => {
+  const changeAfterSave = (isStored: boolean) =>
+    listWarnings(async (sim) => {
+      const rows: object[] = []
+      const db = sim.fake('db', { save: vi.fn(async (row: object) => isStored && rows.push(row)) })
+      const counter = new PrivateCounter()
+      await db.save(counter)
+      counter.increment()
+    })
+  expect(await changeAfterSave(false)).toEqual([])
+  await expect(changeAfterSave(true)).rejects.toThrow('no call delivered that change')
 })
