@@ -9,6 +9,7 @@ import { programStacks } from '../simulator/kernel/stack-frames.ts'
 import type { Micros } from '../simulator/kernel/time.ts'
 import type { NodeInstance } from '../simulator/node/instance/node-instance.ts'
 import type { RuntimeFaultKind } from '../simulator/node/runtime-fault-kinds.ts'
+import type { LocalOperation } from '../simulator/simulation/calls/local-calls.ts'
 import { restoreHooks } from '../simulator/simulation/determinism-guard.ts'
 import { captureCallSites, describeCaller } from './describe/call-sites.ts'
 import { findDescriber, type ProgramDescriber } from './describe/program-describer.ts'
@@ -18,9 +19,11 @@ import type { LaunchConfig } from './launch.ts'
 import type { SourceFile } from './loader/project-image.ts'
 import { ContinuationCounter } from './loop/continuation-counter.ts'
 import { type JobOwner, Jobs, nextTick } from './loop/jobs.ts'
+import { startLocalWork } from './loop/local-work.ts'
 import type { EmulatedPromise } from './loop/promise.ts'
 import { type Task, TaskQueue } from './loop/task-queue.ts'
 import { TimerClock } from './loop/timer-clock.ts'
+import { orderAfterWakeUp, WakeUps } from './loop/wake-ups.ts'
 import { programHooks } from './program-hooks.ts'
 import { ProgramFunction } from './realm/function-constructor.ts'
 import { SharedObjectPatches } from './realm/patches.ts'
@@ -156,6 +159,7 @@ export class EmulatedProcess implements JobOwner {
   /** The offset from the node's monotonic clock to the process's, in µs. */
   private readonly clockOrigin: Micros
   private readonly timerClock: TimerClock
+  private readonly wakeUps: WakeUps | null
   private clockReads = 0
   private isExiting = false
 
@@ -168,6 +172,7 @@ export class EmulatedProcess implements JobOwner {
     this.jobs.tracker = this.describer?.noteProcessStart(launch.image) ?? null
     this.pid = host.ctx.random.int(100, 32_767)
     this.timerClock = new TimerClock(this.pid)
+    this.wakeUps = WakeUps.create(host)
     this.startedAt = host.ctx.steadyNow
     this.clockOrigin = this.startedAt - this.readNodeClock(0)
   }
@@ -183,7 +188,10 @@ export class EmulatedProcess implements JobOwner {
 
   /** Returns when a timer that starts now is due. `delay` is a whole number of ms, in µs. */
   getTimerDueTime(delay: Micros): Micros {
-    return this.timerClock.getDueTime(this.steadyNow, delay, this.hasFault('early-timers'))
+    const isEarly = this.hasFault('early-timers') || this.hasFault('coarse-timers')
+    const dueAt = this.timerClock.getDueTime(this.steadyNow, delay, isEarly)
+    this.wakeUps?.addTimer(dueAt)
+    return dueAt
   }
 
   /** Counts a clock read, to detect busy-waiting. */
@@ -237,7 +245,15 @@ export class EmulatedProcess implements JobOwner {
   /** Schedules a task after `delay` µs. The task does not keep the process alive. */
   schedule(kind: Task['kind'], delay: Micros, run: () => void): Task {
     return this.tasks.set(
-      { kind, context: this.jobs.context, run, at: 0, sequence: 0, heapIndex: -1 },
+      {
+        kind,
+        context: this.jobs.context,
+        run,
+        at: 0,
+        sequence: 0,
+        heapIndex: -1,
+        duration: undefined,
+      },
       this.steadyNow + delay,
     )
   }
@@ -259,15 +275,36 @@ export class EmulatedProcess implements JobOwner {
     })
   }
 
+  /** Like {@link scheduleRequest}, for work on another thread, which `races()` may delay. */
+  scheduleWork(operation: LocalOperation, latency: Micros, run: () => void): void {
+    const { delay, finish } = startLocalWork(this.host, operation, run)
+    this.scheduleRequest('system', latency + delay, finish)
+  }
+
   /** Runs the tasks that are due when the node timer fires. */
   runDueTasks(): void {
     this.armedKind = undefined
     const now = this.steadyNow
+    const { first } = this.tasks
+    if (this.wakeUps !== null && first?.duration !== undefined && first.at <= now)
+      this.wakeLate(this.wakeUps.begin(first.at, first.duration))
     for (
       let task = this.tasks.first;
       task !== undefined && task.at <= now;
       task = this.tasks.first
     ) {
+      this.tasks.cancel(task)
+      this.jobs.run(task.run, task.context)
+    }
+  }
+
+  private wakeLate(delay: Micros): void {
+    if (delay === 0) return
+    this.block(delay)
+    const now = this.steadyNow
+    for (const task of orderAfterWakeUp(this.tasks.listDue(now))) {
+      // An earlier callback may have cancelled or refreshed it.
+      if (task.heapIndex < 0 || task.at > now) continue
       this.tasks.cancel(task)
       this.jobs.run(task.run, task.context)
     }

@@ -6,7 +6,7 @@ import { parseConnection } from '../../simulator/node/connection.ts'
 import type { Command, CommandLog, EventDescriber } from '../../simulator/node/event-describer.ts'
 import { readPacket } from '../../simulator/node/packet.ts'
 import { abbreviate } from '../../simulator/trace/abbreviate.ts'
-import type { Call, CallPart } from '../../simulator/trace/calls/call.ts'
+import { type Call, type CallPart, isLocal } from '../../simulator/trace/calls/call.ts'
 import { formatMessage } from '../../simulator/trace/message-text.ts'
 import { formatRefusal, formatTcpData } from '../../simulator/trace/packet-text.ts'
 import type { EffectRecorder, Send } from './effect-recorder.ts'
@@ -117,8 +117,9 @@ function locateRequests(
 }
 
 /** Whether a call has a reply or uses a socket. */
-export function isExchange({ protocol, expectsReply }: Call): boolean {
-  return protocol === 'message' ? expectsReply : protocol !== 'file'
+export function isExchange(call: Call): boolean {
+  const { protocol, expectsReply } = call
+  return protocol === 'message' ? expectsReply : protocol !== 'file' && !isLocal(call)
 }
 
 export function formatRequest(call: Call): string {

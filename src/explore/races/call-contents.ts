@@ -45,7 +45,9 @@ export function listKeys(call: Call): string[] {
   return rangePattern.test(keys[0] ?? '') ? [] : [...new Set(keys)].slice(0, keysMax)
 }
 
-function listCandidateKeys({ protocol, name, request: { message, bytes } }: Call): string[] {
+function listCandidateKeys({ protocol, name, subject, request }: Call): string[] {
+  if (protocol === 'local') return [subject ?? name]
+  const { message, bytes } = request
   const table = tablePattern.exec(name)?.[1]
   if (table !== undefined) return [table]
   if (protocol === 'http') {

@@ -17,6 +17,7 @@ import { formatRaceSeed } from '../run-kinds.ts'
 import { addCallFaults, createBasePlan, throttleLoops } from '../systematic/base-plan.ts'
 import { ChangeQueue, hashChange } from './change-queue.ts'
 import { applyChange, type Change, findCorrection, listChanges } from './changes.ts'
+import { listEarlyTimerPlans } from './early-timers.ts'
 import { FaultSet, type PlacedFault } from './fault-set.ts'
 import { listTransfers, type Transfer } from './transfers.ts'
 
@@ -50,6 +51,8 @@ export class RaceSearch {
   private readonly upcoming: Trial[] = []
   private readonly knownPlans = new Set<string>()
   private readonly knownBehaviours = new Set<number>()
+  /** These follow the first run, and are not changed further. */
+  private earlyTimerPlans: Plan[] = []
   private seedCount = 0
   private runCount = 0
   private keptTransfers = 0
@@ -64,27 +67,30 @@ export class RaceSearch {
   }
 
   get hasUntriedChanges(): boolean {
-    return !this.queue.isEmpty || this.upcoming.length > 0
+    return !this.queue.isEmpty || this.upcomingPlans.length > 0
   }
 
   /** The plans of the next runs. The search has ended if there are none. */
   get upcomingPlans(): Plan[] {
-    return this.upcoming.map(({ plan }) => plan)
+    return [...this.earlyTimerPlans, ...this.upcoming.map(({ plan }) => plan)]
   }
 
   /** @param execute Runs a plan with `recordCalls: 'with-causes'`. */
   runNext(execute: (plan: Plan) => Run): Run {
+    if (this.earlyTimerPlans.length > 0) return execute(this.earlyTimerPlans.shift()!)
     const trial = this.upcoming.shift()!
     const run = execute(trial.plan)
     this.runCount++
     if (run.verdict === 'passed' && !hasAcceptedViolation(run.acceptedFailures))
       this.observe(trial, run)
     this.planAhead()
+    if (this.runCount === 1)
+      this.earlyTimerPlans = listEarlyTimerPlans(this.scenario, this.number, trial.models, run)
     return run
   }
 
   private observe({ base, models, placed, depth, change }: Trial, run: Run): void {
-    const calls = run.calls!
+    const calls = run.calls!.filter(({ protocol }) => protocol !== 'timer')
     if (depth === 0) this.baselineCallsMax = Math.max(this.baselineCallsMax, calls.length)
     if (calls.length > callGrowthMax.factor * this.baselineCallsMax + callGrowthMax.calls) return
     const { sent, arrived } = listTransfers(calls)

@@ -9,7 +9,7 @@ import {
   formatPinKey,
   type SentMessage,
 } from '../../simulator/simulation/transport/pinned-network.ts'
-import type { Call } from '../../simulator/trace/calls/call.ts'
+import { type Call, isLocal } from '../../simulator/trace/calls/call.ts'
 
 /** The sending of a call's request or reply. */
 export interface NamedSend extends Pick<Call, 'from' | 'to' | 'name' | 'nth'> {
@@ -18,10 +18,12 @@ export interface NamedSend extends Pick<Call, 'from' | 'to' | 'name' | 'nth'> {
   readonly at: Micros
 }
 
-/** Lists the requests and replies of a run, by time. */
+/** Lists the requests and replies of a run, by time. A local call counts only if it was held. */
 export function listSends(calls: readonly Call[]): NamedSend[] {
   const sends: NamedSend[] = []
-  for (const { from, to, name, nth, request, reply } of calls) {
+  for (const call of calls) {
+    const { from, to, name, nth, request, reply } = call
+    if (isLocal(call) && !request.heldFor && !reply?.heldFor) continue
     sends.push({ from, to, name, nth, phase: 'request', at: request.at })
     if (reply !== null) sends.push({ from, to, name, nth, phase: 'reply', at: reply.at })
   }

@@ -10,6 +10,7 @@ import { sortByTime } from '../../simulator/faults/generator.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Pin } from '../../simulator/simulation/transport/pinned-network.ts'
+import { isLocal } from '../../simulator/trace/calls/call.ts'
 import type { ShrinkContext } from './best-plan.ts'
 
 type Entry = TimedFault | Pin
@@ -102,7 +103,7 @@ export class FaultAligner {
       for (const sent of run.sent ?? []) increment(counts, identifyLink(sent))
       for (const call of run.calls ?? []) {
         increment(counts, identifyCalls(call))
-        lastSends.set(call.from, call.request.at)
+        if (!isLocal(call)) lastSends.set(call.from, call.request.at)
       }
       return { counts, lastSends, endedAt: run.endedAt }
     })

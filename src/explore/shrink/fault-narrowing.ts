@@ -9,6 +9,7 @@ import { sortByTime } from '../../simulator/faults/generator.ts'
 import { getEndTime } from '../../simulator/faults/recovery.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { Simulation } from '../../simulator/simulation/simulation.ts'
+import { isLocal } from '../../simulator/trace/calls/call.ts'
 import { filterByFault, type NamedSend } from '../regression/named-sends.ts'
 import type { BestPlan, ShrinkContext } from './best-plan.ts'
 import { minimize } from './minimize.ts'
@@ -136,7 +137,7 @@ export class FaultNarrower {
     const transits = calls.flatMap((call) =>
       (['request', 'reply'] as const).flatMap((phase) => {
         const part = call[phase]
-        if (part === null) return []
+        if (part === null || isLocal(call)) return []
         const deliveredAt =
           part.deliveredIn === null ? null : trace!.events.at(part.deliveredIn)!.at
         return { ...call, phase, at: part.at, isOnConnection: call.connection !== '', deliveredAt }

@@ -1,7 +1,7 @@
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { pluralize } from '../../simulator/kernel/number-format.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import type { Call } from '../../simulator/trace/calls/call.ts'
+import { type Call, isLocal } from '../../simulator/trace/calls/call.ts'
 import { formatMessage } from '../../simulator/trace/message-text.ts'
 import { summarizeTcpData } from '../../simulator/trace/packet-text.ts'
 import { formatSite, getLayer, hasSucceeded, isFromClient } from './call-sites.ts'
@@ -25,7 +25,9 @@ export function isAboutUntestedCalls({ code, subject }: Diagnostic): boolean {
 export function describeFailedBaseline(calls: readonly Call[], scenario: Scenario): Diagnostic[] {
   const ofClients = calls.filter((call) => isFromClient(call, scenario))
   const candidates =
-    ofClients.length > 0 ? ofClients : calls.filter(({ protocol }) => protocol !== 'file')
+    ofClients.length > 0
+      ? ofClients
+      : calls.filter((call) => call.protocol !== 'file' && !isLocal(call))
   // A connection that opens is no success if every request on it fails.
   const layer = Math.min(...new Set(candidates.map(getLayer)))
   const decisive = candidates.filter((call) => getLayer(call) === layer)

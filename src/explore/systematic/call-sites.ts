@@ -3,7 +3,7 @@
 
 import { groupBy, sortBy } from '../../simulator/data/collections.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import type { Call } from '../../simulator/trace/calls/call.ts'
+import { type Call, isLocal } from '../../simulator/trace/calls/call.ts'
 import { maskIds } from '../../simulator/trace/calls/names.ts'
 
 /** Up to this many sites are failed in order of time, which gives the shortest failures first. */
@@ -28,6 +28,9 @@ const operationKeyPattern = /"(?:method|operationName|action)"\s*:\s*"([^"\\]+)"
 const laterWritesMax = 100
 
 const readPattern = /^(?:[HM]?GET|HGETALL|HEAD|EXISTS|PING|select from|begin|start)\b/
+
+const localReadPattern =
+  /^(?:fs\.(?:read|[fl]?stat|access|realpath|opendir)|loopback (?:GET|HEAD) )/
 
 /** `api1` and `api2` count as one node. */
 export function identifyLink({ from, to }: Pick<Call, 'from' | 'to'>): string {
@@ -62,6 +65,7 @@ function findOperation({ protocol, request }: Call): string {
 
 /** Whether a call probably changes nothing, so that fewer of its failures matter. */
 export function isRead(call: Call): boolean {
+  if (isLocal(call)) return localReadPattern.test(call.name)
   return readPattern.test(call.name) || (isDatabaseCall(call) && call.outcome === 'empty')
 }
 
@@ -69,8 +73,8 @@ export function isDatabaseCall({ protocol }: Call): boolean {
   return protocol === 'postgres' || protocol === 'redis'
 }
 
-export function isFromClient({ from }: Call, { nodes }: Scenario): boolean {
-  return Boolean(nodes[from]!.definition.client)
+export function isFromClient(call: Call, { nodes }: Scenario): boolean {
+  return !isLocal(call) && Boolean(nodes[call.from]!.definition.client)
 }
 
 /** 0 for the application's own calls, 1 for a login or logout, and 2 for the handshake of TCP. */

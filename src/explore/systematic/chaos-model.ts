@@ -4,7 +4,7 @@ import type { Micros } from '../../simulator/kernel/time.ts'
 import { type FailureMode, serviceKinds } from '../../simulator/simulation/calls/service-kinds.ts'
 import type { CallFaultModel } from '../../simulator/simulation/calls/service-model.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import type { Call } from '../../simulator/trace/calls/call.ts'
+import { type Call, isLocal } from '../../simulator/trace/calls/call.ts'
 import { type AimedFaultKind, AllowedFaults } from '../guided/allowed-faults.ts'
 
 /** The nearest fault of `chaos()` to each kind that affects a node. */
@@ -40,6 +40,7 @@ export class ChaosModel implements CallFaultModel {
     const { kind, phase, target, duration, losesUnsynced } = mode
     const timeLeft = this.end - call[phase]!.at - 1
     if (timeLeft <= 0 || mode.before) return null
+    if (isLocal(call)) return null
     if (call.protocol === 'file' && !serviceKinds[kind].hitsFiles) return null
     // The modes of `kill` already give a crash with a random outcome.
     if (kind === 'crash' && !(losesUnsynced && this.fileWriters.has(call[target]))) return null

@@ -8,7 +8,7 @@ import type { Micros } from '../../simulator/kernel/time.ts'
 import { type RankedMode, rareRank } from '../../simulator/simulation/calls/service-kinds.ts'
 import type { CallFaultModel } from '../../simulator/simulation/calls/service-model.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import type { Call } from '../../simulator/trace/calls/call.ts'
+import { type Call, isLocal } from '../../simulator/trace/calls/call.ts'
 import { listOverlappingCalls } from './call-overlaps.ts'
 import {
   formatCall,
@@ -54,6 +54,8 @@ const stages = {
   overlap: { pool: 'overlaps', rank: 1 },
   /** A later write of a site, once it has taken effect. */
   laterWrite: { pool: 'writes', rank: 1 },
+  /** A wake-up for a timer. */
+  wakeUp: { pool: 'overlaps', rank: 1 },
   /** A site that only a fault reveals. */
   recovery: { pool: 'pairs', rank: 1.5 },
   /** The first call of a node after its restart. */
@@ -85,6 +87,9 @@ export interface Trial {
 
 /** A site's further middle calls get few faults or none, unless they overlap others. */
 const middleCallsMax = 2
+
+/** Timers with random durations would otherwise each take a run. */
+const wakeUpsMax = 16
 
 const lateRequestModes = raceModes.filter(({ phase }) => phase === 'request')
 
@@ -119,6 +124,21 @@ export class TrialPlanner {
 
   /** @param calls Those of the run without faults. */
   addSingleFaults(calls: readonly Call[]): void {
+    this.addCalls(calls.filter(({ protocol }) => protocol !== 'timer'))
+    this.addWakeUps(calls.filter(({ protocol }) => protocol === 'timer'))
+  }
+
+  /** A wake-up has a variant if another timer is due soon after it. Of the others, one is enough. */
+  private addWakeUps(calls: readonly Call[]): void {
+    const entries = [...groupBySite(calls).values()].flatMap((site) =>
+      [...site.entries()].filter(([turn, { variant }]) => turn === 0 || variant !== ''),
+    )
+    let count = 0
+    for (const [, call] of sortBy(entries, ([turn]) => turn))
+      if (count < wakeUpsMax && this.addTrials('wakeUp', call, lateRequestModes)) count++
+  }
+
+  private addCalls(calls: readonly Call[]): void {
     for (const model of this.models) for (const call of calls) model.observe?.(call)
     const workload = new Set(listWorkload(calls, this.scenario))
     const others = calls.filter((call) => !workload.has(call))
@@ -154,7 +174,7 @@ export class TrialPlanner {
   addPairs(parent: Trial, calls: readonly Call[], isThorough = true): void {
     const { stage, mode } = parent
     const isFirstOfSite = stage === 'workload' || stage === 'startUp'
-    const later = calls.filter((call) => isAfterFault(call, parent.at))
+    const later = calls.filter((call) => call.protocol !== 'timer' && isAfterFault(call, parent.at))
     if (isFirstOfSite) this.addPairsBySite(parent, later, isThorough)
     else
       for (const [site, [call]] of groupBySite(later))
@@ -228,7 +248,7 @@ export class TrialPlanner {
    * it is delayed, because a call that follows it soon may then overtake it.
    */
   private addRepeatedWrite(call: Call): void {
-    if (!call.expectsReply || isRead(call)) return
+    if (!(call.expectsReply || isLocal(call)) || isRead(call)) return
     if (!this.addTrials('middle', call, lossModes)) this.addTrials('middle', call, lateRequestModes)
   }
 

@@ -51,7 +51,7 @@ function wrapHandleClass(prototype: object): void {
       }
       handle.writeSync(...args)
       handle.onerror = onerror
-      node.setTimer('socket', 0, report)
+      node.scheduleWork({ name: 'zlib' }, 'socket', 0, report)
     },
   })
 }

@@ -48,7 +48,7 @@ function compute(node: Incarnation, operation: AnyFunction, args: unknown[]): un
 
 function reportLater(node: Incarnation, name: string, report: () => void): void {
   node.refCount++
-  node.setTimer(`crypto.${name}`, THREAD_POOL_LATENCY, () => {
+  node.scheduleWork({ name: `crypto.${name}` }, `crypto.${name}`, THREAD_POOL_LATENCY, () => {
     node.refCount--
     report()
   })

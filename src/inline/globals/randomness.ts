@@ -3,6 +3,7 @@
 
 import nodeCrypto from 'node:crypto'
 import { formatUuid } from '../../programs/crypto/uuid.ts'
+import { startLocalWork } from '../../programs/loop/local-work.ts'
 import type { Random } from '../../simulator/kernel/random.ts'
 import type { Incarnation } from '../run/incarnation.ts'
 import { captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
@@ -38,8 +39,17 @@ const isPoolRefill = (result: unknown) =>
   (result as Bytes).byteLength >= poolSizeMin &&
   listUserAndPackageFrames(captureStack())[0]?.includes('node_modules')
 
+function reportLater(node: Incarnation, name: string, report: () => void): void {
+  const { delay, finish } = startLocalWork(node.instance, { name }, report)
+  if (delay === 0) setImmediate(finish)
+  else node.setTimer(name, delay, finish)
+}
+
 /** Adds the form of a function that takes a callback as its last argument. */
-function allowCallback(draw: (node: Incarnation, args: never) => unknown): VirtualFunction {
+function allowCallback(
+  name: string,
+  draw: (node: Incarnation, args: never) => unknown,
+): VirtualFunction {
   return (node, args: unknown[]) => {
     const callback = args.at(-1)
     if (typeof callback !== 'function') return draw(node, args as never)
@@ -48,7 +58,7 @@ function allowCallback(draw: (node: Incarnation, args: never) => unknown): Virtu
     // A pool outlives a run, so only some runs refill it, and the refill must not be an event.
     // A tick that a microtask queues follows all pending promise callbacks, as real I/O would.
     if (isPoolRefill(result)) queueMicrotask(() => process.nextTick(finish))
-    else setImmediate(finish)
+    else reportLater(node, name, finish)
     return undefined
   }
 }
@@ -72,7 +82,7 @@ function fillUnlessMaskPool(node: Incarnation, args: [Bytes, number?, number?]):
   return isMaskPool ? target.fill(0) : randomFillSync(node, args)
 }
 
-const randomBytes = allowCallback((node, [size]: [number]) =>
+const randomBytes = allowCallback('crypto.randomBytes', (node, [size]: [number]) =>
   fill(selectStream(node), Buffer.alloc(size)),
 )
 
@@ -84,13 +94,20 @@ function randomInt(node: Incarnation, [first, second]: [number, number?]): numbe
 export function wrapRandomness(): void {
   wrapFunctions(Math, 'Math.', { random: (node) => node.instance.ctx.random.bits() / 2 ** 32 })
   wrapFunctions(crypto, 'crypto.', { randomUUID })
-  wrapFunctions(nodeCrypto, 'crypto.', { randomUUID, randomInt: allowCallback(randomInt) })
+  wrapFunctions(nodeCrypto, 'crypto.', {
+    randomUUID,
+    randomInt: allowCallback('crypto.randomInt', randomInt),
+  })
   const getRandomValues = (node: Incarnation, [target]: [Bytes]) => randomFillSync(node, [target])
   wrapFunctions(crypto, 'crypto.', { getRandomValues }, observeDraw)
   wrapFunctions(
     nodeCrypto,
     'crypto.',
-    { randomBytes, randomFillSync: fillUnlessMaskPool, randomFill: allowCallback(randomFillSync) },
+    {
+      randomBytes,
+      randomFillSync: fillUnlessMaskPool,
+      randomFill: allowCallback('crypto.randomFill', randomFillSync),
+    },
     observeDraw,
   )
 }

@@ -6,7 +6,12 @@ import timerPromises from 'node:timers/promises'
 import { IterationClock } from '../../programs/loop/iteration-clock.ts'
 import { TimerClock } from '../../programs/loop/timer-clock.ts'
 import { createAbortError, createInvalidArgTypeError } from '../../programs/system-error.ts'
-import { createTimerExecutor, toTimerDelay, type WaitOptions } from '../../programs/timer-rules.ts'
+import {
+  createTimerExecutor,
+  loopIterationTime,
+  toTimerDelay,
+  type WaitOptions,
+} from '../../programs/timer-rules.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import { noteTimerOrigin } from '../checks/timer-origins.ts'
@@ -32,15 +37,18 @@ function chooseDelay(node: Incarnation, kind: TimerKind, requested: Micros): Mic
     return getOrCreate(iterationClocks, node, () => new IterationClock(environment)).getDelay(
       ctx.steadyNow,
     )
-  const isEarly = runtimeFaults?.includes('inline-early-timers') === true
+  const isCoarse = runtimeFaults?.includes('coarse-timers') === true
+  const isEarly = isCoarse || runtimeFaults?.includes('inline-early-timers') === true
   if (!isEarly && !timerClocks.has(node)) return requested
   const clock = getOrCreate(
     timerClocks,
     node,
     () => new TimerClock(environment.random(`timers/${node.name}`).bits()),
   )
-  // The timers that a node sets as it starts precede the fault, and must not be overtaken.
   const now = ctx.steadyNow
+  // An immediate precedes the timers that were set with it in a callback.
+  if (isCoarse) return Math.max(loopIterationTime + 1, clock.getDueTime(now, requested, true) - now)
+  // The timers that a node sets as it starts precede the fault, and must not be overtaken.
   return clock.getDueTime(now, requested, isEarly && now >= ms(1)) - now
 }
 
@@ -85,12 +93,14 @@ class VirtualTimer {
     if (this.#isClosed) return this
     this.#cancel?.()
     const delay = chooseDelay(this.#node, this.#kind, this.#delay)
-    this.#cancel = this.#node.setTimer(this.#kind, delay, () => {
+    const fire = () => {
       this.#cancel = null
       this.#updateRefCount()
       if (this.#kind === 'setInterval') this.refresh()
       this.#callback()
-    })
+    }
+    const duration = this.#kind === 'setImmediate' ? undefined : this.#delay
+    this.#cancel = this.#node.setTimer(this.#kind, delay, fire, duration)
     return this.#updateRefCount()
   }
 

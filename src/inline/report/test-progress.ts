@@ -30,7 +30,7 @@ export class TestProgress {
   addCalls(calls: readonly Call[] = []): void {
     for (const call of calls) {
       // A handshake does not show which code needed the connection.
-      if (getLayer(call) > 0) continue
+      if (getLayer(call) > 0 || call.protocol === 'timer') continue
       const label = formatCall(call)
       increment(this.callCounts, label)
       if (call.outcome === 'empty' && isRead(call)) increment(this.emptyReplyCounts, label)

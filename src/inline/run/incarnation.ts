@@ -1,8 +1,11 @@
 import { AsyncResource } from 'node:async_hooks'
 import { ContinuationCounter } from '../../programs/loop/continuation-counter.ts'
+import { startLocalWork } from '../../programs/loop/local-work.ts'
+import { WakeUps } from '../../programs/loop/wake-ups.ts'
 import { getErrorMessage, InternalError, UsageError } from '../../simulator/kernel/errors.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
+import type { LocalOperation } from '../../simulator/simulation/calls/local-calls.ts'
 import { isFailedCheck, warnOfLeftoverError } from '../checks/leftover-errors.ts'
 import { getDescriber, type NodeDescriber } from '../report/node-describer.ts'
 import {
@@ -12,6 +15,7 @@ import {
   listUserAndPackageFrames,
 } from '../stack-frames.ts'
 import type { ErrorListeners } from './error-listeners.ts'
+import { LateWakeUp, type TimerTimes } from './late-wake-up.ts'
 import { getActiveOwner, getCurrentOwner, type Owner, runWithOwner } from './ownership.ts'
 import type { RunState } from './run-state.ts'
 
@@ -35,10 +39,7 @@ export const realWorldAdvice =
 export const thenableAdvice =
   'A result with a then method is awaited; return such a client as { client }.'
 
-interface PendingTimer {
-  readonly name: string
-  readonly delay: Micros
-  readonly dueAt: Micros
+interface PendingTimer extends TimerTimes {
   readonly callback: () => void
   /** Carries the `AsyncLocalStorage` values of the code that set the timer. */
   readonly scope: AsyncResource
@@ -93,6 +94,7 @@ export class Incarnation implements Owner {
   private readonly timers = new Map<string, PendingTimer>()
   /** Timers without delay, which may be set by other nodes and so carry no async scope. */
   private readonly wakeUps = new Map<string, () => void>()
+  private readonly lateWakeUp: LateWakeUp | null
   private timerCount = 0
   /** Its calls of `setImmediate` since it set any other timer. */
   private immediateStreak = 0
@@ -105,6 +107,13 @@ export class Incarnation implements Owner {
     this.describer?.noteStart(this)
     this.crashCount = instance.incarnation
     this.startedAt = instance.ctx.steadyNow
+    const wakeUps = WakeUps.create(instance)
+    this.lateWakeUp =
+      wakeUps &&
+      new LateWakeUp(wakeUps, {
+        runAfter: (delay, callback) => this.wake(() => this.wake(callback), wakeUpTimer, delay),
+        fireAgain: (name, key) => instance.ctx.after(0, name, key),
+      })
   }
 
   get name(): string {
@@ -121,7 +130,7 @@ export class Incarnation implements Owner {
   }
 
   /** Sets a virtual timer, and returns a function that cancels it. */
-  setTimer(name: string, delay: Micros, callback: () => void): () => void {
+  setTimer(name: string, delay: Micros, callback: () => void, duration?: Micros): () => void {
     const key = `${++this.timerCount}`
     const { ctx } = this.instance
     if (this.isAlive) ctx.after(delay, name, key)
@@ -132,11 +141,13 @@ export class Incarnation implements Owner {
     this.timers.set(key, {
       name,
       delay,
+      duration,
       dueAt: this.instance.environment.now + delay,
       callback,
       scope: new AsyncResource('VirtualTimer'),
       origin,
     })
+    this.lateWakeUp?.addTimer(this.timers.get(key)!)
     return () => {
       if (!this.timers.delete(key) || !this.isAlive) return
       ctx.cancel(name, key)
@@ -144,12 +155,30 @@ export class Incarnation implements Owner {
     }
   }
 
-  /** Runs `callback` in a new event of this node, at the current time. */
-  wake(callback: () => void, name = wakeUpTimer): void {
+  /** Sets the timer of `sim.sleep`. Under `coarse-timers`, it still follows those that it outlasts. */
+  sleep(duration: Micros, callback: () => void): void {
+    const { environment, runtimeFaults } = this.instance
+    const exactEnd = environment.now + duration
+    let end = exactEnd
+    if (runtimeFaults?.includes('coarse-timers'))
+      for (const timer of this.timers.values())
+        if (timer.dueAt - timer.delay + (timer.duration ?? Infinity) <= exactEnd)
+          end = Math.max(end, timer.dueAt)
+    this.setTimer('sim.sleep', end - environment.now, callback, duration)
+  }
+
+  /** Sets a timer for work on another thread, which `races()` may delay. */
+  scheduleWork(operation: LocalOperation, timer: string, latency: Micros, run: () => void): void {
+    const { delay, finish } = startLocalWork(this.instance, operation, run)
+    this.setTimer(timer, latency + delay, finish)
+  }
+
+  /** Runs `callback` in a new event of this node, by default at the current time. */
+  wake(callback: () => void, name = wakeUpTimer, delay: Micros = 0): void {
     if (!this.isAlive && !this.isDurable) return
     const key = `${++this.timerCount}`
     this.counter.addWakeUp()
-    if (this.isAlive) this.instance.ctx.after(0, name, key)
+    if (this.isAlive) this.instance.ctx.after(delay, name, key)
     this.wakeUps.set(key, callback)
   }
 
@@ -172,6 +201,11 @@ export class Incarnation implements Owner {
   fireTimer(name: string, key: string): void {
     const wakeUp = this.wakeUps.get(key)
     const timer = this.timers.get(key)
+    if (timer !== undefined && this.lateWakeUp?.postpone(key, timer)) {
+      this.describer?.setEventCause(`${this.name} has yet to wake`, null)
+      this.describer?.markAsWakeUp()
+      return
+    }
     this.wakeUps.delete(key)
     this.timers.delete(key)
     wakeUp?.()

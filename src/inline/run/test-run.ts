@@ -342,7 +342,7 @@ export class TestRun {
     const caller = this.getCaller()
     caller.refCount++
     const pending = new Promise<void>((resolve) =>
-      caller.setTimer('sim.sleep', duration, () => {
+      caller.sleep(duration, () => {
         caller.refCount--
         resolve()
       }),

@@ -36,11 +36,16 @@ function lookUp(node: Incarnation, hostname: string, options: unknown, done: Loo
   if (node.run.isDiscovery) return
   const address = resolveHostname(node.instance, hostname)
   const found = { address, family: net.isIP(address ?? '') }
-  node.setTimer('socket', lookupLatency, () => {
-    if (address === null) done(createSocketError('ENOTFOUND', 'getaddrinfo', { hostname }))
-    else if (Object(options).all) done(null, [found])
-    else done(null, address, found.family)
-  })
+  node.scheduleWork(
+    { name: 'dns.lookup', subject: String(hostname) },
+    'socket',
+    lookupLatency,
+    () => {
+      if (address === null) done(createSocketError('ENOTFOUND', 'getaddrinfo', { hostname }))
+      else if (Object(options).all) done(null, [found])
+      else done(null, address, found.family)
+    },
+  )
 }
 
 const connect: VirtualFunction = (node, args: unknown[], _, socket: Socket) => {

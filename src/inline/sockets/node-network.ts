@@ -34,6 +34,10 @@ class NodeNetwork implements SocketHost {
     this.describer = node.describer ? { sockets: describeSockets(node) } : null
   }
 
+  get steadyNow(): Micros {
+    return this.host.ctx.steadyNow
+  }
+
   hasFault(kind: RuntimeFaultKind): boolean {
     return this.host.runtimeFaults?.includes(kind) === true
   }

@@ -108,7 +108,7 @@ class Addon {
     if (by === 'return') return value
     if (by === 'throw') throw value
     const runLater = (deliver: () => void) =>
-      currentProcess().scheduleRequest('system', THREAD_POOL_LATENCY, deliver)
+      currentProcess().scheduleWork({ name: `addon ${name}` }, THREAD_POOL_LATENCY, deliver)
     if (by === 'callback') return runLater(() => callback!(...(value as [unknown])))
     return new TypedEmulatedPromise((resolve, reject) =>
       runLater(() => (by === 'resolve' ? resolve(value) : reject(value))),

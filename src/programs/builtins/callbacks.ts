@@ -57,16 +57,16 @@ export function toCallbackArgs(work: () => unknown): [error: unknown, result?: u
 /**
  * Wraps a synchronous function so that it also accepts a callback, as if it ran on libuv's thread
  * pool.
+ * @param name The name of its calls, which plans store.
  */
-export function withOptionalCallback(work: AnyFunction): (...args: unknown[]) => unknown {
+export function withOptionalCallback(
+  name: string,
+  work: AnyFunction,
+): (...args: unknown[]) => unknown {
   return (...args: unknown[]): unknown => {
     if (typeof args.at(-1) !== 'function') return work(...(args as never[]))
     const callback = args.pop() as Callback
     const outcome = toCallbackArgs(() => work(...(args as never[])))
-    // A request is pending I/O: it keeps the process alive, and completes after a delay in µs.
-    // 'system' is its timer's name in the trace.
-    return currentProcess().scheduleRequest('system', THREAD_POOL_LATENCY, () =>
-      callback(...outcome),
-    )
+    return currentProcess().scheduleWork({ name }, THREAD_POOL_LATENCY, () => callback(...outcome))
   }
 }

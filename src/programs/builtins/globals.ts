@@ -112,9 +112,11 @@ const WEB_STREAM_GLOBALS = [
 ] as const
 
 const wasm = getNativeGlobal('WebAssembly') ?? {}
-const compile = promisify(withOptionalCallback((bytes: unknown) => new wasm.Module(bytes)))
+const compile = promisify(
+  withOptionalCallback('WebAssembly.compile', (bytes: unknown) => new wasm.Module(bytes)),
+)
 const instantiate = promisify(
-  withOptionalCallback((source: unknown, imports?: object) => {
+  withOptionalCallback('WebAssembly.instantiate', (source: unknown, imports?: object) => {
     if (source instanceof wasm.Module) return new wasm.Instance(source, imports)
     const module = new wasm.Module(source)
     return { module, instance: new wasm.Instance(module, imports) }

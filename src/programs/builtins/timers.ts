@@ -66,6 +66,7 @@ export class Timeout extends TimerHandle {
     if (this.#task === null)
       this.#task = owner.schedule('timer', dueAt - owner.steadyNow, () => this.#fire())
     else owner.tasks.set(this.#task, dueAt)
+    this.#task.duration = this.#delay
     this.#tracker?.noteSet()
     this[handleRef].setActive(true)
     return this

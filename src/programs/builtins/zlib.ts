@@ -4,6 +4,7 @@
 import zlib, { constants } from 'node:zlib'
 import { currentProcess } from '../emulated-process.ts'
 import { nextTick } from '../loop/jobs.ts'
+import { startLocalWork } from '../loop/local-work.ts'
 import { createCodedError } from '../system-error.ts'
 import { type Callback, toCallbackArgs, withOptionalCallback } from './callbacks.ts'
 import { stream } from './streams.ts'
@@ -42,6 +43,7 @@ class CodecStream extends stream.Transform {
   bytesWritten = 0
   /** minizlib, which `tar` uses, replaces this `close` while it calls `_processChunk`. */
   readonly _handle = { close() {} }
+  readonly #name: string
   readonly #codec: NativeCodec
   readonly #isCompressor: boolean
   readonly #heldInput: Buffer[] = []
@@ -49,6 +51,7 @@ class CodecStream extends stream.Transform {
 
   constructor(name: string, Codec: CodecClass, options?: object) {
     super()
+    this.#name = name
     this.#isCompressor = isCompressor(name)
     this.#codec = new Codec(options)
     this.#codec._handle.onerror = (message, errno, code) => {
@@ -104,16 +107,26 @@ class CodecStream extends stream.Transform {
     this.#heldInput.push(chunk)
     if (this.#isCompressor && flushMode === constants.Z_NO_FLUSH) done()
     // Callers add their listeners after they write, as the native output is asynchronous.
-    else nextTick(() => this.#emitOutput(flushMode, done))
+    else nextTick(() => this.#startWork(flushMode, done))
   }
 
   override _flush(done: (error?: Error) => void): void {
-    this.#emitOutput(this.#codec._finishFlushFlag, done)
+    this.#startWork(this.#codec._finishFlushFlag, done)
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
     this.#codec._handle.close()
     done(error)
+  }
+
+  /** The work takes no time, unless `races()` delays it. */
+  #startWork(flushMode: number, done: (error?: Error) => void): void {
+    const owner = currentProcess()
+    const { delay, finish } = startLocalWork(owner.host, { name: `zlib.${this.#name}` }, () =>
+      this.#emitOutput(flushMode, done),
+    )
+    if (delay === 0) finish()
+    else owner.scheduleRequest('system', delay, finish)
   }
 
   #emitOutput(flushMode: number, done: (error?: Error) => void): void {
@@ -139,7 +152,7 @@ export function createZlib(realZlib: Record<string, unknown>): object {
       }
     }
     exports[`${name}Sync`] = runSync
-    exports[name] = withOptionalCallback(runSync)
+    exports[name] = withOptionalCallback(`zlib.${name}`, runSync)
     exports[className] = Codec
     exports[`create${className}`] = (options?: object) => new Codec(options)
   }

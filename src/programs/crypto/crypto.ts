@@ -32,8 +32,9 @@ setDefaultEntropy({
 /** Unlike other callbacks, this one receives two results. */
 function generateKeyPair(...args: unknown[]): void {
   const callback = args.pop() as Callback
-  withOptionalCallback(generateKeyPairSync)(...args, (error: unknown, pair: object = {}) =>
-    callback(error, ...Object.values(pair)),
+  withOptionalCallback('crypto.generateKeyPair', generateKeyPairSync)(
+    ...args,
+    (error: unknown, pair: object = {}) => callback(error, ...Object.values(pair)),
   )
 }
 
@@ -83,7 +84,9 @@ function withAsyncIterator(createStream: AnyFunction): AnyFunction {
 export const webcrypto = {
   getRandomValues: (target: ArrayBufferView) => randomFillSync(target),
   randomUUID,
-  subtle: mapValues(subtleOperations, (operation) => promisify(withOptionalCallback(operation))),
+  subtle: mapValues(subtleOperations, (operation, name) =>
+    promisify(withOptionalCallback(`crypto.subtle.${name}`, operation)),
+  ),
   CryptoKey,
 }
 
@@ -103,25 +106,27 @@ export const crypto = {
   createCipheriv: withAsyncIterator(withCryptoKeys(node.createCipheriv)),
   createDecipheriv: withAsyncIterator(withCryptoKeys(node.createDecipheriv)),
   randomFillSync,
-  randomFill: withOptionalCallback(randomFillSync),
-  randomBytes: withOptionalCallback(randomBytes),
-  pseudoRandomBytes: withOptionalCallback(randomBytes),
-  prng: withOptionalCallback(randomBytes),
-  rng: withOptionalCallback(randomBytes),
+  randomFill: withOptionalCallback('crypto.randomFill', randomFillSync),
+  randomBytes: withOptionalCallback('crypto.randomBytes', randomBytes),
+  pseudoRandomBytes: withOptionalCallback('crypto.pseudoRandomBytes', randomBytes),
+  prng: withOptionalCallback('crypto.prng', randomBytes),
+  rng: withOptionalCallback('crypto.rng', randomBytes),
   fips: 0,
-  randomInt: withOptionalCallback(randomInt),
-  pbkdf2: withOptionalCallback(node.pbkdf2Sync),
-  scrypt: withOptionalCallback(node.scryptSync),
-  hkdf: withOptionalCallback(node.hkdfSync),
-  verify: withOptionalCallback(node.verify),
-  sign: withOptionalCallback(sign),
+  randomInt: withOptionalCallback('crypto.randomInt', randomInt),
+  pbkdf2: withOptionalCallback('crypto.pbkdf2', node.pbkdf2Sync),
+  scrypt: withOptionalCallback('crypto.scrypt', node.scryptSync),
+  hkdf: withOptionalCallback('crypto.hkdf', node.hkdfSync),
+  verify: withOptionalCallback('crypto.verify', node.verify),
+  sign: withOptionalCallback('crypto.sign', sign),
   createSign,
   createECDH,
   generateKeySync,
-  generateKey: withOptionalCallback(generateKeySync),
+  generateKey: withOptionalCallback('crypto.generateKey', generateKeySync),
   generateKeyPairSync,
   generateKeyPair: Object.assign(generateKeyPair, {
-    [nodePromisify.custom]: promisify(withOptionalCallback(generateKeyPairSync)),
+    [nodePromisify.custom]: promisify(
+      withOptionalCallback('crypto.generateKeyPair', generateKeyPairSync),
+    ),
   }),
   KeyObject: new Proxy(node.KeyObject, {
     get: (target, name) => (name === 'from' ? getKeyObject : Reflect.get(target, name)),

@@ -60,7 +60,7 @@ export class Dir {
 
 /** Reports a result to the callback or, without one, through a promise. */
 function runLater(work: () => unknown, callback: Callback | undefined): unknown {
-  const start = withOptionalCallback(work)
+  const start = withOptionalCallback('fs.Dir', work)
   return callback ? start(callback) : promisify(start)()
 }
 

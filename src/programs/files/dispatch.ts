@@ -7,6 +7,7 @@ import { currentProcess } from '../emulated-process.ts'
 import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { contentOperations } from './content-operations.ts'
 import { directoryOperations } from './directory-operations.ts'
+import { FileCall } from './file-call.ts'
 import type { IoSteps } from './io-steps.ts'
 import { metadataReads, metadataWrites } from './metadata-operations.ts'
 
@@ -86,6 +87,7 @@ export function callWithCallback(name: string, args: unknown[], callback: Callba
   if (name === 'read' && !ArrayBuffer.isView(args[1]))
     args.splice(1, 0, Object(args[1]).buffer ?? Buffer.alloc(16_384))
   const steps = startOperation(name, args, false)
+  const call = new FileCall(currentProcess(), name, args[0])
   const advance = (isFirst = false): void => {
     const [error, step] = toCallbackArgs(() => steps.next()) as [
       unknown,
@@ -93,8 +95,7 @@ export function callWithCallback(name: string, args: unknown[], callback: Callba
     ]
     if (!isFirst) recordOperation(name, args)
     if (step !== undefined && !step.done) {
-      // A request is pending I/O: it keeps the process alive, and completes after a delay in µs.
-      currentProcess().scheduleRequest('disk', sampleLatency(step.value), advance)
+      call.scheduleStep(step.value === 'write', sampleLatency(step.value), advance)
       return
     }
     const results =
@@ -104,7 +105,7 @@ export function callWithCallback(name: string, args: unknown[], callback: Callba
           ? [step.value, args[1]]
           : [step.value]
     if (isFirst) currentProcess().scheduleRequest('disk', 1, () => callback(error, ...results))
-    else callback(error, ...results)
+    else call.finish(error !== null, () => callback(error, ...results))
   }
   advance(true)
 }

@@ -10,6 +10,8 @@ export interface Task {
   readonly run: () => void
   /** The due time on the process's monotonic clock. */
   at: Micros
+  /** The delay that the program gave a timer; `undefined` for other tasks. */
+  duration: Micros | undefined
   /** Breaks ties in scheduling order. */
   sequence: number
   /** Position in the heap, or -1 if the task is not scheduled. */
@@ -30,6 +32,10 @@ export class TaskQueue {
 
   get first(): Task | undefined {
     return this.heap[0]
+  }
+
+  listDue(now: Micros): Task[] {
+    return this.heap.filter(({ at }) => at <= now).sort((a, b) => (isBefore(a, b) ? -1 : 1))
   }
 
   /** Schedules or reschedules a task. */

@@ -18,8 +18,8 @@ function defineQuery(
     const callback = rest.pop() as Callback
     const address = resolveHostname(currentProcess().host, hostname)
     const found = address === null ? null : getRecord(address, Object(rest[0]))
-    // A request is pending I/O: it keeps the process alive, and completes after a delay in µs.
-    currentProcess().scheduleRequest('system', QUERY_LATENCY, () =>
+    const name = syscall === 'getaddrinfo' ? 'dns.lookup' : 'dns.resolve'
+    currentProcess().scheduleWork({ name, subject: String(hostname) }, QUERY_LATENCY, () =>
       found === null
         ? callback(createSocketError('ENOTFOUND', syscall, { hostname }))
         : callback(null, found),

@@ -9,6 +9,7 @@ import {
   resolveHostname,
 } from './addresses.ts'
 import { Endpoint, type Wire } from './endpoint.ts'
+import { Loopback } from './loopback.ts'
 import { fromLatin1 } from './packets.ts'
 import type { SocketHost } from './socket-host.ts'
 import { noteMissingServer } from './unsimulated-databases.ts'
@@ -18,9 +19,6 @@ export interface SocketAddress {
   readonly address: string
   readonly port: number | string
 }
-
-/** Loopback latency, in µs. */
-const loopbackLatency = 5
 
 /** The bound ports of one protocol, and their handlers of incoming connections or datagrams. */
 class Bindings<Incoming> {
@@ -92,12 +90,14 @@ class Bindings<Incoming> {
 export class Ports {
   private readonly owner: SocketHost
   private readonly endpoints = new Map<Connection, Endpoint>()
+  private readonly loopback: Loopback
   private loopbackCount = 0
   readonly tcp: Bindings<Endpoint>
   readonly udp: Bindings<Buffer>
 
   constructor(owner: SocketHost) {
     this.owner = owner
+    this.loopback = new Loopback(owner)
     this.tcp = new Bindings(owner)
     this.udp = new Bindings(owner)
   }
@@ -181,11 +181,7 @@ export class Ports {
       activity?.noteSent(packet, node, connection)
       const message = type === undefined ? packet : { type, $: packet }
       if (node !== id) ctx.send(connection, message)
-      // A request is pending I/O: it keeps the process alive, and completes after a delay in µs.
-      else
-        this.owner.scheduleRequest('system', loopbackLatency, () =>
-          this.dispatch(packet, id, `${-connection}`),
-        )
+      else this.loopback.send(packet, connection, () => this.dispatch(packet, id, `${-connection}`))
     }
     const close = () => {
       this.endpoints.delete(connection)

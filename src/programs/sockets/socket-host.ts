@@ -8,6 +8,8 @@ import type { Jobs } from '../loop/jobs.ts'
 export interface SocketHost {
   readonly host: NodeInstance
   readonly pid: number
+  /** The monotonic clock, in µs. */
+  readonly steadyNow: Micros
   readonly hasExited: boolean
   readonly launch: { readonly fragmentation?: number }
   readonly describer: { readonly sockets: SocketActivity } | null

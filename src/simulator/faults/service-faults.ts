@@ -142,8 +142,8 @@ export function serviceFaults(options: ServiceFaultOptions = {}): FaultTrigger {
 /** Options for {@link races}. */
 export interface RaceOptions {
   /**
-   * The nodes whose incoming and outgoing calls may be slow.
-   * @defaultValue all nodes except clients and the test body
+   * The nodes whose incoming and outgoing calls may be slow, as may their own work and timers.
+   * @defaultValue all nodes except clients and the test body; for own work and timers, all nodes
    */
   readonly nodes?: readonly string[]
   /**
@@ -159,7 +159,8 @@ const checkRaceOptions = is.options<RaceOptions>({ ...targetsShape, lastFor: tim
 /**
  * Slow calls without failures, to find races in a test that handles no errors. Each distinct request
  * and reply is delayed in turn, further runs reverse conflicting calls, and then each seed delays
- * many at random. It ends as {@link serviceFaults} does.
+ * many at random. A process's own files, loopback traffic, look-ups and thread pool can be slow too,
+ * and its timers up to 3 ms late or 1 ms early. It ends as {@link serviceFaults} does.
  * @throws UsageError for an unknown option or an invalid value.
  * @example
  * faults: [races()]

@@ -12,6 +12,8 @@ export const runtimeFaultKinds = [
   'early-timers',
   /** The same for an async node of an inline test, which ignores `early-timers` in saved plans. */
   'inline-early-timers',
+  /** The same for any real code. At time 0, it also covers the timers that a node sets as it starts. */
+  'coarse-timers',
   /** Data from one node may arrive before its earlier data on another connection. */
   'reordered-connections',
 ] as const

@@ -15,6 +15,7 @@ import { assignMachines, resolveLocations } from '../node/machine.ts'
 import { CallFaults } from './calls/call-faults.ts'
 import { CallTracker } from './calls/call-tracker.ts'
 import { FaultHits } from './calls/fault-hits.ts'
+import { LocalCalls } from './calls/local-calls.ts'
 import { RandomCallFaults } from './calls/random-call-faults.ts'
 import { RandomDelays } from './calls/random-delays.ts'
 import { ServiceModel } from './calls/service-model.ts'
@@ -278,6 +279,12 @@ export function assembleRun(
     controls,
     ...trackCalls(plan, options, clusterEvents, { eventList, recorder, controls }),
   }
+  if (!isReportBundle && needsLocalCalls(scenario, plan, options))
+    environment.localCalls = new LocalCalls(components.calls!, recorder)
+  // Nodes start before the faults of time 0, and this one must cover their first timers.
+  for (const { at, fault } of plan.faults)
+    if (at === 0 && fault.type === 'runtime' && fault.fault === 'coarse-timers')
+      clusterEvents.getInstance(fault.node).runtimeFaults = [fault.fault]
   // A driver node runs the body of an inline test, and may control the whole run.
   if (!isReportBundle && instances.some(({ spec }) => spec.definition.isDriver))
     environment.control = createDriverControl(components, plan)
@@ -313,6 +320,14 @@ function createDriverControl(components: RunComponents, plan: Plan): DriverContr
     },
     complete: () => checker.complete(),
   }
+}
+
+function needsLocalCalls(scenario: Scenario, plan: Plan, options: SimulationOptions): boolean {
+  const hasRaces = scenario.faults.some((it) => isServiceFaults(it) && it.service.delaysManyCalls)
+  if (hasRaces && options.recordCalls) return true
+  return plan.faults.some(
+    ({ fault }) => fault.type === 'call' && fault.from === fault.to && fault.action.type === 'hold',
+  )
 }
 
 function trackCalls(

@@ -18,6 +18,12 @@ export function addCauses(calls: readonly Call[], journal: Journal): void {
     origins[index] =
       delivered?.at(-1) ?? origins[index] ?? (cause === null ? undefined : origins[cause])
   }
-  for (const part of parts)
-    part.causedBy = part.sentIn === null ? undefined : origins[part.sentIn]?.sequence
+  for (const part of parts) {
+    if (part.sentIn === null) continue
+    // The reply to a file call is sent and delivered in one event, and is not its own cause.
+    const earlier = deliveries
+      .get(part.sentIn)
+      ?.findLast(({ sequence }) => sequence < part.sequence)
+    part.causedBy = (earlier ?? origins[part.sentIn])?.sequence
+  }
 }

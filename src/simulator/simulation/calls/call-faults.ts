@@ -16,7 +16,7 @@ import { isServiceFaults } from '../../faults/service-faults.ts'
 import { assertNever } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import { parseConnection } from '../../node/connection.ts'
-import type { Call } from '../../trace/calls/call.ts'
+import { type Call, isLocal } from '../../trace/calls/call.ts'
 import { isSelected } from '../faults/connection-faults.ts'
 import { type CallPoint, findAffectedNode } from '../faults/fault-log.ts'
 import type { ClusterEvents } from '../loop/cluster-events.ts'
@@ -35,6 +35,7 @@ interface ArmedFault {
 }
 
 export class CallFaults implements CallListener {
+  readonly receivesLocalCalls = true
   /** The faults that took effect, in that order. */
   readonly effective: CallFault[] = []
   /** When the faults that have fired end at the latest, in µs; `null` before the first. */
@@ -81,7 +82,7 @@ export class CallFaults implements CallListener {
   onCall(call: Call, phase: CallPhase): void {
     if (this.hasInjected) call[phase]!.followsFault = true
     if (this.stoppedAt !== null) call[phase]!.followsEndOfFaults = true
-    for (const injection of this.postponed) injection.onCall(call, phase)
+    if (!isLocal(call)) for (const injection of this.postponed) injection.onCall(call, phase)
     for (const armed of this.armed.get(call.name) ?? []) {
       const { at, fault } = armed
       if (fault.from !== call.from || fault.to !== call.to || call.request.at < at) continue
@@ -109,6 +110,7 @@ export class CallFaults implements CallListener {
   /** Returns false if the action does not apply to this kind of call. */
   private actOnMessage(action: MessageAction, fault: CallFault, call: Call): boolean {
     if (call.protocol === 'file') return false
+    if (isLocal(call)) return holdLocalCall(action, fault, call)
     switch (action.type) {
       case 'drop':
         // On a connection, `inject` resets it.
@@ -197,6 +199,15 @@ class Injection implements TimerTarget {
   onTimer(): void {
     this.owner.inject(this)
   }
+}
+
+/** A process's own work cannot be lost. Its runtime reads `heldFor`, and waits. */
+function holdLocalCall(action: MessageAction, fault: CallFault, call: Call): boolean {
+  if (action.type !== 'hold') return false
+  const part = call[fault.phase]!
+  part.heldFor = (part.heldFor ?? 0) + action.by
+  part.hitBy = fault
+  return true
 }
 
 function cutsAtCall(fault: Disconnect, { connection }: Call): boolean {

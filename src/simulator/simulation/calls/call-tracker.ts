@@ -8,7 +8,13 @@ import type { AnyMessage, NodeId } from '../../node/context.ts'
 import { getContents, isMethodCall, thrownType } from '../../node/envelope.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { readPacket } from '../../node/packet.ts'
-import type { Call, CallOutcome, CallPart, CallRecording } from '../../trace/calls/call.ts'
+import {
+  type Call,
+  type CallOutcome,
+  type CallPart,
+  type CallRecording,
+  isLocal,
+} from '../../trace/calls/call.ts'
 import type { Side } from '../../trace/calls/frame.ts'
 import { maskIds, nameMessage } from '../../trace/calls/names.ts'
 import { type ByteRange, StreamReader } from '../../trace/calls/stream-reader.ts'
@@ -18,6 +24,8 @@ import type { RunRecorder } from '../recording/run-recorder.ts'
 import { addCauses } from './call-causes.ts'
 
 export interface CallListener {
+  /** Never set where a seed draws its faults, because further calls would shift the draws. */
+  readonly receivesLocalCalls?: true
   /** Called when a request or reply is sent, before the network decides its delivery. */
   onCall(call: Call, phase: CallPhase): void
 }
@@ -25,7 +33,7 @@ export interface CallListener {
 type Route = Pick<Call, 'from' | 'to' | 'connection'>
 
 type Description = Pick<Call, 'name' | 'protocol' | 'expectsReply'> &
-  Partial<Pick<Call, 'variant' | 'isHandshake'>>
+  Partial<Pick<Call, 'variant' | 'isHandshake' | 'subject'>>
 
 interface Socket {
   readonly reader: StreamReader
@@ -111,6 +119,15 @@ export class CallTracker {
     )
   }
 
+  onLocalRequest(node: NodeId, description: Description): Call {
+    const request = this.createPart({ type: description.name })
+    return this.addCall({ from: node, to: node, connection: '' }, description, request)
+  }
+
+  onLocalReply(call: Call, outcome: CallOutcome): void {
+    this.addReply(call, this.createPart({ type: outcome }), outcome)
+  }
+
   /** Returns the calls in the order of their requests; `null` unless the run lists them. */
   listCalls(): readonly Call[] | null {
     const { journal, hits } = this.recorder
@@ -133,7 +150,7 @@ export class CallTracker {
         .get(part.sentIn)
         ?.find(({ node, detail }) => node === to && detail === message)
     }
-    for (const { from, to, request, reply } of this.calls) {
+    for (const { from, to, request, reply } of this.calls.filter((call) => !isLocal(call))) {
       request.deliveredIn = findDelivery(request, to)?.index ?? null
       if (reply !== null) reply.deliveredIn = findDelivery(reply, from)?.index ?? null
     }
@@ -208,7 +225,7 @@ export class CallTracker {
 
   private addCall(route: Route, description: Description, request: CallPart): Call {
     const { from, to, connection } = route
-    const { name, protocol, expectsReply, variant = '', isHandshake = false } = description
+    const { name, protocol, expectsReply, subject, variant = '', isHandshake = false } = description
     const nth = increment(this.counts, `${from} ${to} ${name}`)
     const call: Call = {
       from,
@@ -216,6 +233,7 @@ export class CallTracker {
       name,
       nth,
       variant,
+      ...(subject && { subject }),
       protocol,
       connection,
       expectsReply,
@@ -225,14 +243,19 @@ export class CallTracker {
       outcome: null,
     }
     this.calls?.push(call)
-    for (const listener of this.listeners) listener.onCall(call, 'request')
+    this.notify(call, 'request')
     return call
   }
 
   private addReply(call: Call, reply: CallPart, outcome: CallOutcome): void {
     call.reply = reply
     call.outcome = outcome
-    for (const listener of this.listeners) listener.onCall(call, 'reply')
+    this.notify(call, 'reply')
+  }
+
+  private notify(call: Call, phase: CallPhase): void {
+    for (const listener of this.listeners)
+      if (listener.receivesLocalCalls || !isLocal(call)) listener.onCall(call, phase)
   }
 }
 

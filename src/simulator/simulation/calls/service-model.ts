@@ -2,7 +2,7 @@ import type { CallAction } from '../../faults/fault.ts'
 import { resolveTargets } from '../../faults/generators/options.ts'
 import type { ServiceFaultSettings } from '../../faults/service-faults.ts'
 import type { Micros } from '../../kernel/time.ts'
-import type { Call } from '../../trace/calls/call.ts'
+import { type Call, isLocal, wakeUpDelayMax } from '../../trace/calls/call.ts'
 import { getFaultContext } from '../scenario/plan.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { type FailureMode, serviceKinds } from './service-kinds.ts'
@@ -48,6 +48,8 @@ export class ServiceModel implements CallFaultModel {
     const { healAt, nodes } = this.scenario
     const timeLeft = (healAt ?? Infinity) - call[phase]!.at - after
     if (!kinds.includes(kind) || timeLeft <= 0) return null
+    const lasts = Math.min(Math.max(duration, lastFor[0]), lastFor[1], timeLeft)
+    if (isLocal(call)) return this.createLocalAction(call, lasts)
     const { scope, hitsFiles, createAction } = serviceKinds[kind]
     if (call.protocol === 'file' && !hitsFiles) return null
     const node = call[target]
@@ -62,12 +64,19 @@ export class ServiceModel implements CallFaultModel {
       mode,
       node,
       definition,
-      lasts: Math.min(Math.max(duration, lastFor[0]), lastFor[1], timeLeft),
+      lasts,
       timeLeft,
       writesFiles: this.fileWriters.has(node),
       testsHeartbeat:
         !isBounded && healAt === null && (heartbeats?.includes(call.name) ?? isPing(call)),
     })
+  }
+
+  /** Unless `nodes` is given, the own work of clients and of the test's body is slow too. */
+  private createLocalAction({ from, protocol }: Call, lasts: Micros): CallAction | null {
+    const { delaysManyCalls, nodes } = this.settings
+    if (!delaysManyCalls || nodes?.includes(from) === false) return null
+    return { type: 'hold', by: protocol === 'timer' ? Math.min(lasts, wakeUpDelayMax) : lasts }
   }
 }
 

@@ -14,6 +14,7 @@ import type {
   StorageLatencies,
 } from '../../node/node-environment.ts'
 import type { DiskFaultKind } from '../../storage/disk.ts'
+import type { LocalCalls } from '../calls/local-calls.ts'
 import type { EffectFeed } from '../reactions/effect-feed.ts'
 import { ReportingSender } from '../reactions/reporting-sender.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
@@ -76,6 +77,8 @@ export class SimulatedEnvironment implements NodeEnvironment {
   private membership!: Membership
   /** Set only if the run has a driver node, which runs the body of an inline test. */
   control: DriverControl | null = null
+  /** Set only if the run lists or delays the calls of processes to their own machines. */
+  localCalls: LocalCalls | null = null
   observer!: NonNullable<NodeEnvironment['observer']>
   /** By node index, the monotonic clock's reading at time 0; computed on first use. */
   private readonly monotonicOrigins: Micros[] = []

@@ -2,8 +2,23 @@ import type { Fault } from '../../faults/fault-types.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { AnyMessage, NodeId } from '../../node/context.ts'
 
-/** `message` is a message of handlers or async nodes; `tcp` a handshake, or data of another kind. */
-export type CallProtocol = 'message' | 'tcp' | 'http' | 'websocket' | 'postgres' | 'redis' | 'file'
+/**
+ * `message` is a message of handlers or async nodes; `tcp` a handshake, or data of another kind;
+ * `file` a completed write; `local` a process's pending work on its own machine; `timer` its wake-up.
+ */
+export type CallProtocol =
+  | 'message'
+  | 'tcp'
+  | 'http'
+  | 'websocket'
+  | 'postgres'
+  | 'redis'
+  | 'file'
+  | 'local'
+  | 'timer'
+
+/** How late `races()` lets a process wake for a timer. */
+export const wakeUpDelayMax: Micros = 3_000
 
 /** `empty` is a reply without a result, such as that of a poll that finds no work. */
 export type CallOutcome = 'ok' | 'empty' | 'error'
@@ -52,9 +67,11 @@ export interface CallPart {
    * `null` if none did, or without a journal.
    */
   hitBy: Fault | null
+  /** For a local call: the time by which faults delay it, in µs. */
+  heldFor?: Micros
 }
 
-/** A request with its reply, a one-way message, or a write to a file (for which `to` is `from`). */
+/** A request with its reply, a one-way message, or a node's own work (for which `to` is `from`). */
 export interface Call {
   readonly from: NodeId
   readonly to: NodeId
@@ -67,6 +84,8 @@ export interface Call {
   readonly nth: number
   /** Distinguishes calls of one name, such as two updates of a table. It is never stored. */
   readonly variant: string
+  /** The path, host name or timer duration of a local call. It is never stored. */
+  readonly subject?: string
   readonly protocol: CallProtocol
   /** `''` if it uses none. */
   readonly connection: string
@@ -78,4 +97,9 @@ export interface Call {
   reply: CallPart | null
   /** `null` until then, except that a refused `connect` is an `error`. */
   outcome: CallOutcome | null
+}
+
+/** Whether it is a process's own work or wake-up, which only `races()` delays. */
+export function isLocal({ protocol }: Call): boolean {
+  return protocol === 'local' || protocol === 'timer'
 }

@@ -1,0 +1,52 @@
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { LocalCalls, LocalTransfer } from '../../simulator/simulation/calls/local-calls.ts'
+import type { EmulatedProcess } from '../emulated-process.ts'
+import { findLocalCalls, startLocalWork } from '../loop/local-work.ts'
+
+/**
+ * Schedules the steps of one asynchronous `fs` call. Its thread can be slow before the call takes
+ * effect, between opening a file and writing to it, and before it reports the result.
+ */
+export class FileCall {
+  private readonly owner: EmulatedProcess
+  private readonly calls: LocalCalls | null
+  private readonly name: string
+  private readonly subject: string
+  private request: LocalTransfer | undefined
+
+  /** @param file The call's first argument. */
+  constructor(owner: EmulatedProcess, name: string, file: unknown) {
+    this.owner = owner
+    this.calls = findLocalCalls(owner.host)
+    this.name = `fs.${name}`
+    this.subject = file instanceof URL ? file.pathname : typeof file === 'string' ? file : ''
+  }
+
+  scheduleStep(isWrite: boolean, latency: Micros, run: () => void): void {
+    const { owner, calls, name, subject } = this
+    if (calls !== null && this.request === undefined) {
+      this.request = calls.request(owner.host.id, { name, subject, expectsReply: true })
+      this.deliver(this.request, latency, run)
+    } else if (calls !== null && isWrite) {
+      const work = startLocalWork(owner.host, { name: `${name} data`, subject }, run)
+      owner.scheduleRequest('disk', latency + work.delay, work.finish)
+    } else owner.scheduleRequest('disk', latency, run)
+  }
+
+  /** Runs `report` at once, unless the reply is held. */
+  finish(hasFailed: boolean, report: () => void): void {
+    const reply = this.calls?.reply(this.request!, hasFailed)
+    if (reply !== undefined && reply.delay > 0) this.deliver(reply, 0, report)
+    else {
+      reply?.markDelivered()
+      report()
+    }
+  }
+
+  private deliver(transfer: LocalTransfer, latency: Micros, run: () => void): void {
+    this.owner.scheduleRequest('disk', latency + transfer.delay, () => {
+      transfer.markDelivered()
+      run()
+    })
+  }
+}

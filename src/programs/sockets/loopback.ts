@@ -1,0 +1,91 @@
+// Carries the packets that a process sends to itself. Under `races()` each is a call that may be
+// held. Later packets then wait behind it: those in the same direction of its connection, and the
+// connections or datagrams to the same port, which the kernel queues in order.
+
+import { getOrCreate } from '../../simulator/data/collections.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { Connection } from '../../simulator/node/context.ts'
+import type { Packet } from '../../simulator/node/packet.ts'
+import type { LocalOperation } from '../../simulator/simulation/calls/local-calls.ts'
+import { namePayload } from '../../simulator/trace/calls/names.ts'
+import { StreamReader } from '../../simulator/trace/calls/stream-reader.ts'
+import { findLocalCalls, startLocalWork } from '../loop/local-work.ts'
+import type { SocketHost } from './socket-host.ts'
+
+/** In µs. */
+const loopbackLatency = 5
+
+const controlNames: Partial<Record<Packet['type'], string>> = {
+  SYN: 'connect',
+  ACCEPT: 'accept',
+  FIN: 'end',
+  RST: 'reset',
+  disconnected: 'close',
+}
+
+interface Stream {
+  readonly reader: StreamReader
+  /** The names of the requests that have no reply yet, oldest first. */
+  readonly awaited: string[]
+}
+
+export class Loopback {
+  private readonly owner: SocketHost
+  private readonly streams = new Map<number, Stream>()
+  /** By queue, when its last held packet is released. */
+  private readonly releaseTimes = new Map<string, Micros>()
+
+  constructor(owner: SocketHost) {
+    this.owner = owner
+  }
+
+  /** @param connection A number at the client's end, and its negation at the server's. */
+  send(packet: Packet, connection: Connection, deliver: () => void): void {
+    const { owner } = this
+    const isTracked = findLocalCalls(owner.host) !== null && !owner.hasExited
+    const operation = isTracked ? this.describe(packet, Number(connection)) : null
+    const work = operation && startLocalWork(owner.host, operation, deliver)
+    const wait = isTracked ? this.enqueue(listQueues(packet, connection), work?.delay ?? 0) : 0
+    owner.scheduleRequest('system', loopbackLatency + wait, work?.finish ?? deliver)
+  }
+
+  /** Returns how long a packet waits, in µs. */
+  private enqueue(queues: readonly string[], delay: Micros): Micros {
+    const now = this.owner.steadyNow
+    const wait = Math.max(delay, ...queues.map((it) => (this.releaseTimes.get(it) ?? now) - now))
+    // Packets keep a distance, so that each still has its own iteration of the event loop.
+    if (wait > 0) for (const queue of queues) this.releaseTimes.set(queue, now + wait + 1)
+    return wait
+  }
+
+  /** Returns `null` for a packet that the code never sees. */
+  private describe(packet: Packet, end: number): LocalOperation | null {
+    if (packet.type === 'UDP') return { name: `loopback ${namePayload('UDP', packet.bytes)}` }
+    const variant = end > 0 ? 'client' : 'server'
+    if (packet.type === 'DATA')
+      return { name: `loopback ${this.nameData(packet.bytes, end)}`, variant }
+    const name = controlNames[packet.type]
+    return name === undefined ? null : { name: `loopback ${name}`, variant, isHandshake: true }
+  }
+
+  /** A packet has the name of the first request, reply or message that it begins. */
+  private nameData(bytes: string, end: number): string {
+    const { reader, awaited } = getOrCreate(
+      this.streams,
+      Math.abs(end),
+      (): Stream => ({ reader: new StreamReader(), awaited: [] }),
+    )
+    const names = reader.read(bytes, end > 0 ? 'client' : 'server').flatMap(({ frame }) => {
+      if (frame.role === 'continuation') return []
+      if (frame.role === 'reply') return `reply to ${awaited.shift() ?? 'data'}`
+      if (frame.role === 'request') awaited.push(frame.name)
+      return frame.name
+    })
+    return names[0] ?? 'data'
+  }
+}
+
+function listQueues(packet: Packet, connection: Connection): string[] {
+  if (packet.type === 'UDP') return [`UDP ${packet.port}`]
+  return packet.type === 'SYN' ? [connection, `TCP ${packet.port}`] : [connection]
+}
