@@ -1,13 +1,14 @@
 // Measures one case: `node measure.js redis-2632`. Its bug counts as found if the buggy version fails
 // a plan that the fixed version passes. With `--fixed`, lists the failures of the fixed version.
+// A case without a fixed version must fail with its `symptom`, and pass without faults.
 import 'lightcone/inline'
 import { describeFault, ms, seconds, serviceFaults } from 'lightcone'
 import { simulated } from 'lightcone/inline'
 
 const [name, mode] = process.argv.slice(2)
-const { versions, limits, createBody } = await import(`./cases/${name}.js`)
+const { versions, symptom, limits, faults = [serviceFaults(limits)], createBody } = await import(`./cases/${name}.js`)
 const options = {
-  faults: [serviceFaults(limits)],
+  faults,
   until: seconds(600),
   corpus: false,
   budget: ms(1),
@@ -59,13 +60,21 @@ async function findBug(buggy, fixed) {
   }
 }
 
-const fixed = await createBody(versions[1])
-if (mode === '--fixed') {
+async function findSymptom(buggy) {
+  if ((await listFailures(buggy, { faults: [] })).length > 0) return null
+  const [run] = await listFailures(buggy)
+  return run && symptom.test(run.violations[0].message) ? `found: ${describeRun(run)}` : null
+}
+
+const fixed = versions[1] && (await createBody(versions[1]))
+if (mode === '--fixed' && !fixed) print('has no fixed version')
+else if (mode === '--fixed') {
   const failures = await listFailures(fixed, { fails: anyFailure })
   print(`${versions[1]} fails ${failures.length} runs`)
   for (const run of failures) print(describeRun(run))
 } else {
-  const result = await findBug(await createBody(versions[0]), fixed)
+  const buggy = await createBody(versions[0])
+  const result = await (fixed ? findBug(buggy, fixed) : findSymptom(buggy))
   print(result ?? 'missed')
   process.exitCode = result === null ? 2 : 0
 }

@@ -160,6 +160,8 @@ export class EmulatedProcess implements JobOwner {
   private readonly clockOrigin: Micros
   private readonly timerClock: TimerClock
   private readonly wakeUps: WakeUps | null
+  /** While a wake-up is delayed, no task runs before this time. */
+  private lateWakeUpAt: Micros | null = null
   private clockReads = 0
   private isExiting = false
 
@@ -285,9 +287,8 @@ export class EmulatedProcess implements JobOwner {
   runDueTasks(): void {
     this.armedKind = undefined
     const now = this.steadyNow
-    const { first } = this.tasks
-    if (this.wakeUps !== null && first?.duration !== undefined && first.at <= now)
-      this.wakeLate(this.wakeUps.begin(first.at, first.duration))
+    if (this.lateWakeUpAt !== null) this.runOverdueTasks(now)
+    else if (this.postponeWakeUp(now)) return
     for (
       let task = this.tasks.first;
       task !== undefined && task.at <= now;
@@ -298,10 +299,17 @@ export class EmulatedProcess implements JobOwner {
     }
   }
 
-  private wakeLate(delay: Micros): void {
-    if (delay === 0) return
-    this.block(delay)
-    const now = this.steadyNow
+  /** Returns whether a fault makes the process wake late for the timer that is due. */
+  private postponeWakeUp(now: Micros): boolean {
+    const { first } = this.tasks
+    if (this.wakeUps === null || first?.duration === undefined || first.at > now) return false
+    const delay = this.wakeUps.begin(first.at, first.duration)
+    if (delay > 0) this.lateWakeUpAt = now + delay
+    return delay > 0
+  }
+
+  private runOverdueTasks(now: Micros): void {
+    this.lateWakeUpAt = null
     for (const task of orderAfterWakeUp(this.tasks.listDue(now))) {
       // An earlier callback may have cancelled or refreshed it.
       if (task.heapIndex < 0 || task.at > now) continue
@@ -444,16 +452,17 @@ export class EmulatedProcess implements JobOwner {
   private armTimer(): void {
     const { armedKind, host } = this
     const first = this.hasExited ? undefined : this.tasks.first
+    const dueAt = Math.max(first?.at ?? 0, this.lateWakeUpAt ?? 0)
     if (
       first === undefined
         ? armedKind === undefined
-        : first.kind === armedKind && first.at === this.armedAt
+        : first.kind === armedKind && dueAt === this.armedAt
     )
       return
     this.armedKind = first?.kind
-    this.armedAt = first?.at ?? 0
+    this.armedAt = dueAt
     if (armedKind !== undefined) host.ctx.cancel(armedKind)
     if (first !== undefined)
-      host.ctx.after(Math.max(0, first.at - this.clockOrigin - this.readNodeClock(0)), first.kind)
+      host.ctx.after(Math.max(0, dueAt - this.clockOrigin - this.readNodeClock(0)), first.kind)
   }
 }

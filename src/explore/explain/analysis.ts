@@ -20,6 +20,7 @@ export interface Analysis {
   readonly findings: Findings
   readonly nodes: readonly FinalNode[]
   readonly calls: readonly DescribedCall[]
+  readonly localCalls: readonly Call[]
   readonly baseline: Baseline
   readonly relevance: Relevance
   readonly lines: readonly Line[]
@@ -28,7 +29,7 @@ export interface Analysis {
 export function analyze(
   graph: StepGraph,
   findings: Findings,
-  { nodes, calls }: Pick<Analysis, 'nodes' | 'calls'>,
+  { nodes, calls, localCalls }: Pick<Analysis, 'nodes' | 'calls' | 'localCalls'>,
   baseline: Baseline,
 ): Analysis {
   const relevance = rankSteps(graph, findings)
@@ -37,6 +38,7 @@ export function analyze(
     findings,
     nodes,
     calls: addChangedHeaders(calls, graph),
+    localCalls,
     baseline,
     relevance,
     lines: listLines(graph, relevance.required, findings),

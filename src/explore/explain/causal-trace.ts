@@ -30,6 +30,7 @@ import type { Violation } from '../../simulator/simulation/properties/violation.
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type Run, Simulation } from '../../simulator/simulation/simulation.ts'
+import { type Call, isLocal } from '../../simulator/trace/calls/call.ts'
 import type { TraceEvent } from '../../simulator/trace/journal.ts'
 import { describeRole } from '../../simulator/trace/node-status.ts'
 import { listStateChanges } from '../../simulator/trace/state-changes.ts'
@@ -105,6 +106,8 @@ export interface FinalNode {
 
 export interface AnnotatedRun {
   readonly calls: readonly DescribedCall[]
+  /** The calls of processes to their own machines, under `races()`. */
+  readonly localCalls: readonly Call[]
   readonly commandLogs: readonly CommandLog[]
   readonly run: Run
   readonly events: readonly RecordedEvent[]
@@ -259,6 +262,7 @@ class Annotator implements Interceptor {
       events: recordedEvents,
       nodes,
       thrown: this.thrown,
+      localCalls: run.calls!.filter(isLocal),
       calls: describeCalls(run.calls!, this.describers, commandLogs, this.effects),
       commandLogs,
     }

@@ -21,6 +21,14 @@ export function isAboutUntestedCalls({ code, subject }: Diagnostic): boolean {
   return code === 'not-exercised' && subject === 'calls'
 }
 
+/** An in-memory fake that waits with a timer makes no calls, so its order never varies. */
+export function describeOnlyTimers(calls: readonly Call[]): Diagnostic[] {
+  if (calls.length === 0 || calls.some(({ protocol }) => protocol !== 'timer')) return []
+  const message =
+    'races() found no call to delay, and only moved timers by a few milliseconds. Make an in-memory fake a node with sim.fake, and call async methods of its result (see docs/fakes.md).'
+  return [{ code: 'not-exercised', subject: 'only-timers', message }]
+}
+
 /** A service that never works survives every fault. Clients decide, if they make any calls. */
 export function describeFailedBaseline(calls: readonly Call[], scenario: Scenario): Diagnostic[] {
   const ofClients = calls.filter((call) => isFromClient(call, scenario))

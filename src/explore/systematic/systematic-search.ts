@@ -29,7 +29,11 @@ import {
   throttleLoops,
 } from './base-plan.ts'
 import { addFaultCounts, type CallCoverage, type FaultCounts, omitZeros } from './call-coverage.ts'
-import { describeFailedBaseline, describeUntestedCalls } from './call-diagnostics.ts'
+import {
+  describeFailedBaseline,
+  describeOnlyTimers,
+  describeUntestedCalls,
+} from './call-diagnostics.ts'
 import { ChaosModel } from './chaos-model.ts'
 import { failureModes } from './failure-modes.ts'
 import { TrialBudget } from './trial-budget.ts'
@@ -259,6 +263,7 @@ export class SystematicSearch {
     const untested = queue.listRemaining('calls').filter(({ site }) => !this.triedSites.has(site))
     return [
       ...describeFailedBaseline(this.baselineCalls, this.scenario),
+      ...describeOnlyTimers(this.baselineCalls),
       ...describeUntestedCalls(untested.map(({ site }) => workloadSites.get(site)!)),
     ]
   }

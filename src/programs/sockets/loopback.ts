@@ -53,8 +53,7 @@ export class Loopback {
   private enqueue(queues: readonly string[], delay: Micros): Micros {
     const now = this.owner.steadyNow
     const wait = Math.max(delay, ...queues.map((it) => (this.releaseTimes.get(it) ?? now) - now))
-    // Packets keep a distance, so that each still has its own iteration of the event loop.
-    if (wait > 0) for (const queue of queues) this.releaseTimes.set(queue, now + wait + 1)
+    if (wait > 0) for (const queue of queues) this.releaseTimes.set(queue, now + wait)
     return wait
   }
 

@@ -151,6 +151,7 @@ export class Socket extends withHandleRef(stream.Duplex) {
     this.timeout = delay
     if (delay > 0 && !this.destroyed) {
       this.#idleTask ??= this.#owner.schedule('timer', 0, () => this.#emitTimeout())
+      this.#idleTask.duration = delay * 1_000
       this.#refreshTimeout()
     } else this.#owner.tasks.cancel(this.#idleTask)
     if (callback) this[delay > 0 ? 'once' : 'off']('timeout', callback)

@@ -8,6 +8,7 @@ import { getDuration } from '../../../simulator/faults/traits.ts'
 import type { Analysis } from '../analysis.ts'
 import { formatCountRemark, formatRoundedTime, joinPhrases } from '../event-text.ts'
 import { isFaultStep, type Step, type StepGraph } from '../timeline/steps.ts'
+import { describeLocalDelay } from './local-fault-text.ts'
 import type { Row } from './row.ts'
 
 /** The distance of a fault that the failure does not need. */
@@ -56,7 +57,7 @@ export function addFaultRows(
         isBackground: false,
         standsForFault: true,
       })
-    else if (fault !== undefined) added.push({ ...createRow(step, graph), ...rank })
+    else if (fault !== undefined) added.push({ ...createRow(step, analysis), ...rank })
   }
   // The calls of one packet have the same time and event, so only this order tells them apart.
   return [...rows.map((row) => promoted.get(row) ?? row), ...added]
@@ -72,7 +73,7 @@ function isTargetOf(fault: Fault, { call, steps }: Row): boolean {
   return fault.type === 'call' && parts.some((part) => part?.hitBy === fault)
 }
 
-function createRow(step: Step, graph: StepGraph): Omit<Row, 'distance' | 'shape'> {
+function createRow(step: Step, { graph, localCalls }: Analysis): Omit<Row, 'distance' | 'shape'> {
   const { index, at, detail } = step.event
   const fault = detail as Fault
   return {
@@ -87,14 +88,20 @@ function createRow(step: Step, graph: StepGraph): Omit<Row, 'distance' | 'shape'
     steps: [step],
     contents: describeFault(fault),
     format() {
-      const label = describeAsEvent(fault)
+      const label = describeAsEvent(fault, localCalls)
       return { clauses: [label + formatCountRemark(fault) + describeLosses(fault, graph)], label }
     },
   }
 }
 
 /** Describes a fault as something that happens, where its own syntax is a command. */
-function describeAsEvent(fault: Fault): string {
+function describeAsEvent(fault: Fault, localCalls: Analysis['localCalls']): string {
+  if (fault.type === 'call') {
+    const call = localCalls.find((each) => each[fault.phase]?.hitBy === fault)
+    if (call !== undefined) return describeLocalDelay(fault, call)
+  }
+  if (fault.type === 'runtime' && fault.fault === 'coarse-timers')
+    return `the timers of ${fault.node} fire up to 1 ms early or late, as in Node.js`
   const lasts = getDuration(fault)
   const duration = lasts ? ` for ${formatRoundedTime(lasts)}` : ''
   if (fault.type === 'pause') return `${fault.node} is paused${duration}`

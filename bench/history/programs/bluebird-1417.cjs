@@ -1,0 +1,3 @@
+const Bluebird = require(process.env.VERSION)
+
+new Bluebird((resolve) => setTimeout(resolve, 1000)).timeout(1001).done()
