@@ -6,7 +6,13 @@ import { describeFault, ms, seconds, serviceFaults } from 'lightcone'
 import { simulated } from 'lightcone/inline'
 
 const [name, mode] = process.argv.slice(2)
-const { versions, symptom, limits, faults = [serviceFaults(limits)], createBody } = await import(`./cases/${name}.js`)
+const {
+  versions,
+  symptom,
+  limits,
+  faults = [serviceFaults(limits)],
+  createBody,
+} = await import(`./cases/${name}.js`)
 const options = {
   faults,
   until: seconds(600),

@@ -15,5 +15,6 @@ function check(isPretty) {
 }
 
 app.listen(3000, () => {
-  for (const [index, isPretty] of [false, true, false].entries()) setTimeout(check, 50 * index, isPretty)
+  for (const [index, isPretty] of [false, true, false].entries())
+    setTimeout(check, 50 * index, isPretty)
 })

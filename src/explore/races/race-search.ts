@@ -13,6 +13,7 @@ import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
+import type { Call } from '../../simulator/trace/calls/call.ts'
 import { formatRaceSeed } from '../run-kinds.ts'
 import { addCallFaults, createBasePlan, throttleLoops } from '../systematic/base-plan.ts'
 import { ChangeQueue, hashChange } from './change-queue.ts'
@@ -108,7 +109,7 @@ export class RaceSearch {
     })
     const correction = change && findCorrection(change, changes)
     if (correction) this.planChange(correction, 'correction')
-    const behaviour = hashBehaviour(sent, changes)
+    const behaviour = hashBehaviour(sent, changes) ^ hashOvertakenWork(sent, run.calls!)
     if (this.knownBehaviours.has(behaviour)) return
     this.knownBehaviours.add(behaviour)
     this.keptTransfers += sent.length
@@ -164,4 +165,15 @@ function hashBehaviour(transfers: readonly Transfer[], changes: readonly Change[
     if (change.kind === 'conflict' || change.kind === 'ordered')
       hashes.add(hashChange(change, 'history'))
   return [...hashes].reduce((sum, hash) => (sum + hash) | 0, 0)
+}
+
+/** A process's own work shares memory with its timers, so it matters which work they overtake. */
+function hashOvertakenWork(transfers: readonly Transfer[], calls: readonly Call[]): number {
+  const isOvertaken = ({ call, part, arrivedAt }: Transfer) =>
+    part.heldFor !== undefined &&
+    calls.some(
+      ({ protocol, from, request: { at } }) =>
+        protocol === 'timer' && from === call.from && at > part.at && at < arrivedAt,
+    )
+  return transfers.filter(isOvertaken).reduce((sum, { history }) => (sum + history) | 0, 0)
 }

@@ -135,7 +135,12 @@ describe('the file calls of a program', () => {
 
   it('include streams that are created with new', async () => {
     const code = `new fs.createWriteStream('/tmp/a').end('x', () => new fs.createReadStream('/tmp/a').resume())`
-    expect(await listCalls(asProgram(code))).toEqual(['fs.close', 'fs.open', 'fs.read', 'fs.write'])
+    expect(await listCalls(asProgram(code))).toEqual([
+      'fs.close',
+      'fs.open',
+      'fs.read',
+      'fs.writev',
+    ])
   })
 })
 

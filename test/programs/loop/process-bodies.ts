@@ -25,4 +25,3 @@ export function asBody(code: string): Body {
     await sim.sleep(seconds(5))
   }
 }
-
