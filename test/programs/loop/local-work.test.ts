@@ -1,7 +1,8 @@
-import { ms, races, serviceFaults } from 'lightcone'
+import { lookup } from 'node:dns/promises'
+import { ms, races, scenario, seconds, serviceFaults, simulate } from 'lightcone'
 import { simulated } from 'lightcone/inline'
 import { describe, expect, it } from 'vitest'
-import { emptyFolder } from '../inline-programs.ts'
+import { emptyFolder, inlineProgram } from '../inline-programs.ts'
 import { asBody, asProgram, type Body, options } from './process-bodies.ts'
 
 /** Fails unless the code calls `done` in time. */
@@ -156,4 +157,38 @@ it('sim.sleep still ends after a timer of the same duration', async () => {
 it('a pass says so if races() has only moved timers', async () => {
   const strict = { ...options, diagnostics: { 'not-exercised': 'error' } } as const
   await expect(simulated(strict, asBody('setTimeout(() => {}, 5)'))).rejects.toThrow('sim.fake')
+})
+
+it.each([
+  [1, 'e8e8ed24049523dd'],
+  [2, '59a97ec381e83e4d'],
+  ['jitter 1', '9f84d78746ea39dc'],
+])('seed %s keeps its run of 0.6.0', async (seed, hash) => {
+  const [run] = await simulated({ faults: [races()], corpus: false, seed }, async (sim) => {
+    sim.node('db', (node) => node.onMessage(() => lookup('localhost').then(() => 1)))
+    for (const type of 'abcdefgh') {
+      await new Promise((resolve) => setTimeout(resolve, 5))
+      await sim.call('db', { type })
+    }
+  })
+  expect(run!.hash).toBe(hash)
+})
+
+it('the timers of a fake stay exact', async () => {
+  const calls = await listCalls(async (sim) => {
+    await sim.fake('store', { get: async () => new Promise((done) => setTimeout(done, 5)) }).get()
+  })
+  expect(calls).toEqual(['test → store: get'])
+})
+
+it('listing local calls does not shift the delays of a seed', () => {
+  const nodes = {
+    api: inlineProgram(
+      "http.createServer((_, reply) => fs.stat('/', () => reply.end())).listen(80)",
+    ),
+    app: inlineProgram("setInterval(() => fetch('http://api'), 100)"),
+  }
+  const world = scenario({ title: 'polls', nodes, faults: [races()], until: seconds(2) })
+  for (const seed of [1, 2, 3])
+    expect(simulate(world, { seed, recordCalls: true }).hash).toBe(simulate(world, { seed }).hash)
 })
