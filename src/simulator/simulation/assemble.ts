@@ -234,11 +234,7 @@ export function assembleRun(
     faultCoverage,
     membership,
   })
-  for (const { at, seed } of plan.chances ?? []) eventList.schedule(at, entryKinds.reseed, -1, seed)
-  // Scheduled before the heal, so that they come first at equal times.
-  for (const { at, fault } of plan.faults)
-    if (fault.type !== 'call') eventList.schedule(at, entryKinds.fault, -1, fault, plannedFault)
-  if (scenario.healAt !== null) eventList.schedule(scenario.healAt, entryKinds.heal, -1, null)
+  schedulePlan(plan, eventList, clusterEvents)
   // Reactions are fault triggers and scripts, which act on the nodes' outputs and sent messages.
   let controls: RunControls | null = null
   const readsSends = checker.reads('onSend') || reactsToSends(scenario)
@@ -281,14 +277,23 @@ export function assembleRun(
   }
   if (!isReportBundle && needsLocalCalls(scenario, plan, options))
     environment.localCalls = new LocalCalls(components.calls!, recorder)
-  // Nodes start before the faults of time 0, and this one must cover their first timers.
-  for (const { at, fault } of plan.faults)
-    if (at === 0 && fault.type === 'runtime' && fault.fault === 'coarse-timers')
-      clusterEvents.getInstance(fault.node).runtimeFaults = [fault.fault]
   // A driver node runs the body of an inline test, and may control the whole run.
   if (!isReportBundle && instances.some(({ spec }) => spec.definition.isDriver))
     environment.control = createDriverControl(components, plan)
   return components
+}
+
+function schedulePlan(plan: Plan, eventList: EventList, clusterEvents: ClusterEvents): void {
+  const { scenario } = clusterEvents
+  for (const { at, seed } of plan.chances ?? []) eventList.schedule(at, entryKinds.reseed, -1, seed)
+  // Scheduled before the heal, so that they come first at equal times.
+  for (const { at, fault } of plan.faults)
+    if (fault.type !== 'call') eventList.schedule(at, entryKinds.fault, -1, fault, plannedFault)
+  if (scenario.healAt !== null) eventList.schedule(scenario.healAt, entryKinds.heal, -1, null)
+  // Nodes start before the faults of time 0, and this one must cover their first timers.
+  for (const { at, fault } of plan.faults)
+    if (at === 0 && fault.type === 'runtime' && fault.fault === 'coarse-timers')
+      clusterEvents.getInstance(fault.node).runtimeFaults = [fault.fault]
 }
 
 function createDriverControl(components: RunComponents, plan: Plan): DriverControl {
