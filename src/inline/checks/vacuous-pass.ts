@@ -31,6 +31,7 @@ export function listProblemsOfPass(
   if (source !== undefined && !hasFailedCall)
     problems.push(
       `${source.name} found no call to fail. Make requests between nodes before the faults end, and check its options. Make an in-memory fake a node with sim.fake, and call async methods of its result (see docs/fakes.md).`,
+      ...inline.listFakeWarnings().map(({ message }) => `Warning: ${message}`),
     )
   const meetsFault = ({ plan, endedAt }: Run) => plan.faults.some(({ at }) => at <= endedAt)
   if (hasTimedFaults && runs.length > 1 && !hasFailedCall && !runs.some(meetsFault))

@@ -260,7 +260,11 @@ export class FakeClient {
     this.values.shared.watch(document.target, document.source.method, 'methods')
     const isPart = (result: unknown) =>
       isReference(result) && result !== document.target && this.context.classes.isRemote(result)
-    return sharing.runAs('service', execute, isPart)
+    return sharing.runAs(
+      'service',
+      () => this.values.shared.runMethod(document.target, execute),
+      isPart,
+    )
   }
 
   private prepare(

@@ -100,10 +100,12 @@ export function holdsAny(fake: object, objects: readonly object[]): boolean {
   return isReference(findHeld(fake, objects))
 }
 
-/** Whether an object's own functions have captured data, which a copy of it would share. */
-export function hasClosureState(value: object): boolean {
-  const variables = listOwnMethods(value).flatMap(([, method]) => listCapturedVariables(method))
-  return variables.some(([, variable]) => typeof variable !== 'function')
+/** Lists the data that an object's own functions have captured, which a copy of it would share. */
+export function listClosureState(value: object): unknown[] {
+  return listOwnMethods(value)
+    .flatMap(([, method]) => listCapturedVariables(method))
+    .map(([, variable]) => variable)
+    .filter((variable) => typeof variable !== 'function' && !simulatorApi.has(variable as object))
 }
 
 let hasInspector: boolean | undefined

@@ -23,6 +23,8 @@ export interface Instance {
   isDeep: boolean
   /** Whether the service had it first. */
   isFromService: boolean
+  /** Whether it was read from a repository, which has a method to save it. */
+  wasLoaded: boolean
   wasArgument: boolean
   wasReturned: boolean
   /** Whether it last passed from the service to the fake. */
@@ -44,6 +46,10 @@ export interface Part {
   readonly hasUncountedUses: boolean
   /** Whether comparisons have skipped those fields, so that the author of a change is unknown. */
   wasSkipped: boolean
+  /** For a stored row, the variables that its methods had captured when one last started or ended. */
+  variables: unknown[] | null
+  /** Its entries before its own async methods changed it, until it is next an argument. */
+  beforeMethod: Entries | null
   wasReturned: boolean
   change: { readonly before: Entries; intent: Intent } | null
 }
@@ -69,6 +75,7 @@ export function createInstance(value: object, method: string): Instance {
     isExposed: false,
     isDeep: false,
     isFromService: false,
+    wasLoaded: false,
     wasArgument: false,
     wasReturned: false,
     wasSaved: false,
@@ -89,6 +96,8 @@ export function createPart(value: object, owner: Instance): Part {
       classify(value) === 'opaque' &&
       (hasBehaviour(value) || listPrototypes(value).some(hasSetter)),
     wasSkipped: false,
+    variables: null,
+    beforeMethod: null,
     wasReturned: false,
     change: null,
   }

@@ -6,8 +6,7 @@
 import { types } from 'node:util'
 import { getOrCreate, increment } from '../../simulator/data/collections.ts'
 import { classify, className, isObject } from '../../simulator/data/kind.ts'
-import { emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
-import { UsageError } from '../../simulator/kernel/errors.ts'
+import type { UsageError } from '../../simulator/kernel/errors.ts'
 import { findCurrentNode } from '../run/incarnation.ts'
 import type { RunState } from '../run/run-state.ts'
 import type { ClassObserver } from './class-observer.ts'
@@ -15,8 +14,8 @@ import { type Entries, listChangedKeys, readEntries } from './entries.ts'
 import {
   canReadHiddenValues,
   findHeld,
-  hasClosureState,
   holdsAny,
+  listClosureState,
   readPrivateFields,
 } from './held-objects.ts'
 import {
@@ -29,6 +28,7 @@ import {
   needsCall,
   type Part,
 } from './shared-parts.ts'
+import { createSharingError, warnOfAsyncMethod, warnOfSharing } from './sharing-messages.ts'
 import {
   hasBehaviour,
   isAsyncMethod,
@@ -45,9 +45,6 @@ const searchesMax = 8
 
 /** The inspector is slow, so only this many objects with `hasUncountedUses` are read every time. */
 const polledPartsMax = 4
-
-const advice =
-  'Let the fake store a copy, as in rows.set(row.id, structuredClone(row.toJSON())), and build a new instance for each read (see docs/fake-rules.md#shared-instances).'
 
 /** The instances that one fake shares with the service. */
 export class SharedValues {
@@ -89,7 +86,8 @@ export class SharedValues {
     instance.isDeep ||= access !== 'proxy'
     this.watchParts(value, instance)
     for (const part of this.listParts(value)) if (part.hasUncountedUses) this.poll(part)
-    if (classify(value) === 'opaque' && !canReadHiddenValues()) this.warn(instance, false)
+    if (classify(value) === 'opaque' && !canReadHiddenValues())
+      warnOfSharing(this.name, instance, false)
     return instance
   }
 
@@ -118,7 +116,15 @@ export class SharedValues {
     instance.isFromService ||= isNew
     if (isNew) this.detectConsumer(instance)
     instance.wasArgument = instance.wasSaved = true
-    for (const { change } of this.listParts(value)) if (change !== null) change.intent = 'sent'
+    if (classify(value) === 'record' && !instance.wasLoaded && !this.records.has(value))
+      this.noteRecord(value, value, instance.method)
+    for (const part of this.listParts(value)) {
+      // A row that is saved after its async method shows that this method was no request.
+      if (part.beforeMethod && instance.wasLoaded) this.noteChange(part, part.beforeMethod)
+      else if (part.beforeMethod && this.allowsSearch(part)) this.warnIfHeld([part.value], false)
+      part.beforeMethod = null
+      if (part.change !== null) part.change.intent = 'sent'
+    }
   }
 
   noteRecord(original: object, copy: object, method: string): void {
@@ -138,8 +144,21 @@ export class SharedValues {
     }
     const instance = receiver && this.instances.get(receiver)
     if (!instance) return
+    this.readStoredRow(instance)
     this.compare('fake')
     instance.runningMethods += step
+  }
+
+  /** Runs a synchronous method of a document, which may change the variables of its closure. */
+  runMethod(receiver: object, execute: () => unknown): unknown {
+    const instance = this.instances.get(receiver)!
+    if (!this.readStoredRow(instance)) return execute()
+    this.comparePart(this.parts.get(receiver)!, 'fake')
+    try {
+      return execute()
+    } finally {
+      this.readStoredRow(instance)
+    }
   }
 
   /** Returns the function to call when a request with these values arrives at a fake. */
@@ -177,6 +196,15 @@ export class SharedValues {
     if (held && this.run.failure === null) this.refuse(held, 'no call delivered that change')
   }
 
+  /** Compares all the state of a loaded row from now on, if the fake holds it. Returns whether so. */
+  private readStoredRow({ value, method, wasLoaded }: Instance): boolean {
+    const part = this.parts.get(value)!
+    if (!wasLoaded || (part.variables === null && !holdsAny(this.root, [value]))) return false
+    part.variables = listClosureState(value)
+    this.watch(value, method, 'methods')
+    return true
+  }
+
   private poll(part: Part): void {
     this.polled.delete(part)
     this.polled.add(part)
@@ -198,7 +226,11 @@ export class SharedValues {
     // An entity's async method is the service's code, although it runs as a call.
     else if (side === 'service' || (owner.isFromService && owner.runningMethods > 0))
       this.noteChange(part, before)
-    else if (owner.isFromService && !this.arrivals.has(owner)) this.classes.noteActive(owner.value)
+    else if (owner.runningMethods > 0) {
+      part.beforeMethod ??= before
+      if (this.parts.get(owner.value)!.variables !== null) warnOfAsyncMethod(this.name, owner)
+    } else if (owner.isFromService && !this.arrivals.has(owner))
+      this.classes.noteActive(owner.value)
   }
 
   private noteChange(part: Part, previous: Entries): void {
@@ -222,7 +254,7 @@ export class SharedValues {
     const held = findHeld(this.root, changed)
     if (held === 'none') return undefined
     const part = this.parts.get(isObject(held) ? held : changed[0]!)!
-    this.warn(part.owner, isAuthorKnown && isObject(held))
+    warnOfSharing(this.name, part.owner, isAuthorKnown && isObject(held))
     return isObject(held) ? part : undefined
   }
 
@@ -233,24 +265,16 @@ export class SharedValues {
     )
     const held = findHeld(this.root, rows)
     const original = isObject(held) && this.records.get(held)!
-    if (original && hasClosureState(original.value)) this.warn(original, false)
-  }
-
-  private warn(instance: Pick<Instance, 'value' | 'method'>, isCertain: boolean): void {
-    const finding = isCertain
-      ? `your code changed ${this.describe(instance)}, so the fake saw the change without a call`
-      : `your code may change ${this.describe(instance)} without a call, which lightcone cannot check`
-    emitDiagnostic({
-      code: 'shared-with-fake',
-      subject: `${this.name}/${className(instance.value)}`,
-      message: `${finding}. If that is stored data, a lost write or update can go unnoticed. ${advice}`,
-    })
+    if (original && listClosureState(original.value).length > 0)
+      warnOfSharing(this.name, original, false)
   }
 
   private inferIntent(part: Part, before: Entries): Intent {
     const { value, owner } = part
     if (owner.wasSaved && hasOnlyEmptiedLists(part, before)) return 'cleanup'
     if (this.assigned.has(value)) return 'edit'
+    if (owner.wasLoaded && (value === owner.value || this.parts.get(owner.value)!.variables))
+      return 'edit'
     // A running method may wait for the change, as for a token that cancels it.
     if (!owner.isExposed || owner.runningCalls > 0) return 'unclear'
     if (!owner.isFromService && isHandle(owner.value)) return 'unclear'
@@ -310,6 +334,8 @@ export class SharedValues {
   private read(part: Part): Part {
     const { value } = part
     part.entries = readEntries(value)
+    for (const [index, variable] of part.variables?.entries() ?? [])
+      part.entries.set(`variable ${index}`, variable)
     if (classify(value) !== 'opaque') return part
     // The inspector is slow, so it reads only what may have changed.
     const useCount = this.classes.countUses(value)
@@ -322,16 +348,7 @@ export class SharedValues {
     return part
   }
 
-  private describe({ value, method }: Pick<Instance, 'value' | 'method'>): string {
-    const type = classify(value) === 'record' ? 'object' : className(value)
-    return `the ${type} that it shares with '${this.name}' since ${method}()`
-  }
-
   private refuse({ owner }: Part, problem: string): UsageError {
-    return this.run.refuse(
-      new UsageError(
-        `Your code changed ${this.describe(owner)}, and ${problem}. A real store would not have it, so this run proves nothing. Private fields or methods keep the object from being copied. ${advice}`,
-      ),
-    )
+    return this.run.refuse(createSharingError(this.name, owner, problem))
   }
 }

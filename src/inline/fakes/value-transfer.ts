@@ -26,6 +26,7 @@ import {
   isClassInstance,
   isHandle,
   isReference,
+  isRepositoryRead,
   type Method,
   mayBeRow,
   readField,
@@ -312,6 +313,8 @@ export class ValueTransfer {
     }
     const target = context.classes.isCopied(part) ? this.copyEntity(part, noteReturn) : part
     noteReturn(target)
+    if (route === 'reply' && isRepositoryRead(use.access.receiver, use.access.key))
+      this.shared.watch(target, use.name, 'proxy').wasLoaded = true
     return this.view(target, {
       ...access,
       document: this.createDocument(target, use, false),

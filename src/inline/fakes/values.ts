@@ -89,6 +89,16 @@ export function isHandle(value: object): boolean {
   return methods.some(([name]) => ['ack', 'nack', 'release'].includes(name))
 }
 
+/** No run can show that a `save` is missing, so only names tell a row from a handle until then. */
+export function isRepositoryRead(
+  receiver: object | undefined,
+  key: PropertyKey | undefined,
+): boolean {
+  if (!receiver || !/^(?:find|get|load|read|fetch|list|by)/.test(String(key))) return false
+  const methods = [receiver, ...listPrototypes(receiver)].flatMap(listOwnMethods)
+  return methods.some(([name]) => /^(?:save|put|store|persist|update|upsert)/.test(name))
+}
+
 /** Whether it may be stored data, unlike a function, a query, a cursor or a stream. */
 export function mayBeRow(value: object): boolean {
   if (typeof value === 'function' || types.isProxy(value) || isPlatformObject(value)) return false

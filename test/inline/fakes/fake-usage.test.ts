@@ -1,7 +1,7 @@
 import { simulated } from 'lightcone/inline'
 import { expect, test } from 'vitest'
 import { listWarnings } from '../run-once.ts'
-import { Store } from './stores.ts'
+import { drops, Store, search } from './stores.ts'
 
 test('only a fake that is used without any call is named', async () => {
   const warnings = await listWarnings(async (sim) => {
@@ -31,3 +31,8 @@ test("a method that returns a library's promise is named", async () => {
   })
   expect(warnings).toEqual(['synchronous-fake:db.get'])
 })
+
+test('a test without any call to fail names its synchronous fake', () =>
+  expect(search(drops, (sim) => sim.fake('kv', new Map()).get('a'))).rejects.toThrow(
+    "the fake 'kv' was used",
+  ))

@@ -57,7 +57,78 @@ test('the lost save of an entity with an async method fails, also in a replay', 
   expect((await catchFailure(replay)).hash).toBe(hash)
 })
 
+class AsyncMutator {
+  count = 0
+  async increment() {
+    this.count++
+  }
+}
+
+function createClosureCounter(): Row {
+  let count = 0
+  return Object.freeze({
+    get count() {
+      return count
+    },
+    increment: () => count++,
+  })
+}
+
+const editSeeded =
+  (create: () => Row, isSaved: boolean, local: string[] = []) =>
+  async (sim: Sim) => {
+    const store = new Store<Row>()
+    const db = sim.fake('db', store, { local })
+    await store.put('a', create())
+    const row = await db.get('a')
+    await row.increment()
+    if (isSaved) await db.put('a', row)
+    expect((await db.get('a')).count).toBe(1)
+  }
+
+test.for<[string, () => Row]>([
+  ['an arrow function', () => new ArrowCounter()],
+  ['an async method', () => new AsyncCounter()],
+  ['a closure', createClosureCounter],
+  [
+    'a method release',
+    () =>
+      new (class extends PrivateCounter {
+        release() {}
+      })(),
+  ],
+])('a seeded row with %s must be saved', async ([, create]) => {
+  const forget = async (sim: Sim) => {
+    const row = create()
+    const loaded = await sim.fake('db', { find: async () => row, async save() {} }).find()
+    loaded.increment()
+  }
+  await expect(runOnce(forget)).rejects.toThrow(undelivered)
+  await runOnce(editSeeded(create, true))
+})
+
+test('an async method that changes a stored row gets a warning, and needs a save if it is local', async () => {
+  const create = () => new AsyncMutator()
+  expect(await listWarnings(editSeeded(create, false))).toEqual(warning)
+  await expect(runOnce(editSeeded(create, false, ['increment']))).rejects.toThrow('delivered')
+})
+
+test.for([createClosureCounter, () => new AsyncMutator()])(
+  'a row that is passed back gets a warning, whatever the names of the methods (%#)',
+  async (create) => {
+    const body = async (sim: Sim) => {
+      const stored = create()
+      const db = sim.fake('db', { take: async () => stored, async give(_: Row) {} })
+      const row = await db.take()
+      await row.increment()
+      await db.give(row)
+    }
+    expect(await listWarnings(body)).toEqual(warning)
+  },
+)
+
 test.for([
+  [AsyncMutator, 'expected 1 to be 2'],
   [AsyncCounter, 'expected 1 to be 2'],
   [ArrowCounter, 'before any call had delivered it'],
   [PrivateCounter, 'before any call had delivered it'],
@@ -68,7 +139,7 @@ test.for([
     await store.put('a', new Entity())
     const add = async () => {
       const row = await db.get('a')
-      row.increment()
+      await row.increment()
       await db.put('a', row)
     }
     await Promise.all([add(), add()])

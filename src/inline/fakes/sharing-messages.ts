@@ -1,0 +1,47 @@
+import { classify, className } from '../../simulator/data/kind.ts'
+import { emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import type { Instance } from './shared-parts.ts'
+
+type Subject = Pick<Instance, 'value' | 'method'>
+
+const advice =
+  'Let the fake store a copy, as in rows.set(row.id, structuredClone(row.toJSON())), and build a new instance for each read (see docs/fake-rules.md#shared-instances).'
+
+export function warnOfSharing(fake: string, subject: Subject, isCertain: boolean): void {
+  const finding = isCertain
+    ? `your code changed ${describe(fake, subject)}, so the fake saw the change without a call`
+    : `your code may change ${describe(fake, subject)} without a call, which lightcone cannot check`
+  warn(
+    fake,
+    subject,
+    `${finding}. If that is stored data, a lost write or update can go unnoticed.`,
+  )
+}
+
+export function warnOfAsyncMethod(fake: string, subject: Subject): void {
+  warn(
+    fake,
+    subject,
+    `your code called an async method that changed ${describe(fake, subject)}. If the real method makes no request, a missing save goes unnoticed: name it in the option local of sim.fake.`,
+  )
+}
+
+export function createSharingError(fake: string, subject: Subject, problem: string): UsageError {
+  return new UsageError(
+    `Your code changed ${describe(fake, subject)}, and ${problem}. A real store would not have it, so this run proves nothing. Private fields or methods keep the object from being copied. ${advice}`,
+  )
+}
+
+function warn(fake: string, { value }: Subject, finding: string): void {
+  emitDiagnostic({
+    code: 'shared-with-fake',
+    subject: `${fake}/${className(value)}`,
+    message: `${finding} ${advice}`,
+  })
+}
+
+function describe(fake: string, { value, method }: Subject): string {
+  const type = classify(value) === 'record' ? 'object' : className(value)
+  return `the ${type} that it shares with '${fake}' since ${method}()`
+}
