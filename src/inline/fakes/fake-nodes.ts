@@ -14,7 +14,7 @@ import { ConnectionPool } from './connection-pool.ts'
 import { FakeClient } from './fake-client.ts'
 import { FakeUsage } from './fake-usage.ts'
 import type { FakeContext } from './method-use.ts'
-import { SharingCheck } from './sharing-check.ts'
+import { SharingCheck } from './sharing/sharing-check.ts'
 import { isReference } from './values.ts'
 
 const checkOptions = is.options<{

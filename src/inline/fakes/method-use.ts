@@ -7,7 +7,7 @@ import type { ClassObserver } from './class-observer.ts'
 import type { FakeDocument } from './document.ts'
 import type { FakeUsage } from './fake-usage.ts'
 import type { Session } from './sessions.ts'
-import type { SharingCheck } from './sharing-check.ts'
+import type { SharingCheck } from './sharing/sharing-check.ts'
 
 /** What the fakes of one run share. */
 export interface FakeContext {

@@ -17,7 +17,7 @@ import { FakeDocument } from './document.ts'
 import { holdsAny } from './held-objects.ts'
 import type { Access, Attachments, FakeContext, MethodUse } from './method-use.ts'
 import { startSession, startsSession } from './sessions.ts'
-import { SharedValues } from './shared-values.ts'
+import { SharedValues } from './sharing/shared-values.ts'
 import {
   canCopy,
   copyValue,

@@ -4,20 +4,28 @@
 // change by the service is pending until a call that was sent after it brings the object to the fake.
 
 import { types } from 'node:util'
-import { getOrCreate, increment } from '../../simulator/data/collections.ts'
-import { classify, className, isObject } from '../../simulator/data/kind.ts'
-import type { UsageError } from '../../simulator/kernel/errors.ts'
-import { findCurrentNode } from '../run/incarnation.ts'
-import type { RunState } from '../run/run-state.ts'
-import type { ClassObserver } from './class-observer.ts'
-import { type Entries, listChangedKeys, readEntries } from './entries.ts'
+import { getOrCreate, increment } from '../../../simulator/data/collections.ts'
+import { classify, className, isObject } from '../../../simulator/data/kind.ts'
+import type { UsageError } from '../../../simulator/kernel/errors.ts'
+import { findCurrentNode } from '../../run/incarnation.ts'
+import type { RunState } from '../../run/run-state.ts'
+import type { ClassObserver } from '../class-observer.ts'
+import { type Entries, listChangedKeys, readEntries } from '../entries.ts'
 import {
   canReadHiddenValues,
   findHeld,
   holdsAny,
   listClosureState,
   readPrivateFields,
-} from './held-objects.ts'
+} from '../held-objects.ts'
+import {
+  hasBehaviour,
+  isAsyncMethod,
+  isGetter,
+  isHandle,
+  isPlatformObject,
+  listOwnMethods,
+} from '../values.ts'
 import {
   createInstance,
   createPart,
@@ -29,14 +37,6 @@ import {
   type Part,
 } from './shared-parts.ts'
 import { createSharingError, warnOfAsyncMethod, warnOfSharing } from './sharing-messages.ts'
-import {
-  hasBehaviour,
-  isAsyncMethod,
-  isGetter,
-  isHandle,
-  isPlatformObject,
-  listOwnMethods,
-} from './values.ts'
 
 export type Side = 'service' | 'fake'
 

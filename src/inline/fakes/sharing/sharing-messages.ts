@@ -1,6 +1,6 @@
-import { classify, className } from '../../simulator/data/kind.ts'
-import { emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
-import { UsageError } from '../../simulator/kernel/errors.ts'
+import { classify, className } from '../../../simulator/data/kind.ts'
+import { emitDiagnostic } from '../../../simulator/kernel/diagnostics.ts'
+import { UsageError } from '../../../simulator/kernel/errors.ts'
 import type { Instance } from './shared-parts.ts'
 
 type Subject = Pick<Instance, 'value' | 'method'>
