@@ -265,7 +265,8 @@ export class NodeDescriber implements EventDescriber {
     const { endedSleep = [], startedSleep = [], effects, changes = [] } = draft
     for (const frame of endedSleep) {
       const code = getOrCreate(this.quotes, `after ${frame}`, () => quoteStatementsAfter(frame))
-      if (code === '') continue
+      // A task has a row of its own, and the simulator's waits change nothing.
+      if (code === '' || /^[^;]*\bawait (?:sim\.|[\w.!?[\]]+\.run\()/.test(code)) continue
       return {
         text: `${this.node!.name} continues with ${code}`,
         source: formatFrame(frame)!,

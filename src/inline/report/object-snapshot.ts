@@ -5,6 +5,7 @@
 import { Stream } from 'node:stream'
 import { types } from 'node:util'
 import { isObject } from '../../simulator/data/kind.ts'
+import { hashText } from '../../simulator/kernel/text-hash.ts'
 import { listPrivateFields, mayHavePrivateFields } from './hidden-values.ts'
 
 /** The items of a list or set, or the fields of any other object. Their objects are the originals. */
@@ -16,8 +17,9 @@ const objectsMax = 2_000
 /** One request to the inspector costs as much as reading this many objects. */
 const objectsPerRequest = 30
 const requestsMax = 200
-/** A longer buffer has only its size. */
+/** A longer buffer has a checksum in place of its bytes, and a still longer one only its size. */
 const bytesMax = 32
+const checkedBytesMax = 4_096
 const fieldsPerObject = 8
 
 export class ObjectSnapshot {
@@ -77,8 +79,11 @@ export class ObjectSnapshot {
       ? Map.prototype.entries.call(object)
       : this.listFields(object)
     const fields = new Map<string, unknown>()
-    for (const [key, child] of entries)
-      fields.set(String(Object(key) === key ? fields.size : key), replaceOpaque(child))
+    for (const [key, child] of entries) {
+      const name = String(Object(key) === key ? fields.size : key)
+      // A map may have both 1 and '1'.
+      fields.set(fields.has(name) ? `${name} (${typeof key})` : name, replaceOpaque(child))
+    }
     return fields
   }
 
@@ -110,11 +115,16 @@ function replaceOpaque(value: unknown, isRoot = false): unknown {
   if (value instanceof Stream && !isRoot) return '<stream>'
   if ('unref' in value) return '<handle>'
   if (types.isDate(value)) return new Date(value)
-  if (Buffer.isBuffer(value) && value.length <= bytesMax)
-    return `<bytes ${value.toString('latin1')}>`
+  if (Buffer.isBuffer(value) && value.length <= checkedBytesMax) return describeBuffer(value)
   if (ArrayBuffer.isView(value)) return `<${value.byteLength} bytes>`
   const queueLength = measureRingBuffer(value)
   return queueLength === null ? value : `<${queueLength} queued>`
+}
+
+function describeBuffer(buffer: Buffer): string {
+  const bytes = buffer.toString('latin1')
+  if (bytes.length <= bytesMax) return `<bytes ${bytes}>`
+  return `<${bytes.length} bytes, checksum ${hashText(bytes) >>> 0}>`
 }
 
 /** Returns the length of a queue of the package denque, which many database clients use. */

@@ -46,3 +46,12 @@ it.each<[string, (value: ReturnType<typeof createValue>) => unknown, string[]]>(
   const changes = listSnapshotChanges(before, new ObjectSnapshot(value), new Set())
   expect(changes.map((each) => formatChange(each))).toEqual(texts)
 })
+
+it("a write to a long buffer is a change, and so is one to the key 1 beside '1'", () => {
+  const value = { body: Buffer.alloc(99), rows: new Map<unknown, number>().set(1, 0).set('1', 0) }
+  const before = new ObjectSnapshot(value)
+  value.body[50] = 1
+  value.rows.set(1, 7)
+  const changes = listSnapshotChanges(before, new ObjectSnapshot(value), new Set())
+  expect(changes.map(({ path }) => path)).toEqual([['body'], ['rows', '1']])
+})

@@ -19,7 +19,11 @@ export function findExceptions(
   rows: readonly Row[],
   changedCalls: ReadonlySet<DescribedCall>,
 ): Row[] {
-  const changed = rows.filter(({ call }) => call !== undefined && changedCalls.has(call))
+  // One more poll than without faults is no exception.
+  const distinct = groupBy(rows, ({ call }) => call && `${call.requestText} ${call.replyText}`)
+  const changed = [...distinct.values()]
+    .map(([first]) => first!)
+    .filter(({ call }) => call !== undefined && changedCalls.has(call))
   const isRare = changed.length * rarity <= rows.length
   return [changed.slice(0, isRare ? exceptionsMax : 1), ...findTrendBreaks(rows)]
     .filter(({ length }) => length <= exceptionsMax)

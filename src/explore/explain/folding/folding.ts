@@ -17,7 +17,7 @@ import { formatRoundedTime } from '../event-text.ts'
 import { listOwnSteps, type Row } from '../summary/row.ts'
 import { formatNodes } from '../timeline/step-text.ts'
 import { isEssential, listLandmarks } from './landmarks.ts'
-import { RowKinds } from './row-kinds.ts'
+import { changesOnlyTimes, RowKinds } from './row-kinds.ts'
 
 export interface FoldedRows {
   /** In the order of the run, each with its `repetitions`. */
@@ -57,8 +57,9 @@ export function foldRows(
   const choose = (groups: Groups) => {
     const printed = listRequired(groups)
     addWithin(printed, [...landmarks, ...listLandmarks(rows, groups, analysis)], rowsMax)
-    addWithin(printed, groups.map(listLastChange).reverse(), shortMax)
-    const rarestFirst = sortBy(groups.filter(isWorthUnfolding), ({ length }) => length)
+    const notable = groups.filter(([first]) => !changesOnlyTimes(first!))
+    addWithin(printed, notable.map(listLastChange).reverse(), shortMax)
+    const rarestFirst = sortBy(notable.filter(isWorthUnfolding), ({ length }) => length)
     addWithin(printed, rarestFirst, Math.min(rowsMin, rowsMax))
     return countRepetitions(rows, groups, printed)
   }

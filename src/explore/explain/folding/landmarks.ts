@@ -54,9 +54,12 @@ export function listLandmarks(
 }
 
 /** Returns the step of the last row, the one that sent its message, and so on. */
-function findLastExchange(rows: readonly Row[], { graph }: Analysis): Set<Step> {
+function findLastExchange(rows: readonly Row[], { graph, findings }: Analysis): Set<Step> {
   const exchange = new Set<Step>()
   let step = rows.findLast(({ steps }) => steps.length > 0)?.steps.at(-1)
+  // What happens to come last before an assertion has not led to it.
+  const isCheckedLater = findings.isLiveness || findings.offendingOperations.length > 0
+  if (!isCheckedLater && step?.event.at !== graph.steps.at(-1)!.event.at) return exchange
   for (; step; step = graph.byEvent.get(step.origin?.step ?? -1)) exchange.add(step)
   return exchange
 }

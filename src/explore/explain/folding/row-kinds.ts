@@ -14,6 +14,7 @@ import { getKeyName } from '../../../simulator/trace/state-changes.ts'
 import type { Analysis } from '../analysis.ts'
 import { getMessage } from '../effect-recorder.ts'
 import { listOwnSteps, type Row } from '../summary/row.ts'
+import { isUnixTime } from '../timeline/short-forms.ts'
 import {
   getDeparture,
   hasEffect,
@@ -114,6 +115,7 @@ export class RowKinds {
     const message = getMessage(step.event)
     if (message === undefined || readPacket(message))
       return this.listWords(step.description?.text ?? '', node)
+    if (step.firstDelivery !== undefined && changesOnlyTimes(row)) return 'renewal'
     const isNewAndIgnored = !hasEffect(step) && step.firstDelivery === undefined
     return `${this.describeValue(message, node)} ${isNewAndIgnored}`
   }
@@ -181,6 +183,12 @@ export class RowKinds {
       }),
     )
   }
+}
+
+/** Whether a message or timer changes nothing but clock readings, as a heartbeat does. */
+export function changesOnlyTimes({ kind, steps: [step] }: Row): boolean {
+  const changes = kind === 'step' ? (step?.changes ?? []) : []
+  return changes.length > 0 && changes.every(({ after }) => isUnixTime(after))
 }
 
 function describeTrigger({ kind, steps: [step], shape }: Row): string {

@@ -20,7 +20,7 @@ interface FormattedRows {
   readonly steps: SummaryStep[]
   /** Gives a sentence the short forms of ids and times that the steps use. */
   readonly shorten: (text: string) => string
-  /** Explains those forms. */
+  /** Explains the times, if the reader must compare them with one in a sentence. */
   readonly legend: string[]
 }
 
@@ -88,7 +88,8 @@ export function formatRows(
       label: shorten(label),
     }
   })
-  const hasReadings = isRealCode && whole.flat().some(hasClockReading)
+  const hasReadings =
+    isRealCode && [whole.flat(), sentences].every((all) => all.some(hasClockReading))
   return { steps, shorten, legend: hasReadings ? [clockLegend] : [] }
 }
 

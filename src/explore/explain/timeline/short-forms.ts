@@ -36,6 +36,10 @@ export function createShortener(texts: readonly string[]): (text: string) => str
   return (text) => shortenReadings(text.replace(randomId, (id) => forms.get(id) ?? id))
 }
 
+export function isUnixTime(value: unknown): boolean {
+  return typeof value === 'number' && Math.abs(value - epoch) <= offsetMax
+}
+
 export function hasClockReading(text: string): boolean {
   return shortenReadings(text) !== text
 }

@@ -99,6 +99,23 @@ describe('a long run', { tags: 'slow' }, () => {
     expect(summary.match(/peer gets/g)!.length).toBeLessThan(8)
   })
 
+  it('has one row for all repeated messages that only renew a time', async () => {
+    const summary = await summarizeTest(async (sim) => {
+      sim.node('peer', (node) => {
+        const state = { seenAt: 0 }
+        node.onMessage(() => Object.assign(state, { seenAt: Date.now() }))
+        return state
+      })
+      for (let index = 0; index < 60; index++) {
+        sim.send('peer', { type: 'status', is: toWord(index % 3) })
+        await sim.sleep(ms(10))
+      }
+      expect.fail()
+    })
+    expect(summary.match(/(?<=peer gets status \{is: ")\w/g)).toEqual(['q', 'r', 's', 'q'])
+    expect(countSteps(summary, 'peer gets')).toBe(60)
+  })
+
   it('prints the first message after a restart', async () => {
     const summary = await summarizeTest(async (sim) => {
       const sending = sendAll(sim, 60, (seq) => ({ type: 'ping', seq }))

@@ -21,7 +21,7 @@ it('ids are short, times are relative, and a long argument that recurs has a nam
     await sim.sleep(ms(1_200))
     const row = { id: crypto.randomUUID(), at: Date.now(), note: 'a text of some length' }
     for (const each of [row, row, 0]) await table.put(each)
-    expect.fail()
+    expect(row.at).toBe(0)
   })
   expect(summary).toMatch(/put\(\$arg1=\{id: "\w{4}…", at: @1\.2s, .*\n.*put\(\$arg1\)/)
   expect(summary).toContain('@ marks a clock reading')
