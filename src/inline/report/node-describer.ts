@@ -5,7 +5,7 @@ import { TimerActivity, type TimerEnding } from '../../programs/describe/timer-a
 import type { Change } from '../../simulator/data/change.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { isObject } from '../../simulator/data/kind.ts'
-import type { Micros } from '../../simulator/kernel/time.ts'
+import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
 import type { AnyMessage } from '../../simulator/node/context.ts'
 import { getContents } from '../../simulator/node/envelope.ts'
 import type {
@@ -29,7 +29,12 @@ import {
 import { listCapturedVariables } from './hidden-values.ts'
 import { ObjectSnapshot } from './object-snapshot.ts'
 import { type AwaitingNode, listPendingAwaits } from './pending-awaits.ts'
-import { quoteAwait, quoteStatementsAfter, quoteStatementsBefore } from './source-quotes.ts'
+import {
+  locateStatementAfter,
+  quoteAwait,
+  quoteStatementsAfter,
+  quoteStatementsBefore,
+} from './source-quotes.ts'
 import { StateObserver } from './state-observer.ts'
 
 interface DraftDescription {
@@ -42,6 +47,8 @@ interface DraftDescription {
   /** Where the sleeps that end and begin were called. Files are read only after the event. */
   endedSleep?: string[]
   startedSleep?: string[]
+  startsTask?: boolean
+  readonly timerChanges: string[]
   readonly effects: string[]
   readonly localEffects: string[]
   /** Whether the event only resumes waiting code. Without effects, it counts as routine. */
@@ -79,7 +86,7 @@ export class NodeDescriber implements EventDescriber {
   /** One for each incarnation. */
   private readonly timers: TimerActivity[] = []
   private readonly timerEndings = new Map<string, TimerEnding>()
-  /** The code around each sleep, by its side and frame. */
+  /** What has been read of the code around each sleep. */
   private readonly quotes = new Map<string, string>()
 
   constructor(instance: NodeInstance) {
@@ -101,8 +108,14 @@ export class NodeDescriber implements EventDescriber {
     const draft = this.drafts.at(-1)
     if (draft && this.maySleep(name)) draft.startedSleep = listSleepFrames(origin)
     const location = formatFrame(listUserAndPackageFrames(origin ?? {})[0])
-    if (location !== null)
-      this.timerEndings.set(key, this.timers.at(-1)!.add(name, delay, location))
+    if (location === null) return
+    const timer = `${name}(${formatTime(delay)})`
+    const end = this.timers.at(-1)!.add(name, delay, location)
+    draft?.timerChanges.push(`sets ${timer}`)
+    this.timerEndings.set(key, (how) => {
+      if (how === 'cancelled') this.drafts.at(-1)?.timerChanges.push(`cancels ${timer}`)
+      end(how)
+    })
   }
 
   noteTimerEnd(key: string, how: Parameters<TimerEnding>[0]): void {
@@ -111,7 +124,7 @@ export class NodeDescriber implements EventDescriber {
   }
 
   beginEvent(isWakeUp: boolean): void {
-    this.drafts.push({ effects: [], localEffects: [], isWakeUp })
+    this.drafts.push({ effects: [], localEffects: [], timerChanges: [], isWakeUp })
     this.lastSend = null
     this.state.beginEvent()
   }
@@ -193,6 +206,12 @@ export class NodeDescriber implements EventDescriber {
     this.drafts.at(-1)!.label = 'task'
   }
 
+  /** Notes that the running code asks for a task. */
+  noteTaskRequest(): void {
+    const draft = this.drafts.at(-1)
+    if (draft) draft.startsTask = true
+  }
+
   addTaskResult(result: unknown): void {
     if (result === undefined) return
     this.addEffect(`the task returns ${abbreviate(new ObjectSnapshot(result).copy(), valueLength)}`)
@@ -220,7 +239,7 @@ export class NodeDescriber implements EventDescriber {
     if (kind === 'crash') this.state.noteCrash()
     const draft = ['boot', 'deliver', 'timeout'].includes(kind) ? this.drafts.shift() : undefined
     if (draft === undefined) return {}
-    const { isWakeUp, endedSleep, startedSleep, ...description } = draft
+    const { isWakeUp, endedSleep, startedSleep, startsTask, ...description } = draft
     const isRoutine = isWakeUp && draft.effects.length === 0
     return { ...description, isRoutine, ...(kind !== 'boot' && this.describeCode(draft)) }
   }
@@ -263,13 +282,16 @@ export class NodeDescriber implements EventDescriber {
   /** Local variables cannot be read, so the statements next to a sleep stand for what they do. */
   private describeCode(draft: DraftDescription): EventDescription {
     const { endedSleep = [], startedSleep = [], effects, changes = [] } = draft
+    // A task has a row of its own, and so has whatever a method of `sim` does.
+    const isRedundant = (code: string) =>
+      code.startsWith('`await sim.') ||
+      (draft.startsTask === true && code.split(';').every((part) => part.includes('.run(')))
     for (const frame of endedSleep) {
       const code = getOrCreate(this.quotes, `after ${frame}`, () => quoteStatementsAfter(frame))
-      // A task has a row of its own, and the simulator's waits change nothing.
-      if (code === '' || /^[^;]*\bawait (?:sim\.|[\w.!?[\]]+\.run\()/.test(code)) continue
+      if (code === '' || isRedundant(code)) continue
       return {
         text: `${this.node!.name} continues with ${code}`,
-        source: formatFrame(frame)!,
+        source: getOrCreate(this.quotes, `line ${frame}`, () => locateStatementAfter(frame)),
         label: 'sleep',
         hasStatements: !/^[^;]*\bawait\b/.test(code),
         isRoutine: false,
@@ -277,7 +299,7 @@ export class NodeDescriber implements EventDescriber {
     }
     for (const frame of effects.length + changes.length === 0 ? startedSleep : []) {
       const code = getOrCreate(this.quotes, `before ${frame}`, () => quoteStatementsBefore(frame))
-      if (code !== '')
+      if (code !== '' && !isRedundant(code))
         return { effects: [`runs ${code}`], localEffects: [`runs ${code}`], isRoutine: false }
     }
     return {}

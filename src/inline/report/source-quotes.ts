@@ -2,7 +2,7 @@
 
 import { readSourceLine } from '../../runner/loader/source-locations.ts'
 import { shorten } from '../../simulator/data/format.ts'
-import { parseFrames } from '../../simulator/kernel/stack-frames.ts'
+import { formatLocation, parseFrames } from '../../simulator/kernel/stack-frames.ts'
 
 /** In characters. */
 const awaitLength = 64
@@ -37,6 +37,15 @@ export function quoteStatementsAfter(frame: string): string {
     code = `${code}${isNewStatement ? ';' : ''} ${text.trim()}`.trimStart()
   }
   return quote(code)
+}
+
+/** Returns the location of the code that `quoteStatementsAfter` quotes. */
+export function locateStatementAfter(frame: string): string {
+  const { path, line } = parseFrames(frame)[0]!
+  const read = createLineReader(frame)
+  let offset = 0
+  while (read(offset)?.replace(sleepStatement, '') === '') offset++
+  return formatLocation(path, line + offset)
 }
 
 /** Quotes the calls and assignments, of one line each, just before a statement that sleeps. */

@@ -97,6 +97,8 @@ export interface EventDescription {
   readonly effects?: readonly string[]
   /** Those of `effects` that are not requests or replies, which the list of calls has. */
   readonly localEffects?: readonly string[]
+  /** The timers that it set and cancelled, such as `cancels setTimeout(4 s)`. */
+  readonly timerChanges?: readonly string[]
   /** Changes of data outside the node's state, such as its private fields. */
   readonly changes?: readonly Change[]
   /** Whether the node's state is only bookkeeping, so that its changes are not shown. */

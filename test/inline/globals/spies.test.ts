@@ -2,6 +2,7 @@ import { type Sim, simulated } from 'lightcone/inline'
 import { expect, it, vi } from 'vitest'
 import { listCallNames } from '../fakes/stores.ts'
 import { PrivateCounter } from '../fakes/value-kinds.ts'
+import { summarizeTest } from '../../explore/explain/inline-summary.ts'
 import { listWarnings } from '../run-once.ts'
 
 it.for([
@@ -89,4 +90,13 @@ it("a fake holds what a mock's implementation stores, but not its list of calls"
     })
   expect(await changeAfterSave(false)).toEqual([])
   await expect(changeAfterSave(true)).rejects.toThrow('no call delivered that change')
+})
+
+it("a report shows what a mock's implementation has changed", async () => {
+  const summary = await summarizeTest(async (sim) => {
+    const rows: string[] = []
+    await sim.fake('db', { add: vi.fn(async (row: string) => rows.push(row)) }).add('a')
+    expect.fail()
+  })
+  expect(summary).toContain('add("a") → 1; db: rows + "a" (')
 })

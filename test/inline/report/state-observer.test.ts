@@ -1,5 +1,5 @@
 import { ms } from 'lightcone'
-import { expect, it, vi } from 'vitest'
+import { expect, it } from 'vitest'
 import { summarizeTest } from '../../explore/explain/inline-summary.ts'
 
 class Table {
@@ -12,19 +12,18 @@ class Table {
   }
 }
 
-function createClosure(wrap = (put: Table['put']) => put) {
+function createClosure() {
   const rows = new Map<string, number>()
   return {
-    put: wrap(async (key) => {
+    async put(key: string) {
       rows.set(key, 1)
-    }),
+    },
   }
 }
 
 it.each([
   ['private fields', () => new Table()],
   ['a closure', () => createClosure()],
-  ['a mock', () => createClosure(vi.fn)],
 ])("a fake's call shows what it changed in %s", async (_, create) => {
   const summary = await summarizeTest(async (sim) => {
     await sim.fake('db', create()).put('a')
@@ -66,6 +65,8 @@ it('the statements after a sleep are printed, although their effect is not visib
     }
     expect.fail()
   })
+  const [quoted, called] = summary.match(/(?<=put.*:)\d+(?=\))/g)!.map(Number)
+  expect(quoted).toBe(called! - 1)
   expect(summary.match(/(?<=continues with `).*(?=`)/g)).toEqual([
     'queue.pause()',
     "queue.start(); await db.put('a')",
@@ -82,9 +83,11 @@ it('so are those after a helper that sleeps, and between another wait and a slee
     await app.run(() => {})
     queue.clear()
     await sim.sleep(ms(5))
+    await app.run(() => 'quoted')
     expect.fail()
   })
   expect(summary).toMatch(/continues with `queue\.pause\(\);.*runs `queue\.clear\(\)`/s)
+  expect(summary).not.toContain("'quoted'")
 })
 
 it('a direct change is not put down to a call, also in a costly run', {

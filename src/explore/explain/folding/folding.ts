@@ -15,6 +15,7 @@ import type { Analysis } from '../analysis.ts'
 import { isRefused } from '../described-calls.ts'
 import { formatRoundedTime } from '../event-text.ts'
 import { listOwnSteps, type Row } from '../summary/row.ts'
+import { mentionsAny } from '../timeline/named-values.ts'
 import { formatNodes } from '../timeline/step-text.ts'
 import { isEssential, listLandmarks } from './landmarks.ts'
 import { changesOnlyTimes, RowKinds } from './row-kinds.ts'
@@ -74,7 +75,9 @@ export function foldRows(
   const byKind = group((row) => kinds.getKind(row))
   if (listRequired(byKind).size <= rowsMax) return choose(byKind)
 
-  const byOutline = mergeKinds(byKind, kinds, kindShare * rowsMax - essential.length)
+  const getOutline = (row: Row) =>
+    `${kinds.getOutline(row)} ${mentionsAny(row.contents, analysis.findings.values)}`
+  const byOutline = mergeKinds(byKind, getOutline, kindShare * rowsMax - essential.length)
   const required = listRequired(byOutline)
   if (required.size <= rowsMax) return choose(byOutline)
   const outsideIn = (some: readonly Row[]) =>
@@ -107,8 +110,8 @@ function groupEqualRows(rows: readonly Row[], kinds: RowKinds): Groups {
 }
 
 /** Merges the kinds of one outline, starting with the outline that has most, until they fit. */
-function mergeKinds(byKind: Groups, kinds: RowKinds, groupsMax: number): Groups {
-  const outlines = groupBy(byKind, ([first]) => kinds.getOutline(first!))
+function mergeKinds(byKind: Groups, getOutline: (row: Row) => string, groupsMax: number): Groups {
+  const outlines = groupBy(byKind, ([first]) => getOutline(first!))
   let count = byKind.length
   return sortBy(outlines.values(), ({ length }) => -length).flatMap((groups) => {
     if (count <= groupsMax || groups.length < repetitionsMin) return groups
@@ -179,10 +182,21 @@ export function formatRepetitions(row: Row): string | undefined {
   const { repetitions = [] } = row
   if (repetitions.length === 0) return undefined
   const stepCount = sumBy(repetitions, ({ kind, steps }) => (kind === 'step' && steps.length) || 1)
-  const others = repetitions.flatMap(({ node }) => (node === row.node ? [] : (node ?? [])))
   const count = areEqual([row, ...repetitions])
     ? `${repetitions.length + 1} times`
-    : `${stepCount} more like it${others.length > 0 ? `, also at ${formatNodes(others)}` : ''}`
+    : `${stepCount} more like it${describeOtherNodes(row, repetitions)}`
   const [start, end] = [row, repetitions.at(-1)!].map(({ at }) => formatRoundedTime(at))
   return start === end ? `(${count})` : `(${count}, until ${end})`
+}
+
+/** Names the further nodes at which the counted steps happen, or else their further senders. */
+function describeOtherNodes(row: Row, repetitions: readonly Row[]): string {
+  const formatOthers = (end: 'from' | 'to') => {
+    const listNodes = ({ kind, arrows, node }: Row) =>
+      kind === 'step' && arrows.length > 0 ? arrows.map((arrow) => arrow[end]) : [node ?? '']
+    const own = listNodes(row)
+    return formatNodes(repetitions.flatMap(listNodes).filter((node) => !own.includes(node)))
+  }
+  const [recipients, senders] = [formatOthers('to'), formatOthers('from')]
+  return recipients ? `, also at ${recipients}` : senders && `, also from ${senders}`
 }

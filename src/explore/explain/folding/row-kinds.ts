@@ -31,8 +31,6 @@ export class RowKinds {
   private readonly analysis: Analysis
   private readonly nodes: ReadonlySet<string>
   private readonly circumstances: ReadonlyMap<Step, string>
-  /** The steps with a value that the failure names. */
-  private readonly mentions: ReadonlySet<Step>
   /** When each fault began, and each key or session expired. */
   private readonly boundaries: readonly Micros[]
   private readonly kinds = new Map<Row, string>()
@@ -43,7 +41,6 @@ export class RowKinds {
     const { nodes, graph } = analysis
     this.analysis = analysis
     this.nodes = new Set(nodes.map(({ id }) => id))
-    this.mentions = new Set([...analysis.findings.values.values()].flat())
     this.circumstances = findCircumstances(analysis)
     const faults = graph.steps.filter(isFaultStep).map(({ event }) => event)
     const expiries = nodes.flatMap(({ handles, notices }) => (handles === null ? notices : []))
@@ -67,7 +64,6 @@ export class RowKinds {
       action.replace(/\d+/g, '#'),
       arrows.slice(0, call ? 2 : 1).map(({ isLost, ended }) => `${isLost} ${ended === null}`),
       steps.some(getDeparture),
-      steps.some((step) => this.mentions.has(step)),
       joinDistinct(
         steps.flatMap(({ changes }) =>
           changes.map(({ path }) => this.mask(getKeyName(path[0] ?? ''), node)),
@@ -117,7 +113,8 @@ export class RowKinds {
       return this.listWords(step.description?.text ?? '', node)
     if (step.firstDelivery !== undefined && changesOnlyTimes(row)) return 'renewal'
     const isNewAndIgnored = !hasEffect(step) && step.firstDelivery === undefined
-    return `${this.describeValue(message, node)} ${isNewAndIgnored}`
+    const timers = this.listWords(step.description?.timerChanges?.join() ?? '', node)
+    return `${this.describeValue(message, node)} ${isNewAndIgnored} ${hasEffect(step) || timers}`
   }
 
   /** A handler may ignore a message for several reasons, or omit only a timer or a job. */
@@ -145,8 +142,11 @@ export class RowKinds {
 
   private describeChange({ kind, path, before, after }: Change, self: string | null): string {
     const field = path.map((key) => this.mask(getKeyName(key), self)).join('.')
-    if (typeof before === 'number' && typeof after === 'number')
-      return `${field} ${after > before} ${this.describeValue(after, self)}`
+    if (typeof before === 'number' && typeof after === 'number') {
+      // A counter passes a value that the failure names only by chance.
+      const value = after === before + 1 ? '#' : this.describeValue(after, self)
+      return `${field} ${after > before} ${value}`
+    }
     // A list loses items in several ways, which need not be told apart.
     if (kind === 'remove' || (Array.isArray(after) && after.length === 0))
       return `${field} loses ${this.describeValue(kind === 'remove' ? [before] : before, self)}`

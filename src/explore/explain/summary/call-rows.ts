@@ -7,7 +7,7 @@ import { formatRoundedTime } from '../event-text.ts'
 import { findOverwrites, type Overwrite } from '../folding/overwrites.ts'
 import { getLocalEffectKey } from '../timeline/lines.ts'
 import { isFaultStep, type Step } from '../timeline/steps.ts'
-import { formatCall, formatHandling, formatReply } from './call-text.ts'
+import { formatCall, formatHandling, formatReply, usualDurationMax } from './call-text.ts'
 import { coverRefusals, coverSteps, hasOwnRow } from './covered-steps.ts'
 import type { Row } from './row.ts'
 import { formatMainEffect } from './step-rows.ts'
@@ -97,6 +97,7 @@ function ownsEffects(
 /**
  * A call's row stands where its request arrived. If a later row has something that happened at the
  * caller before the reply arrived, that would misstate their order, so the reply gets its own row.
+ * So does a slow reply with changes, if any row comes between.
  * @param rows In the order of the run.
  */
 export function separateLateReplies(rows: readonly Row[], analysis: Analysis): Row[] {
@@ -107,7 +108,10 @@ export function separateLateReplies(rows: readonly Row[], analysis: Analysis): R
     const [request, reply] = transits
     const arrival = reply?.delivery?.event.index
     if (arrival === undefined) return row
+    const { changes, event: arrived } = reply!.delivery!
+    const changesMuchLater = changes.length > 0 && arrived.at - row.at > usualDurationMax
     const precedesReply = ({ kind, node, event, arrows }: Row) =>
+      (changesMuchLater && event < arrival) ||
       (kind !== 'call' && node === row.node && event < arrival) ||
       arrows.some(
         ({ to, ended, isLost }) =>

@@ -13,7 +13,7 @@ import type { TextContext } from '../timeline/text-context.ts'
 import type { Transit, Transits } from './transit.ts'
 
 /** If a request, its handling or its reply takes longer, the row gives the time. */
-const usualDurationMax = ms(50)
+export const usualDurationMax = ms(50)
 /** The characters of a request that a sentence quotes. */
 export const requestLength = 160
 

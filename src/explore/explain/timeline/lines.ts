@@ -141,6 +141,7 @@ export function getBehaviourKey(step: Step, graph: StepGraph): string {
     ...sends.map((send) => `${send.to} ${formatContent(send.message)} ${isLost(send, graph)}`),
     description?.text?.replace(event.node!, ''),
     ...(description?.effects ?? []),
+    event.kind === 'deliver' && !hasEffect(step) ? description?.timerChanges : '',
     // Nodes that ignore a message may do so for different reasons.
     ...(changes.length + sends.length === 0 ? [...(reads?.values() ?? [])] : []).map(
       ({ text }) => text,

@@ -19,7 +19,13 @@ import type { TraceEvent } from '../../../simulator/trace/journal.ts'
 import { formatMessage, formatOutput } from '../../../simulator/trace/message-text.ts'
 import { formatTcpData } from '../../../simulator/trace/packet-text.ts'
 import { getMessage, type Send } from '../effect-recorder.ts'
-import { formatEventSummary, formatRoundedTime, joinPhrases, removeColors } from '../event-text.ts'
+import {
+  formatEventSummary,
+  formatRoundedTime,
+  joinPhrases,
+  removeColors,
+  truncateLine,
+} from '../event-text.ts'
 import { annotateReadings } from './clock-readings.ts'
 import { type Line, listDistinctRecipients } from './lines.ts'
 import {
@@ -181,7 +187,11 @@ function listRemarks(step: Step, { shown, graph }: TextContext): string[] {
   if (isDuplicate(step)) remarks.push(`duplicate, first ${locate(firstDelivery!)}`)
   else if (firstDelivery && shown.has(firstDelivery) && mayBeResent(step, firstDelivery, graph))
     remarks.push(`same contents as ${locate(firstDelivery)}`)
-  if (timerFired !== undefined && timerFired.label !== wakeUpTimer && description === undefined) {
+  // Of real code, a timeout with changes may be one that should have been cancelled.
+  const isTraced =
+    description === undefined ||
+    (step.changes.length > 0 && timerFired?.label.startsWith('setTimeout'))
+  if (timerFired !== undefined && timerFired.label !== wakeUpTimer && isTraced) {
     const setter = graph.byEvent.get(timerFired.step)
     remarks.push(`set ${setter ? locate(setter) : `at ${formatRoundedTime(timerFired.at)}`}`)
   }
@@ -274,7 +284,8 @@ function describeOutcome(step: Step, { graph, findings }: TextContext): string {
   if (description?.label === 'task' || description?.label === 'sleep') return ''
   if (description !== undefined) {
     const isMessage = event.kind === 'deliver' && step.origin?.call === 0 && step.origin.to !== null
-    return isIdleTimer(step) || (isMessage && !hasEffect(step)) ? 'no visible effect' : ''
+    if (!isMessage || hasEffect(step)) return isIdleTimer(step) ? 'no visible effect' : ''
+    return truncateLine(description.timerChanges?.join(', ') || 'no visible effect')
   }
   if (
     !hasKnownChanges ||

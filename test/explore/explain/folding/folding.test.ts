@@ -116,6 +116,21 @@ describe('a long run', { tags: 'slow' }, () => {
     expect(countSteps(summary, 'peer gets')).toBe(60)
   })
 
+  it('names the other senders, and ignores a counter that passes a value of the failure', async () => {
+    const summary = await summarizeTest(async (sim) => {
+      sim.node('hub', (node) => {
+        const state = { count: 0 }
+        node.onMessage(() => state.count++)
+        return state
+      })
+      for (const name of 'ab')
+        sim.node(name, (node) => setInterval(() => node.send('hub', { type: 'beat' }), 10))
+      await sim.sleep(ms(309))
+      expect({ price: 25 }).toEqual({ price: 29 })
+    })
+    expect(summary).toContain('count: 0 → 1 (58 more like it, also from b,')
+  })
+
   it('prints the first message after a restart', async () => {
     const summary = await summarizeTest(async (sim) => {
       const sending = sendAll(sim, 60, (seq) => ({ type: 'ping', seq }))

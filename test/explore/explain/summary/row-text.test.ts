@@ -81,3 +81,34 @@ it.each([
   })
   expect(summary.split('unlike at other nodes')).toHaveLength(count + 1)
 })
+
+it('a message that only replaces a timer says so, and the timer says when it was set', async () => {
+  const summary = await summarizeTest(async (sim) => {
+    sim.node('valve', (node) => {
+      const state = { isOpen: true }
+      const close = () => Object.assign(state, { isOpen: false })
+      const timer = setTimeout(close, 40)
+      node.onMessage(() => [clearTimeout(timer), setTimeout(close, 90)])
+      return state
+    })
+    sim.send('valve', { type: 'extend' })
+    await sim.sleep(ms(200))
+    expect.fail()
+  })
+  expect(summary).toContain('from test: cancels setTimeout(40 ms), sets setTimeout(90 ms)')
+  expect(summary).toMatch(/(\d ms) +valve gets.*fires \(set at \1\): isOpen: true → false/s)
+})
+
+it('the changes of a slow reply are printed after what happened before it', async () => {
+  const summary = await summarizeTest(async (sim) => {
+    const table = createTable(sim)
+    sim.node('printer', (node) => node.onMessage(() => sim.sleep(ms(90)).then(() => table.put(1))))
+    const app = sim.node('app', (node) => ({ node, isDone: false }))
+    await app.run(async (state) => {
+      await state.node.call('printer', { type: 'print' })
+      state.isDone = true
+    })
+    expect.fail()
+  })
+  expect(summary).toMatch(/put\(1\).*\n.*app gets printer's reply.*isDone: false → true/)
+})
