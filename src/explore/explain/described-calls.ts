@@ -10,6 +10,7 @@ import { type Call, type CallPart, isLocal } from '../../simulator/trace/calls/c
 import { formatMessage } from '../../simulator/trace/message-text.ts'
 import { formatRefusal, formatTcpData } from '../../simulator/trace/packet-text.ts'
 import type { EffectRecorder, Send } from './effect-recorder.ts'
+import { revealBytes } from './timeline/byte-text.ts'
 import { findRolledBackWrites } from './transactions.ts'
 
 /** A request with its reply, or a message on a socket. */
@@ -144,7 +145,7 @@ export function isRefused({ name, isHandshake, outcome, replyText }: DescribedCa
 
 export function formatPart({ protocol }: Call, { message, bytes }: CallPart): string {
   if (protocol === 'message')
-    return formatMessage(message, textLength, abbreviate).replace(/^reply /, '')
+    return formatMessage(revealBytes(message), textLength, abbreviate).replace(/^reply /, '')
   if (bytes === '') return ''
   return formatTcpData(bytes, textLength, 'bare')
 }

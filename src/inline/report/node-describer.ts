@@ -1,4 +1,5 @@
 import { types } from 'node:util'
+import { revealBytes } from '../../explore/explain/timeline/byte-text.ts'
 import { locateRequests } from '../../programs/describe/connection-log.ts'
 import type { SocketActivity } from '../../programs/describe/socket-activity.ts'
 import { TimerActivity, type TimerEnding } from '../../programs/describe/timer-activity.ts'
@@ -310,8 +311,8 @@ export class NodeDescriber implements EventDescriber {
 export function formatContents(message: AnyMessage): string {
   const contents = getContents(message)
   return contents === message
-    ? formatMessage(message, messageLength, abbreviate)
-    : abbreviate(contents, messageLength)
+    ? formatMessage(revealBytes(message), messageLength, abbreviate)
+    : abbreviate(revealBytes(contents), messageLength)
 }
 
 /** A helper that sleeps has two frames of its own, before that of its caller. */

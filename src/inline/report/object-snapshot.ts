@@ -4,8 +4,8 @@
 
 import { Stream } from 'node:stream'
 import { types } from 'node:util'
+import { describeBytes } from '../../explore/explain/timeline/byte-text.ts'
 import { isObject } from '../../simulator/data/kind.ts'
-import { hashText } from '../../simulator/kernel/text-hash.ts'
 import { listPrivateFields, mayHavePrivateFields } from './hidden-values.ts'
 
 /** The items of a list or set, or the fields of any other object. Their objects are the originals. */
@@ -17,9 +17,6 @@ const objectsMax = 2_000
 /** One request to the inspector costs as much as reading this many objects. */
 const objectsPerRequest = 30
 const requestsMax = 200
-/** A longer buffer has a checksum in place of its bytes, and a still longer one only its size. */
-const bytesMax = 32
-const checkedBytesMax = 4_096
 const fieldsPerObject = 8
 
 export class ObjectSnapshot {
@@ -115,16 +112,10 @@ function replaceOpaque(value: unknown, isRoot = false): unknown {
   if (value instanceof Stream && !isRoot) return '<stream>'
   if ('unref' in value) return '<handle>'
   if (types.isDate(value)) return new Date(value)
-  if (Buffer.isBuffer(value) && value.length <= checkedBytesMax) return describeBuffer(value)
+  if (types.isUint8Array(value)) return describeBytes(value)
   if (ArrayBuffer.isView(value)) return `<${value.byteLength} bytes>`
   const queueLength = measureRingBuffer(value)
   return queueLength === null ? value : `<${queueLength} queued>`
-}
-
-function describeBuffer(buffer: Buffer): string {
-  const bytes = buffer.toString('latin1')
-  if (bytes.length <= bytesMax) return `<bytes ${bytes}>`
-  return `<${bytes.length} bytes, checksum ${hashText(bytes) >>> 0}>`
 }
 
 /** Returns the length of a queue of the package denque, which many database clients use. */

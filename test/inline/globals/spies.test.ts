@@ -1,8 +1,8 @@
 import { type Sim, simulated } from 'lightcone/inline'
 import { expect, it, vi } from 'vitest'
+import { summarizeTest } from '../../explore/explain/inline-summary.ts'
 import { listCallNames } from '../fakes/stores.ts'
 import { PrivateCounter } from '../fakes/value-kinds.ts'
-import { summarizeTest } from '../../explore/explain/inline-summary.ts'
 import { listWarnings } from '../run-once.ts'
 
 it.for([

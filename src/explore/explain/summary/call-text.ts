@@ -7,6 +7,7 @@ import { parseConnection } from '../../../simulator/node/connection.ts'
 import type { CallPart } from '../../../simulator/trace/calls/call.ts'
 import { type DescribedCall, isRefused } from '../described-calls.ts'
 import { formatRoundedTime } from '../event-text.ts'
+import { revealBytes } from '../timeline/byte-text.ts'
 import { formatShortBytes, formatShortMessage, overrunMax } from '../timeline/payload-text.ts'
 import { listLocalEffects } from '../timeline/step-text.ts'
 import type { TextContext } from '../timeline/text-context.ts'
@@ -128,7 +129,7 @@ function shorten(call: DescribedCall, phase: CallPhase, context: TextContext): s
   if (part === null || call.commands.length > 0)
     return cutMiddle(text, overrunMax * context.messageLength)
   return call.protocol === 'message'
-    ? formatShortMessage(part.message, context).replace(/^reply /, '')
+    ? formatShortMessage(revealBytes(part.message), context).replace(/^reply /, '')
     : formatShortBytes(part.bytes, context, 'bare')
 }
 

@@ -26,6 +26,7 @@ import {
   removeColors,
   truncateLine,
 } from '../event-text.ts'
+import { revealBytes } from './byte-text.ts'
 import { annotateReadings } from './clock-readings.ts'
 import { type Line, listDistinctRecipients } from './lines.ts'
 import {
@@ -154,8 +155,9 @@ function shortenPayloads(text: string, { event, sends }: Step, limit: PayloadLim
   const replace = (long: string, formatShort: () => string) => {
     if (long.length > limit.messageLength) result = result.replace(long, formatShort)
   }
-  for (const message of [getMessage(event), ...sends.map((send) => send.message)]) {
-    if (!message || result.length <= limit.messageLength) continue
+  for (const sent of [getMessage(event), ...sends.map((send) => send.message)]) {
+    if (!sent || result.length <= limit.messageLength) continue
+    const message = revealBytes(sent) as typeof sent
     const { bytes } = message as { readonly bytes?: unknown }
     const contents = getContents(message)
     if (typeof bytes === 'string')

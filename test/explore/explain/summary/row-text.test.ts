@@ -30,10 +30,11 @@ it('ids are short, times are relative, and a long argument that recurs has a nam
 it('arguments that differ in bytes that are not printed share no name', async () => {
   const summary = await summarizeTest(async (sim) => {
     const table = createTable(sim)
-    for (const text of 'abc') await table.put({ body: Buffer.from(text), note: 'long'.repeat(9) })
+    for (const text of 'abc')
+      await table.put({ body: Buffer.alloc(5_000, text), note: 'long'.repeat(9) })
     expect.fail()
   })
-  expect(summary.match(/body: <1 bytes>/g)).toHaveLength(3)
+  expect(summary.match(/body: "<5000 bytes>"/g)).toHaveLength(3)
 })
 
 it('an async generator is called once', async () => {
@@ -111,4 +112,17 @@ it('the changes of a slow reply are printed after what happened before it', asyn
     expect.fail()
   })
   expect(summary).toMatch(/put\(1\).*\n.*app gets printer's reply.*isDone: false → true/)
+})
+
+it('ids that keep their bytes in a buffer are told apart', async () => {
+  class ObjectId {
+    buffer = Buffer.alloc(3)
+  }
+  const summary = await summarizeTest(async (sim) => {
+    const table = createTable(sim)
+    const id = new ObjectId()
+    for (; id.buffer[2]! < 2; id.buffer[2]!++) await table.put({ id })
+    expect.fail()
+  })
+  expect(summary.match(/<hex \w+>/g)).toEqual(['<hex 000000>', '<hex 000001>'])
 })
