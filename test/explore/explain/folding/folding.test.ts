@@ -88,7 +88,12 @@ describe('a long run', { tags: 'slow' }, () => {
     ['a negative number', (index) => ({ left: scatter(index) }), { left: -1 }, 'left: -1'],
     ['a number that breaks a trend', (seq) => ({ seq: seq + 10 }), { seq: 3 }, '{seq: 3}'],
     ['a field that goes down', (index) => ({ level: index + 10 }), { level: 3 }, '34 → 3'],
-    ['a new id that is ignored', () => ({ id: 'k1' }), { id: 'k2' }, '"k2"'],
+    [
+      'a new id that is ignored',
+      (level) => (level % 2 ? { id: 'k1' } : { level }),
+      { id: 'k2' },
+      '"k2"',
+    ],
   ])('prints the one message with %s', async (_, createUsual, unusual, text) => {
     const summary = await summarizeMessages(60, (index) => ({
       type: 'news',

@@ -29,12 +29,17 @@ it('ids are short, times are relative, and a long argument that recurs has a nam
 
 it('arguments that differ in bytes that are not printed share no name', async () => {
   const summary = await summarizeTest(async (sim) => {
-    const table = createTable(sim)
+    const table = sim.fake('table', {
+      rows: [] as object[],
+      async put(row: object) {
+        this.rows.push(row)
+      },
+    })
     for (const text of 'abc')
       await table.put({ body: Buffer.alloc(5_000, text), note: 'long'.repeat(9) })
     expect.fail()
   })
-  expect(summary.match(/body: "<5000 bytes>"/g)).toHaveLength(3)
+  expect(summary.match(/body: "<5000 bytes>"/g)).toHaveLength(6)
 })
 
 it('an async generator is called once', async () => {
