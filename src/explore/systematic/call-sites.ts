@@ -48,6 +48,11 @@ export function formatCall({ from, to, name }: Pick<Call, 'from' | 'to' | 'name'
   return `${from === to ? '' : `${from} → `}${to}: ${name}`
 }
 
+/** Whether a result of `formatCall` names two nodes. */
+export function isBetweenNodes(label: string): boolean {
+  return label.includes(' → ')
+}
+
 /** For example: `test → api: POST /rpc (charge)`. */
 export function formatSite(call: Call): string {
   const operation = findOperation(call)

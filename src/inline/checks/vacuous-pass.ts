@@ -1,7 +1,9 @@
 import type { Batch } from '../../explore/batch.ts'
 import { hasEffectiveFault } from '../../explore/systematic/call-coverage.ts'
+import { isBetweenNodes } from '../../explore/systematic/call-sites.ts'
 import { formatSeedCount, listUnmetExpectations } from '../../explore/unmet-expectations.ts'
 import { failsCalls } from '../../simulator/faults/service-faults.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import type { InlineScenario } from '../inline-scenario.ts'
@@ -26,7 +28,8 @@ export function listProblemsOfPass(
     selectVariant(scenario, plan).faults.some((source) => 'at' in source || 'generate' in source),
   )
   const hasFailedCall =
-    hasEffectiveFault(batch.callCoverage) || runs.some(({ callFaults }) => callFaults?.length)
+    (hasEffectiveFault(batch.callCoverage) && !lacksTraffic(scenario, batch)) ||
+    runs.some(({ callFaults }) => callFaults?.length)
   const source = scenario.faults.find(failsCalls)
   if (source !== undefined && !hasFailedCall)
     problems.push(
@@ -44,4 +47,15 @@ export function listProblemsOfPass(
       `The option operations returned an empty list in all ${formatSeedCount(runs.length)}.`,
     )
   return problems
+}
+
+/** A test with a fake or several nodes is about their calls, so delays of their own work do not count. */
+function lacksTraffic({ nodes, faults }: Scenario, { callCoverage }: Batch): boolean {
+  const sources = faults.filter(failsCalls)
+  if (sources.length === 0 || !sources.every(({ service }) => service.delaysManyCalls)) return false
+  const declared = Object.values(nodes).filter(({ definition }) => !definition.isDriver)
+  const expectsTraffic = declared.length > 1 || declared.some(({ definition }) => definition.isFake)
+  return (
+    expectsTraffic && !callCoverage?.acceptedFaults && !callCoverage?.calls.some(isBetweenNodes)
+  )
 }

@@ -145,11 +145,6 @@ Object.assign(WriteStream.prototype, commonMethods, {
   },
 })
 
-// Some packages call these two with `new`, which an arrow function does not allow.
-export function createReadStream(...args: unknown[]): Duplex {
-  return Reflect.construct(ReadStream, args)
-}
-
-export function createWriteStream(...args: unknown[]): Duplex {
-  return Reflect.construct(WriteStream, args)
-}
+export const createReadStream = (...args: unknown[]): Duplex => Reflect.construct(ReadStream, args)
+export const createWriteStream = (...args: unknown[]): Duplex =>
+  Reflect.construct(WriteStream, args)

@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns/promises'
 import { ms, races, scenario, seconds, serviceFaults, simulate } from 'lightcone'
-import { simulated } from 'lightcone/inline'
+import { type Sim, simulated } from 'lightcone/inline'
 import { describe, expect, it } from 'vitest'
 import { emptyFolder, inlineProgram } from '../inline-programs.ts'
 import { asBody, asProgram, type Body, options } from './process-bodies.ts'
@@ -134,7 +134,7 @@ describe('the file calls of a program', () => {
     )
   })
 
-  it('include streams that are created with new', async () => {
+  it('include those of streams', async () => {
     const code = `new fs.createWriteStream('/tmp/a').end('x', () => new fs.createReadStream('/tmp/a').resume())`
     expect(await listCalls(asProgram(code))).toEqual([
       'fs.close',
@@ -191,4 +191,16 @@ it('listing local calls does not shift the delays of a seed', () => {
   const world = scenario({ title: 'polls', nodes, faults: [races()], until: seconds(2) })
   for (const seed of [1, 2, 3])
     expect(simulate(world, { seed, recordCalls: true }).hash).toBe(simulate(world, { seed }).hash)
+})
+
+it.each([
+  ['a fake', (sim: Sim) => sim.fake('store', { get: () => 1 }).get()],
+  ['two nodes', (sim: Sim) => ['a', 'b'].map((name) => sim.node(name, () => {}))],
+])('own work and timers do not excuse %s without calls', async (_, declare) => {
+  const body: Body = async (sim) => {
+    declare(sim)
+    await lookup('localhost')
+    await new Promise((resolve) => setTimeout(resolve, 5))
+  }
+  await expect(simulated(options, body)).rejects.toThrow('found no call to fail')
 })
