@@ -5,6 +5,7 @@ import { Campaign } from '../../../src/explore/campaign.ts'
 import { computeRaceBudget } from '../../../src/explore/races/race-runs.ts'
 import { RaceSearch } from '../../../src/explore/races/race-search.ts'
 import { createRunOptions } from '../../../src/explore/run-sequence.ts'
+import { mergeShardCoverage } from '../../../src/explore/systematic/call-coverage.ts'
 import { createCounters, listRaceRuns } from './counter-scenario.ts'
 
 test.each([
@@ -25,6 +26,16 @@ test('a search makes the same runs if their calls come from another process', ()
       const run = simulate(counters, createRunOptions(plan))
       return { ...run, calls: deserialize(serialize(run.calls)) }
     })
+})
+
+test('the race and dense runs of shards add up', () => {
+  const none = { calls: [], singleFaults: 0, pairs: 0 }
+  const shard = { ...none, runs: 1, skipped: none, raceRuns: 3, denseRuns: 2 }
+  expect(mergeShardCoverage([shard, { ...shard, hasUntriedChanges: true }])).toMatchObject({
+    raceRuns: 6,
+    denseRuns: 4,
+    hasUntriedChanges: true,
+  })
 })
 
 test('first seeds that end in an expected failure do not end the search', () => {

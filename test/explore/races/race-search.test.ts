@@ -6,6 +6,7 @@ import { expect, test } from 'vitest'
 import { programs } from '../../../bench/races/programs.mjs'
 import { readCorpus } from '../../../src/corpus/corpus.ts'
 import { formatCallCoverage } from '../../../src/explore/systematic/call-coverage.ts'
+import { atCall } from '../../../src/simulator/faults/call-fault.ts'
 import { catchFailure, runOnce } from '../../inline/run-once.ts'
 import { writeTempFile } from '../../programs/inline-programs.ts'
 import { createCorpus } from '../../testing/temporary-corpus.ts'
@@ -111,10 +112,25 @@ test('two calls are slow enough to time out, although their delays have one limi
     expect((await timesOut()) && (await timesOut())).toBeFalsy()
   }))
 
-test('a pass counts its race runs, and ends them if no change is left', async () => {
-  const { callCoverage } = await run(async (sim) =>
-    expect(await declareFake(sim, 'db').get()).toBe(''),
+test('an accepted delay does not hide a failure of two others that are close together', async () => {
+  const faults = ['a', 'b', 'known'].map((to) =>
+    atCall({ from: 'test', to, name: 'get', nth: 1 }, 'request', { type: 'hold', by: ms(200) }),
   )
+  const plan = { seed: '1', faults, conditions: [], operations: {} }
+  const result = simulated({ faults: [races()], plan, corpus: false, budget: 0 }, async (sim) => {
+    for (const fake of ['a', 'b', 'known'].map((name) => declareFake(sim, name))) await fake.get()
+    sim.knownFailure('slow', () => expect(performance.now()).toBeLessThan(400), [{ call: 'test → known: get' }])
+  })
+  expect((await catchFailure(result)).plan.faults).toEqual(faults.slice(0, 2))
+})
+
+test('a pass counts its race runs, which end with the changes before sim.endFaults()', async () => {
+  const { callCoverage } = await run(async (sim) => {
+    const db = declareFake(sim, 'db')
+    await db.set('new')
+    await sim.endFaults()
+    expect(await db.get()).toBe('new')
+  })
   expect(formatCallCoverage(callCoverage!)).toContain('5 race runs passed, with no change left')
 })
 
