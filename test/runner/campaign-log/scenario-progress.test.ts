@@ -36,16 +36,12 @@ const saga = scenario({
 const header = { run: '', scenario: 'saga', code: 'a', engine: '1', strategy: 'adversary' }
 
 function search(trialsMax: number, limits: SystematicLimits = {}) {
-  const campaign = new Campaign(saga)
   const trials: unknown[][] = []
-  campaign.runSystematic(1, Infinity, {
-    ...limits,
-    isOutOfTime: () => trials.length === trialsMax,
-    execute(options) {
-      if (options.plan.faults.length > 0) trials.push([...options.plan.faults])
-      return simulate(saga, options)
-    },
+  const campaign = new Campaign(saga, (options) => {
+    if (options.plan.faults.length > 0) trials.push([...options.plan.faults])
+    return simulate(saga, options)
   })
+  campaign.runSystematic(1, Infinity, { ...limits, isOutOfTime: () => trials.length === trialsMax })
   return { trials, batch: campaign.batch, searchPosition: campaign.searchPosition }
 }
 
