@@ -119,7 +119,9 @@ test('an accepted delay does not hide a failure of two others that are close tog
   const plan = { seed: '1', faults, conditions: [], operations: {} }
   const result = simulated({ faults: [races()], plan, corpus: false, budget: 0 }, async (sim) => {
     for (const fake of ['a', 'b', 'known'].map((name) => declareFake(sim, name))) await fake.get()
-    sim.knownFailure('slow', () => expect(performance.now()).toBeLessThan(400), [{ call: 'test → known: get' }])
+    sim.knownFailure('slow', () => expect(performance.now()).toBeLessThan(400), [
+      { call: 'test → known: get' },
+    ])
   })
   expect((await catchFailure(result)).plan.faults).toEqual(faults.slice(0, 2))
 })
