@@ -290,6 +290,8 @@ export class Incarnation implements Owner {
         `started real asynchronous work (${type})`,
         `The code saved a function of crypto when it was loaded. ${importOrderAdvice}`,
       )
+    else if (type === 'TCPWRAP' || type === 'TLSWRAP')
+      this.refuse('created a real socket', `Use net.connect or tls.connect. ${importOrderAdvice}`)
     else this.refuse(`started real asynchronous work (${type})`, realWorldAdvice)
   }
 

@@ -7,6 +7,8 @@ import { createRequire } from 'node:module'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
+import tls from 'node:tls'
+import { Worker } from 'node:worker_threads'
 import { createGzip } from 'node:zlib'
 import { crash, ms } from 'lightcone'
 import { program } from 'lightcone/host'
@@ -146,6 +148,32 @@ const cases: Record<
       await db.put(await tool.version())
     },
   },
+  'a thread': {
+    advice: 'sim.fake',
+    async body(isFollowed, sim, db) {
+      const real = { resize: async () => void new Worker('', { eval: true }).unref() }
+      await (isFollowed ? sim.fake('pool', { resize: async () => {} }) : real).resize()
+      await db.put(1)
+    },
+  },
+  'a TLS socket': {
+    advice: 'tls.connect',
+    async body(isFollowed, sim, db) {
+      tls.createServer().listen(443)
+      await sim.sleep(ms(1))
+      const socket = isFollowed ? tls.connect(443) : new tls.TLSSocket(undefined).connect(443)
+      socket.on('secureConnect', () => db.put(1))
+    },
+  },
+  ...('Temporal' in globalThis && {
+    "Temporal's clock": {
+      advice: 'Temporal.Instant.fromEpochMilliseconds(Date.now())',
+      body(isFollowed, _sim, db) {
+        const { Instant, Now } = globalThis.Temporal
+        return db.put(`${isFollowed ? Instant.fromEpochMilliseconds(Date.now()) : Now.instant()}`)
+      },
+    },
+  }),
   'a wait for the clock': {
     advice: 'await a timer',
     async body(isFollowed, sim, db) {
