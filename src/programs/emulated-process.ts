@@ -148,6 +148,9 @@ export class EmulatedProcess implements JobOwner {
   onEnd: (() => void) | null = null
   /** Number of timers, sockets and requests that keep the process alive. */
   refCount = 0
+  closingSocketCount = 0
+  /** Whether this turn leaves its immediates to a delayed iteration. */
+  skipsImmediates = false
   /** Virtual time spent in synchronous calls during this turn, in µs. */
   blockedTime: Micros = 0
   private readonly patches = new SharedObjectPatches()
@@ -211,6 +214,7 @@ export class EmulatedProcess implements JobOwner {
     this.enterTurn()
     this.blockedTime = 0
     this.clockReads = 0
+    this.skipsImmediates = false
     try {
       body()
     } finally {
@@ -302,10 +306,22 @@ export class EmulatedProcess implements JobOwner {
   /** Returns whether a fault makes the process wake late for the timer that is due. */
   private postponeWakeUp(now: Micros): boolean {
     const { first } = this.tasks
+    if (first?.kind === 'immediate') return this.postponeIteration()
     if (this.wakeUps === null || first?.duration === undefined || first.at > now) return false
     const delay = this.wakeUps.begin(first.at, first.duration)
     if (delay > 0) this.lateWakeUpAt = now + delay
     return delay > 0
+  }
+
+  /** Returns whether a fault delays the iteration for which immediates are waiting. */
+  postponeIteration(): boolean {
+    // Node.js emits `close` in the iteration that has closed a socket.
+    if (this.wakeUps === null || this.closingSocketCount > 0) return false
+    const delay = this.wakeUps.beginIteration(this.steadyNow)
+    if (delay === 0) return false
+    this.lateWakeUpAt = this.schedule('immediate', delay, () => {}).at
+    this.skipsImmediates = true
+    return true
   }
 
   private runOverdueTasks(now: Micros): void {

@@ -60,6 +60,9 @@ export function createProgramNode<State>(
       // `nextTick` callbacks.
       jobs.run(launch.entry.compiled.isModule ? () => jobs.microtasks.push(load, undefined) : load)
       if (adapter !== undefined) jobs.run(adapter.started)
+      // A script runs before the loop's first timers, whereas a module is loaded within the loop.
+      if (!launch.entry.compiled.isModule && getImmediates(proc).queue.length > 0)
+        proc.postponeIteration()
     })
   }
 

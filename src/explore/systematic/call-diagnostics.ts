@@ -25,7 +25,7 @@ export function isAboutUntestedCalls({ code, subject }: Diagnostic): boolean {
 export function describeOnlyTimers(calls: readonly Call[]): Diagnostic[] {
   if (calls.length === 0 || calls.some(({ protocol }) => protocol !== 'timer')) return []
   const message =
-    'races() found no call to delay, and only moved timers by a few milliseconds. Make an in-memory fake a node with sim.fake, and call async methods of its result (see docs/fakes.md).'
+    'races() only moved timers by a few milliseconds, because the test has no requests or I/O. Make an in-memory fake a node with sim.fake, and call async methods of its result (see docs/fakes.md).'
   return [{ code: 'not-exercised', subject: 'only-timers', message }]
 }
 

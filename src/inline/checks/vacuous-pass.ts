@@ -33,7 +33,7 @@ export function listProblemsOfPass(
   const source = scenario.faults.find(failsCalls)
   if (source !== undefined && !hasFailedCall)
     problems.push(
-      `${source.name} found no call to fail. Make requests between nodes before the faults end, and check its options. Make an in-memory fake a node with sim.fake, and call async methods of its result (see docs/fakes.md).`,
+      `${source.name} found no call to fail. Make requests between nodes before the faults end, and check its options. Make an in-memory fake a node with sim.fake, and call async methods of its result (see docs/fakes.md). If the code has nothing to delay or fail, remove ${source.name}.`,
       ...inline.listFakeWarnings().map(({ message }) => `Warning: ${message}`),
     )
   const meetsFault = ({ plan, endedAt }: Run) => plan.faults.some(({ at }) => at <= endedAt)

@@ -112,6 +112,7 @@ export class Incarnation implements Owner {
       wakeUps &&
       new LateWakeUp(wakeUps, {
         runAfter: (delay, callback) => this.wake(() => this.wake(callback), wakeUpTimer, delay),
+        countEvents: () => this.eventCount,
         fireAgain: (name, key) => instance.ctx.after(0, name, key),
       })
   }

@@ -13,7 +13,10 @@ interface TimerOwner {
   /** Runs the callback after all other timers that are due by then. */
   runAfter(delay: Micros, callback: () => void): void
   fireAgain(name: string, key: string): void
+  countEvents(): number
 }
+
+const isImmediate = ({ name }: TimerTimes) => name === 'setImmediate'
 
 /**
  * Wakes an async node late. Each of its timers is an event of its own, so those that come due
@@ -26,6 +29,10 @@ export class LateWakeUp {
   private overdue: (TimerTimes & { readonly key: string })[] | null = null
   /** The node needs no wake-up for a timer that is due by this time. */
   private awakeUntil: Micros = -1
+  /** The immediates that are due by this time belong to an iteration that has begun. */
+  private iterationEnd: Micros = -1
+  /** The number of the latest event that ran an immediate. */
+  private immediateEvent = -1
 
   constructor(wakeUps: WakeUps, owner: TimerOwner) {
     this.wakeUps = wakeUps
@@ -34,23 +41,43 @@ export class LateWakeUp {
 
   addTimer({ name, dueAt, duration }: TimerTimes): void {
     if (duration !== undefined) this.wakeUps.addTimer(dueAt)
-    else if (name === 'setImmediate') this.awakeUntil = Math.max(this.awakeUntil, dueAt)
+    if (name !== 'setImmediate') return
+    this.awakeUntil = Math.max(this.awakeUntil, dueAt)
+    // Only an immediate that another one sets waits for the next iteration, and thus for its timers.
+    if (this.owner.countEvents() !== this.immediateEvent) this.iterationEnd = dueAt
+    if (this.overdue === null) return
+    // A message has woken the node, and immediates keep their order.
+    for (const { key } of this.overdue.filter(isImmediate)) this.owner.fireAgain(name, key)
+    this.overdue = this.overdue.filter((timer) => !isImmediate(timer))
   }
 
   /** Returns false if the timer, which has come due, is to run now. */
   postpone(key: string, timer: TimerTimes): boolean {
-    const { name, delay, dueAt, duration } = timer
-    // Immediates and `close` events belong to the iteration that has set them.
-    if (name === 'setImmediate' || delay === 0) return false
-    const isOfNode = duration !== undefined && name !== 'sim.sleep'
-    if (this.overdue === null && isOfNode && dueAt > this.awakeUntil) this.begin(dueAt, duration)
-    this.overdue?.push({ ...timer, key })
+    const isLate = isImmediate(timer) ? this.delayImmediate(timer) : this.delayTimer(timer)
+    if (isLate) this.overdue!.push({ ...timer, key })
+    return isLate
+  }
+
+  private delayImmediate({ dueAt }: TimerTimes): boolean {
+    this.immediateEvent = this.owner.countEvents()
+    const beginsIteration = dueAt > this.iterationEnd
+    this.iterationEnd = Math.max(this.iterationEnd, dueAt)
+    if (this.overdue !== null) return this.overdue.some(isImmediate)
+    if (beginsIteration) this.begin(dueAt, this.wakeUps.beginIteration(dueAt))
     return this.overdue !== null
   }
 
-  private begin(dueAt: Micros, duration: Micros): void {
-    const delay = this.wakeUps.begin(dueAt, duration)
-    this.awakeUntil = dueAt + delay
+  private delayTimer({ name, delay, dueAt, duration }: TimerTimes): boolean {
+    // A `close` event belongs to the iteration that has set it.
+    if (delay === 0) return false
+    const isOfNode = duration !== undefined && name !== 'sim.sleep'
+    if (this.overdue === null && isOfNode && dueAt > this.awakeUntil)
+      this.begin(dueAt, this.wakeUps.begin(dueAt, duration))
+    return this.overdue !== null
+  }
+
+  private begin(dueAt: Micros, delay: Micros): void {
+    this.awakeUntil = Math.max(this.awakeUntil, dueAt + delay)
     if (delay === 0) return
     this.overdue = []
     this.owner.runAfter(delay, () => {

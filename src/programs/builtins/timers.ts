@@ -125,7 +125,7 @@ export const getImmediates = perProcess((owner: EmulatedProcess) => ({
   wakeUpTask: null as Task | null,
   /** Runs the queued immediates. Any that they schedule wait for the next iteration. */
   run(): void {
-    if (this.queue.length === 0 || owner.refCount === 0) return
+    if (this.queue.length === 0 || owner.refCount === 0 || owner.skipsImmediates) return
     for (const immediate of this.queue.splice(0)) immediate.fire()
     if (this.queue.length > 0 && (this.wakeUpTask === null || this.wakeUpTask.heapIndex < 0))
       this.wakeUpTask = owner.schedule('immediate', this.clock.getDelay(owner.steadyNow), () => {})

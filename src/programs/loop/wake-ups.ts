@@ -42,6 +42,13 @@ export class WakeUps {
       .delay
   }
 
+  /** Returns how late an iteration with waiting immediates begins. Only a close timer can tell. */
+  beginIteration(now: Micros): Micros {
+    if (!this.hasCloseSuccessor(now)) return 0
+    const name = 'immediate'
+    return this.calls.request(this.node, { protocol: 'timer', name, variant: name }).delay
+  }
+
   private hasCloseSuccessor(dueAt: Micros): boolean {
     for (let time = dueAt; time <= dueAt + wakeUpDelayMax; time += ms(1))
       if ((this.dueTimes.get(toWholeMs(time)) ?? 0) > dueAt) return true

@@ -226,7 +226,11 @@ export class Socket extends withHandleRef(stream.Duplex) {
     this.#endpoint?.close()
     this.#endpoint = null
     done(error)
-    timers.setImmediate(() => this.emit('close', Boolean(error)))
+    this.#owner.closingSocketCount++
+    timers.setImmediate(() => {
+      this.#owner.closingSocketCount--
+      this.emit('close', Boolean(error))
+    })
   }
 
   #dial(remote: SocketAddress, { localPort, localAddress, isSecure }: SocketOptions): void {

@@ -31,6 +31,11 @@ const withConnection = (code: string) => `
   const client = new net.Socket()`
 
 const lateOrders = {
+  'a timer before the immediates of an immediate': `
+    setImmediate(note('a'))
+    setImmediate(note('b'))
+    setTimeout(note('timer'), 0)
+    stall(20)`,
   'timers before an immediate': `
     setTimeout(() => { setImmediate(note('immediate')); process.nextTick(note('tick')) }, 10)
     setTimeout(note('timer'), 12)
@@ -55,6 +60,13 @@ const lateOrders = {
 }
 
 const fixedOrders = {
+  'a close event before a timer of the same immediate': withConnection(`
+    peer.on('close', note('close')).destroy()
+    setTimeout(note('timer'), 0)
+    stall(20)`),
+  'the immediates of one iteration together': `
+    setImmediate(() => { setTimeout(note('timer'), 0); stall(20) })
+    setImmediate(note('immediate'))`,
   'timers in the order of their times': `
     for (const [index, time] of [5, 5, 6, 6, 7, 8].entries()) setTimeout(note(index), time)`,
   'a cancelled timer silent': `
@@ -85,4 +97,10 @@ describe.each([
     const body = create(failIf(`!== '${runInNode(code)}'`, code))
     expect((await simulated(quiet, body)).callCoverage!.singleFaults).toBeGreaterThan(0)
   })
+})
+
+it("a script's first timer can precede its first immediate", async () => {
+  const code = `const timer = setTimeout(() => { throw new Error('timer first') }, 0)
+    setImmediate(() => clearTimeout(timer))`
+  await expect(simulated(options, asProgram(code))).rejects.toThrow('late for an immediate')
 })

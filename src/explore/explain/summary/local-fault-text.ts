@@ -11,7 +11,7 @@ export function describeLocalDelay({ action, phase }: CallFault, call: Call): st
   const { from, name, nth, subject, protocol } = call
   const time = formatRoundedTime(getActionDuration(action))
   if (protocol === 'timer')
-    return `${from} wakes ${time} late for a timer of ${subject}, and then runs all due timers first`
+    return `${from} wakes ${time} late for ${subject ? `a timer of ${subject}` : 'an immediate'}, and then runs all due timers first`
   const operation = subject ? `${name}(${cutMiddle(subject, subjectLength)})` : `${name} #${nth}`
   return phase === 'reply'
     ? `${from}: ${operation} is done, but its result arrives ${time} late`
