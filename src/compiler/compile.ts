@@ -241,7 +241,9 @@ function createProgram(
   return ts.createProgram([rootName, minimalLibrary.name], options, {
     getSourceFile(name, parsing) {
       const text = texts.get(name)
-      return text === undefined ? undefined : ts.createSourceFile(name, text, parsing)
+      return text === undefined
+        ? undefined
+        : removeRepeatedStatements(ts, ts.createSourceFile(name, text, parsing))
     },
     resolveModuleNameLiterals: (literals, from) =>
       literals.map((literal) => resolveLiteral(literal, from)),
@@ -254,4 +256,17 @@ function createProgram(
     useCaseSensitiveFileNames: () => true,
     getNewLine: () => '\n',
   })
+}
+
+/**
+ * TypeScript 6.0 parses a top-level `await { … }` twice (`reparseTopLevelAwait`), and may append
+ * statements of its first attempt, which would then run again.
+ */
+function removeRepeatedStatements(ts: TypeScript, file: ts.SourceFile): ts.SourceFile {
+  const distinct: ts.Statement[] = []
+  for (const statement of file.statements)
+    if (statement.pos >= (distinct.at(-1)?.end ?? 0)) distinct.push(statement)
+  if (distinct.length === file.statements.length) return file
+  const statements = ts.setTextRange(ts.factory.createNodeArray(distinct), file.statements)
+  return Object.assign(file, { statements })
 }

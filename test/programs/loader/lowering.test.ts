@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { scenario, seconds } from '../../../src/engine.ts'
-import { inlineProgram, runAndGetOutput } from '../inline-programs.ts'
+import { inlineProgram, runAndGetOutput, runProgram, writeTempFile } from '../inline-programs.ts'
 
 function runTwice(code: string): string[][] {
   const world = scenario({ title: 'One', nodes: { n1: inlineProgram(code) }, until: seconds(1) })
@@ -26,4 +26,13 @@ it('has Array.fromAsync on every version of Node', () => {
       .then(() => Array.fromAsync({ length: 1, 0: Promise.resolve('a') })).then(log)
       .then(() => Array.fromAsync(rows(), () => { throw 'failed' })).catch(log)`)
   expect(lines).toEqual(['closed', '[ 1, 3 ]', "[ 'a' ]", 'closed', 'failed'])
+})
+
+it.each([
+  ['', ['a']],
+  ["console.log('b')", ['a', 'b']],
+  ["console.log('b'); await (0); console.log('c')", ['a', 'b', 'c']],
+])('runs each statement once after a top-level await of an object literal (%#)', (rest, lines) => {
+  const code = `await { async start() { console.log('a') } }['start']()\n${rest}`
+  expect(runProgram(writeTempFile(code, 'main.mjs'))).toEqual(lines)
 })
