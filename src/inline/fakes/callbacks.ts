@@ -30,6 +30,8 @@ export interface CallbackRun {
   invoke(callback: (args: unknown[]) => unknown): unknown
   /** Returns a function that delivers the callback's changes, and returns the fake's result. */
   prepareReturn(value: unknown): () => unknown
+  /** The same for an error, which delivers no changes. */
+  prepareThrow(error: unknown): () => unknown
 }
 
 export class Callback {
@@ -98,7 +100,7 @@ export class Callback {
       const start = () =>
         Promise.resolve(work()).then(
           (value) => finish('returns', resolve, run.prepareReturn(value)),
-          (error) => finish('throws', reject, () => error),
+          (error) => finish('throws', reject, run.prepareThrow(error)),
         )
       pool.addCleanup(connection, abort)
       caller.runInOwnEvent(bindAsyncContext(start))

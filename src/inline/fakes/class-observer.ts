@@ -30,6 +30,8 @@ export class ClassObserver {
   private readonly programPrototypes = new Set<object>()
   private readonly useCounts = new Map<object, number>()
   private readonly asyncListeners = new WeakMap<object, () => void>()
+  /** The instances of which a method has returned no value, until their fields are next read. */
+  readonly commandReceivers = new WeakSet<object>()
   /** The proxies of all fakes. */
   readonly clients = new WeakSet<object>()
 
@@ -147,6 +149,8 @@ export class ClassObserver {
         const apply = (received: unknown[]) => Reflect.apply(method, receiver, received)
         const result = isOfProgram ? apply(args) : callTestMethod(args, apply)
         this.noteUse(receiver)
+        if (this.useCounts.has(receiver) && (result === undefined || result === receiver))
+          this.commandReceivers.add(receiver)
         if (!this.instances.has(receiver) || !isObject(result) || this.run.isOver) return result
         if (Symbol.iterator in result) return result
         if (isThenable(result) || this.isRemote(result))

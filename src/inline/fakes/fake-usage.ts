@@ -7,11 +7,17 @@ import { isMock } from './values.ts'
 export class FakeUsage {
   /** For each fake of which a method was used, whether one was a call. */
   readonly hasCalls = new Map<string, boolean>()
-  /** Advice on the methods of rows that a fault has failed. */
+  /** What may explain a failure of this run. */
   readonly advice = new Set<string>()
 
   noteMethod(fake: string, isCall: boolean): void {
     if (!this.hasCalls.get(fake)) this.hasCalls.set(fake, isCall)
+  }
+
+  noteLostEdit(fake: string, method: string): void {
+    this.advice.add(
+      `The callback of \`${method}\` changed its argument and then threw, so '${fake}' did not get that change. If the real one does, make the change in an async method of that argument.`,
+    )
   }
 
   noteFailedRowMethod(fake: string, method: string): void {

@@ -270,6 +270,11 @@ export class ValueTransfer {
           () => callback(args),
           (result) => isRunning && !isThenable(result),
         ),
+      prepareThrow: (error) => {
+        if (drafts.some((draft) => draft.listChangedOriginals().length > 0))
+          this.fake.context.usage.noteLostEdit(this.fake.name, use.name)
+        return () => error
+      },
       prepareReturn: (value) => {
         const result = this.toFake(value, use, attachments)
         const deliver = this.prepareDelivery(use, attachments, true, lent)

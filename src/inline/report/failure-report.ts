@@ -251,9 +251,11 @@ function toError(thrown: unknown): Error {
   const isError = thrown instanceof Error || types.isNativeError(thrown)
   if (!isError) return new Error(`The test threw ${format('%o', thrown)}`, { cause: thrown })
   const { name, message, stack, cause } = thrown
+  // The getter of a `DOMException` would not work on the copy.
+  const { code } = Object(thrown)
   // A copy, because a module may throw the same error object again.
   const copy: Error = Object.setPrototypeOf(new Error(), Object.getPrototypeOf(thrown))
-  for (const [key, value] of Object.entries({ ...thrown, name, message, stack, cause }))
+  for (const [key, value] of Object.entries({ ...thrown, name, message, stack, cause, code }))
     if (value !== undefined || Object.hasOwn(thrown, key))
       Object.defineProperty(copy, key, {
         value,

@@ -70,3 +70,6 @@ test('a signal does not resume a caller that has crashed', () =>
     await sleep(100)
     expect(errors).toEqual([])
   }))
+
+test("a test that fails with a signal's reason has its code", () =>
+  expect(runOnce(() => AbortSignal.abort().throwIfAborted())).rejects.toHaveProperty('code', 20))

@@ -117,3 +117,27 @@ test('a local method makes calls through this', async () => {
   })
   expect(names.filter((name) => name.startsWith('find.'))).toEqual(['find.save'])
 })
+
+test('a report names an edit that was lost with an error, and its advice works', async () => {
+  const discardAndThrow = (createJob: () => { isDiscarded: boolean; discard?(): unknown }) =>
+    runOnce(async (sim) => {
+      const stored = createJob()
+      const queue = sim.fake('queue', {
+        run: async (handle: (job: typeof stored) => unknown) => handle(stored),
+      })
+      const failing = queue.run(async (job) => {
+        if (job.discard) await job.discard()
+        else job.isDiscarded = true
+        throw new Error('failed')
+      })
+      await failing.catch(() => {})
+      expect(stored.isDiscarded).toBe(true)
+    })
+  await expect(discardAndThrow(() => ({ isDiscarded: false }))).rejects.toThrow('and then threw')
+  await discardAndThrow(() => ({
+    isDiscarded: false,
+    async discard() {
+      this.isDiscarded = true
+    },
+  }))
+})

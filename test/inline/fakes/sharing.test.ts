@@ -299,6 +299,23 @@ test.for<[string, (sim: Sim) => unknown]>([
     },
   ],
   [
+    'filling a private cache, and marking a saved row as clean',
+    async (sim) => {
+      class Invoice {
+        isDirty = true
+        #total: number | undefined
+        get total() {
+          this.#total ??= 5
+          return this.#total
+        }
+      }
+      const invoice = new Invoice()
+      await sim.fake('db', new Store<Invoice>()).put('a', invoice)
+      invoice.isDirty = false
+      expect(invoice.total).toBe(5)
+    },
+  ],
+  [
     'releasing a stored lock',
     async (sim) => {
       class Lock extends PrivateCounter {

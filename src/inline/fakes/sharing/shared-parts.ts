@@ -9,9 +9,9 @@ import { hasBehaviour, listPrototypes } from '../values.ts'
  * - `sent`: the service has since tried to pass the object to this fake.
  * - `edit`: it has changed a row.
  * - `unclear`: it may have used a handle, as in `message.ack()`, or stored the row in another fake.
- * - `cleanup`: it has emptied a list after saving, as with the events of an aggregate.
+ * - `bookkeeping`: see `isBookkeeping`.
  */
-export type Intent = 'sent' | 'edit' | 'unclear' | 'cleanup'
+export type Intent = 'sent' | 'edit' | 'unclear' | 'bookkeeping'
 
 export interface Instance {
   readonly value: object
@@ -46,6 +46,8 @@ export interface Part {
   readonly hasUncountedUses: boolean
   /** Whether comparisons have skipped those fields, so that the author of a change is unknown. */
   wasSkipped: boolean
+  /** Whether a method without a result has run, unlike a query, which may fill a cache. */
+  hasRunCommand: boolean
   /** For a stored row, the variables that its methods had captured when one last started or ended. */
   variables: unknown[] | null
   /** Its entries before its own async methods changed it, until it is next an argument. */
@@ -60,11 +62,21 @@ export const needsCall = ({ change }: Part): boolean =>
 export const listChildren = ({ entries }: Part): object[] =>
   [...entries.keys(), ...entries.values()].filter(isObject)
 
-export function hasOnlyEmptiedLists({ value, entries }: Part, before: Entries): boolean {
-  const isEmptyList = (item: unknown) => Array.isArray(item) && item.length === 0
-  return (
-    isEmptyList(value) ||
-    listChangedKeys(before, entries).every((key) => isEmptyList(entries.get(key)))
+/** Whether a change has only emptied lists or cleared flags after a save, or filled a private cache. */
+export function isBookkeeping(
+  { value, owner, entries, hasRunCommand }: Part,
+  before: Entries,
+): boolean {
+  const isReset = (item: unknown) => item === false || (Array.isArray(item) && item.length === 0)
+  // Private fields have their positions as keys.
+  const isCache = (key: unknown) =>
+    !hasRunCommand &&
+    classify(value) === 'opaque' &&
+    typeof key === 'number' &&
+    before.get(key) === undefined
+  if (owner.wasSaved && isReset(value)) return true
+  return listChangedKeys(before, entries).every(
+    (key) => isCache(key) || (owner.wasSaved && isReset(entries.get(key))),
   )
 }
 
@@ -96,6 +108,7 @@ export function createPart(value: object, owner: Instance): Part {
       classify(value) === 'opaque' &&
       (hasBehaviour(value) || listPrototypes(value).some(hasSetter)),
     wasSkipped: false,
+    hasRunCommand: false,
     variables: null,
     beforeMethod: null,
     wasReturned: false,

@@ -29,9 +29,9 @@ import {
 import {
   createInstance,
   createPart,
-  hasOnlyEmptiedLists,
   type Instance,
   type Intent,
+  isBookkeeping,
   listChildren,
   needsCall,
   type Part,
@@ -239,7 +239,7 @@ export class SharedValues {
     const intent = change?.intent === 'sent' ? 'sent' : this.inferIntent(part, before)
     part.change = listChangedKeys(before, part.entries).length > 0 ? { before, intent } : null
     const isHeld = this.allowsSearch(part) && this.warnIfHeld([value])
-    if (isHeld && intent !== 'cleanup' && owner.runningCalls === 0) this.leaked.add(owner)
+    if (isHeld && intent !== 'bookkeeping' && owner.runningCalls === 0) this.leaked.add(owner)
   }
 
   /** Counts a search of the fake for a changed object, or leaves it to the run's end. */
@@ -271,7 +271,7 @@ export class SharedValues {
 
   private inferIntent(part: Part, before: Entries): Intent {
     const { value, owner } = part
-    if (owner.wasSaved && hasOnlyEmptiedLists(part, before)) return 'cleanup'
+    if (isBookkeeping(part, before)) return 'bookkeeping'
     if (this.assigned.has(value)) return 'edit'
     if (owner.wasLoaded && (value === owner.value || this.parts.get(owner.value)!.variables))
       return 'edit'
@@ -343,6 +343,8 @@ export class SharedValues {
     if (isRead) part.privateFields = readPrivateFields(value)
     part.wasSkipped = part.hasUncountedUses && !isRead
     part.useCount = useCount
+    part.hasRunCommand =
+      this.classes.commandReceivers.delete(value) || (part.hasRunCommand && part.change !== null)
     // A class and its base may have private fields of the same name.
     for (const [index, [, field]] of part.privateFields.entries()) part.entries.set(index, field)
     return part

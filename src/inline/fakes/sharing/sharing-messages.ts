@@ -15,7 +15,7 @@ export function warnOfSharing(fake: string, subject: Subject, isCertain: boolean
   warn(
     fake,
     subject,
-    `${finding}. If that is stored data, a lost write or update can go unnoticed.`,
+    `${finding}. For a handle, such as a lock or a message, turn this warning off. For stored data, a lost write or update can go unnoticed.`,
   )
 }
 
