@@ -32,10 +32,15 @@ const roundsMax = 4
 export function removeShiftingFaults(context: ShrinkContext, best: BestPlan): boolean {
   const { scenario, trials, trialLog } = context
   const { plan } = best
-  const names = listFaultEntries(scenario, plan)
-  // The timers of real code have no range, and its faults name their calls.
+  // The timers of real code have no range and its other faults name their calls, so only pins shift.
   const isRealCode = Object.values(scenario.nodes).every(({ definition }) => definition.isReal)
-  if (isRealCode || names.length > faultsMax) return false
+  const names = listFaultEntries(scenario, plan)
+  if (names.length > faultsMax) return false
+  if (
+    isRealCode &&
+    (!plan.network?.pins.length || plan.faults.length + plan.network.pins.length < 2)
+  )
+    return false
   let original: Run | null = null
   // From the last to the first, so that the remaining names stay valid.
   for (const name of names.toReversed()) {

@@ -53,6 +53,8 @@ const readablePinCount = 3
 const sliceBudget = 30_000
 /** Steering is kept only if at most this fraction of the steps remains, or the inputs are smaller. */
 const remainingFractionMax = 0.8
+/** Only a longer slice is worth shortening by losses that its run then needs. */
+const longSliceLength = 45
 /** Another round follows only if less than this fraction of the steps remains. */
 const progressFraction = 0.95
 /** Each removed step adds to the budget, so that work goes where it has an effect. In events. */
@@ -118,8 +120,13 @@ export function minimizeSteps(
     const addsNeededLosses =
       !minimizer.needsDisturbance &&
       [...result.steering.necessary].some((name) => name.startsWith('pin'))
-    const isWorthLosses = () =>
-      measureSlice(minimizer.best.current) <= remainingFractionMax * measureSlice(start)
+    const isWorthLosses = () => {
+      const before = measureSlice(start)
+      return (
+        before > longSliceLength &&
+        measureSlice(minimizer.best.current) <= remainingFractionMax * before
+      )
+    }
     if (isShorter && (!addsNeededLosses || isWorthLosses())) return result
   }
   minimizer.best = givenVariant

@@ -31,7 +31,7 @@ export function listLandmarks(
 ): Row[][] {
   const racing = findRacingStatements(analysis.calls)
   const changed = findChangedCalls(analysis)
-  const lastExchange = findLastExchange(rows, analysis)
+  const lastExchange = analysis.findings.isLiveness ? new Set() : findLastExchange(rows, analysis)
   const isInLastExchange = (row: Row) => listOwnSteps(row).some((step) => lastExchange.has(step))
   const firstFault = rows.find(({ isFault }) => isFault)?.event ?? Infinity
   const firsts = kinds.map(([first]) => first!)

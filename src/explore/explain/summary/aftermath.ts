@@ -5,7 +5,7 @@ import { groupBy, sortBy } from '../../../simulator/data/collections.ts'
 import type { Analysis } from '../analysis.ts'
 import { handlerKinds } from '../causal-trace.ts'
 import { createStuckTest } from '../timeline/anchors.ts'
-import { isFaulty, type Step } from '../timeline/steps.ts'
+import { hasEffect, isFaulty, type Step } from '../timeline/steps.ts'
 import type { Row } from './row.ts'
 
 /** How many different steps of a victim are followed, and how many if they change a state. */
@@ -16,7 +16,8 @@ const nextChangesMax = 12
 export function listAftermath(rows: readonly Row[], analysis: Analysis): Row[][] {
   const rowsByStep = new Map(rows.flatMap((row) => row.steps.map((step) => [step, row] as const)))
   const hits = listFirstHits(analysis)
-  return [...hits, ...listNextSteps(new Set(hits), analysis), ...listLastStuckSteps(analysis)]
+  const next = listNextSteps(new Set(hits), analysis)
+  return [...hits, ...next, ...listIgnoredUpdates(next, analysis), ...listLastStuckSteps(analysis)]
     .filter((step) => rowsByStep.has(step))
     .map((step) =>
       [step, analysis.graph.byEvent.get(step.origin?.step ?? -1) ?? step].flatMap(
@@ -62,6 +63,21 @@ function listNextSteps(hits: ReadonlySet<Step>, { graph }: Analysis): Step[] {
     }
   }
   return sortBy(next, ({ position }) => position).map(({ step }) => step)
+}
+
+/** Lists the first message that a node sends after each change, if that is new and has no effect. */
+function listIgnoredUpdates(steps: readonly Step[], { graph }: Analysis): Step[] {
+  const bySender = groupBy(
+    graph.steps.filter(({ event, origin }) => event.kind === 'deliver' && origin),
+    ({ event }) => event.peer,
+  )
+  return steps
+    .filter(({ changes }) => changes.length > 0)
+    .flatMap(
+      ({ event }) =>
+        bySender.get(event.node)?.find(({ origin }) => origin!.step >= event.index) ?? [],
+    )
+    .filter((step) => !hasEffect(step) && step.firstDelivery === undefined)
 }
 
 /** Lists the last change of each shape at the stuck nodes, or by their messages. */

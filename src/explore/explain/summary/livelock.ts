@@ -79,7 +79,10 @@ export function findLivelock(analysis: Analysis, rowsMax: number): Livelock {
   const all = omitHealthyExchanges(round, analysis).map((step) =>
     createStepRow([step], analysis, describeSeries(step, seriesByStep.get(step)!)),
   )
-  const rows = sortBy(all, (row) => (isMarked(row) ? -Infinity : row.distance)).slice(0, rowsMax)
+  const rows = sortBy(all, (row) => (isMarked(row) ? -1 : Number(!row.steps.some(isStuck)))).slice(
+    0,
+    rowsMax,
+  )
   return {
     rows,
     steps: new Set(seriesByStep.keys()),
@@ -160,12 +163,12 @@ function listRepetitions(first: Step, { steps }: Series): Step[] {
   return steps.slice(steps.indexOf(first))
 }
 
-/** Says how often a step repeats, and which fields of its message vary. */
+/** Says how often a step repeats, and whether its message or its recipients vary. */
 function describeSeries(step: Step, series: Series): string[] {
   const { steps, varying } = series
   const count = `${listRepetitions(step, series).length} times, until ${formatRoundedTime(steps.at(-1)!.event.at)}`
-  if (varying.length === 0) return [count]
-  return [
-    `${count}, with varying ${varying.length > fieldsListedMax ? 'contents' : joinPhrases(varying)}`,
-  ]
+  const names = varying.length > fieldsListedMax ? ['contents'] : [...varying]
+  if (new Set(steps.map(({ sends }) => sends.map(({ to }) => to).join())).size > 1)
+    names.push('recipients')
+  return [names.length === 0 ? count : `${count}, with varying ${joinPhrases(names)}`]
 }

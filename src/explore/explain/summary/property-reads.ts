@@ -42,8 +42,13 @@ export function describePropertyReads(propertyReads: PropertyReads): string[] {
   return texts.length === 0 ? [] : [`The property read ${texts.join('; ')}.`]
 }
 
-export function hasDifferingEntries({ last }: PropertyReads): boolean {
-  return findDifferingPaths([...last.values()].map(listEntries)).length > 0
+/** Whether a predicate read inside a collection, where the final states would not single it out. */
+export function readsEntries({ last }: PropertyReads): boolean {
+  return [...last.values()].some((reads) =>
+    [...listEntries(reads)].some(
+      ([path, { mayBeRead }]) => mayBeRead && listEnclosingPaths(path).length > 1,
+    ),
+  )
 }
 
 /** The last reads of a predicate are those that made it fail. */

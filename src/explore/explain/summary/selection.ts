@@ -90,9 +90,10 @@ function foldRun(analysis: Analysis, { rowsMax, since = 0 }: SelectionLimits): S
   const landmarks = isProtocol
     ? [rest.filter(({ steps }) => steps.some(isNeeded)), ...listAftermath(rest, analysis)]
     : []
-  let folded = fold(rest, analysis, rowsMax - repeating.length, landmarks)
+  const remaining = repeating.length > 0 ? omitRetries(analysis) : analysis
+  let folded = fold(rest, remaining, rowsMax - repeating.length, landmarks)
   if (isProtocol && folded.omittedKindCount > 0)
-    folded = fold(rest, analysis, overflowMax * rowsMax - repeating.length, landmarks)
+    folded = fold(rest, remaining, overflowMax * rowsMax - repeating.length, landmarks)
   return {
     ...folded,
     rows: sortRows([...separateLateReplies(folded.rows, analysis), ...repeating]),
@@ -110,6 +111,16 @@ function fold(
 ): FoldedRows {
   const marked = takeDepartures(rows, rowsMax / 2)
   return foldRows(rows, analysis, rowsMax, (row) => marked.includes(row), landmarks)
+}
+
+/** A round shows the retries, so their earlier occurrences may be folded. */
+function omitRetries(analysis: Analysis): Analysis {
+  const { relevance } = analysis
+  const required = [...relevance.required].filter(
+    ([{ children }, reasons]) =>
+      children.length > 0 || reasons.some((reason) => reason !== 'stuck'),
+  )
+  return { ...analysis, relevance: { ...relevance, required: new Map(required) } }
 }
 
 /** A broadcast keeps its row for the recipients that remain. */

@@ -15,7 +15,7 @@ import { describeChangedCall, describeMissingCall } from './baseline.ts'
 import { describeDepartures } from './departure-rows.ts'
 import { describeComparison, describeUnhandledEvent, describeWaits } from './ending.ts'
 import { describeConflict } from './operation-rows.ts'
-import { describePropertyReads, hasDifferingEntries } from './property-reads.ts'
+import { describePropertyReads, readsEntries } from './property-reads.ts'
 import { formatRows } from './row-text.ts'
 import { type Selection, type SelectionLimits, selectRows } from './selection.ts'
 import type { FailureSummary } from './summary-text.ts'
@@ -75,7 +75,7 @@ export function createSummary(
   const detail = selection.isSlice ? style.sliceDetail : style.runDetail
   const { propertyReads, isLiveness } = analysis.findings
   const showsReads = isLiveness
-    ? !isRealCode && hasDifferingEntries(propertyReads)
+    ? !isRealCode && readsEntries(propertyReads)
     : !hasOwnMessage(facts.violation)
   const reads = showsReads ? describePropertyReads(propertyReads) : []
   const ending = [
@@ -122,7 +122,7 @@ function listIntroduction(
       `To shorten the run, ${pluralize(shorteningLosses, 'message')} that the bug does not need ${shorteningLosses === 1 ? 'is' : 'are'} lost or held back.`,
     )
   if (shorteningLosses > 1)
-    sentences.push('The plan also fails without all those losses and delays.')
+    sentences.push(`The plan also fails if all ${shorteningLosses} arrive as usual.`)
   const counted = rows.some(({ repetitions }) => repetitions?.length)
     ? ', with those that they count,'
     : ''

@@ -13,6 +13,7 @@ import { listEnclosingPaths, type Read } from '../read-tracker.ts'
 import {
   generalizePath,
   hasEffect,
+  isFaulty,
   listChangedPaths,
   type Step,
   type StepGraph,
@@ -144,8 +145,8 @@ export function createStuckTest(findings: Findings): (step: Step) => boolean {
 
 /**
  * Finds the deliveries that recur unchanged until the end of the run, after the last change of what
- * the property reads. Those of stuck nodes come first, then those that their recipient ignores, then
- * the rarest, because heartbeats recur too.
+ * the property reads. Those of stuck nodes come first, then those that their recipient ignores, above
+ * all from a fault's victim, then the rarest, because heartbeats recur too.
  */
 export function findRetries(steps: readonly Step[], findings: Findings): Step[][] {
   const isWatched = createWatchTest(findings.propertyReads)
@@ -169,7 +170,12 @@ export function findRetries(steps: readonly Step[], findings: Findings): Step[][
   const retries = [...groups.values()]
     .filter((group) => isRecurring(group, end) && (stuckNodes.length === 0 || isStuck(group[0]!)))
     .sort((a, b) => Number(hasEffect(a[0]!)) - Number(hasEffect(b[0]!)) || a.length - b.length)
-  return sortBy(retries, ([step]) => Number(!isStuck(step!)))
+  const victims = new Set(
+    steps.filter((step) => isFaulty(step, findings.harmless)).map(({ event }) => event.node),
+  )
+  const isIgnoredVictim = (step: Step) => victims.has(step.event.peer) && !hasEffect(step)
+  const victimsFirst = sortBy(retries, ([step]) => Number(!isIgnoredVictim(step!)))
+  return sortBy(victimsFirst, ([step]) => Number(!isStuck(step!)))
 }
 
 /**

@@ -3,6 +3,7 @@ import {
   at,
   cluster,
   constant,
+  crash,
   defineNode,
   eventually,
   explanationText,
@@ -87,4 +88,21 @@ it('a protocol with more than 90 kinds of steps has a row for each', () => {
   const ticker = createTicker((ctx, id) => ctx.send('n2', { type: types[id % types.length] }), on)
   const text = report({ nodes: cluster(2, ticker()), holds: never(ticker) })
   expect(types.filter((type) => !text.includes(`n2 gets ${type} `))).toEqual([])
+})
+
+it('a step that repeats says if its recipients vary', () => {
+  const ticker = createTicker((ctx, id) => ctx.send(`n${2 + (id % 2)}`, { type: 'item' }))
+  expect(report({ nodes: cluster(3, ticker()), holds: never(ticker) })).toContain(
+    'with varying recipients',
+  )
+})
+
+it('the heading names the retries of a victim before those of other nodes', () => {
+  const ticker = createTicker((ctx) => ctx.broadcast({ type: 'ask' }), {
+    ask: (_state, _message, ctx) => ctx.reply({ type: 'item', by: ctx.self }),
+  })
+  const faults = [at(ms(15), crash('n3', { lasts: ms(1) }))]
+  expect(report({ nodes: cluster(3, ticker()), faults, holds: never(ticker) })).toContain(
+    'n3 keeps sending',
+  )
 })
