@@ -62,7 +62,8 @@ export function* checkPrintedPlan(scenario: Scenario, report: Explanation): Alar
     if (fails(scenario, removeEntries(plan, [entry])))
       yield { name: 'the plan fails without a needed entry', detail: entry }
   // Only the sentence says whether the needed faults are all that the run needs.
-  const [, count] = /needs (no|\d+) fault/.exec(report.summary[2]!) ?? []
+  const sentence = report.summary[2]!.replace('may only change the timing', 'needs no fault')
+  const [, count] = /needs (no|\d+) fault/.exec(sentence) ?? []
   if (count === undefined) return
   // Several losses may count as one fault.
   const countMin = needed.filter((name) => !name.startsWith('pin')).length
