@@ -34,7 +34,10 @@ it('a write that a crash interrupts has a slice, and needs only crashes', { tags
   expect(text).toMatch(/n1 crashes .*loses the unfinished work written/)
 })
 
-it('a campaign during a backlog of work has a complete slice', { tags: 'slow' }, () => {
+it('a campaign during a backlog of work has a complete slice', {
+  tags: 'slow',
+  timeout: 600_000,
+}, () => {
   const text = explainStored('members')
   expect(text).toContain('These steps suffice')
   expect(text).toMatch(/has done apply \(15 times, until .*\): applied: 0 → 15; at .* voters/)

@@ -5,12 +5,15 @@ import {
   defineNode,
   eventuallyAlways,
   ms,
+  percent,
   planOf,
   scenario,
   shrink,
   simulate,
 } from 'lightcone'
+import type { Sim } from 'lightcone/inline'
 import { expect, it } from 'vitest'
+import { catchFailure, runOnce } from '../../inline/run-once.ts'
 
 const unsteered = { stopSteering: () => true }
 
@@ -88,4 +91,26 @@ it('needless copies are removed from many pins whose times matter', () => {
   expect(shrinkPins(ids.length, isGood, pins).map(({ arrivals }) => arrivals.length)).toEqual(
     ids.map(() => 1),
   )
+})
+
+it('the pins of real code are renumbered too', { tags: 'slow' }, async () => {
+  const body = async (sim: Sim) => {
+    const store = sim.node('store', (node) => {
+      const ids = new Set()
+      node.onMessage(({ id }) => {
+        ids.add(id)
+      })
+      return ids
+    })
+    // Only the last item is never sent again.
+    for (let id = 1; id <= 8; id++)
+      do {
+        sim.send('store', { id })
+        await sim.sleep(ms(id * 20))
+      } while (id < 8 && !store.value.has(id))
+    expect(store.value.size).toBe(8)
+  }
+  const options = { seed: undefined, seeds: 20, network: { loss: percent(40) } }
+  const { message } = await catchFailure(runOnce(body, options))
+  expect(message).toContain('pin#1: test → store #8 dropped')
 })
