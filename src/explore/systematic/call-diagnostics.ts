@@ -21,12 +21,17 @@ export function isAboutUntestedCalls({ code, subject }: Diagnostic): boolean {
   return code === 'not-exercised' && subject === 'calls'
 }
 
-/** An in-memory fake that waits with a timer makes no calls, so its order never varies. */
-export function describeOnlyTimers(calls: readonly Call[]): Diagnostic[] {
-  if (calls.length === 0 || calls.some(({ protocol }) => protocol !== 'timer')) return []
-  const message =
-    'races() only moved timers by a few milliseconds, because the test has no requests or I/O. Make an in-memory fake a node with sim.fake, and call async methods of its result (see docs/fakes.md).'
-  return [{ code: 'not-exercised', subject: 'only-timers', message }]
+/** An in-memory fake that is not a node makes no calls, so its order never varies. */
+export function describeMissingTraffic(calls: readonly Call[]): Diagnostic[] {
+  if (!calls.some(isLocal) || calls.some(({ from, to }) => from !== to)) return []
+  const advice =
+    'Make an in-memory fake a node with sim.fake, and call async methods of its result (see docs/fakes.md).'
+  if (calls.every(({ protocol }) => protocol === 'timer')) {
+    const message = `races() only moved timers by a few milliseconds, because the test has no requests or I/O. ${advice}`
+    return [{ code: 'not-exercised', subject: 'only-timers', message }]
+  }
+  const message = `races() delayed only a process's own I/O and timers, because no node called another. Other promises kept their order. ${advice}`
+  return [{ code: 'not-explored', subject: 'only-local-calls', message }]
 }
 
 /** A service that never works survives every fault. Clients decide, if they make any calls. */

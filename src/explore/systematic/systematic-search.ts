@@ -31,7 +31,7 @@ import {
 import { addFaultCounts, type CallCoverage, type FaultCounts, omitZeros } from './call-coverage.ts'
 import {
   describeFailedBaseline,
-  describeOnlyTimers,
+  describeMissingTraffic,
   describeUntestedCalls,
 } from './call-diagnostics.ts'
 import { ChaosModel } from './chaos-model.ts'
@@ -263,7 +263,7 @@ export class SystematicSearch {
     const untested = queue.listRemaining('calls').filter(({ site }) => !this.triedSites.has(site))
     return [
       ...describeFailedBaseline(this.baselineCalls, this.scenario),
-      ...describeOnlyTimers(this.baselineCalls),
+      ...describeMissingTraffic(this.baselineCalls),
       ...describeUntestedCalls(untested.map(({ site }) => workloadSites.get(site)!)),
     ]
   }
