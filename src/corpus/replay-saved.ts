@@ -11,6 +11,7 @@ import {
   replay,
 } from '../explore/replay/replay.ts'
 import { equal } from '../simulator/data/equal.ts'
+import { escapeForTerminal } from '../simulator/data/format.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { type Plan, planOf } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
@@ -152,7 +153,7 @@ export function passesToEndOfPlan(scenario: Scenario, { verdict, plan, endedAt }
 export function describeUndecidedReplay({ violations: [other] }: Run): string {
   return other === undefined
     ? 'the run reached the limit on events, or a checker ran out of budget'
-    : `the run ends in another violation, ${other.property}: ${other.message}`
+    : `the run ends in another violation, ${other.property}: ${escapeForTerminal(other.message)}`
 }
 
 /** Checks a saved failure, and returns its outcome as plain data. */

@@ -2,6 +2,7 @@
 // is nothing to shrink or to explain in such a failure, so it is reported from the first run alone.
 
 import type { RunExecutor } from '../explore/campaign.ts'
+import { escapeForTerminal } from '../simulator/data/format.ts'
 import { formatTime, seconds } from '../simulator/kernel/time.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
@@ -37,7 +38,7 @@ export function reportStartUpCrash(run: Run): Error | null {
   // Reading the message of the violation itself would repeat the run.
   const { message } = events[end]!.detail as { message: string }
   const text = [
-    `✗ ${property} is violated: ${message}`,
+    `✗ ${property} is violated: ${escapeForTerminal(message)}`,
     `The program of '${node}' crashed at ${formatTime(at)}, before any request or fault.`,
     ...(output.length > 0
       ? [`Its last output:\n${output.slice(-OUTPUT_LINES_MAX).join('\n')}`]

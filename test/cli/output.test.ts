@@ -31,7 +31,7 @@ beforeAll(() => {
   command.write('scenarios/keys.ts', source)
   command.write(
     'scenarios/quoted.ts',
-    source.replace('get(key))', "$& || 'has ' + key.slice(5, 7)"),
+    source.replace('get(key))', "$& || 'has ' + key.slice(0, 7)"),
   )
 })
 afterAll(() => command.remove())
@@ -55,6 +55,6 @@ it.each(['run quoted --seeds 1', 'replay quoted --seed 1', 'verify quoted'])(
   async (line) => {
     const { out, err } = await command.run(line.split(' '))
     expect((out + err).replaceAll('\n', '')).not.toMatch(/\p{Cc}/u)
-    expect(out + err).toContain(String.raw`has \u0007\u009b`)
+    expect(out + err).toContain(String.raw`has k\u001b[8m\u0007\u009b`)
   },
 )
