@@ -374,7 +374,7 @@ const moduleMarkers = {
   'src/protocols/two-phase-commit/participant.ts': 'an uncertain participant asks',
   'src/swarm-tests/raft.ts': 'late entries',
   'src/simulator/simulation/isolation/sharing-detector.ts': 'is the same object as',
-  'src/explore/explain/summary/summary.ts': 'These steps suffice',
+  'src/explore/explain/summary/summary.ts': 'with those that they count',
   'src/explore/regression/step-progress.ts': 'no longer leads to',
   'src/verify/requirements.ts': 'verify.mayFire',
   'node_modules/immer/src/utils/errors.ts': '[Immer]',

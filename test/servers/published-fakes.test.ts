@@ -14,7 +14,9 @@ const search = (faults: ReturnType<typeof races>, body: (sim: Sim) => unknown) =
 const drops = serviceFaults({ kinds: ['drop'] })
 
 const retry = <Result>(action: () => Promise<Result>): Promise<Result> =>
-  action().catch(() => new Promise((resolve) => setTimeout(resolve, 1_000)).then(() => retry(action)))
+  action().catch(() =>
+    new Promise((resolve) => setTimeout(resolve, 1_000)).then(() => retry(action)),
+  )
 
 describe('ioredis-mock', () => {
   let port = 7_000
@@ -60,7 +62,8 @@ describe('unstorage', () => {
   const addMembers = (hasOwnKeys: boolean) =>
     search(races(), async (sim) => {
       const storage = sim.fake('kv', createStorage())
-      const list = async () => hasOwnKeys ? storage.getKeys() : ((await storage.getItem<string[]>('all')) ?? [])
+      const list = async () =>
+        hasOwnKeys ? storage.getKeys() : ((await storage.getItem<string[]>('all')) ?? [])
       const add = async (name: string) =>
         hasOwnKeys ? storage.setItem(name, true) : storage.setItem('all', [...(await list()), name])
       await Promise.all(['alice', 'bob'].map(add))

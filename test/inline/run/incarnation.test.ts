@@ -151,7 +151,7 @@ const cases: Record<
   'a thread': {
     advice: 'sim.fake',
     async body(isFollowed, sim, db) {
-      const real = { resize: async () => void new Worker('', { eval: true }).unref() }
+      const real = { resize: async () => new Worker('', { eval: true }).unref() }
       await (isFollowed ? sim.fake('pool', { resize: async () => {} }) : real).resize()
       await db.put(1)
     },
