@@ -1,4 +1,7 @@
 // The budget of a campaign's race runs. A budget that outlasts one search begins the next.
+//
+// A search builds on its own runs, so shards cannot divide it. The first shard makes the searches of
+// one machine, which keeps their merged results equal. With a time limit, each shard has its own.
 
 import {
   isServiceFaults,
@@ -97,12 +100,15 @@ export class RaceRuns {
   }
 
   private allowsRun(cost: number, budget: number): boolean {
+    const { shard, ignoresBudget } = this.limits
+    if (!ignoresBudget && shard !== undefined && shard.index > 1) return false
     return this.search?.hasUntriedChanges !== false && isWithinLimits(cost, budget, this.limits)
   }
 
   private getSearch(): RaceSearch {
     if (this.search?.upcomingPlans.length) return this.search
-    const number = this.firstNumber + getDealtPosition(this.searchCount++, this.limits.shard)
+    const shard = this.limits.ignoresBudget ? this.limits.shard : undefined
+    const number = this.firstNumber + getDealtPosition(this.searchCount++, shard)
     this.search = new RaceSearch(this.scenario, number)
     return this.search
   }

@@ -73,7 +73,8 @@ test.for([
 
 test.for<[string, SimulatedOptions]>([
   ['under serviceFaults()', { faults: [serviceFaults({ kinds: ['delay'] })] }],
-  ['in a later shard', { shard: '2/3' }],
+  ['in the first shard', { shard: '1/3' }],
+  ['in a later shard with a time limit', { shard: '2/3', for: 100_000_000 }],
   ['with generated operations', { operations: fc.array(fc.nat()) }],
   ['with swarm parameters', { swarm: { unused: [1, 2] } }],
   ['with keepGoing', { keepGoing: true }],
