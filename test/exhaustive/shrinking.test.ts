@@ -61,6 +61,8 @@ it.each(paths)('the minimized failure of %s passes on the corrected code', async
     const alone = new SliceRun(fixed, plan, slice, {
       firesUnlisted: ({ key, delayMin, delayMax }) =>
         delayMin === delayMax && !slice.some((step) => toStepKey(step) === key),
+      // The corrected code may start jobs that the slice does not list.
+      completesAllWork: true,
     })
     expect(alone.execute(recorded.run.endedAt), 'its slice').toBeUndefined()
   }
