@@ -51,6 +51,16 @@ export function listPartialBatchDiagnostics(scenario: Scenario, batch: Batch): D
   return [...listCheckDiagnostics(batch), ...listScenarioWarnings(scenario, batch)]
 }
 
+/** A replay need not inject every kind of fault, but a property that saw nothing passes vacuously. */
+export function listReplayDiagnostics(scenario: Scenario, batch: Batch): Diagnostic[] {
+  const { notExercised } = evaluateBatch(scenario, batch)
+  const properties = notExercised.filter((name) => Object.hasOwn(batch.properties, name))
+  return [
+    ...listPartialBatchDiagnostics(scenario, batch),
+    ...describeNotExercised(batch, properties),
+  ]
+}
+
 function listScenarioWarnings(
   scenario: Scenario,
   batch: Batch,

@@ -1,7 +1,7 @@
 import type { Batch } from '../../explore/batch.ts'
 import {
   listBatchDiagnostics,
-  listPartialBatchDiagnostics,
+  listReplayDiagnostics,
   listSkippedDistributions,
 } from '../../explore/batch-diagnostics.ts'
 import { fromKeys, getOrCreate } from '../../simulator/data/collections.ts'
@@ -95,7 +95,7 @@ export class TestDiagnostics {
     const { hiddenFailure } = inline.getObservations()
     if (hiddenFailure)
       found.add({ code: 'hidden-failure', subject: 'assertion', message: hiddenFailure })
-    const listDiagnostics = isSingleRun ? listPartialBatchDiagnostics : listBatchDiagnostics
+    const listDiagnostics = isSingleRun ? listReplayDiagnostics : listBatchDiagnostics
     const all = [
       ...found.list(),
       ...(batch.failed === 0 ? inline.listFakeWarnings() : []),
