@@ -1,7 +1,7 @@
 // The budget of a campaign's race runs. A budget that outlasts one search begins the next.
 //
-// A search builds on its own runs, so shards cannot divide it. The first shard makes the searches of
-// one machine, which keeps their merged results equal. With a time limit, each shard has its own.
+// A search builds on its own runs, so shards cannot divide it. The first shard makes at least the
+// race runs of one machine. With a time limit, each shard has its own.
 
 import {
   isServiceFaults,
@@ -33,17 +33,20 @@ interface CampaignSize {
   readonly baselineCost: number
   /** Of all runs before the race runs. */
   readonly earlierCost: number
+  readonly shardCount?: number | undefined
 }
 
 /** In events; 0 if the scenario has no race runs. */
 export function computeRaceBudget(
   scenario: Scenario,
-  { seedCount, baselineCost, earlierCost }: CampaignSize,
+  { seedCount, baselineCost, earlierCost, shardCount = 1 }: CampaignSize,
 ): number {
   // An unlimited number of seeds repeats the systematic runs alone.
   if (!hasRaceRuns(scenario) || seedCount === Infinity) return 0
   const budget = Math.max(runsMin, runsPerSeed * seedCount) * baselineCost
   if (listSettings(scenario).some(({ delaysManyCalls }) => delaysManyCalls)) return budget
+  // A shard knows only its own earlier runs, which may cost less than those of one machine.
+  if (shardCount > 1) return budget
   const passCost = earlierCost + seedCount * baselineCost
   return Math.min(budget, Math.max(serviceBudgetMin, serviceShare * passCost))
 }

@@ -55,7 +55,12 @@ export function* runSystematicStage(
   const races = new RaceRuns(scenario, number + postponed + earlierRaceRuns, limits)
   let earlierCost = 0
   const getRaceBudget = () =>
-    computeRaceBudget(first.scenario, { seedCount, baselineCost: first.baselineCost, earlierCost })
+    computeRaceBudget(first.scenario, {
+      seedCount,
+      baselineCost: first.baselineCost,
+      earlierCost,
+      shardCount: limits.shard?.count,
+    })
   const listRaceRuns = () => races.listUpcoming(getRaceBudget(), first.baselineCost)
   const timeShare = hasRaceRuns(first.scenario) ? timeShareBeforeRaces : 1
   const coverage = yield* searchWorkloads(scenario, number, first, {

@@ -64,3 +64,12 @@ test('race runs get a quarter of a time limit, and a continued stage does not re
   }
   expect([...labels]).toEqual(['systematic 1', 'race 1', 'race 6'])
 })
+
+test('a shard has at least the budget of one machine, although it has made fewer runs', () => {
+  const scenario = createCounters(serviceFaults())
+  const size = { seedCount: 100, baselineCost: 2000, earlierCost: 600_000 }
+  const shardSize = { ...size, earlierCost: 200_000, shardCount: 3 }
+  expect(computeRaceBudget(scenario, shardSize)).toBeGreaterThanOrEqual(
+    computeRaceBudget(scenario, size),
+  )
+})
