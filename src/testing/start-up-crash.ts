@@ -33,7 +33,8 @@ export function reportStartUpCrash(run: Run): Error | null {
   for (const event of events.slice(0, end)) {
     if (event.kind === 'fault' || event.kind === 'crash') return null
     if (carriesData(event) && !(isOwnTraffic(event.node) && isOwnTraffic(event.peer))) return null
-    if (event.kind === 'note' && event.node === node) output.push(`  ${event.detail}`)
+    if (event.kind === 'note' && event.node === node)
+      output.push(escapeForTerminal(`  ${event.detail}`))
   }
   // Reading the message of the violation itself would repeat the run.
   const { message } = events[end]!.detail as { message: string }

@@ -42,13 +42,18 @@ export function escapeControlCharacters(text: string): string {
 
 /** The code of the terminal style that hides text. */
 const concealedStyle = 8
+/** A palette or RGB colour, whose arguments are not styles. */
+const extendedColor = /^[34]8;(?:5;\d+|2(?:;\d+){3})/
 
 /** A user's own message may quote any key. Its lines, tabs and colours stay. */
 export function escapeForTerminal(text: string): string {
   return text.replace(/(?![\n\t]|\r\n)\p{Cc}(?:\[([\d;]*)m)?/gu, (sequence, styles?: string) => {
     const isVisibleStyle =
       sequence[0] === '\x1b' &&
-      styles?.split(';').every((style) => Number(style) !== concealedStyle)
+      styles
+        ?.replace(extendedColor, '')
+        .split(';')
+        .every((style) => Number(style) !== concealedStyle)
     return isVisibleStyle ? sequence : escapeControlCharacters(sequence)
   })
 }
