@@ -58,13 +58,16 @@ it.each(paths)('the minimized failure of %s passes on the corrected code', async
   if (!slice) return
   // A slice that omits nothing is the run of the plan, in which no further message is lost.
   if (slice.length < recorded.steps.length) {
-    const alone = new SliceRun(fixed, plan, slice, {
-      firesUnlisted: ({ key, delayMin, delayMax }) =>
-        delayMin === delayMax && !slice.some((step) => toStepKey(step) === key),
-      // The corrected code may start jobs that the slice does not list.
-      completesAllWork: true,
-    })
-    expect(alone.execute(recorded.run.endedAt), 'its slice').toBeUndefined()
+    const runSlice = (code: Scenario) =>
+      new SliceRun(code, plan, slice, {
+        firesUnlisted: ({ key, delayMin, delayMax }) =>
+          delayMin === delayMax && !slice.some((step) => toStepKey(step) === key),
+        // The corrected code may start jobs that the slice does not list.
+        completesAllWork: true,
+      }).execute(recorded.run.endedAt)
+    expect(runSlice(fixed), 'its slice').toBeUndefined()
+    if (recorded.steps.some(({ kind }) => kind === 'work'))
+      expect(runSlice(buggy), 'its slice with the bug, and no job withheld').toBeDefined()
   }
   const steps = createSavedSteps(buggy, recorded.run)
   const steered = steps && new StepReplay(fixed, plan, property, steps).findFailure()
