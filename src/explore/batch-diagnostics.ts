@@ -57,7 +57,7 @@ export function listReplayDiagnostics(scenario: Scenario, batch: Batch): Diagnos
   const properties = notExercised.filter((name) => Object.hasOwn(batch.properties, name))
   return [
     ...listPartialBatchDiagnostics(scenario, batch),
-    ...describeNotExercised(batch, properties),
+    ...describeNotExercised(batch, [...properties, ...listIdleCallbacks(batch, ['view', 'state'])]),
   ]
 }
 

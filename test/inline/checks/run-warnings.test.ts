@@ -1,4 +1,4 @@
-import { at, crash, ms, pause } from 'lightcone'
+import { alwaysStep, at, crash, defineNode, ms, pause } from 'lightcone'
 import { type NodeHandle, type Sim, simulated } from 'lightcone/inline'
 import { expect, it } from 'vitest'
 import { listWarnings } from '../run-once.ts'
@@ -36,4 +36,22 @@ it('a single replay does not warn of a fault that it did not exercise, unlike a 
   await simulated({ ...options, plan }, body)
   await simulated({ ...options, seed: 1 }, body)
   await expect(simulated({ ...options, seeds: 2 }, body)).rejects.toThrow('not exercised')
+})
+
+it('a single replay warns of a view that is always undefined', async () => {
+  const idle = defineNode('idle', { initial: () => ({ count: 0 }), on: {} })
+  const holds = [
+    alwaysStep(
+      'p',
+      idle,
+      ({ typo }) => typo,
+      () => true,
+    ),
+  ]
+  const options = { holds, diagnostics: { 'not-exercised': 'error' } } as const
+  const result = simulated({ ...options, seed: 1, corpus: false }, async (sim) => {
+    sim.node('a', idle())
+    await sim.sleep(1)
+  })
+  await expect(result).rejects.toThrow("the view of 'p'")
 })
