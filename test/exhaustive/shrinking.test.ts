@@ -67,7 +67,7 @@ it.each(paths)('the minimized failure of %s passes on the corrected code', async
       }).execute(recorded.run.endedAt)
     expect(runSlice(fixed), 'its slice').toBeUndefined()
     if (recorded.steps.some(({ kind }) => kind === 'work'))
-      expect(runSlice(buggy), 'its slice with the bug, and no job withheld').toBeDefined()
+      expect(runSlice(buggy)?.property, 'its slice with no job withheld').toBe(property)
   }
   const steps = createSavedSteps(buggy, recorded.run)
   const steered = steps && new StepReplay(fixed, plan, property, steps).findFailure()
