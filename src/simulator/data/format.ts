@@ -43,7 +43,7 @@ export function escapeControlCharacters(text: string): string {
 /** The code of the terminal style that hides text. */
 const concealedStyle = 8
 /** A palette or RGB colour, whose arguments are not styles. */
-const extendedColor = /^[34]8;(?:5;\d+|2(?:;\d+){3})/
+const extendedColor = /\b[345]8;(?:5;\d+|2(?:;\d+){3})/g
 
 /** A user's own message may quote any key. Its lines, tabs and colours stay. */
 export function escapeForTerminal(text: string): string {
