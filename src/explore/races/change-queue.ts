@@ -3,7 +3,7 @@
 // matter little. Costs change with every try, so the queue compares a sample: a few changes for each
 // pair of sites. A pair with thousands of changes thus gets no more turns than a pair with one.
 
-import { getOrCreate, increment } from '../../simulator/data/collections.ts'
+import { appendTo, increment } from '../../simulator/data/collections.ts'
 import { ln } from '../../simulator/kernel/logarithm.ts'
 import type { Random } from '../../simulator/kernel/random.ts'
 import { hashText } from '../../simulator/kernel/text-hash.ts'
@@ -38,8 +38,7 @@ export class ChangeQueue {
   add(changes: readonly Change[], transfers: readonly Transfer[]): void {
     for (const contents of new Set(transfers.map((transfer) => transfer.contents)))
       increment(this.frequencies, contents)
-    for (const change of changes)
-      getOrCreate(this.groups, hashChange(change, 'site'), () => []).push(change)
+    for (const change of changes) appendTo(this.groups, hashChange(change, 'site'), change)
   }
 
   /** The queue must not be empty. */

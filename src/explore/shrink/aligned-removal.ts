@@ -75,7 +75,7 @@ function alignPlan({ scenario, trials }: ShrinkContext, reduced: Plan, original:
   const { timers: _, ...untimed } = reduced
   let plan = untimed
   for (let round = 0; round < roundsMax; round++) {
-    const timers = new AlignedTimers(original, Object.keys(scenario.nodes))
+    const timers = new ReplayedTimers(original, Object.keys(scenario.nodes))
     const run = trials.simulate(plan, { timers, recordSent: true })
     if (run === null) return null
     if (run.violations.length > 0)
@@ -113,7 +113,7 @@ function renumberPins(
  * Fires a random timer at the same time as in an earlier run, if its range allows that, and otherwise
  * at the end of its range.
  */
-class AlignedTimers extends PinnedTimers {
+class ReplayedTimers extends PinnedTimers {
   /** The pins that repeat its decisions. */
   readonly newPins: TimerPin[] = []
   private readonly factory = new TimerPinFactory()

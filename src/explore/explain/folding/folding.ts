@@ -65,8 +65,8 @@ export function foldRows(
     return countRepetitions(rows, groups, printed)
   }
   const equal = groupEqualRows(rows, kinds)
-  if (listRequired(equal).size <= shortMax)
-    return countRepetitions(rows, equal, listRequired(equal))
+  const distinct = listRequired(equal)
+  if (distinct.size <= shortMax) return countRepetitions(rows, equal, distinct)
 
   const byPeriod = group((row) => `${kinds.getPeriod(row)} ${kinds.getKind(row)}`)
   const folded = listRequired(byPeriod).size <= shortMax && choose(byPeriod)

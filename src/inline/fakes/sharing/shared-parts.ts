@@ -97,11 +97,10 @@ export function createInstance(value: object, method: string): Instance {
 }
 
 export function createPart(value: object, owner: Instance): Part {
-  const entries = new Map()
   return {
     value,
     owner,
-    entries,
+    entries: new Map(),
     privateFields: [],
     useCount: null,
     hasUncountedUses:
