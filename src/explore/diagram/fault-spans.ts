@@ -2,6 +2,7 @@ import { countBy } from '../../simulator/data/collections.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { describeFault } from '../../simulator/faults/describe.ts'
 import { type Fault, isPermanent } from '../../simulator/faults/fault.ts'
+import { affectsLinks } from '../../simulator/faults/traits.ts'
 import type { PartitionShape } from '../../simulator/network/partition.ts'
 import type { TraceEvent } from '../../simulator/trace/journal.ts'
 import type { Moment, Outage } from './diagram.ts'
@@ -153,7 +154,7 @@ function getSpanKind(fault: Fault): FaultSpan['kind'] | null {
 function listAffectedNodes(fault: Fault, nodes: readonly string[]): number[] {
   if ('node' in fault) return [nodes.indexOf(fault.node)]
   if (fault.type === 'disconnect') return [nodes.indexOf(fault.from), nodes.indexOf(fault.to)]
-  if (fault.type !== 'clog' && fault.type !== 'degrade' && fault.type !== 'delay') return []
+  if (!affectsLinks(fault)) return []
   const endpoints = [...(fault.from ?? nodes), ...(fault.to ?? nodes)]
   return [...new Set(endpoints.map((id) => nodes.indexOf(id)))]
 }

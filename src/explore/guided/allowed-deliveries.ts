@@ -1,5 +1,6 @@
 import { mapToIndexes } from '../../simulator/data/collections.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
+import { affectsLinks } from '../../simulator/faults/traits.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { createLatencySampler } from '../../simulator/network/latency.ts'
 import type { LinkBehaviour } from '../../simulator/network/link-behaviour.ts'
@@ -183,8 +184,11 @@ function widen(a: OutageLimit | null, b: OutageLimit | null): OutageLimit | null
 }
 
 function describeEffect({ fault, limits: { outage } }: SampledFault): LinkEffect | [] {
-  const isDelay = fault.type === 'delay' && fault.message === undefined
-  if (fault.type !== 'clog' && fault.type !== 'degrade' && !isDelay) return []
+  if (!affectsLinks(fault)) return []
+  // A further type needs its effect here, and a decision in `canDisturbMessages`.
+  fault.type satisfies 'clog' | 'degrade' | 'delay'
+  const isDelay = fault.type === 'delay'
+  if (isDelay && fault.message !== undefined) return []
   const { loss = 0, duplication = 0, latency } = fault.type === 'degrade' ? fault.change : {}
   // Written out, so that all effects have one hidden class.
   return {

@@ -12,7 +12,12 @@ import type { Fault, TimedFault } from '../../simulator/faults/fault.ts'
 import type { FaultGenerator, FaultOutlook, Span } from '../../simulator/faults/generator.ts'
 import { faultLabel } from '../../simulator/faults/label.ts'
 import { listUnavoidableFaults } from '../../simulator/faults/program-faults.ts'
-import { faultTraits, getDuration, isStandaloneKind } from '../../simulator/faults/traits.ts'
+import {
+  affectsOnlyMessages,
+  faultTraits,
+  getDuration,
+  isStandaloneKind,
+} from '../../simulator/faults/traits.ts'
 import { Random } from '../../simulator/kernel/random.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { listNamedNodes, type PartitionShape } from '../../simulator/network/partition.ts'
@@ -286,7 +291,7 @@ function classifyFault(fault: Fault): [AimedFaultKind, readonly string[]][] {
   if (fault.type === 'crash' || fault.type === 'wipe' || fault.type === 'pause')
     return [[fault.type, [fault.node]]]
   if (fault.type === 'clog') return [['clog', listSmallestSides([fault.from, fault.to])]]
-  if (fault.type !== 'partition') return []
+  if (!affectsOnlyMessages(fault) || fault.type === 'degrade' || fault.type === 'delay') return []
   const { cut } = fault
   const targets = listCutOffNodes(cut)
   const isSplit = cut.shape === 'groups' && cut.groups.length === 2

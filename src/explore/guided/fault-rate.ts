@@ -1,4 +1,5 @@
 import { faultLabel } from '../../simulator/faults/label.ts'
+import { faultTraits } from '../../simulator/faults/traits.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
 import { getFaultContext, type Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -35,7 +36,7 @@ export function describeFaultRate(scenario: Scenario, plan: Plan, run?: Run): st
             !allowedFaults.isExplicit(timed.fault),
         )
         .map(({ at }) => at)
-      if (type === 'partition' || type === 'degrade')
+      if (faultTraits[type].canLoseMessages)
         for (const time of lossTimes)
           if (!starts.some((start) => start <= time && time <= start + limits.durations[1]))
             starts.push(time)

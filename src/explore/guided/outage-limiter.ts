@@ -8,6 +8,7 @@
  * that are disturbed in a row on one link count as one outage, however far apart they are.
  */
 import type { Fault } from '../../simulator/faults/fault.ts'
+import { affectsLinks } from '../../simulator/faults/traits.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { listCutPairs } from '../../simulator/network/partition.ts'
 import type { AllowedDeliveries, OutageLimit } from './allowed-deliveries.ts'
@@ -115,7 +116,7 @@ export class OutageLimiter {
     if ('node' in fault) return [toLink(fault.node, fault.node)]
     if (fault.type === 'partition')
       return listCutPairs(fault.cut, this.nodes).map(([from, to]) => toLink(from, to))
-    if (fault.type !== 'clog' && fault.type !== 'degrade' && fault.type !== 'delay') return []
+    if (!affectsLinks(fault)) return []
     return (fault.from ?? this.nodes).flatMap((from) =>
       (fault.to ?? this.nodes).flatMap((to) => (from === to ? [] : toLink(from, to))),
     )

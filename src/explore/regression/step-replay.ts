@@ -12,7 +12,7 @@ import { recordSteps } from '../steps/record-steps.ts'
 import { sliceSteps } from '../steps/slice.ts'
 import { SteeredRun, type SteeringOptions } from '../steps/steered-run.ts'
 import { SteeringLimits } from '../steps/steering-limits.ts'
-import { affectsOnlyMessages, type StepList, type StepName, supportsSteps } from '../steps/step.ts'
+import { isExpressibleAsSteps, type StepList, type StepName, supportsSteps } from '../steps/step.ts'
 import { decodeName, decodeStep, encodeName, encodeStep, type SavedSteps } from './saved-steps.ts'
 import { findRenaming, measureProgress, type Progress } from './step-progress.ts'
 
@@ -91,7 +91,7 @@ export class StepReplay {
       return null
     }
     const faults = plan.faults.filter(
-      (timed) => !affectsOnlyMessages(timed.fault) || this.limits.declared.isScripted(timed),
+      (timed) => !isExpressibleAsSteps(timed.fault) || this.limits.declared.isScripted(timed),
     )
     const plans = faults.length < plan.faults.length ? [{ ...plan, faults }, plan] : [plan]
     for (const patience of [0, detourLength * plan.network!.latency])

@@ -2,10 +2,10 @@
 // tied to calls or at their times, and then with other timing and other seeds.
 
 import { mapValues } from '../../simulator/data/collections.ts'
-import { atCall } from '../../simulator/faults/call-fault.ts'
+import { atCall, isFaultAction } from '../../simulator/faults/call-fault.ts'
 import type { CallAction, CallFault, Fault, TimedFault } from '../../simulator/faults/fault.ts'
 import { sortByTime } from '../../simulator/faults/generator.ts'
-import { faultTraits, getDuration } from '../../simulator/faults/traits.ts'
+import { affectsOnlyMessages, faultTraits, getDuration } from '../../simulator/faults/traits.ts'
 import { Random } from '../../simulator/kernel/random.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
@@ -182,8 +182,17 @@ export class Variations {
 /** For how long a fault can keep a message from arriving, in µs. */
 function getLongestDelay(fault: Fault | CallAction): Micros {
   if (fault.type === 'call') return getLongestDelay(fault.action)
-  if (fault.type === 'hold' || fault.type === 'delay') return fault.by
-  return fault.type === 'partition' || fault.type === 'clog' ? (fault.lasts ?? 0) : 0
+  if (fault.type === 'hold') return fault.by
+  if (!isFaultAction(fault) || !affectsOnlyMessages(fault)) return 0
+  switch (fault.type) {
+    case 'delay':
+      return fault.by
+    case 'partition':
+    case 'clog':
+      return fault.lasts ?? 0
+    case 'degrade':
+      return 0
+  }
 }
 
 /** Replaces the sources that choose calls during the run by the faults that they chose. */

@@ -1,6 +1,6 @@
-import { isFaultAction } from '../../simulator/faults/call-fault.ts'
-import type { Fault, TimedFault } from '../../simulator/faults/fault.ts'
+import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { sortByTime } from '../../simulator/faults/generator.ts'
+import { restrictFault } from '../../simulator/faults/restriction.ts'
 import { validateFault } from '../../simulator/faults/validate.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { parseName } from '../../simulator/kernel/nearest.ts'
@@ -51,7 +51,7 @@ export function applyWhatIf(scenario: Scenario, plan: Plan, { without, inject }:
   const keepRemaining = <Entry>(kind: keyof ScriptEntries, list: readonly Entry[]) =>
     list.filter((_, index) => !removedEntries.has(`${kind} ${index}`))
   const faults = keepRemaining('fault', entries.fault).flatMap(({ at, fault }) => {
-    const remainingFault = withoutNodes(fault, removedNodes)
+    const remainingFault = restrictFault(fault, removedNodes)
     return remainingFault === null ? [] : [{ at, fault: remainingFault }]
   })
   const remaining = allNodes.filter((node) => !removedNodes.has(node))
@@ -89,75 +89,4 @@ function resolveEntryIndex(entries: ScriptEntries, kind: string, number: number)
   throw new UsageError(
     `Expected the item to remove to be in the script, got ${kind}#${number}; it has ${available}.`,
   )
-}
-
-/** Removes nodes from a fault; `null` if the fault is meaningless without them. */
-export function withoutNodes(fault: Fault, removedNodes: ReadonlySet<string>): Fault | null {
-  if (removedNodes.size === 0) return fault
-  const keepRemaining = (nodes: readonly string[]) =>
-    nodes.filter((node) => !removedNodes.has(node))
-  switch (fault.type) {
-    case 'heal':
-    case 'outage':
-      return fault
-    case 'partition': {
-      const { cut } = fault
-      switch (cut.shape) {
-        case 'isolate':
-          return removedNodes.has(cut.node) ? null : fault
-        case 'groups': {
-          const groups = cut.groups.map(keepRemaining).filter(({ length }) => length > 0)
-          return groups.length < 2 ? null : { ...fault, cut: { ...cut, groups } }
-        }
-        case 'bridge': {
-          const sides = cut.sides.map(keepRemaining).filter(({ length }) => length > 0)
-          return removedNodes.has(cut.bridge) || sides.length < 2
-            ? null
-            : { ...fault, cut: { ...cut, sides } }
-        }
-        case 'oneWay': {
-          const from = keepRemaining(cut.from)
-          const to = keepRemaining(cut.to)
-          return from.length === 0 || to.length === 0
-            ? null
-            : { ...fault, cut: { ...cut, from, to } }
-        }
-        case 'ring': {
-          const ring = keepRemaining(cut.ring)
-          // A ring of three or fewer nodes is fully connected.
-          return ring.length < 4 ? null : { ...fault, cut: { ...cut, ring } }
-        }
-        default:
-          return cut satisfies never
-      }
-    }
-    // A clog holds back the messages on some links.
-    case 'clog': {
-      const from = keepRemaining(fault.from)
-      const to = keepRemaining(fault.to)
-      return from.length === 0 || to.length === 0 ? null : { ...fault, from, to }
-    }
-    case 'delay':
-    case 'degrade': {
-      const { from, to, ...change } = fault
-      const restFrom = from && keepRemaining(from)
-      const restTo = to && keepRemaining(to)
-      if (restFrom?.length === 0 || restTo?.length === 0) return null
-      return { ...change, ...(restFrom && { from: restFrom }), ...(restTo && { to: restTo }) }
-    }
-    case 'disconnect':
-    case 'replay':
-    case 'alter':
-    case 'forge':
-      return removedNodes.has(fault.from ?? '') || removedNodes.has(fault.to ?? '') ? null : fault
-    case 'call': {
-      if (removedNodes.has(fault.from) || removedNodes.has(fault.to)) return null
-      const action = isFaultAction(fault.action)
-        ? withoutNodes(fault.action, removedNodes)
-        : fault.action
-      return action && { ...fault, action }
-    }
-    default:
-      return removedNodes.has(fault.node) ? null : fault
-  }
 }

@@ -4,9 +4,10 @@
 import { groupBy } from '../../simulator/data/collections.ts'
 import { serialize } from '../../simulator/data/serialize.ts'
 import { atCall } from '../../simulator/faults/call-fault.ts'
-import type { CallAction, FaultType, TimedFault } from '../../simulator/faults/fault.ts'
+import type { CallAction, TimedFault } from '../../simulator/faults/fault.ts'
 import { sortByTime } from '../../simulator/faults/generator.ts'
 import { getEndTime } from '../../simulator/faults/recovery.ts'
+import { affectsOnlyMessages, faultTraits } from '../../simulator/faults/traits.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { Simulation } from '../../simulator/simulation/simulation.ts'
 import { isLocal } from '../../simulator/trace/calls/call.ts'
@@ -20,8 +21,6 @@ interface Transit extends NamedSend {
   /** In µs; `null` if it was never delivered. */
   readonly deliveredAt: Micros | null
 }
-
-const networkFaults: readonly FaultType[] = ['partition', 'degrade', 'clog', 'delay']
 
 /** A fault that has to hit more messages than this is simpler as it is. */
 const namedFaultsMax = 2
@@ -44,11 +43,7 @@ export class FaultNarrower {
     const { plan } = best
     if (plan.faults.length > fewEntriesMax) return false
     for (const timed of plan.faults)
-      if (
-        networkFaults.includes(timed.fault.type) &&
-        context.limits.isGenerated(timed) &&
-        !best.stop()
-      ) {
+      if (affectsOnlyMessages(timed.fault) && context.limits.isGenerated(timed) && !best.stop()) {
         const alternatives = context.trialLog.replayOrCompute(() => this.listAlternatives(timed))
         alternatives.some((candidates) => this.replace(timed, candidates))
       }
@@ -107,7 +102,7 @@ export class FaultNarrower {
     const transits = this.listTransits(timed).filter(
       ({ at }) => at + latency >= timed.at && at < end,
     )
-    const canLose = type === 'partition' || type === 'degrade'
+    const canLose = faultTraits[type].canLoseMessages
     const findAction = (transit: Transit, endsConnections: boolean): CallAction | null => {
       const { at, deliveredAt, isOnConnection } = transit
       if (deliveredAt === null && canLose && (endsConnections || !isOnConnection))

@@ -12,12 +12,13 @@ import { serialize } from '../../simulator/data/serialize.ts'
 import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { sortByTime } from '../../simulator/faults/generator.ts'
 import { isRecovery } from '../../simulator/faults/recovery.ts'
+import { restrictFault } from '../../simulator/faults/restriction.ts'
+import { affectsLinks } from '../../simulator/faults/traits.ts'
 import { ms } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import { type Pin, toPin } from '../../simulator/simulation/transport/pinned-network.ts'
 import { groupOperations, listScriptEntries } from '../explain/script.ts'
 import { listDatabases, listPrograms } from '../guided/allowed-faults.ts'
-import { withoutNodes } from '../replay/what-if.ts'
 import { getOriginalSeed } from '../run-name.ts'
 import { removeShiftingFaults } from './aligned-removal.ts'
 import type { BestPlan, ShrinkContext } from './best-plan.ts'
@@ -302,9 +303,8 @@ export class Shrinker {
    * names in the plan: with smaller sides, a partition might leave no majority.
    */
   private removeLinks(timed: TimedFault, removed: ReadonlySet<string>): TimedFault {
-    const isOfLinks = ['clog', 'delay', 'degrade'].includes(timed.fault.type)
-    if (!isOfLinks || !this.context.limits.isGenerated(timed)) return timed
-    return { ...timed, fault: withoutNodes(timed.fault, removed) ?? timed.fault }
+    if (!affectsLinks(timed.fault) || !this.context.limits.isGenerated(timed)) return timed
+    return { ...timed, fault: restrictFault(timed.fault, removed) ?? timed.fault }
   }
 
   /**

@@ -8,7 +8,7 @@ import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { Simulation } from '../../simulator/simulation/simulation.ts'
 import { objectsPerEvent } from '../run-costs.ts'
-import { affectsOnlyMessages, type Step, toStepKey } from './step.ts'
+import { isExpressibleAsSteps, type Step, toStepKey } from './step.ts'
 import { ChangeRecorder, type StepEffects } from './step-effects.ts'
 import {
   type StepInput,
@@ -64,7 +64,7 @@ export class SliceRun {
       ...(vitals && { vitals }),
       plan: {
         ...plan,
-        faults: plan.faults.filter(({ fault }) => !affectsOnlyMessages(fault)),
+        faults: plan.faults.filter(({ fault }) => !isExpressibleAsSteps(fault)),
         network: { latency: 0, pins: [] },
       },
       messages: 'trusted',

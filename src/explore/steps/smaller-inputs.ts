@@ -3,10 +3,9 @@
 
 import { groupBy, sortBy } from '../../simulator/data/collections.ts'
 import { deserialize, serialize } from '../../simulator/data/serialize.ts'
-import type { Fault } from '../../simulator/faults/fault.ts'
 import { isRecovery } from '../../simulator/faults/recovery.ts'
+import { restrictFault } from '../../simulator/faults/restriction.ts'
 import { getDuration } from '../../simulator/faults/traits.ts'
-import type { PartitionShape } from '../../simulator/network/partition.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -186,7 +185,8 @@ function removeNodes(
       ...rest,
       ...(nodes && { nodes: nodes.filter(stays) }),
       faults: plan.faults.flatMap(({ at, fault }) => {
-        const restricted = restrictFault(fault, stays)
+        // A smaller ring would cut other links, so it gives way to losses.
+        const restricted = restrictFault(fault, new Set(removed), 'drop')
         return restricted === null ? [] : { at, fault: restricted }
       }),
       operations: Object.fromEntries(Object.entries(plan.operations).filter(([id]) => stays(id))),
@@ -206,42 +206,4 @@ function removeNodes(
   return deserialize(
     json.replace(/"(?:[^"\\]|\\.)*"/g, (text) => names.get(text) ?? text),
   ) as StepList
-}
-
-/** Returns what a fault does to the nodes that stay; `null` if that is nothing. */
-function restrictFault(fault: Fault, stays: (id: NodeId) => boolean): Fault | null {
-  if ('node' in fault) return stays(fault.node) ? fault : null
-  if (fault.type === 'call') return stays(fault.from) && stays(fault.to) ? fault : null
-  if (fault.type === 'partition') {
-    const cut = restrictCut(fault.cut, stays)
-    return cut && { ...fault, cut }
-  }
-  if (fault.type !== 'clog' && fault.type !== 'degrade' && fault.type !== 'delay') return fault
-  const [from, to] = [fault.from?.filter(stays), fault.to?.filter(stays)]
-  if (from?.length === 0 || to?.length === 0) return null
-  return { ...fault, ...(from && { from }), ...(to && { to }) }
-}
-
-/** A smaller ring would cut other links, and a bridge needs its node, so those give way to losses. */
-function restrictCut(cut: PartitionShape, stays: (id: NodeId) => boolean): PartitionShape | null {
-  const restrict = (groups: readonly (readonly NodeId[])[]) =>
-    groups.map((group) => group.filter(stays)).filter(({ length }) => length > 0)
-  switch (cut.shape) {
-    case 'groups': {
-      const groups = restrict(cut.groups)
-      return groups.length > 1 ? { ...cut, groups } : null
-    }
-    case 'oneWay': {
-      const [from, to] = restrict([cut.from, cut.to])
-      return from && to ? { ...cut, from, to } : null
-    }
-    case 'bridge': {
-      const sides = restrict(cut.sides)
-      return sides.length > 1 && stays(cut.bridge) ? { ...cut, sides } : null
-    }
-    case 'ring':
-      return cut.ring.every(stays) ? cut : null
-    case 'isolate':
-      return stays(cut.node) ? cut : null
-  }
 }

@@ -35,7 +35,7 @@ import {
   listSmallerSizes,
 } from './smaller-inputs.ts'
 import { type Steering, toSteering } from './steering.ts'
-import { affectsOnlyMessages, type Step, type StepList, supportsSteps } from './step.ts'
+import { isExpressibleAsSteps, type Step, type StepList, supportsSteps } from './step.ts'
 
 interface MinimizerOptions {
   /** The work in events that may be done without removing any step. */
@@ -195,7 +195,7 @@ class StepMinimizer {
     this.work = { cost: 0, trials: 0, vitals: options.vitals }
     this.best = this.createShortestRun(start, plan, silence)
     this.needsDisturbance =
-      plan.faults.some(({ fault }) => affectsOnlyMessages(fault)) ||
+      plan.faults.some(({ fault }) => isExpressibleAsSteps(fault)) ||
       plan.network!.pins.some((pin) => this.best.limits.isDisturbance(pin))
   }
 
@@ -230,7 +230,7 @@ class StepMinimizer {
     // A partition may have lost its effect, now that fewer messages are sent.
     for (const timed of best.current.plan.faults) {
       const { plan } = best.current
-      if (affectsOnlyMessages(timed.fault) && !stop())
+      if (isExpressibleAsSteps(timed.fault) && !stop())
         accept({ ...plan, faults: plan.faults.filter((other) => other !== timed) })
     }
     const { until: _, ...endless } = best.current.plan
@@ -297,7 +297,7 @@ class StepMinimizer {
     const { plan } = best.current
     // One partition explains more than the many losses that would replace it.
     const faults = plan.faults.filter(
-      ({ fault }) => fault.type === 'partition' || !affectsOnlyMessages(fault),
+      ({ fault }) => fault.type === 'partition' || !isExpressibleAsSteps(fault),
     )
     this.tryEach([{ plan: { ...plan, faults } }])
     for (let count = Infinity; count > 0; count--) {

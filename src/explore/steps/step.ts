@@ -4,7 +4,9 @@
 //
 // Saved failures store steps, so a step holds no contents of messages and no source locations.
 
+import { isFaultAction } from '../../simulator/faults/call-fault.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
+import { affectsOnlyMessages } from '../../simulator/faults/traits.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
@@ -92,7 +94,8 @@ export function dependsOnEnd({ holds }: Scenario, { node }: Violation): boolean 
 }
 
 /** Whether a list of steps can express all that a fault does. */
-export function affectsOnlyMessages(fault: Fault): boolean {
-  const { type } = fault.type === 'call' ? fault.action : fault
-  return ['partition', 'clog', 'degrade', 'delay', 'drop', 'hold'].includes(type)
+export function isExpressibleAsSteps(fault: Fault): boolean {
+  const action = fault.type === 'call' ? fault.action : fault
+  if (isFaultAction(action)) return affectsOnlyMessages(action)
+  return action.type === 'drop' || action.type === 'hold'
 }

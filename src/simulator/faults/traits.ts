@@ -10,6 +10,12 @@ interface FaultTraits {
   readonly isRecovery?: true
   /** It takes one node down. */
   readonly stopsNode?: true
+  /** It applies to the links from the nodes `from` to the nodes `to`; a missing list means all. */
+  readonly affectsLinks?: true
+  /** It changes only what happens to messages, and nothing in a node. */
+  readonly affectsOnlyMessages?: true
+  /** It may drop messages, rather than only delay them. */
+  readonly canLoseMessages?: true
   /** It never has a duration. */
   readonly isInstantaneous?: true
   /** It is an attacker's action on messages. */
@@ -25,16 +31,25 @@ interface FaultTraits {
 
 const recovery: FaultTraits = { isRecovery: true, isInstantaneous: true }
 const intrusion: FaultTraits = { isIntrusion: true, isInstantaneous: true }
+const link = { endedBy: 'heal', affectsLinks: true, affectsOnlyMessages: true } as const
 
-/** A new type of fault is generated only once it is also among the kinds of `chaos`. */
-export const faultTraits: Readonly<Record<FaultType, FaultTraits>> = {
+/** The types whose faults have a list of senders. They do not compile without `affectsLinks`. */
+type TypeWithSenders = Extract<Required<Fault>, { from: readonly string[] }>['type']
+
+const traitsByType = {
   crash: { endedBy: 'restart', stopsNode: true, isStandalone: true, isClustered: true },
   wipe: { endedBy: 'restart', stopsNode: true, isStandalone: true, isClustered: true },
   pause: { endedBy: 'resume', stopsNode: true, isStandalone: true, isClustered: true },
-  partition: { endedBy: 'heal', isStandalone: true, isClustered: true },
-  clog: { endedBy: 'heal', isStandalone: true, isClustered: true },
-  degrade: { endedBy: 'heal', isStandalone: true },
-  delay: { endedBy: 'heal', isStandalone: true },
+  partition: {
+    endedBy: 'heal',
+    affectsOnlyMessages: true,
+    canLoseMessages: true,
+    isStandalone: true,
+    isClustered: true,
+  },
+  clog: { ...link, isStandalone: true, isClustered: true },
+  degrade: { ...link, canLoseMessages: true, isStandalone: true },
+  delay: { ...link, isStandalone: true },
   slow: { isStandalone: true },
   outage: { isClustered: true },
   disk: { endedBy: 'restart' },
@@ -56,6 +71,24 @@ export const faultTraits: Readonly<Record<FaultType, FaultTraits>> = {
   alter: intrusion,
   forge: intrusion,
   call: { isInstantaneous: true },
+} satisfies Record<FaultType, FaultTraits> & Record<TypeWithSenders, { affectsLinks: true }>
+
+/** A new type of fault is generated only once it is also among the kinds of `chaos`. */
+export const faultTraits: Readonly<Record<FaultType, FaultTraits>> = traitsByType
+
+/** The faults whose row has a trait, so that the compiler checks a `switch` over them. */
+type FaultWith<Trait extends keyof FaultTraits> = {
+  [Type in FaultType]: (typeof traitsByType)[Type] extends Record<Trait, true>
+    ? Extract<Fault, { type: Type }>
+    : never
+}[FaultType]
+
+export function affectsLinks(fault: Fault): fault is FaultWith<'affectsLinks'> {
+  return faultTraits[fault.type].affectsLinks === true
+}
+
+export function affectsOnlyMessages(fault: Fault): fault is FaultWith<'affectsOnlyMessages'> {
+  return faultTraits[fault.type].affectsOnlyMessages === true
 }
 
 export function isIntrusion(fault: Fault): fault is Intrusion {

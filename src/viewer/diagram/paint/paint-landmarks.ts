@@ -1,5 +1,6 @@
 import { describeFault } from '../../../simulator/faults/describe.ts'
 import type { Fault } from '../../../simulator/faults/fault.ts'
+import { affectsOnlyMessages } from '../../../simulator/faults/traits.ts'
 import { entriesInView, entryToX, getOpacity, type Painting } from '../scene.ts'
 import { landmarkKinds, paintMark, traceCross } from './paint-events.ts'
 
@@ -86,7 +87,7 @@ function paintFaults(scene: Painting, { from, to, entries }: Group, nextX: numbe
   } else {
     // Faults with a duration are labelled on their bars.
     const names = faults
-      .filter(({ type }) => type !== 'partition' && type !== 'clog' && type !== 'degrade')
+      .filter((fault) => !affectsOnlyMessages(fault))
       .map((fault) => describeFault(fault).replace(/ for [^:]*$/, ''))
     const counts = faults.length > 1 ? [`${faults.length} faults`, String(faults.length)] : []
     for (const text of [names.join(', '), ...counts])
