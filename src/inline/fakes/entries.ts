@@ -5,8 +5,10 @@ import { types } from 'node:util'
 /** The fields of a record, array or instance, or the items of a map or a set. */
 export type Entries = Map<unknown, unknown>
 
-/** Listeners are not data. */
 const emitterFields = new Set<PropertyKey>(['_events', '_eventsCount', '_maxListeners'])
+
+/** Listeners are not data. */
+export const isEmitterField = (key: PropertyKey): boolean => emitterFields.has(key)
 
 export function readEntries(value: object): Entries {
   if (types.isMap(value)) return new Map(Map.prototype.entries.call(value))
@@ -17,7 +19,7 @@ export function readEntries(value: object): Entries {
   const entries: Entries = new Map()
   for (const key of Reflect.ownKeys(value)) {
     const field = Object.getOwnPropertyDescriptor(value, key)!
-    if ('value' in field && !emitterFields.has(key)) entries.set(key, field.value)
+    if ('value' in field && !isEmitterField(key)) entries.set(key, field.value)
   }
   return entries
 }

@@ -19,6 +19,7 @@ import type {
 } from '../../simulator/node/event-describer.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
 import { abbreviate } from '../../simulator/trace/abbreviate.ts'
+import { hideCredentials } from '../../simulator/trace/credentials.ts'
 import { formatMessage } from '../../simulator/trace/message-text.ts'
 import {
   type CapturedStack,
@@ -200,9 +201,7 @@ export class NodeDescriber implements EventDescriber {
     const texts = listCapturedVariables(task)
       // Handles, clients and the like are not data.
       .filter(([, value]) => !isBehaviour(value))
-      .map(
-        ([name, value]) => `${name} = ${abbreviate(new ObjectSnapshot(value).copy(), valueLength)}`,
-      )
+      .map(([name, value]) => `${name} = ${formatLiveValue(value, name)}`)
     this.setEventCause(texts.length === 0 ? text : `${text} with ${texts.join(', ')}`, origin)
     this.drafts.at(-1)!.label = 'task'
   }
@@ -215,7 +214,7 @@ export class NodeDescriber implements EventDescriber {
 
   addTaskResult(result: unknown): void {
     if (result === undefined) return
-    this.addEffect(`the task returns ${abbreviate(new ObjectSnapshot(result).copy(), valueLength)}`)
+    this.addEffect(`the task returns ${formatLiveValue(result)}`)
   }
 
   /** Adds the changes of the node's value, with its private fields, and of its variables to the current event. */
@@ -312,7 +311,11 @@ export function formatContents(message: AnyMessage): string {
   const contents = getContents(message)
   return contents === message
     ? formatMessage(revealBytes(message), messageLength, abbreviate)
-    : abbreviate(revealBytes(contents), messageLength)
+    : abbreviate(hideCredentials(revealBytes(contents)), messageLength)
+}
+
+function formatLiveValue(value: unknown, name = ''): string {
+  return abbreviate(hideCredentials(new ObjectSnapshot(value).copy(), [name]), valueLength)
 }
 
 /** A helper that sleeps has two frames of its own, before that of its caller. */

@@ -5,7 +5,9 @@
 import { Stream } from 'node:stream'
 import { types } from 'node:util'
 import { describeBytes } from '../../explore/explain/timeline/byte-text.ts'
-import { isObject } from '../../simulator/data/kind.ts'
+import { className, isObject } from '../../simulator/data/kind.ts'
+import { isEmitterField } from '../fakes/entries.ts'
+import { hasBehaviour, isClassInstance, readField } from '../fakes/values.ts'
 import { listPrivateFields, mayHavePrivateFields } from './hidden-values.ts'
 
 /** The items of a list or set, or the fields of any other object. Their objects are the originals. */
@@ -18,6 +20,7 @@ const objectsMax = 2_000
 const objectsPerRequest = 30
 const requestsMax = 200
 const fieldsPerObject = 8
+const streamFields = ['_readableState', '_writableState']
 
 export class ObjectSnapshot {
   readonly root: unknown
@@ -57,6 +60,7 @@ export class ObjectSnapshot {
     const visit = (value: unknown, ancestors: readonly unknown[]): unknown => {
       if (!hasContents(value)) return value
       if (ancestors.includes(value)) return undefined
+      if (isClient(value)) return `<${className(value)}>`
       const contents = this.contents.get(value)
       if (contents === undefined || ancestors.length > depthMax || ++count > objectsMax) return '…'
       const path = [...ancestors, value]
@@ -86,9 +90,8 @@ export class ObjectSnapshot {
 
   private listFields(object: object): (readonly [string, unknown])[] {
     const fields = Object.keys(object)
-      // These belong to Node's `EventEmitter` and streams.
-      .filter((key) => !/^_(?:events|eventsCount|maxListeners|(?:read|writ)ableState)$/.test(key))
-      .map((key) => [key, Object.getOwnPropertyDescriptor(object, key)!.value] as const)
+      .filter((key) => !isEmitterField(key) && !streamFields.includes(key))
+      .map((key) => [key, readField(object, key)] as const)
     if (!mayHavePrivateFields(object)) return fields
     const hidden = listPrivateFields(object)
     this.requestCount += 3 + hidden.filter(([, value]) => Object(value) === value).length
@@ -102,6 +105,11 @@ export function isList(contents: Contents): contents is readonly unknown[] {
 
 function hasContents(value: unknown): value is object {
   return isObject(value) && !types.isDate(value)
+}
+
+/** A client is printed by its class, as in a call. The changes of its fields are still listed. */
+function isClient(value: object): boolean {
+  return 'connect' in value && isClassInstance(value) && hasBehaviour(value)
 }
 
 function replaceOpaque(value: unknown, isRoot = false): unknown {
@@ -121,8 +129,9 @@ function replaceOpaque(value: unknown, isRoot = false): unknown {
 /** Returns the length of a queue of the package denque, which many database clients use. */
 function measureRingBuffer(value: object): number | null {
   if (!Object.hasOwn(value, '_capacityMask')) return null
-  const read = (name: string): unknown => Object.getOwnPropertyDescriptor(value, name)?.value
-  const [head, tail, mask] = ['_head', '_tail', '_capacityMask'].map(read)
+  const [head, tail, mask] = ['_head', '_tail', '_capacityMask'].map((name) =>
+    readField(value, name),
+  )
   const isQueue = typeof head === 'number' && typeof tail === 'number' && typeof mask === 'number'
   return isQueue ? (tail - head) & mask : null
 }

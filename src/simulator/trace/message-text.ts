@@ -1,6 +1,7 @@
 import { escapeControlCharacters } from '../data/format.ts'
 import { isReportBundle } from '../kernel/report-bundle.ts'
 import { contentsKey, isMethodCall } from '../node/envelope.ts'
+import { hideCredentials, hideCredentialsInCode } from './credentials.ts'
 import { formatTcpData, summarizeTcpData } from './packet-text.ts'
 import { shortJson } from './short-json.ts'
 
@@ -18,10 +19,12 @@ export function formatMessage(
   const { type, ...payload } = message as { type: string; part?: unknown; message?: unknown }
   const bytes = findTcpData(message as object)
   if (!isReportBundle && bytes !== undefined) return `DATA ${formatTcpData(bytes, lengthMax)}`
+  const formatContents = (value: unknown) =>
+    formatPayload(hideCredentials(value) as object, lengthMax)
   if (isMethodCall(payload)) {
-    const args = payload.args?.map((value) => formatPayload(value as object, lengthMax))
+    const args = payload.args?.map(formatContents)
     // The code has a second pair of parentheses where a `for await` has asked for the iterator.
-    const method = escapeControlCharacters(payload.$method).replace(
+    const method = escapeControlCharacters(hideCredentialsInCode(payload.$method)).replace(
       /\)\(\)(?=\.(?:next|return|throw)$)/,
       ')',
     )
@@ -29,7 +32,7 @@ export function formatMessage(
   }
   // An inline test sends a value without a `type` in an envelope.
   if (contentsKey in payload && Object.keys(payload).length === 1)
-    return `${type === 'message' ? '' : `${type} `}${formatPayload(payload[contentsKey] as object, lengthMax)}`
+    return `${type === 'message' ? '' : `${type} `}${formatContents(payload[contentsKey])}`
   const { part, message: inner } = payload
   const isEnvelope =
     typeof inner === 'object' &&

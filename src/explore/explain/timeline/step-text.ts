@@ -15,6 +15,7 @@ import { noCrash } from '../../../simulator/simulation/properties/property-check
 import type { Violation } from '../../../simulator/simulation/properties/violation.ts'
 import { fsyncTimer } from '../../../simulator/simulation/scenario/timer-pins.ts'
 import { abbreviate, abbreviateIfLong } from '../../../simulator/trace/abbreviate.ts'
+import { hideCredentials } from '../../../simulator/trace/credentials.ts'
 import type { TraceEvent } from '../../../simulator/trace/journal.ts'
 import { formatMessage, formatOutput } from '../../../simulator/trace/message-text.ts'
 import { formatTcpData } from '../../../simulator/trace/packet-text.ts'
@@ -164,7 +165,10 @@ function shortenPayloads(text: string, { event, sends }: Step, limit: PayloadLim
       replace(formatTcpData(bytes, contentLength), () => formatShortBytes(bytes, limit))
     if (contents === message)
       replace(formatContent(message), () => formatShortMessage(message, limit))
-    else replace(abbreviate(contents, contentLength), () => formatShortValue(contents, limit))
+    else {
+      const printed = hideCredentials(contents)
+      replace(abbreviate(printed, contentLength), () => formatShortValue(printed, limit))
+    }
   }
   return cutMiddle(result, overrunMax * limit.messageLength)
 }

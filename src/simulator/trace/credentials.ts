@@ -1,0 +1,75 @@
+// Reports end up in CI logs, and the objects of real code hold the settings of its clients. No shape
+// tells a client from an entity, so credentials are recognized by the names of their fields. Each is
+// replaced by a short checksum, which still shows that a value has changed.
+
+import { classify, isObject } from '../data/kind.ts'
+import { hashText } from '../kernel/text-hash.ts'
+
+/** These match names in lower case, without separators. */
+const credentialName =
+  /(?:password|passwd|passphrase|secret|(?:api|access|account|private|secret)key|(?:api|auth)token|^auth)$/
+const settingsName = /(?:config|configuration|options|opts|settings|credentials|headers|^auth)$/
+/** Elsewhere these are often data, such as the token of a lock. */
+const credentialNameInSettings = /(?:token|authorization|^pass)$/
+
+const urlPassword = /(:\/\/[^\s:/]*:)([^\s/]+)@/g
+const placeholder = /^<(?:secret [\da-f]+|function|promise)>$/
+/** Too few to identify a value. */
+const checksumCount = 0x1000
+
+/**
+ * Copies data for printing.
+ * @param path The keys that lead to the value.
+ */
+export function hideCredentials(
+  value: unknown,
+  path: readonly unknown[] = [],
+  ancestors: readonly object[] = [],
+): unknown {
+  if (typeof value === 'string') return hideInString(value, path)
+  if (!isObject(value)) return value
+  if (ancestors.includes(value)) return '…'
+  const inside = [...ancestors, value]
+  const hideItem = (item: unknown) => hideCredentials(item, path, inside)
+  const hideEntry = ([key, child]: [unknown, unknown]) =>
+    [key, hideCredentials(child, [...path, key], inside)] as const
+  switch (classify(value)) {
+    case 'array':
+      return (value as unknown[]).map(hideItem)
+    case 'set':
+      return new Set(Array.from(value as Set<unknown>, hideItem))
+    case 'map':
+      return new Map(Array.from(value as Map<unknown, unknown>, hideEntry))
+    case 'record':
+      return Object.fromEntries(Object.entries(value).map(hideEntry))
+    default:
+      return value
+  }
+}
+
+/** For the code of a call, such as `Pool({password: "…"}).query`, whose arguments are already text. */
+export function hideCredentialsInCode(code: string): string {
+  return code.replace(/([\w-]+: )?"((?:[^"\\]|\\.)*)"/g, (_, label = '', text: string) => {
+    // A URL that has lost its middle no longer shows where its password is.
+    const safe = text.replace(/:\/\/[^/]*….*/, '://…')
+    return `${label}"${hideInString(safe, ['settings', label])}"`
+  })
+}
+
+function hideInString(text: string, path: readonly unknown[]): string {
+  if (isCredential(path)) return text === '' || placeholder.test(text) ? text : describeSecret(text)
+  return text.replace(urlPassword, (_, start, password) => `${start}${describeSecret(password)}@`)
+}
+
+function isCredential(path: readonly unknown[]): boolean {
+  const names = path
+    .filter((key) => typeof key === 'string')
+    .map((key) => key.toLowerCase().replace(/[^a-z]/g, ''))
+  const name = names.pop() ?? ''
+  if (credentialName.test(name)) return true
+  return credentialNameInSettings.test(name) && names.some((owner) => settingsName.test(owner))
+}
+
+function describeSecret(text: string): string {
+  return `<secret ${((hashText(text) >>> 0) % checksumCount).toString(16)}>`
+}

@@ -1,0 +1,88 @@
+import { expect, it } from 'vitest'
+import { hideCredentials } from '../../../src/simulator/trace/credentials.ts'
+import { summarizeTest } from '../../explore/explain/inline-summary.ts'
+import { catchFailure, runOnce } from '../../inline/run-once.ts'
+
+const password = 'hunter'
+
+class Client {
+  options = { unusualName: password }
+  isOpen = false
+  async connect() {}
+}
+
+class Api {
+  #apiKey = password
+  async get() {
+    return this.#apiKey.length
+  }
+}
+
+class Store {
+  rows: unknown[] = []
+  configure(_settings: unknown) {
+    return this
+  }
+  async put(row: unknown) {
+    this.rows.push(row)
+    return row
+  }
+}
+
+it.each<[string, () => object]>([
+  ['a client', () => new Client()],
+  ['a private field', () => new Api()],
+  ['a record with methods', () => ({ password, async query() {} })],
+  ['settings', () => ({ config: { token: password } })],
+  ['a URL', () => ({ url: `redis://:${password}@cache` })],
+  ['a long URL', () => ({ url: `postgres://app:${password.repeat(9)}@db/orders` })],
+])('no part of a report has the credential in %s', async (_, create) => {
+  const body = async (sim) => {
+    const db = sim.fake('db', new Store())
+    const app = sim.node('app', () => ({ ...create(), options: { secret: '' } }))
+    const value = create()
+    await app.run(async (state) => {
+      state.client = value
+      state.options.secret = password
+      await db.configure(value).put(value)
+      return value
+    })
+    expect.fail()
+  }
+  const { message } = await catchFailure(runOnce(body, { full: true }))
+  expect(message).toContain('app calls db: configure(')
+  expect(message).not.toContain(password)
+})
+
+it('a client is printed by its class and its changes, and an entity by its fields', async () => {
+  class Order {
+    total = 5
+    async save() {}
+  }
+  const summary = await summarizeTest(async (sim) => {
+    const db = sim.fake('db', new Store())
+    const app = sim.node('app', () => ({ client: null }))
+    await app.run((state) => Object.assign(state, { client: new Client() }))
+    await app.run(({ client }) => Object.assign(client, { isOpen: true }))
+    await db.put(new Order())
+    expect.fail()
+  })
+  expect(summary).toContain('client: null → "<Client>"')
+  expect(summary).toContain('client.isOpen: false → true')
+  expect(summary).toContain('rows + {total: 5}')
+})
+
+it('a row keeps its other fields, and shows whether its password has changed', () => {
+  const row = { id: 'u1', token: 't1', key: 'k', site: 'http://web:80/@me', password: 'old' }
+  const hidden = hideCredentials(row)
+  expect(hidden).toEqual({ ...row, password: expect.stringMatching(/^<secret \w+>$/) })
+  expect(hideCredentials({ ...row, password: 'new' })).not.toEqual(hidden)
+  expect(hideCredentials(hidden)).toEqual(hidden)
+})
+
+it('credentials are found in collections, also in cyclic ones', () => {
+  const list: unknown[] = [new Set([new Map([['DB_PASSWORD', password]])])]
+  list.push(list)
+  const hidden = new Map([['DB_PASSWORD', expect.stringContaining('<secret')]])
+  expect(hideCredentials(list)).toEqual([new Set([hidden]), '…'])
+})
