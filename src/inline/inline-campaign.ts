@@ -3,7 +3,6 @@
 // run is repeated before and after the others, and a failing run before it is reported.
 
 import type { SavedFailure } from '../corpus/corpus.ts'
-import { passesToEndOfPlan } from '../corpus/replay-saved.ts'
 import type { Batch } from '../explore/batch.ts'
 import { evaluateBatch } from '../explore/batch-verdict.ts'
 import { Campaign, type RunExecutor } from '../explore/campaign.ts'
@@ -31,27 +30,23 @@ import {
   runSimulation,
   type SimulationOptions,
 } from '../simulator/simulation/simulation.ts'
-import { printDiagnostics } from '../testing/report-diagnostics.ts'
-import { reportStartUpCrash } from '../testing/start-up-crash.ts'
 import type { AssertionCoverage } from './checks/assertion-coverage.ts'
 import { requireSameRun } from './checks/determinism-check.ts'
 import { TestDiagnostics } from './checks/test-diagnostics.ts'
 import { recordTimerOrigins } from './checks/timer-origins.ts'
 import { listProblemsOfPass } from './checks/vacuous-pass.ts'
 import type { OuterProperty } from './generated/outer-property.ts'
-import { describeLostOperation, restoreShrinks } from './generated/saved-operations.ts'
+import { describeLostOperation } from './generated/saved-operations.ts'
 import { recordDrawingPackages } from './globals/random-pools.ts'
 import { detectSavedReferences } from './globals/saved-references.ts'
 import type { InlineScenario } from './inline-scenario.ts'
 import { EarlyRuns } from './jobs/early-runs.ts'
 import { JobPool } from './jobs/job-pool.ts'
 import type { JobSettings } from './jobs/job-settings.ts'
-import { summarizeTrial } from './known/failing-faults.ts'
-import { matchesViolation } from './known/known-failures.ts'
 import { findMaskedFailure } from './known/masked-failures.ts'
-import { DeferredFailures } from './report/deferred-failures.ts'
 import type { FailureFiles } from './report/failure-files.ts'
-import { beginReport, printOutput } from './report/failure-report.ts'
+import { FailureHandler } from './report/failure-handler.ts'
+import { printOutput } from './report/failure-report.ts'
 import { TestProgress } from './report/test-progress.ts'
 import type { OutputLine } from './run/run-state.ts'
 import { replaySavedFailures } from './saved-failures.ts'
@@ -75,12 +70,6 @@ export interface SimulatedResult extends ReadonlyArray<Run> {
 /** After this many runs, faults have usually left in modules whatever state they can. */
 const earlyRecheck = 32
 
-/** A test with a time limit keeps only this many runs, which bounds its memory. */
-const keptRunsMax = 1_000
-
-const impureAdvice =
-  'An arbitrary must not read counters, clocks or other state, and a run must not change its constants.'
-
 type RunOptions = Parameters<RunExecutor>[0]
 
 export class InlineCampaign {
@@ -93,7 +82,7 @@ export class InlineCampaign {
   private readonly outerProperty: OuterProperty | undefined
   private readonly campaign: Campaign
   private readonly limits: CampaignLimits
-  private readonly deferred = new DeferredFailures(({ plan }) => this.execute({ plan }))
+  private readonly failures: FailureHandler
   /** The run of each seed, without its trace. */
   private readonly runs: Run[] = []
   private progress: TestProgress | undefined
@@ -104,8 +93,6 @@ export class InlineCampaign {
   private firstRun: Run | undefined
   private firstOutput: OutputLine[] | null = null
   private givenPlan: Plan | undefined
-  private hasFailedAsExpected = false
-  private readonly failingRuns: Run[] = []
 
   constructor(
     inline: InlineScenario,
@@ -122,6 +109,17 @@ export class InlineCampaign {
     // A property of fast-check calls `simulated` for each of its inputs, and has its own limits.
     this.limits = new CampaignLimits(options, outerProperty ? {} : process.env)
     this.diagnostics = new TestDiagnostics(inline, coverage)
+    this.failures = new FailureHandler({
+      inline,
+      files,
+      options,
+      outerProperty,
+      diagnostics: this.diagnostics,
+      keptRunsMax: this.limits.keptRunsMax,
+      repeat: ({ plan }) => this.execute({ plan }),
+      requireRepeatable: (run) => this.requireRepeatable(run),
+      stopJobs: () => this.jobs?.stop(),
+    })
     this.earlyRuns = new EarlyRuns(inline, coverage, (runOptions) => this.execute(runOptions))
     this.campaign = new Campaign(inline.scenario, (runOptions, kind) =>
       kind === 'seed' ? this.runAndCheck(runOptions) : this.runSearched(runOptions, kind),
@@ -141,9 +139,9 @@ export class InlineCampaign {
       if (isSingleRun) campaign.run(this.givenPlan ?? planOf(scenario, options.seed!))
       else yield* this.runStages(jobSettings)
     } catch (error) {
-      this.deferred.throwIfAny(error)
+      this.failures.throwDeferred(error)
     }
-    this.deferred.throwIfAny()
+    this.failures.throwDeferred()
     printOutput(this.firstOutput)
     this.diagnostics.addUnusedSelectors(campaign.batch, !isSingleRun && !this.limits.isSharded)
     this.diagnostics.report(campaign.batch, isSingleRun, this.outerProperty)
@@ -230,13 +228,9 @@ export class InlineCampaign {
     this.check(run, isOfSeed ? describeSeed(run) : 'The given plan fails.')
     const { trace, calls: _, ...withoutTrace } = run
     this.hasAimableRun ||= hasAimableFaults(selectVariant(this.scenario, run.plan))
-    if (this.hasRoomIn(this.runs))
+    if (this.runs.length < this.limits.keptRunsMax)
       this.runs.push(trace ? rememberScenario(withoutTrace, findScenario(run)!) : run)
     return run
-  }
-
-  private hasRoomIn(runs: readonly Run[]): boolean {
-    return !this.limits.isTimed || runs.length < keptRunsMax
   }
 
   /** As with guided runs, one that cannot be decided does not count, and does not fail the test. */
@@ -248,8 +242,7 @@ export class InlineCampaign {
     if (run.verdict === 'undecided') return run
     const precedesSeeds = kindsBeforeSeeds.includes(kind)
     this.check(run, precedesSeeds ? describeSystematicFailure(run.plan) : describeSeed(run))
-    if (kind === 'systematic' && run.verdict === 'violated' && !this.isExpected(run))
-      this.deferred.getFailingTrials(run).push(summarizeTrial(run))
+    if (kind === 'systematic') this.failures.addTrial(run)
     return run
   }
 
@@ -279,14 +272,8 @@ export class InlineCampaign {
   private check(run: Run, origin: string): void {
     const isFirst = this.firstRun === undefined
     // State that an earlier run left in a module can make every later run fail in the same way.
-    if (
-      !isFirst &&
-      run.verdict === 'violated' &&
-      !this.isKnownFailure(run) &&
-      !this.deferred.has(run)
-    )
-      this.requireSameFirstRun()
-    this.requirePass(run, origin)
+    if (!isFirst && this.failures.isNew(run)) this.requireSameFirstRun()
+    this.failures.requirePass(run, origin)
     if (isFirst) this.requireRepeatable(run)
     else if (this.runCount === earlyRecheck) this.requireSameFirstRun()
     this.firstRun ??= run
@@ -300,7 +287,7 @@ export class InlineCampaign {
   private requireExpectedFailure(): void {
     const { fails } = this.options
     const { batch } = this.campaign
-    if (fails !== undefined && !this.hasFailedAsExpected && !this.limits.isSharded)
+    if (fails !== undefined && !this.failures.hasFailedAsExpected && !this.limits.isSharded)
       throw new Error(
         `Expected a run to fail with ${fails}, but ${formatSeedCount(batch.seeds)} and ${batch.games} guided runs passed. If the bug is fixed, remove the option fails.`,
       )
@@ -313,19 +300,9 @@ export class InlineCampaign {
       seeds: { value: batch.seeds },
       guidedRuns: { value: batch.games },
       callCoverage: { value: batch.callCoverage ?? null },
-      failingRuns: { value: this.failingRuns },
+      failingRuns: { value: this.failures.failingRuns },
       failed: { value: batch.failed },
     })
-  }
-
-  private isExpected({ violations }: Run): boolean {
-    const { fails } = this.options
-    return fails !== undefined && violations.every((each) => matchesViolation(fails, each))
-  }
-
-  /** Only the first expected failure is checked for determinism. */
-  private isKnownFailure(run: Run): boolean {
-    return this.hasFailedAsExpected && this.isExpected(run)
   }
 
   /** @throws UsageError if a node misused the API or reached the real world. */
@@ -352,54 +329,6 @@ export class InlineCampaign {
     )
   }
 
-  /** @param origin A sentence that says which run this is, for the report. */
-  private requirePass(run: Run, origin: string, isSaved = false): void {
-    const { scenario, options, deferred } = this
-    this.diagnostics.addAccepted(run.acceptedFailures ?? [])
-    if (passesToEndOfPlan(scenario, run)) return
-    if (run.verdict === 'undecided')
-      throw new Error(
-        `The run of ${formatRunName(run.plan.seed)} could not be decided: it reached the limit on events, or a checker ran out of budget or time.`,
-      )
-    if (this.hasRoomIn(this.failingRuns)) this.failingRuns.push(run)
-    if (this.isKnownFailure(run)) return
-    const announce = () => this.announce(run, origin, isSaved)
-    if (deferred.has(run) && !this.isExpected(run)) {
-      deferred.add(run, announce)
-      return
-    }
-    if (!this.isExpected(run)) printDiagnostics(scenario, run.diagnostics)
-    const startUpCrash = options.full || this.isExpected(run) ? null : reportStartUpCrash(run)
-    if (startUpCrash !== null) throw startUpCrash
-    this.requireRepeatable(run)
-    if (this.isExpected(run)) this.hasFailedAsExpected = true
-    else if (options.keepGoing) deferred.add(run, announce)
-    else {
-      this.jobs?.stop()
-      const createError = announce()
-      throw createError()
-    }
-  }
-
-  /** Returns the function that shrinks the failure and creates its error. */
-  private announce(run: Run, origin: string, isSaved: boolean): () => Error {
-    const { inline, files, options, outerProperty } = this
-    if (inline.workload) restoreShrinks(run.plan, inline.workload)
-    const lost = describeLostOperation(run.plan, inline.workload)
-    const shouldSave = options.save !== false && !isSaved && lost === null
-    const createError = beginReport(inline, files, {
-      run,
-      origin: lost === null ? origin : `${origin} It cannot be saved: ${lost}. ${impureAdvice}`,
-      shouldSave,
-      options,
-      outerProperty,
-      failingTrials: options.keepGoing ? this.deferred.getFailingTrials(run) : undefined,
-    })
-    // Not enumerable, because test runners print the fields of an error.
-    return () =>
-      Object.defineProperty(createError(), 'plan', { value: run.plan, configurable: true })
-  }
-
   private *checkSavedFailures(saved: readonly SavedFailure[]): RunSequence {
     const replays = replaySavedFailures(saved, {
       inline: this.inline,
@@ -408,7 +337,7 @@ export class InlineCampaign {
       executeTest: (plan) => this.execute({ plan }),
     })
     for (const { run, origin } of replays) {
-      this.requirePass(run, origin, true)
+      this.failures.requirePass(run, origin, true)
       yield
     }
   }
@@ -442,7 +371,7 @@ export class InlineCampaign {
     const repeated = this.execute({ plan: failing.plan })
     // The summaries of values enter a deep hash only, so compare the outcomes alone.
     requireSameRun({ ...failing, hash: repeated.hash }, repeated)
-    this.requirePass(repeated, origin)
+    this.failures.requirePass(repeated, origin)
   }
 
   /** Fails a test whose properties are unmet across all seeds, or whose runs checked nothing. */

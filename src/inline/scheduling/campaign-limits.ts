@@ -14,6 +14,9 @@ const stageEnds = { systematic: 0.75, seeds: 0.9 }
 /** Keeps the numbers of different shards' jitter and guided runs apart. */
 const runsPerShard = 1_000_000
 
+/** A test with a time limit keeps only this many runs, which bounds its memory. */
+const timedRunsKept = 1_000
+
 export class CampaignLimits {
   readonly firstSeed: number
   /** Of all shards together, without a time limit. */
@@ -44,6 +47,10 @@ export class CampaignLimits {
 
   get isTimed(): boolean {
     return this.duration !== undefined
+  }
+
+  get keptRunsMax(): number {
+    return this.isTimed ? timedRunsKept : Infinity
   }
 
   get isSharded(): boolean {
