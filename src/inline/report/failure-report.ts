@@ -50,6 +50,7 @@ import {
   listPendingAwaits,
   trackAwaits,
 } from './pending-awaits.ts'
+import { findOverrun, type Overrun } from './time-limit.ts'
 
 /** Keeps the report of a stack overflow short. */
 const printedFramesMax = 100
@@ -72,6 +73,7 @@ interface FoundFailure {
 }
 
 interface AnnouncedFailure extends FoundFailure {
+  readonly overrun: Overrun | null
   readonly cache: RunCache
   readonly unshrunk: UnshrunkFailure | undefined
   /** For a hang: the awaits that identify it. */
@@ -90,8 +92,10 @@ export function beginReport(
   found: FoundFailure,
 ): () => Error {
   const run = shortenRunawayLoop(inline.scenario, found.run)
+  const overrun = findOverrun(inline, run)
+  const shouldSave = found.shouldSave && !overrun?.isLimitTooLow
   const announced = withDiagnosticRuns(inline, run, () =>
-    announce(inline, files, { ...found, run }),
+    announce(inline, files, { ...found, run, shouldSave }, overrun),
   )
   return () =>
     withDiagnosticRuns(inline, run, () => createError(inline, files, announced, found.run.hash))
@@ -119,6 +123,7 @@ function announce(
   inline: InlineScenario,
   files: FailureFiles,
   found: FoundFailure,
+  overrun: Overrun | null,
 ): AnnouncedFailure {
   const { run, origin, shouldSave, outerProperty } = found
   const { scenario } = inline
@@ -140,7 +145,7 @@ function announce(
       : undefined
   // A property of fast-check fails again for each input that it tries while it shrinks.
   if (!outerProperty) announceFailure(scenario.title, record, origin, unshrunk?.path)
-  return { ...found, cache, unshrunk, requiredAwaits }
+  return { ...found, overrun, cache, unshrunk, requiredAwaits }
 }
 
 function createError(
@@ -149,7 +154,7 @@ function createError(
   failure: AnnouncedFailure,
   hash: string,
 ): Error {
-  const { run, origin, shouldSave, options, outerProperty, cache, unshrunk } = failure
+  const { run, origin, shouldSave, options, outerProperty, overrun, cache, unshrunk } = failure
   const { budget, full = false } = options
   const { property } = run.violations[0]!
   const scenario = restrictToProperty(inline.scenario, property)
@@ -180,7 +185,7 @@ function createError(
       ...describeLongerWait(inline, scenario, explanation, state),
     ],
     ...(property === terminationName && {
-      headline: 'The test does not finish',
+      headline: overrun ? 'The test runs out of time' : 'The test does not finish',
       source: stuckAt?.location ?? null,
     }),
   }
@@ -223,7 +228,15 @@ function createError(
   const faultList =
     (failingTrials !== undefined || state.knownFailures.size > 0) &&
     describeFailingFaults(failingTrials ?? [], control.faultLog.entries)
-  const message = [error.message, summary, origin, ...details, faultList, notes.join('\n')]
+  const message = [
+    error.message,
+    overrun?.advice,
+    summary,
+    origin,
+    ...details,
+    faultList,
+    notes.join('\n'),
+  ]
     .filter(Boolean)
     .join('\n\n')
   const stack = [`${error.name}: ${message}`, ...frames].join('\n')

@@ -168,6 +168,12 @@ export class Incarnation implements Owner {
     this.setTimer('sim.sleep', end - environment.now, callback, duration)
   }
 
+  /** Returns the time in µs at which its last pending `sim.sleep` ends; 0 if it has none. */
+  findSleepEnd(): Micros {
+    const sleeps = [...this.timers.values()].filter(({ name }) => name === 'sim.sleep')
+    return sleeps.reduce((end, { dueAt }) => Math.max(end, dueAt), 0)
+  }
+
   /** Sets a timer for work on another thread, which `races()` may delay. */
   scheduleWork(operation: LocalOperation, timer: string, latency: Micros, run: () => void): void {
     const { delay, finish } = startLocalWork(this.instance, operation, run)

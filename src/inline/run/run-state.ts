@@ -133,7 +133,7 @@ interface TimedWait {
 
 /** Prolongs one wait of a failing test, to see whether it only gave up too early. */
 export interface LongerWait {
-  /** `sim.endFaults`, or the position of a `TimedWait`. */
-  readonly wait: 'endFaults' | number
+  /** The wait for the whole body, `sim.endFaults`, or the position of a `TimedWait`. */
+  readonly wait: 'body' | 'endFaults' | number
   readonly by: Micros
 }
