@@ -1,8 +1,9 @@
 // Decides what has become of a saved failure. Every front end does so with `checkSavedFailure`.
 
+import { findDisallowedFault } from '../explore/regression/disallowed-fault.ts'
 import { RegressionSearch, recurrenceNote } from '../explore/regression/regression-search.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
-import { fitsScenario, replayWithOriginal } from '../explore/replay/original-plan.ts'
+import { acceptsPlan, fitsScenario, replayWithOriginal } from '../explore/replay/original-plan.ts'
 import {
   extendFailure,
   isUnshrunkGuided,
@@ -36,7 +37,10 @@ export interface SavedOutcome {
   readonly message: string | null
   /** If the replay throws, the error's type and source location. */
   readonly origin?: string
-  /** Says which run fails, unless both plans do; if none does, the step at which the failure ends. */
+  /**
+   * Names a fault that the scenario does not allow, or says which run fails, unless both plans do.
+   * If none does, it names the step at which the failure ends.
+   */
   readonly note?: string
   /** If it passes without reaching the saved situation, a clause that says what is missing. */
   readonly stale?: string
@@ -73,7 +77,28 @@ export function checkSavedFailure(
   scenario: Scenario,
   failure: FailureRecord,
   search: RegressionSearch | null,
-  { executeTest, ...options }: CheckOptions = {},
+  options: CheckOptions = {},
+): CheckedFailure {
+  const checked = replayAndSearch(scenario, failure, search, options)
+  if (!isStillFailing(checked.result)) return checked
+  const { original } = failure
+  // Without a note, the original fails too. If that is allowed, so is the failure.
+  if (checked.note === null && original && isAllowed(scenario, original)) return checked
+  const fault = findDisallowedFault(scenario, checked.result.run.plan)
+  if (fault === undefined) return checked
+  const note = `It has a fault that the options faults and network do not allow: ${fault}. If the code no longer has to survive that, delete the saved failure.`
+  return { ...checked, note }
+}
+
+function isAllowed(scenario: Scenario, plan: Plan): boolean {
+  return acceptsPlan(scenario, plan) && findDisallowedFault(scenario, plan) === undefined
+}
+
+function replayAndSearch(
+  scenario: Scenario,
+  failure: FailureRecord,
+  search: RegressionSearch | null,
+  { executeTest, ...options }: CheckOptions,
 ): CheckedFailure {
   const replayed = replayWithOriginal(
     scenario,

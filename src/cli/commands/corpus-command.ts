@@ -192,9 +192,10 @@ function describeOutcome({
 }: SavedOutcome): string {
   if (needsTest) return assertionNote
   if (stale) return `is stale: ${stale}`
+  const remark = note === undefined ? '' : `. ${note}`
   return {
-    reproduced: `'${property}' still fails`,
-    drifted: `'${property}' still fails, but the run has changed`,
+    reproduced: `'${property}' still fails${remark}`,
+    drifted: `'${property}' still fails, but the run has changed${remark}`,
     passes: `'${property}' holds now${note === undefined ? '' : `: ${note}`}`,
     unfit: `cannot be replayed: ${message}`,
     undecided: `${message}`,

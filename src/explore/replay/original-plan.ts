@@ -2,7 +2,7 @@
 // disagree: either the change has fixed only one of them, or shrinking had changed the bug.
 
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import { validatePlan } from '../../simulator/simulation/scenario/plan.ts'
+import { type Plan, validatePlan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { FailureRecord } from './failure-record.ts'
 import { restrictToFailure } from './replay.ts'
@@ -32,7 +32,7 @@ export function replayWithOriginal<Result>(
       : { ...shrunk, note: onlyShrunkFails }
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
-    if (fails(shrunk.result) || !succeeds(() => validatePlan(scenario, plan))) return shrunk
+    if (fails(shrunk.result) || !acceptsPlan(scenario, plan)) return shrunk
     throw error
   }
 }
@@ -43,6 +43,10 @@ export function replayWithOriginal<Result>(
  */
 export function fitsScenario(scenario: Scenario, failure: FailureRecord): boolean {
   return succeeds(() => validatePlan(restrictToFailure(scenario, failure), failure.plan))
+}
+
+export function acceptsPlan(scenario: Scenario, plan: Plan): boolean {
+  return succeeds(() => validatePlan(scenario, plan))
 }
 
 function succeeds(validate: () => void): boolean {

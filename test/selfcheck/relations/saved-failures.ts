@@ -26,7 +26,10 @@ export function* checkSavedFailure(specification: Specification): Alarms {
     return
   }
   const { path, failure } = saved
-  if (replaySaved(bug, saved).outcome !== 'reproduced')
+  const unchanged = replaySaved(bug, saved)
+  if (unchanged.note?.includes('do not allow'))
+    yield { name: 'a saved failure has a disallowed fault', detail: unchanged.note }
+  if (unchanged.outcome !== 'reproduced')
     yield { name: 'a saved failure gives another run', detail: found.message() }
   const seed = findNeutralSeed(bug, fix)
   const replays = {

@@ -46,7 +46,13 @@ export class FaultLog {
   add(fault: Fault, at: Micros, call?: CallPoint): void {
     if (isRecovery(fault)) return
     const action = fault.type === 'call' ? fault.action : fault
-    this.entries.push({ fault, at, kind: getKind(action), node: findAffectedNode(action), call })
+    this.entries.push({
+      fault,
+      at,
+      kind: getFaultKind(action),
+      node: findAffectedNode(action),
+      call,
+    })
   }
 
   omitAccepted(violations: readonly Violation[]): Violation[] {
@@ -65,7 +71,7 @@ export function findAffectedNode(action: CallAction): string | undefined {
 }
 
 /** Returns the kind of `serviceFaults()` that has this effect, or else the fault's type. */
-function getKind(action: CallAction): LoggedFault['kind'] {
+export function getFaultKind(action: CallAction): LoggedFault['kind'] {
   if (action.type === 'hold') return 'delay'
   if (action.type === 'answer') return 'error-reply'
   if (action.type === 'database') return action.fault

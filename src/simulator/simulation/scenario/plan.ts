@@ -274,7 +274,7 @@ export function validatePlan(declared: Scenario, plan: Plan): void {
     const source = scenario.faults[index]
     if (source === undefined || !isConditional(source))
       throw invalid(
-        `Expected plan.conditions to be indexes of conditional faults in the scenario's faults, got ${JSON.stringify(index)}.`,
+        `Expected plan.conditions to be indexes of conditional faults in the scenario's faults, got ${JSON.stringify(index)}. The plan was made with faults, such as serviceFaults() or races(), that are no longer allowed or have moved in the list.`,
       )
   }
 }

@@ -1,0 +1,154 @@
+// A saved plan injects its faults whatever the scenario declares now. This module finds one that
+// the scenario rules out, by its kind, its node or its duration. Searches and shrinking turn faults
+// of links into faults of single messages, so those are compared by their effect. The result only
+// adds a note to a failure, and a fault counts as allowed in case of doubt.
+
+import { getActionDuration, isFaultAction } from '../../simulator/faults/call-fault.ts'
+import { describeFault } from '../../simulator/faults/describe.ts'
+import type { CallAction, Fault } from '../../simulator/faults/fault.ts'
+import { faultLabel } from '../../simulator/faults/label.ts'
+import { expandOutage } from '../../simulator/faults/outage.ts'
+import { isRecovery } from '../../simulator/faults/recovery.ts'
+import {
+  isServiceFaults,
+  type ServiceFaultSettings,
+} from '../../simulator/faults/service-faults.ts'
+import { faultTraits } from '../../simulator/faults/traits.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
+import { Network } from '../../simulator/network/network.ts'
+import { findAffectedNode, getFaultKind } from '../../simulator/simulation/faults/fault-log.ts'
+import { listJitterFaults } from '../../simulator/simulation/scenario/jitter.ts'
+import {
+  drawFaults,
+  getFaultContext,
+  getNodeLocations,
+  type Plan,
+} from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
+import type { Pin } from '../../simulator/simulation/transport/pinned-network.ts'
+import { allowedFaults } from '../batch.ts'
+import { AllowedFaults } from '../guided/allowed-faults.ts'
+
+/** The draw for which a latency sampler returns its maximum. */
+const highestDraw = 0xffff_ffff
+
+/** Describes the first fault of a plan that its scenario does not allow, if there is one. */
+export function findDisallowedFault(scenario: Scenario, plan: Plan): string | undefined {
+  const declared = new DeclaredFaults(selectVariant(scenario, plan), plan.seed)
+  const timed = plan.faults.find(({ fault }) => !declared.allows(fault))
+  if (timed !== undefined) return describeFault(timed.fault)
+  return [...(plan.pins ?? []), ...(plan.network?.pins ?? [])]
+    .map((pin) => declared.describeDisallowedPin(pin))
+    .find((description) => description !== undefined)
+}
+
+class DeclaredFaults {
+  private readonly scenario: Scenario
+  private readonly services: ServiceFaultSettings[]
+  /** The listed faults, and those that the generators draw for the seed and for the searches. */
+  private readonly examples: Fault[]
+  private readonly network: Network
+  private readonly isJitterRun: boolean
+  private readonly canLose: boolean
+  private readonly canDelay: boolean
+  private readonly canDuplicate: boolean
+
+  constructor(scenario: Scenario, seed: string) {
+    const nodes = Object.keys(scenario.nodes)
+    const locations = getNodeLocations(scenario)
+    const jitter = listJitterFaults(scenario, seed)
+    this.scenario = scenario
+    this.services = scenario.faults.filter(isServiceFaults).map(({ service }) => service)
+    this.network = new Network(nodes, scenario.network, 'limits', Object.values(locations))
+    this.isJitterRun = jitter.length > 0
+    this.examples = [
+      ...scenario.faults.filter((source) => 'fault' in source),
+      ...jitter,
+      ...drawFaults(scenario, seed),
+      ...new AllowedFaults(scenario).sampled,
+    ].flatMap(({ fault }) =>
+      fault.type === 'outage'
+        ? [fault, ...expandOutage(fault, nodes, (node) => locations[node]!)]
+        : fault,
+    )
+    const labels = allowedFaults(scenario)
+    this.canLose = labels.includes('loss') || this.examples.some(losesMessages)
+    this.canDuplicate = labels.includes('duplication') || this.examples.some(duplicatesMessages)
+    // On a connection, a loss is a delay too.
+    this.canDelay = this.examples.some(({ type }) => faultTraits[type].endedBy === 'heal')
+  }
+
+  allows(fault: Fault): boolean {
+    if (isRecovery(fault)) return true
+    // The other searches add faults of the runtime that no scenario declares.
+    if (fault.type === 'runtime' && !this.isJitterRun) return true
+    if (this.services.some((service) => this.isServiceFault(service, fault))) return true
+    const action = getAction(fault)
+    if (action.type === 'drop' && this.canLose) return true
+    if (action.type === 'hold' && this.canDelay) return true
+    const similar = this.examples.filter((example) => isSimilar(example, fault))
+    return similar.some((example) => getActionDuration(action) <= this.getDurationMax(example))
+  }
+
+  describeDisallowedPin({ from, to, arrivals, over }: Pin): string | undefined {
+    // These pins may record the effect of another fault.
+    if (over !== undefined || this.services.length > 0) return undefined
+    const message = `a message from ${from} to ${to}`
+    if (arrivals.length === 0) return this.canLose ? undefined : `lose ${message}`
+    if (arrivals.length > 1 && !this.canDuplicate) return `duplicate ${message}`
+    const nodes = Object.keys(this.scenario.nodes)
+    const link = this.network.getBehaviour(nodes.indexOf(from), nodes.indexOf(to))
+    const delay = Math.min(...arrivals)
+    return this.canDelay || delay <= link.latency(highestDraw)
+      ? undefined
+      : `delay ${message} by ${formatTime(delay)}`
+  }
+
+  private isServiceFault({ kinds, nodes, lastFor }: ServiceFaultSettings, fault: Fault): boolean {
+    const action = getAction(fault)
+    const kind = getFaultKind(action)
+    const node = findAffectedNode(action)
+    const affected = node ? [node] : fault.type === 'call' ? [fault.from, fault.to] : nodes
+    return (
+      // A silence at a heartbeat never ends.
+      kinds.some((other) => other === kind || (other === 'silence' && kind === 'half-open')) &&
+      (nodes === undefined || affected!.some((id) => nodes.includes(id))) &&
+      getActionDuration(action) <= lastFor[1]
+    )
+  }
+
+  /** The longest duration in µs of faults like this one; infinity if no range is declared. */
+  private getDurationMax(example: Fault): number {
+    const context = getFaultContext(this.scenario)
+    const limits = this.scenario.faults.flatMap((source) =>
+      'generate' in source && source.kinds.includes(faultLabel(example))
+        ? (source.ranges?.(example, context).lasts?.[1] ?? Infinity)
+        : [],
+    )
+    return limits.length === 0 ? Infinity : Math.max(getActionDuration(example), ...limits)
+  }
+}
+
+function getAction(fault: Fault): CallAction {
+  return fault.type === 'call' ? fault.action : fault
+}
+
+/** Whether two faults are of one kind and, if they stop a node, stop the same. */
+function isSimilar(a: Fault, b: Fault): boolean {
+  const [first, second] = [getAction(a), getAction(b)]
+  // Removing nodes from a plan changes the shape of its partitions.
+  if (first.type === 'partition') return second.type === 'partition'
+  if (faultLabel(a) !== faultLabel(b)) return false
+  const stopsNode = isFaultAction(first) && faultTraits[first.type].stopsNode
+  return !stopsNode || findAffectedNode(first) === findAffectedNode(second)
+}
+
+function losesMessages(fault: Fault): boolean {
+  return fault.type === 'degrade' ? (fault.change.loss ?? 0) > 0 : fault.type === 'partition'
+}
+
+function duplicatesMessages(fault: Fault): boolean {
+  if (fault.type === 'degrade') return (fault.change.duplication ?? 0) > 0
+  return fault.type === 'delay' && fault.duplicate === true
+}
