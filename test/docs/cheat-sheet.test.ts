@@ -5,13 +5,13 @@ import { readManual } from './pages.ts'
 import { createVitestProject } from './vitest-project.ts'
 
 const page = readManual().find(({ path }) => path === 'docs/cheat-sheet.md')
-const [correct, tickets, charge, seats] = extractExamples(page, 'independent')
+const [correct, gossip, charge, seats, tickets] = extractExamples(page, 'independent')
 
-test('the three examples pass', { tags: 'slow' }, () => {
-  expect(createVitestProject()(correct.files)).toMatchObject({ success: true, numPassedTests: 3 })
+test('the four examples pass', { tags: 'slow' }, () => {
+  expect(createVitestProject()(correct.files)).toMatchObject({ success: true, numPassedTests: 4 })
 })
 
-test.for(Object.entries({ tickets, charge, seats }))(
+test.for(Object.entries({ gossip, charge, seats, tickets }))(
   'the bug of %s is reported as shown',
   { tags: 'slow' },
   ([name, { files, failure }]) => {
