@@ -13,7 +13,7 @@ import {
   isServiceFaults,
   type ServiceFaultSettings,
 } from '../../simulator/faults/service-faults.ts'
-import { faultTraits } from '../../simulator/faults/traits.ts'
+import { affectsOnlyMessages, faultTraits } from '../../simulator/faults/traits.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { Network } from '../../simulator/network/network.ts'
 import { findAffectedNode, getFaultKind } from '../../simulator/simulation/faults/fault-log.ts'
@@ -76,7 +76,7 @@ class DeclaredFaults {
     this.canLose = labels.includes('loss') || this.examples.some(losesMessages)
     this.canDuplicate = labels.includes('duplication') || this.examples.some(duplicatesMessages)
     // On a connection, a loss is a delay too.
-    this.canDelay = this.examples.some(({ type }) => faultTraits[type].endedBy === 'heal')
+    this.canDelay = this.examples.some(affectsOnlyMessages)
   }
 
   allows(fault: Fault): boolean {
@@ -145,7 +145,8 @@ function isSimilar(a: Fault, b: Fault): boolean {
 }
 
 function losesMessages(fault: Fault): boolean {
-  return fault.type === 'degrade' ? (fault.change.loss ?? 0) > 0 : fault.type === 'partition'
+  if (fault.type === 'degrade') return (fault.change.loss ?? 0) > 0
+  return faultTraits[fault.type].canLoseMessages === true
 }
 
 function duplicatesMessages(fault: Fault): boolean {
