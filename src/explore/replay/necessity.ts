@@ -11,6 +11,7 @@ import type { Pin } from '../../simulator/simulation/transport/pinned-network.ts
 import { listScriptEntries, type ScriptEntries } from '../explain/script.ts'
 import { AllowedDeliveries } from '../guided/allowed-deliveries.ts'
 import type { TrialRunner } from '../shrink/trial-runner.ts'
+import { RemovalTests } from './removal-tests.ts'
 import { applyWhatIf } from './what-if.ts'
 
 /** Which entries of a plan (its faults, operations and fixed delays) a failure needs. */
@@ -63,61 +64,29 @@ export function findNecessaryEntries(
   trials: TrialRunner,
   stop: () => boolean,
 ): Necessity {
-  const failsWithout = (without: readonly string[]) =>
-    trials.fails(applyWhatIf(scenario, plan, { without, inject: [] }))
   const names = listNames(plan, 'operation', 'condition', 'fault', 'pin', 'timer')
-  const necessary = new Set<string>()
-  const tested = new Set<string>()
-  const testEach = (some: readonly string[]) => {
-    for (const name of some) {
-      if (stop()) return
-      if (!failsWithout([name])) necessary.add(name)
-      tested.add(name)
-    }
-  }
   // The failing run sets the event limit of the others, any of which may be a livelock.
   if (names.length > 0 && !stop()) trials.fails(plan)
   const timing = new Set(listTimingEntries(scenario, plan))
   const { pin } = listScriptEntries(plan)
   const run = pin.length > 1 && !stop() ? trials.run(plan, { recordSent: true }) : null
   const outcomes = listPinOutcomes(plan, run)
-  const ordered = [
-    ...listNames(plan, 'condition', 'fault'),
-    // Among hundreds of pins, an early one is often needed only because it changes the rest of the run.
-    ...sortBy(outcomes, ({ at }) => -at).map(({ name }) => name),
-    ...listNames(plan, 'timer'),
-  ]
+  const ordered = orderEntries(plan, outcomes)
   const faults = ordered.filter((name) => !timing.has(name))
-  const losses = isShortened
-    ? outcomes.filter(({ name, arrives }) => !arrives && !timing.has(name))
-    : []
-  const links = [...groupBy(losses, ({ link }) => link).values()].map((all) =>
-    all.map(({ name }) => name),
-  )
-  const pins = links.flat()
-  const listOthers = () => faults.filter((name) => !necessary.has(name))
-  testEach(faults.filter((name) => !pins.includes(name)))
-  // Pins count messages, so the removal of one shifts the others, which may hide a failure that needs
-  // none of them. The losses of a shortened run are also removed all at once, and link by link.
-  const needsNoPin = pins.length > 1 && !stop() && failsWithout(listOthers())
-  if (!needsNoPin) testEach(faults.filter((name) => pins.includes(name)))
-  const removable = listOthers().filter((name) => tested.has(name))
-  let unnecessary = needsNoPin ? listOthers() : removeTogether(removable, failsWithout, stop)
-  for (const link of links) {
-    const more = [...new Set([...unnecessary, ...link])]
-    if (more.length === unnecessary.length || stop() || !failsWithout(more)) continue
-    unnecessary = more
-    for (const name of link) necessary.delete(name)
-  }
-  const isComplete = necessary.size + unnecessary.length === faults.length
+  const lossesByLink = isShortened ? groupLosses(outcomes, timing) : []
+
+  const tests = new RemovalTests((without) => failsWithout(scenario, plan, without, trials), stop)
+  const { removable, unnecessary } = tests.classifyFaults(faults, lossesByLink)
+  const isComplete = tests.necessary.size + unnecessary.length === faults.length
   const isStopped = !isComplete && stop()
+  // Time may run out. Operations matter least.
+  if (!isShortened) tests.removeEach(ordered.filter((name) => timing.has(name)))
+  tests.removeEach(listNames(plan, 'operation'))
+
   // A stored plan may pin a message that is never sent, which is no fault.
   const unused = outcomes.filter(({ isUnused }) => isUnused).map(({ name }) => name)
-  // Time may run out. Operations matter least.
-  if (!isShortened) testEach(ordered.filter((name) => timing.has(name)))
-  testEach(listNames(plan, 'operation'))
   return {
-    necessary: new Set(names.filter((name) => necessary.has(name))),
+    necessary: new Set(names.filter((name) => tests.necessary.has(name))),
     unnecessary: unnecessary.filter((name) => !unused.includes(name)),
     replaceable: isStopped ? [] : removable.filter((name) => !unnecessary.includes(name)),
     isStopped,
@@ -125,16 +94,30 @@ export function findNecessaryEntries(
   }
 }
 
-/** Of entries that can each be removed alone, returns as many as can be removed at once. */
-function removeTogether(
-  names: readonly string[],
-  failsWithout: (names: readonly string[]) => boolean,
-  stop: () => boolean,
-): readonly string[] {
-  if (names.length <= 1 || (!stop() && failsWithout(names))) return names
-  const removed: string[] = []
-  for (const name of names) if (!stop() && failsWithout([...removed, name])) removed.push(name)
-  return removed
+/** Whether a plan still fails without the named entries. */
+export function failsWithout(
+  scenario: Scenario,
+  plan: Plan,
+  without: readonly string[],
+  trials: TrialRunner,
+): boolean {
+  return trials.fails(applyWhatIf(scenario, plan, { without, inject: [] }))
+}
+
+/** Names all entries but the operations, in the order in which they are tested. */
+function orderEntries(plan: Plan, outcomes: readonly PinOutcome[]): string[] {
+  return [
+    ...listNames(plan, 'condition', 'fault'),
+    // Among hundreds of pins, an early one is often needed only because it changes the rest of the run.
+    ...sortBy(outcomes, ({ at }) => -at).map(({ name }) => name),
+    ...listNames(plan, 'timer'),
+  ]
+}
+
+/** Names the lost messages of each link. */
+function groupLosses(outcomes: readonly PinOutcome[], timing: ReadonlySet<string>): string[][] {
+  const losses = outcomes.filter(({ name, arrives }) => !arrives && !timing.has(name))
+  return [...groupBy(losses, ({ link }) => link).values()].map((all) => all.map(({ name }) => name))
 }
 
 export function listNames(plan: Plan, ...kinds: (keyof ScriptEntries)[]): string[] {

@@ -6,13 +6,13 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { listScriptEntries } from '../explain/script.ts'
 import {
+  failsWithout,
   findNecessaryEntries,
   listFaultEntries,
   listNames,
   listTimingEntries,
   type Necessity,
 } from '../replay/necessity.ts'
-import { applyWhatIf } from '../replay/what-if.ts'
 import type { TrialRunner } from '../shrink/trial-runner.ts'
 
 /** Separates what a bug needs from what steering has added to its plan. */
@@ -72,7 +72,7 @@ function failsWithOnly(
   trials: TrialRunner,
 ): boolean {
   const without = listFaultEntries(scenario, plan).filter((name) => !kept.has(name))
-  return trials.fails(applyWhatIf(scenario, plan, { without, inject: [] }))
+  return failsWithout(scenario, plan, without, trials)
 }
 
 /** Tests the delays within their ranges, which the note of a steered plan does not cover. */
@@ -84,10 +84,7 @@ export function findNeededTiming(
 ): string[] {
   // The failing run sets the event limit of the others.
   return listTimingEntries(scenario, plan).filter(
-    (name) =>
-      !stop() &&
-      trials.fails(plan) &&
-      !trials.fails(applyWhatIf(scenario, plan, { without: [name], inject: [] })),
+    (name) => !stop() && trials.fails(plan) && !failsWithout(scenario, plan, [name], trials),
   )
 }
 
