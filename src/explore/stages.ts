@@ -169,7 +169,12 @@ function countEarlyRuns(schedule: CampaignSchedule, kind: BatchedSearch, tally: 
     : countEarlyRoughRuns(scenario, tally, efforts[effort].rough)
 }
 
-function countFinalRuns(schedule: CampaignSchedule, kind: BatchedSearch, tally: Tally): number {
+/** Returns the size of a search's next batch after the seeds. */
+export function countFinalRuns(
+  schedule: CampaignSchedule,
+  kind: BatchedSearch,
+  tally: Tally,
+): number {
   const { scenario, effort } = schedule
   switch (kind) {
     case 'jitter':

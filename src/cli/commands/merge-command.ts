@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { isFile, isFolder } from '../../corpus/project.ts'
 import { listSeeds } from '../../explore/campaign.ts'
-import { countAffordableGuidedRuns } from '../../explore/guided/guided-run-budget.ts'
+import { countFinalRuns } from '../../explore/stages.ts'
 import {
   concatFindings,
   Dispatcher,
@@ -100,10 +100,11 @@ export async function mergeCommand(
         const result = runsNothing
           ? readGeneration(loaded, generation, getSlice, systematic)
           : await assembleGeneration(campaign, generation, getSlice, systematic)
+        const schedule = campaign.schedule(generation)
         lacksGuidedRuns ||=
           result.guided === null &&
-          campaign.schedule(generation).searches.includes('guided') &&
-          countAffordableGuidedRuns(loaded.scenario, result.seeds.batch, 'extended') > 0
+          schedule.searches.includes('guided') &&
+          countFinalRuns(schedule, 'guided', result.seeds.batch) > 0
         campaign.add(result)
         progress(result.seeds.batch, loaded.file, { advance: countSeeds(generation.seeds) })
       }
