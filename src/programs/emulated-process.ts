@@ -19,11 +19,12 @@ import type { LaunchConfig } from './launch.ts'
 import type { SourceFile } from './loader/project-image.ts'
 import { ContinuationCounter } from './loop/continuation-counter.ts'
 import { type JobOwner, Jobs, nextTick } from './loop/jobs.ts'
+import { LateWakeUps } from './loop/late-wake-ups.ts'
 import { startLocalWork } from './loop/local-work.ts'
 import type { EmulatedPromise } from './loop/promise.ts'
 import { type Task, TaskQueue } from './loop/task-queue.ts'
 import { TimerClock } from './loop/timer-clock.ts'
-import { orderAfterWakeUp, WakeUps } from './loop/wake-ups.ts'
+import { WakeUps } from './loop/wake-ups.ts'
 import { programHooks } from './program-hooks.ts'
 import { ProgramFunction } from './realm/function-constructor.ts'
 import { SharedObjectPatches } from './realm/patches.ts'
@@ -162,9 +163,8 @@ export class EmulatedProcess implements JobOwner {
   /** The offset from the node's monotonic clock to the process's, in µs. */
   private readonly clockOrigin: Micros
   private readonly timerClock: TimerClock
-  private readonly wakeUps: WakeUps | null
-  /** While a wake-up is delayed, no task runs before this time. */
-  private lateWakeUpAt: Micros | null = null
+  /** `null` if the run tracks no local calls. */
+  readonly lateWakeUps: LateWakeUps | null
   private clockReads = 0
   private isExiting = false
 
@@ -177,7 +177,8 @@ export class EmulatedProcess implements JobOwner {
     this.jobs.tracker = this.describer?.noteProcessStart(launch.image) ?? null
     this.pid = host.ctx.random.int(100, 32_767)
     this.timerClock = new TimerClock(this.pid)
-    this.wakeUps = WakeUps.create(host)
+    const wakeUps = WakeUps.create(host)
+    this.lateWakeUps = wakeUps && new LateWakeUps(this, wakeUps)
     this.startedAt = host.ctx.steadyNow
     this.clockOrigin = this.startedAt - this.readNodeClock(0)
   }
@@ -195,7 +196,7 @@ export class EmulatedProcess implements JobOwner {
   getTimerDueTime(delay: Micros): Micros {
     const isEarly = this.hasFault('early-timers') || this.hasFault('coarse-timers')
     const dueAt = this.timerClock.getDueTime(this.steadyNow, delay, isEarly)
-    this.wakeUps?.addTimer(dueAt)
+    this.lateWakeUps?.addTimer(dueAt)
     return dueAt
   }
 
@@ -291,44 +292,13 @@ export class EmulatedProcess implements JobOwner {
   runDueTasks(): void {
     this.armedKind = undefined
     const now = this.steadyNow
-    if (this.lateWakeUpAt !== null) this.runOverdueTasks(now)
-    else if (this.postponeWakeUp(now)) return
+    if (this.lateWakeUps?.isLate) this.lateWakeUps.runOverdueTasks(now)
+    else if (this.lateWakeUps?.postponeWakeUp(now)) return
     for (
       let task = this.tasks.first;
       task !== undefined && task.at <= now;
       task = this.tasks.first
     ) {
-      this.tasks.cancel(task)
-      this.jobs.run(task.run, task.context)
-    }
-  }
-
-  /** Returns whether a fault makes the process wake late for the timer that is due. */
-  private postponeWakeUp(now: Micros): boolean {
-    const { first } = this.tasks
-    if (first?.kind === 'immediate') return this.postponeIteration()
-    if (this.wakeUps === null || first?.duration === undefined || first.at > now) return false
-    const delay = this.wakeUps.begin(first.at, first.duration)
-    if (delay > 0) this.lateWakeUpAt = now + delay
-    return delay > 0
-  }
-
-  /** Returns whether a fault delays the iteration for which immediates are waiting. */
-  postponeIteration(): boolean {
-    // Node.js emits `close` in the iteration that has closed a socket.
-    if (this.wakeUps === null || this.closingSocketCount > 0) return false
-    const delay = this.wakeUps.beginIteration(this.steadyNow)
-    if (delay === 0) return false
-    this.lateWakeUpAt = this.schedule('immediate', delay, () => {}).at
-    this.skipsImmediates = true
-    return true
-  }
-
-  private runOverdueTasks(now: Micros): void {
-    this.lateWakeUpAt = null
-    for (const task of orderAfterWakeUp(this.tasks.listDue(now))) {
-      // An earlier callback may have cancelled or refreshed it.
-      if (task.heapIndex < 0 || task.at > now) continue
       this.tasks.cancel(task)
       this.jobs.run(task.run, task.context)
     }
@@ -468,7 +438,7 @@ export class EmulatedProcess implements JobOwner {
   private armTimer(): void {
     const { armedKind, host } = this
     const first = this.hasExited ? undefined : this.tasks.first
-    const dueAt = Math.max(first?.at ?? 0, this.lateWakeUpAt ?? 0)
+    const dueAt = Math.max(first?.at ?? 0, this.lateWakeUps?.resumesAt ?? 0)
     if (
       first === undefined
         ? armedKind === undefined

@@ -62,7 +62,7 @@ export function createProgramNode<State>(
       if (adapter !== undefined) jobs.run(adapter.started)
       // A script runs before the loop's first timers, whereas a module is loaded within the loop.
       if (!launch.entry.compiled.isModule && getImmediates(proc).queue.length > 0)
-        proc.postponeIteration()
+        proc.lateWakeUps?.postponeIteration()
     })
   }
 
