@@ -30,7 +30,7 @@ import { runSimulation, Simulation } from '../simulator/simulation/simulation.ts
 import { refuseSharedQueue, releaseRun } from './checks/dropped-timers.ts'
 import { warnOfDoneCallback } from './checks/run-warnings.ts'
 import { observeRun, TestObservations } from './checks/test-observations.ts'
-import type { AsyncMembers } from './fakes/async-members.ts'
+import type { FakeDiscoveries } from './fakes/fake-discoveries.ts'
 import { listSynchronousFakes } from './fakes/fake-usage.ts'
 import { excludeFromFakes } from './fakes/held-objects.ts'
 import { GeneratedWorkload } from './generated/generated-workload.ts'
@@ -74,7 +74,7 @@ interface InlineTest
   extends Pick<SimulatedOptions, 'swarm' | 'operations' | 'messageType' | 'deepHash'> {
   readonly body: (sim: Sim) => unknown
   readonly getParts: (parameters: Parameters) => InlineParts
-  readonly asyncMembers: AsyncMembers
+  readonly discoveries: FakeDiscoveries
 }
 
 /** The test with one value for each parameter. The last two fields are `null` during discovery. */
@@ -135,14 +135,14 @@ export class InlineScenario {
 
   /** Why the results so far do not count: a usage error, or a restart of the test. */
   get refusal(): UsageError | null {
-    return this.latestRun.state.refusal ?? this.test.asyncMembers.restartCause
+    return this.latestRun.state.refusal ?? this.test.discoveries.restartCause
   }
 
   /** Says what the runs so far have not simulated of their fakes. */
   listFakeWarnings(): Diagnostic[] {
     return [
       ...listSynchronousFakes(this.getObservations().fakesWithCalls),
-      ...this.test.asyncMembers.survivingState.listWarnings(),
+      ...this.test.discoveries.survivingState.listWarnings(),
     ]
   }
 
@@ -251,7 +251,7 @@ export class InlineScenario {
   /** The runs that `body` executes are not observed, and `latestRun` is restored after them. */
   withoutObservation<Result>(body: () => Result): Result {
     const { latestRun } = this
-    const restoreAsyncMembers = this.test.asyncMembers.save()
+    const restoreDiscoveries = this.test.discoveries.save()
     this.releaseLatestRun()
     this.isObserving = false
     try {
@@ -260,7 +260,7 @@ export class InlineScenario {
       this.releaseLatestRun()
       this.isObserving = true
       this.latestRun = latestRun
-      restoreAsyncMembers()
+      restoreDiscoveries()
     }
   }
 
@@ -289,7 +289,7 @@ export class InlineScenario {
     emptyRandomPools()
     // Code outside the test must not get the rest of a pool, whose bytes follow from the seed.
     state.cleanups.push(emptyRandomPools)
-    const run = new TestRun(state, control, variant.scenario, this.test.asyncMembers)
+    const run = new TestRun(state, control, variant.scenario, this.test.discoveries)
     const { body, messageType, operations } = this.test
     const { parameters, discovered } = variant
     // A handler node understands only its own types.
@@ -303,7 +303,7 @@ export class InlineScenario {
     const replay = () => runSimulation(this.scenario, { plan: control.plan })
     const repeat = state.isDiscovery ? variant.discover : replay
     if (this.test.deepHash !== false)
-      this.test.asyncMembers.latestRun = { log: run.fakes.log, repeat }
+      this.test.discoveries.latestRun = { log: run.fakes.log, repeat }
     if (this.isObserving) this.runToObserve = run
     this.latestParameters = parameters
     if (getDescriber(instance) !== undefined)

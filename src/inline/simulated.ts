@@ -7,7 +7,7 @@ import { isScenario, type Parameters } from '../simulator/simulation/scenario/sc
 import { findCallerFile } from '../testing/caller-file.ts'
 import { watchForStalls } from '../testing/stall-notice.ts'
 import { AssertionCoverage } from './checks/assertion-coverage.ts'
-import { type AsyncMembers, discoverAsyncMembers } from './fakes/async-members.ts'
+import { type FakeDiscoveries, restartOnDiscovery } from './fakes/fake-discoveries.ts'
 import { enterOuterProperty } from './generated/outer-property.ts'
 import { wrapStackFormatter } from './globals/stack-formatter.ts'
 import { InlineCampaign, type SimulatedResult } from './inline-campaign.ts'
@@ -95,7 +95,7 @@ export function simulateVariants(
   const jobSettings = readJobSettings(jobs, outerProperty !== undefined)
   const jobChannel = findJobChannel()
   if (call === null) jobChannel?.quit('simulated() is also called outside the test')
-  function* runTest(asyncMembers: AsyncMembers): PausingSequence<SimulatedResult> {
+  function* runTest(discoveries: FakeDiscoveries): PausingSequence<SimulatedResult> {
     const getParts = (parameters: Parameters) => ({
       ...parts,
       title,
@@ -106,7 +106,7 @@ export function simulateVariants(
     // The body of a conformance suite is not the user's.
     const coverage = new AssertionCoverage(vary ? () => {} : body, Boolean(options.holds?.length))
     try {
-      const inline = new InlineScenario({ ...options, body, getParts, asyncMembers })
+      const inline = new InlineScenario({ ...options, body, getParts, discoveries })
       const campaign = new InlineCampaign(inline, files, options, coverage, outerProperty)
       return yield* jobChannel
         ? serveRuns(jobChannel, campaign.earlyRuns)
@@ -118,7 +118,7 @@ export function simulateVariants(
   // The notice calls the formatter in the middle of a node's code.
   wrapStackFormatter()
   watchForStalls()
-  const result = runInSlices(discoverAsyncMembers(runTest), listRunningTests())
+  const result = runInSlices(restartOnDiscovery(runTest), listRunningTests())
   // In a job, the code after the call must not run, not even a `finally`.
   return jobChannel ? result.catch((error) => jobChannel.quit(getErrorMessage(error))) : result
 }

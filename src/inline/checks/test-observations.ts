@@ -1,5 +1,6 @@
 // What is observed in every run of a test, including the guided runs and those that repeat another.
 
+import { noteFakeUse } from '../fakes/fake-usage.ts'
 import type { TestRun } from '../run/test-run.ts'
 import { describeHiddenFailure } from './hidden-failures.ts'
 import { type DelayUse, IdleFaults, listDelayUses } from './idle-faults.ts'
@@ -28,8 +29,7 @@ export class TestObservations {
   readonly fakesWithCalls = new Map<string, boolean>()
 
   add({ delays, hiddenFailure, fakesWithCalls }: RunObservations): void {
-    for (const [name, hasCalls] of fakesWithCalls)
-      if (!this.fakesWithCalls.get(name)) this.fakesWithCalls.set(name, hasCalls)
+    for (const [name, hasCalls] of fakesWithCalls) noteFakeUse(this.fakesWithCalls, name, hasCalls)
     for (const delay of delays) this.idleFaults.add(delay)
     this.hiddenFailure ??= hiddenFailure
   }

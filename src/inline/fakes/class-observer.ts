@@ -9,7 +9,7 @@ import { className, isObject, listChildren } from '../../simulator/data/kind.ts'
 import { isThenable } from '../../simulator/node/step.ts'
 import { callTestMethod } from '../programs/program-caller.ts'
 import type { RunState } from '../run/run-state.ts'
-import type { AsyncMembers } from './async-members.ts'
+import type { FakeDiscoveries } from './fake-discoveries.ts'
 import {
   asyncWrappers,
   canCopy,
@@ -24,7 +24,7 @@ import {
 
 export class ClassObserver {
   private readonly run: RunState
-  private readonly members: AsyncMembers
+  private readonly discoveries: FakeDiscoveries
   private readonly instances = new WeakSet<object>()
   private readonly prototypes = new Set<object>()
   private readonly programPrototypes = new Set<object>()
@@ -35,14 +35,14 @@ export class ClassObserver {
   /** The proxies of all fakes. */
   readonly clients = new WeakSet<object>()
 
-  constructor(run: RunState, members: AsyncMembers) {
+  constructor(run: RunState, discoveries: FakeDiscoveries) {
     this.run = run
-    this.members = members
+    this.discoveries = discoveries
   }
 
   /** Whether an object must stay on the fake's node, and be reached through a proxy. */
   isRemote(value: object): boolean {
-    return hasBehaviour(value) || (isClassInstance(value) && this.members.has(nameClass(value)))
+    return hasBehaviour(value) || (isClassInstance(value) && this.discoveries.has(nameClass(value)))
   }
 
   /** Whether a value is or contains such an object. If not, its instances are now observed. */
@@ -72,22 +72,22 @@ export class ClassObserver {
 
   /** Whether an instance is copied despite its async methods, because its class is an entity's. */
   isCopied(value: object): boolean {
-    return hasOnlyPublicState(value) && this.members.has(nameEntity(value))
+    return hasOnlyPublicState(value) && this.discoveries.has(nameEntity(value))
   }
 
   /** Restarts the test, unless the instance cannot be copied or already is. */
   copyFromNowOn(value: object): void {
     if (hasOnlyPublicState(value) && !this.isCopied(value))
-      this.members.addAndRestart(nameEntity(value), this.run)
+      this.discoveries.addAndRestart(nameEntity(value), this.run)
   }
 
   /** Whether its class works with a fake, as a consumer does: it has a client, or a fake drives it. */
   isActive(value: object): boolean {
-    return this.members.has(nameActive(value))
+    return this.discoveries.has(nameActive(value))
   }
 
   noteActive(value: object): void {
-    this.members.add(nameActive(value))
+    this.discoveries.add(nameActive(value))
   }
 
   /** Counts the calls of an instance's synchronous methods, which can change its private fields. */
@@ -154,7 +154,7 @@ export class ClassObserver {
         if (!this.instances.has(receiver) || !isObject(result) || this.run.isOver) return result
         if (Symbol.iterator in result) return result
         if (isThenable(result) || this.isRemote(result))
-          throw this.members.addAndRestart(nameClass(receiver), this.run)
+          throw this.discoveries.addAndRestart(nameClass(receiver), this.run)
         this.observe(result)
         return result
       },

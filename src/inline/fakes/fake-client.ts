@@ -77,7 +77,7 @@ export class FakeClient {
       write: (key, value) => this.values.assign(target, key, value, access),
       call: (args) => {
         const apply = (received: unknown[]) => Reflect.apply(method, receiver, received)
-        if (isAsyncMethod(method) || this.context.members.has(this.nameMember(access)))
+        if (isAsyncMethod(method) || this.context.discoveries.has(this.nameMember(access)))
           return this.call(access, args, apply)
         const result = this.runAtOnce(access, args, apply)
         warnOfMissedCall(method, result, this.nameMember(access))
@@ -210,7 +210,7 @@ export class FakeClient {
   }
 
   private runAtOnce(access: Access, args: unknown[], apply: (args: unknown[]) => unknown): unknown {
-    const { run, members, usage } = this.context
+    const { run, discoveries, usage } = this.context
     const caller = findCurrentNode()
     if (caller?.run !== run || run.isOver || caller === this.pool.server) {
       const result = apply(args)
@@ -231,7 +231,7 @@ export class FakeClient {
             `${this.nameMember(access)}() returned a promise with further methods, whose work has begun before its request is complete. Return an object that does the work in a method named then.`,
           )
         this.recordDiscovery(caller, createRequest(access.path, args), result)
-        throw members.addAndRestart(this.nameMember(access), run)
+        throw discoveries.addAndRestart(this.nameMember(access), run)
       }
       if (use.endsSession) use.session!.end!(access.key!)
       collectChanges()()

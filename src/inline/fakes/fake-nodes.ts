@@ -7,11 +7,11 @@ import * as is from '../../simulator/options/checks.ts'
 import { invalidValue } from '../../simulator/options/messages.ts'
 import type { Incarnation } from '../run/incarnation.ts'
 import type { RunState } from '../run/run-state.ts'
-import type { AsyncMembers } from './async-members.ts'
 import type { LoggedMessage } from './call-log.ts'
 import { ClassObserver } from './class-observer.ts'
 import { ConnectionPool } from './connection-pool.ts'
 import { FakeClient } from './fake-client.ts'
+import type { FakeDiscoveries } from './fake-discoveries.ts'
 import { FakeUsage } from './fake-usage.ts'
 import type { FakeContext } from './method-use.ts'
 import { SharingCheck } from './sharing/sharing-check.ts'
@@ -32,11 +32,11 @@ export class FakeNodes {
   private readonly objects = new Map<string, object>()
   private readonly context: FakeContext
 
-  constructor(run: RunState, members: AsyncMembers) {
+  constructor(run: RunState, discoveries: FakeDiscoveries) {
     this.context = {
       run,
-      members,
-      classes: new ClassObserver(run, members),
+      discoveries,
+      classes: new ClassObserver(run, discoveries),
       sharing: new SharingCheck(),
       usage: this.usage,
     }
@@ -70,7 +70,7 @@ export class FakeNodes {
     )
     const { error, local = [] } = checkOptions(options, where)
     firstUses.set(fake, this.context)
-    this.context.members.survivingState.noteFake(name, fake)
+    this.context.discoveries.survivingState.noteFake(name, fake)
     const pool = new ConnectionPool(name, error, this.log)
     this.pools.set(name, pool)
     this.objects.set(name, fake)
@@ -102,17 +102,17 @@ export class FakeNodes {
   /** Runs an event of any node. */
   runEvent(node: Incarnation, event: () => void): void {
     if (this.has(node.name)) {
-      this.context.members.survivingState.forgetCleared()
+      this.context.discoveries.survivingState.forgetCleared()
       this.context.sharing.runAs('fake', event)
     } else event()
   }
 
   /** Call it when the test has finished or failed. It may refuse the run. */
   finish(): void {
-    const { run, sharing, members } = this.context
+    const { run, sharing, discoveries } = this.context
     if (run.refusal !== null) return
     for (const shared of sharing.fakes) shared.finish()
-    members.survivingState.finishRun(run, this.log)
+    discoveries.survivingState.finishRun(run, this.log)
   }
 
   /** Call it after every event. */

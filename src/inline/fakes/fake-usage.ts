@@ -11,7 +11,7 @@ export class FakeUsage {
   readonly advice = new Set<string>()
 
   noteMethod(fake: string, isCall: boolean): void {
-    if (!this.hasCalls.get(fake)) this.hasCalls.set(fake, isCall)
+    noteFakeUse(this.hasCalls, fake, isCall)
   }
 
   noteLostEdit(fake: string, method: string): void {
@@ -25,6 +25,11 @@ export class FakeUsage {
       `A fault failed \`${method}\`, a method of an object from '${fake}'. If the real one makes no request, pass { local: ['${method}'] } to sim.fake.`,
     )
   }
+}
+
+/** Once a fake has had a call, its synchronous uses no longer count. */
+export function noteFakeUse(hasCalls: Map<string, boolean>, fake: string, isCall: boolean): void {
+  if (!hasCalls.get(fake)) hasCalls.set(fake, isCall)
 }
 
 /** @param hasCalls Covers all runs of a test. */

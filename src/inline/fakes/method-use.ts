@@ -1,10 +1,10 @@
 import type { RunState } from '../run/run-state.ts'
 import type { CapturedStack } from '../stack-frames.ts'
-import type { AsyncMembers } from './async-members.ts'
 import type { MemberPath } from './call-messages.ts'
 import type { Invocation } from './callbacks.ts'
 import type { ClassObserver } from './class-observer.ts'
 import type { FakeDocument } from './document.ts'
+import type { FakeDiscoveries } from './fake-discoveries.ts'
 import type { FakeUsage } from './fake-usage.ts'
 import type { Session } from './sessions.ts'
 import type { SharingCheck } from './sharing/sharing-check.ts'
@@ -12,7 +12,7 @@ import type { SharingCheck } from './sharing/sharing-check.ts'
 /** What the fakes of one run share. */
 export interface FakeContext {
   readonly run: RunState
-  readonly members: AsyncMembers
+  readonly discoveries: FakeDiscoveries
   readonly classes: ClassObserver
   readonly sharing: SharingCheck
   readonly usage: FakeUsage

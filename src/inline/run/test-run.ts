@@ -27,7 +27,7 @@ import {
   warnOfUnmatchedExpect,
   watchHandleFields,
 } from '../checks/run-warnings.ts'
-import type { AsyncMembers } from '../fakes/async-members.ts'
+import type { FakeDiscoveries } from '../fakes/fake-discoveries.ts'
 import { FakeNodes } from '../fakes/fake-nodes.ts'
 import { runKnownFailure } from '../known/known-failures.ts'
 import type { NodeHandle, Sim, SimNode } from '../sim-interface.ts'
@@ -75,12 +75,12 @@ export class TestRun {
     state: RunState,
     control: DriverControl,
     scenario: Scenario | null,
-    asyncMembers: AsyncMembers,
+    discoveries: FakeDiscoveries,
   ) {
     this.state = state
     this.control = control
     this.scenario = scenario
-    this.fakes = new FakeNodes(state, asyncMembers)
+    this.fakes = new FakeNodes(state, discoveries)
     state.isDiscovery = scenario === null
     control.onStateChange((isWithinEvent) => {
       if (!isWithinEvent) this.fakes.detectCrashes()

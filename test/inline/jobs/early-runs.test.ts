@@ -2,7 +2,7 @@ import { defineNode, delayMessages, ms } from 'lightcone'
 import { type Sim, simulated } from 'lightcone/inline'
 import { expect, it } from 'vitest'
 import { AssertionCoverage } from '../../../src/inline/checks/assertion-coverage.ts'
-import { AsyncMembers } from '../../../src/inline/fakes/async-members.ts'
+import { FakeDiscoveries } from '../../../src/inline/fakes/fake-discoveries.ts'
 import { InlineScenario } from '../../../src/inline/inline-scenario.ts'
 import { EarlyRuns } from '../../../src/inline/jobs/early-runs.ts'
 import { parseJobs } from '../../../src/inline/jobs/job-settings.ts'
@@ -39,7 +39,7 @@ function runSeeds(mode: 'never' | 'in turn' | 'early' | 'adopted', fails = false
     const inline = new InlineScenario({
       body,
       swarm: { fails: [fails] },
-      asyncMembers: new AsyncMembers(),
+      discoveries: new FakeDiscoveries(),
       getParts: () => ({ title: 'early', until: ms(99) }),
     })
     const { scenario } = inline
@@ -78,7 +78,7 @@ it('an adopted run counts like one that was executed in its turn', async () => {
 })
 
 it("a fake's asynchronous method restarts the test only in its run's turn", async () => {
-  const asyncMembers = new AsyncMembers()
+  const discoveries = new FakeDiscoveries()
   async function callFake(sim: Sim): Promise<void> {
     const store = sim.fake('store', { get: () => Promise.resolve(1) })
     await sim.sleep(1)
@@ -87,12 +87,12 @@ it("a fake's asynchronous method restarts the test only in its run's turn", asyn
   function* executeTwice() {
     yield
     const getParts = () => ({ title: 'fake', until: ms(99) })
-    const inline = new InlineScenario({ body: callFake, asyncMembers, getParts })
+    const inline = new InlineScenario({ body: callFake, discoveries, getParts })
     const execute = () => runSimulation(inline.scenario, { seed: 1 }).verdict
-    return [inline.withoutObservation(execute), asyncMembers.restartCause, execute()]
+    return [inline.withoutObservation(execute), discoveries.restartCause, execute()]
   }
   expect(await runInSlices(executeTwice(), [])).toEqual(['violated', null, 'violated'])
-  expect(asyncMembers.restartCause).not.toBeNull()
+  expect(discoveries.restartCause).not.toBeNull()
 })
 
 it.for<[string, () => unknown]>([
@@ -107,7 +107,7 @@ it.for<[string, () => unknown]>([
       const getParts = () => ({ title: 'soft', until: ms(99) })
       const inline = new InlineScenario({
         body: failSoftly,
-        asyncMembers: new AsyncMembers(),
+        discoveries: new FakeDiscoveries(),
         getParts,
       })
       const coverage = new AssertionCoverage(failSoftly, false)

@@ -6,7 +6,7 @@ import { Campaign } from '../../../src/explore/campaign.ts'
 import { searchStages } from '../../../src/explore/run-kinds.ts'
 import type { PlannedRun, RunForecast } from '../../../src/explore/run-sequence.ts'
 import { listWork, scheduleCampaign } from '../../../src/explore/stages.ts'
-import { AsyncMembers } from '../../../src/inline/fakes/async-members.ts'
+import { FakeDiscoveries } from '../../../src/inline/fakes/fake-discoveries.ts'
 import { InlineScenario } from '../../../src/inline/inline-scenario.ts'
 import { CampaignForecast } from '../../../src/inline/scheduling/campaign-forecast.ts'
 import { CampaignLimits } from '../../../src/inline/scheduling/campaign-limits.ts'
@@ -26,7 +26,7 @@ function* followCampaign(options: SimulatedOptions) {
   const { scenario } = new InlineScenario({
     ...options,
     body,
-    asyncMembers: new AsyncMembers(),
+    discoveries: new FakeDiscoveries(),
     getParts: () => parts,
   })
   const runs: PlannedRun[] = []

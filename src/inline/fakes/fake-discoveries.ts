@@ -13,8 +13,8 @@ interface RepeatableRun {
   readonly repeat: () => unknown
 }
 
-/** What a test's runs have shown about the asynchronous methods of its fakes, and their classes. */
-export class AsyncMembers {
+/** What a test's runs have shown about its fakes: async methods, classes and surviving state. */
+export class FakeDiscoveries {
   /** The refusal that abandoned a run, until the restart. A search may have ignored it. */
   restartCause: UsageError | null = null
   readonly survivingState = new SurvivingState()
@@ -53,37 +53,37 @@ export class AsyncMembers {
   }
 }
 
-/** Runs a test, and starts it again whenever it finds a further asynchronous member. */
-export function* discoverAsyncMembers<Pause, Result>(
-  runTest: (members: AsyncMembers) => Generator<Pause, Result, void>,
+/** Runs a test, and starts it again whenever a discovery abandons a run. */
+export function* restartOnDiscovery<Pause, Result>(
+  runTest: (discoveries: FakeDiscoveries) => Generator<Pause, Result, void>,
 ): Generator<Pause | undefined, Result, void> {
-  const members = new AsyncMembers()
+  const discoveries = new FakeDiscoveries()
   for (;;) {
-    const forgetDiscoveries = members.save()
+    const forgetDiscoveries = discoveries.save()
     try {
-      const result = yield* runTest(members)
-      if (members.restartCause === null) return result
+      const result = yield* runTest(discoveries)
+      if (discoveries.restartCause === null) return result
     } catch (error) {
-      if (members.restartCause === null) throw error
+      if (discoveries.restartCause === null) throw error
     }
-    repeatAbandonedRun(members, forgetDiscoveries)
-    members.restartCause = members.abandonedRun = null
+    repeatAbandonedRun(discoveries, forgetDiscoveries)
+    discoveries.restartCause = discoveries.abandonedRun = null
     yield
   }
 }
 
 /** @throws UsageError if the run has left state behind that changes it. */
-function repeatAbandonedRun(members: AsyncMembers, forgetDiscoveries: () => void): void {
-  const { abandonedRun } = members
+function repeatAbandonedRun(discoveries: FakeDiscoveries, forgetDiscoveries: () => void): void {
+  const { abandonedRun } = discoveries
   if (abandonedRun === null) return
-  const restoreDiscoveries = members.save()
+  const restoreDiscoveries = discoveries.save()
   forgetDiscoveries()
   try {
     abandonedRun.repeat()
   } catch (error) {
-    if (error !== members.restartCause) throw error
+    if (error !== discoveries.restartCause) throw error
   }
   restoreDiscoveries()
-  const reply = findChangedReply(abandonedRun.log, members.latestRun!.log)
-  if (reply !== null) members.survivingState.noteChangedReply(reply)
+  const reply = findChangedReply(abandonedRun.log, discoveries.latestRun!.log)
+  if (reply !== null) discoveries.survivingState.noteChangedReply(reply)
 }
