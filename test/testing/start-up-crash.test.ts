@@ -73,3 +73,9 @@ it('reports the last line of a program that exits, and does not save it', async 
   expect(saved).toContain('exited with 1"')
   expect(saved).not.toContain('hunter')
 })
+
+it('escapes control characters in the output and the error of a crash at start-up', async () => {
+  const { error } = await fail(String.raw`log('out\x1b[2J'); throw new Error('thrown\x1b[2J')`)
+  expect(error.message).toMatch(/thrown.*before any request.*stdout: out/s)
+  expect(error.message).not.toContain('\x1b')
+})
