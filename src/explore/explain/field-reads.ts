@@ -2,9 +2,9 @@
 // states. A rerun that differs from the original, because some code noticed the proxies, is
 // discarded: the explanation then has less detail, but none that is wrong.
 
-import { watchClocks } from '../../simulator/checkers/clock-reads.ts'
 import { findFailingNodes } from '../../simulator/checkers/failing-nodes.ts'
-import { overrideFields } from '../../simulator/checkers/node-view-fields.ts'
+import { watchClocks } from '../../simulator/checkers/guards/clock-reads.ts'
+import { overrideFields } from '../../simulator/checkers/guards/node-view-fields.ts'
 import {
   MemoryMonitor,
   type Monitor,

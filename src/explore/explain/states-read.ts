@@ -2,8 +2,8 @@
 // up to its violation, so ordinary runs pay nothing, and the violation and its stored forms do not
 // change.
 
-import { watchClocks } from '../../simulator/checkers/clock-reads.ts'
-import { overrideFields } from '../../simulator/checkers/node-view-fields.ts'
+import { watchClocks } from '../../simulator/checkers/guards/clock-reads.ts'
+import { overrideFields } from '../../simulator/checkers/guards/node-view-fields.ts'
 import type { Property, WatchedNodes } from '../../simulator/checkers/property.ts'
 import { getOrCreate, groupBy, sortBy } from '../../simulator/data/collections.ts'
 import { classify, isObject } from '../../simulator/data/kind.ts'

@@ -6,7 +6,7 @@ import type { NodeKind } from '../node/context.ts'
 import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import { alwaysGlobalStep } from './always-global-step.ts'
 import { validateProperty, watchView } from './arguments.ts'
-import { HiddenStateGuard } from './hidden-state-guard.ts'
+import { HiddenStateGuard } from './guards/hidden-state-guard.ts'
 import { isKind, type KindRecord, type Kinds, type StatesByKind } from './predicate.ts'
 import {
   type Answer,

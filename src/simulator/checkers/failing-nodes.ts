@@ -3,7 +3,7 @@
 // false when only that node keeps its own state.
 
 import { groupBy, sortBy } from '../data/collections.ts'
-import { overrideFields } from './node-view-fields.ts'
+import { overrideFields } from './guards/node-view-fields.ts'
 import type { Answer, ClockedNodeView, NodeView, WatchedNodes } from './property.ts'
 
 /** The work grows with the square of a kind's nodes, and with the good states that are tried. */

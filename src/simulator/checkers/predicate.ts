@@ -1,5 +1,5 @@
 import type { NodeKind } from '../node/context.ts'
-import { clockReads } from './clock-reads.ts'
+import { clockReads } from './guards/clock-reads.ts'
 import {
   type Answer,
   type ClockedNodeView,

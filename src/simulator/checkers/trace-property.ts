@@ -5,7 +5,7 @@ import * as is from '../options/checks.ts'
 import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import { formatMessage } from '../trace/message-text.ts'
 import { guardMemory } from './arguments.ts'
-import { MissingFieldWatcher } from './missing-fields.ts'
+import { MissingFieldWatcher } from './guards/missing-fields.ts'
 import {
   type Answer,
   type Ending,

@@ -1,7 +1,7 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { Delivery, Output, Send, SendWithOrigin } from '../../node/effects.ts'
-import { overrideFields } from '../node-view-fields.ts'
+import { overrideFields } from '../guards/node-view-fields.ts'
 import {
   type Ending,
   type NodeView,

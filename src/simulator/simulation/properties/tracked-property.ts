@@ -1,4 +1,4 @@
-import { clockReads } from '../../checkers/clock-reads.ts'
+import { clockReads } from '../../checkers/guards/clock-reads.ts'
 import type { NodeView, Property } from '../../checkers/property.ts'
 import type { TraceMonitor } from '../../checkers/trace-monitor.ts'
 import { UnavailableStateError, UsageError } from '../../kernel/errors.ts'

@@ -1,5 +1,5 @@
-import { createFieldExposer } from '../../../simulator/checkers/node-view-fields.ts'
-import { nodeViewGuard } from '../../../simulator/checkers/node-view-guard.ts'
+import { createFieldExposer } from '../../../simulator/checkers/guards/node-view-fields.ts'
+import { nodeViewGuard } from '../../../simulator/checkers/guards/node-view-guard.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { NodeSpec } from '../../../simulator/node/definition.ts'
 import { requireTime } from '../nodes/clock.ts'

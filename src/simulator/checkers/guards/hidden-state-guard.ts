@@ -6,12 +6,12 @@
 // Each use of one is compared with the `Readings` of that part: it is accepted if it gives what it
 // gave when the view was taken, refused if the part has changed, and otherwise causes a warning.
 
-import { getOrCreate } from '../data/collections.ts'
-import { isUnreadable, mayHideState } from '../data/hidden-state.ts'
-import { classify, createEmpty, type Fields, isObject, setField } from '../data/kind.ts'
-import { findUnsupported } from '../data/validate.ts'
-import { emitDiagnostic } from '../kernel/diagnostics.ts'
-import { UsageError } from '../kernel/errors.ts'
+import { getOrCreate } from '../../data/collections.ts'
+import { isUnreadable, mayHideState } from '../../data/hidden-state.ts'
+import { classify, createEmpty, type Fields, isObject, setField } from '../../data/kind.ts'
+import { findUnsupported } from '../../data/validate.ts'
+import { emitDiagnostic } from '../../kernel/diagnostics.ts'
+import { UsageError } from '../../kernel/errors.ts'
 import {
   isBuiltInValue,
   listInheritedMembers,

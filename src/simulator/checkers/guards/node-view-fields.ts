@@ -1,8 +1,8 @@
 // A predicate may copy a node, as in `{ ...node, ...node.state }`. A copy gets only own, enumerable
 // fields, so each view has the getters of its class as such fields too.
 
-import { fromKeys, mapValues } from '../data/collections.ts'
-import type { ClockedNodeView, NodeView } from './property.ts'
+import { fromKeys, mapValues } from '../../data/collections.ts'
+import type { ClockedNodeView, NodeView } from '../property.ts'
 
 /** The model checker relies on `hasClock` directly preceding the clocks: see `ModelNodeView`. */
 const getterNames = ['up', 'isThere', 'isHealthy', 'state', 'hasClock', 'now', 'steadyNow']

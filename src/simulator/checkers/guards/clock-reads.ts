@@ -1,6 +1,6 @@
-import type { Micros } from '../kernel/time.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { ClockedNodeView, NodeView } from '../property.ts'
 import { overrideFields } from './node-view-fields.ts'
-import type { ClockedNodeView, NodeView } from './property.ts'
 
 /**
  * Counts how often predicates have read a node's clock in a run. Only differences matter: if the count

@@ -1,6 +1,6 @@
-import { getOrCreate } from '../data/collections.ts'
-import { emitDiagnostic } from '../kernel/diagnostics.ts'
-import type { AnyMessage } from '../node/context.ts'
+import { getOrCreate } from '../../data/collections.ts'
+import { emitDiagnostic } from '../../kernel/diagnostics.ts'
+import type { AnyMessage } from '../../node/context.ts'
 
 /** The fields that only outputs or only sends have, and the usual guess for `at`. */
 const eventFields = ['node', 'value', 'from', 'to', 'message', 'time']

@@ -1,5 +1,5 @@
-import { invalid } from '../options/messages.ts'
-import type { NodeView } from './property.ts'
+import { invalid } from '../../options/messages.ts'
+import type { NodeView } from '../property.ts'
 
 /**
  * The last prototype of every node view, which only the reads of missing fields reach. It refuses

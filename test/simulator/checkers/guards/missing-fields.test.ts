@@ -1,6 +1,6 @@
 import { cluster, defineNode, scenario, simulate, traceProperty, verify } from 'lightcone'
 import { expect, it } from 'vitest'
-import { listKeys } from '../kernel/emitted-diagnostics.ts'
+import { listKeys } from '../../kernel/emitted-diagnostics.ts'
 
 const voter = defineNode('voter', {
   initial: () => ({}),

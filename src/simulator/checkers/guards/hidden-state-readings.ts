@@ -1,10 +1,10 @@
 // Hidden state shows only in what its owner returns. If a getter or a call gives another result than
 // it first did, that state has changed.
 
-import { clone } from '../data/clone.ts'
-import { equal } from '../data/equal.ts'
-import { formatValue } from '../data/format.ts'
-import { builtInName, className, readOpaqueContents } from '../data/kind.ts'
+import { clone } from '../../data/clone.ts'
+import { equal } from '../../data/equal.ts'
+import { formatValue } from '../../data/format.ts'
+import { builtInName, className, readOpaqueContents } from '../../data/kind.ts'
 
 /** `unknown` if there is no earlier result, or if two results cannot be compared. */
 export type Stability = 'unchanged' | 'changed' | 'unknown'
