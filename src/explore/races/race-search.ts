@@ -5,6 +5,7 @@
 // The runs depend only on the search's number, which is in their seed labels. A budget merely ends
 // the sequence, so the label alone finds a failure again.
 
+import { groupBy, partitionPoint } from '../../simulator/data/collections.ts'
 import { isServiceFaults } from '../../simulator/faults/service-faults.ts'
 import { Random } from '../../simulator/kernel/random.ts'
 import { ServiceModel } from '../../simulator/simulation/calls/service-model.ts'
@@ -169,11 +170,16 @@ function hashBehaviour(transfers: readonly Transfer[], changes: readonly Change[
 
 /** A process's own work shares memory with its timers, so it matters which work they overtake. */
 function hashOvertakenWork(transfers: readonly Transfer[], calls: readonly Call[]): number {
-  const isOvertaken = ({ call, part, arrivedAt }: Transfer) =>
-    part.heldFor !== undefined &&
-    calls.some(
-      ({ protocol, from, request: { at } }) =>
-        protocol === 'timer' && from === call.from && at > part.at && at < arrivedAt,
-    )
+  // Calls are in the order of sending, so the timers of each node are sorted by time.
+  const timersByNode = groupBy(
+    calls.filter(({ protocol }) => protocol === 'timer'),
+    ({ from }) => from,
+  )
+  const isOvertaken = ({ call, part, arrivedAt }: Transfer) => {
+    if (part.heldFor === undefined) return false
+    const timers = timersByNode.get(call.from) ?? []
+    const next = timers[partitionPoint(timers, ({ request }) => request.at <= part.at)]
+    return next !== undefined && next.request.at < arrivedAt
+  }
   return transfers.filter(isOvertaken).reduce((sum, { history }) => (sum + history) | 0, 0)
 }
