@@ -35,7 +35,7 @@ it.each<[string, () => object]>([
   ['a record with methods', () => ({ password, async query() {} })],
   ['settings', () => ({ config: { token: password } })],
   ['a URL', () => ({ url: `redis://:${password}@cache` })],
-  ['a long URL', () => ({ url: `postgres://app:${password.repeat(9)}@db/orders` })],
+  ['a long URL', () => ({ url: `postgres://app:${password.repeat(9)}@db/${'orders'.repeat(9)}` })],
 ])('no part of a report has the credential in %s', async (_, create) => {
   const body = async (sim) => {
     const db = sim.fake('db', new Store())

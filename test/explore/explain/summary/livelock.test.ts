@@ -214,3 +214,27 @@ it('the round omits the healthy recipient of a periodic broadcast', () => {
   const round = steps.filter(({ at }) => at > ms(103))
   expect(round.map(({ node }) => node)).toEqual(['leader', 'f1', 'leader'])
 })
+
+it('a retry that the round shows is folded before it, also after the last progress', () => {
+  const counter = defineNode('counter', {
+    initial: () => ({ count: 0 }),
+    boot: (_state, ctx) => ctx.after(ms(255), 'increment'),
+    on: { want() {} },
+    timeout: {
+      increment(state) {
+        state.count++
+      },
+    },
+  })
+  const world = scenario({
+    title: 'Progress ends while a worker polls',
+    nodes: { a: counter(), w: worker() },
+    network: { latency: constant(ms(1)) },
+    until: ms(1_005),
+    holds: [eventually('done', counter, ([state]) => state!.count === 2)],
+  })
+  const { steps } = explain(world, planOf(world, 1), 'done').overview
+  const retries = steps.filter(({ text }) => text.startsWith('a gets want'))
+  // The first of the run, and that of the round.
+  expect(retries).toHaveLength(2)
+})
