@@ -1,7 +1,7 @@
 // Keeps simulated code deterministic. While it runs, globals such as `Math.random` and `setTimeout`
 // are replaced by traps: functions that throw and name the `ctx` method to use.
 
-import { cloneGraph } from '../data/clone.ts'
+import { type StructuredClone, wrapStructuredClone } from '../data/structured-clone.ts'
 import { activities, runAsActivity } from '../kernel/activity.ts'
 import { UsageError } from '../kernel/errors.ts'
 import { createRuntimeError, type RuntimeVersions } from '../kernel/runtimes.ts'
@@ -161,25 +161,6 @@ export function throwOnExit(code?: unknown): never {
   throw new UsageError(
     `Expected the run to finish, but simulated code called process.exit(${code ?? ''}); throw an error to fail the run.`,
   )
-}
-
-type StructuredClone = (...parameters: unknown[]) => unknown
-
-/**
- * Wraps `structuredClone`, which rejects proxies. When the scenario simulates storage latency,
- * handlers see long arrays and records through write-tracking proxies.
- */
-function wrapStructuredClone(structuredClone: StructuredClone): StructuredClone {
-  return (...parameters) => {
-    try {
-      return structuredClone(...parameters)
-    } catch (error) {
-      if ((error as Error | null)?.name !== 'DataCloneError') throw error
-      // `cloneGraph` unwraps the proxies. Any other cause of the error throws again.
-      const [value, options] = parameters
-      return structuredClone(cloneGraph({ value }).copy.value, options)
-    }
-  }
 }
 
 function createTrap(path: string, alternative: string) {
