@@ -2,7 +2,7 @@ import type { NodeKind } from '../node/context.ts'
 import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import { guardMemory, validateProperty } from './arguments.ts'
 import {
-  createEvaluator,
+  createKindReader,
   isKind,
   type KindRecord,
   type Kinds,
@@ -51,12 +51,15 @@ export function alwaysWithMemory<Memory extends object>(
   return createMemoryProperty<Memory>(name, fields.kinds, {
     memory: guardMemory(name, memory),
     hasUserMemory: true,
-    observer: (nodes) =>
-      isKind(kinds)
-        ? // The observer receives only nodes of this kind.
-          (observe as (memory: Memory, state: unknown, node: NodeView) => Answer)
-        : // Bound for each change, because nodes may have been added or removed.
-          (current) =>
-            createEvaluator(kinds, (states, views) => observe(current, states, views), nodes)(),
+    observer(nodes) {
+      // The observer receives only nodes of this kind.
+      if (isKind(kinds))
+        return observe as (memory: Memory, state: unknown, node: NodeView) => Answer
+      const read = createKindReader(kinds, nodes)
+      return (current) => {
+        const { states, views } = read()
+        return observe(current, states as never, views as never)
+      }
+    },
   })
 }

@@ -1,3 +1,4 @@
+import { mapValues } from '../data/collections.ts'
 import type { NodeKind } from '../node/context.ts'
 import { clockReads } from './guards/clock-reads.ts'
 import {
@@ -95,6 +96,29 @@ export function createEvaluator<Result = Answer>(
     const states: Record<string, readonly unknown[]> = {}
     for (const [name, views] of nodesByName) states[name] = views.map(({ state }) => state)
     return predicate(states, viewsByName)
+  }
+}
+
+/**
+ * Returns a function that groups the nodes that are present at its call, and their states, by the
+ * names in `kinds`.
+ */
+export function createKindReader(
+  kinds: KindRecord,
+  nodes: WatchedNodes,
+): () => { states: Record<string, unknown[]>; views: Record<string, NodeView[]> } {
+  const namedKinds = Object.entries(kinds).map(([name, { kind }]) => ({ name, kind }))
+  // Copying a record is faster than adding fields to an empty one.
+  const template = mapValues(kinds, () => [])
+  return () => {
+    const states: Record<string, unknown[]> = { ...template }
+    const views: Record<string, NodeView[]> = { ...template }
+    for (const { name, kind } of namedKinds) {
+      const present = nodes.filter((node) => node.kind === kind && node.isThere !== false)
+      views[name] = present
+      states[name] = present.map(({ state }) => state)
+    }
+    return { states, views }
   }
 }
 
