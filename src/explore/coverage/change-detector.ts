@@ -1,6 +1,7 @@
 import type { NodeView, WatchedNodes } from '../../simulator/checkers/property.ts'
 import { hashText } from '../../simulator/kernel/text-hash.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { createStatesView } from '../../simulator/simulation/states-view.ts'
 import { StateAbstraction } from './state-abstraction.ts'
 
 export interface ChangeDetector {
@@ -22,35 +23,45 @@ export function createChangeDetector(
   kinds: readonly string[],
   abstract: Scenario['abstract'],
 ): ChangeDetector {
-  let descriptionHash = 0
+  return abstract === null ? detectByShape(nodes, kinds) : detectByDescription(nodes, abstract)
+}
+
+function detectByShape(nodes: WatchedNodes, kinds: readonly string[]): ChangeDetector {
   const watched = nodes.filter(({ kind }) => kinds.includes(kind))
   const abstraction = new StateAbstraction(watched)
   /** Maps a node's index in the run to its index in the abstraction. */
   const abstractionIndexes = nodes.map((node) => watched.indexOf(node))
-  const states = {}
-  for (const node of nodes)
-    Object.defineProperty(states, node.id, { enumerable: true, get: () => node.state })
-  const describeAbstractState: (() => string) | null =
-    abstract === null ? null : () => abstract(states)
-
-  function detectChange({ index }: NodeView): boolean {
-    if (describeAbstractState !== null) {
-      const before = descriptionHash
-      descriptionHash = hashText(describeAbstractState())
-      return descriptionHash !== before
-    }
-    const abstractionIndex = abstractionIndexes[index]!
-    const before = abstraction.getAbstractState(abstractionIndex)
-    abstraction.update(abstractionIndex)
-    return abstraction.getAbstractState(abstractionIndex) !== before
+  return {
+    detectChange({ index }) {
+      const abstractionIndex = abstractionIndexes[index]!
+      const before = abstraction.getAbstractState(abstractionIndex)
+      abstraction.update(abstractionIndex)
+      return abstraction.getAbstractState(abstractionIndex) !== before
+    },
+    getAbstractStates: ({ index }) => [
+      abstraction.getAbstractState(abstractionIndexes[index]!),
+      abstraction.getClusterShape(),
+    ],
   }
+}
 
-  function getAbstractStates({ index }: NodeView): readonly number[] {
-    if (describeAbstractState !== null) return [descriptionHash]
-    return [abstraction.getAbstractState(abstractionIndexes[index]!), abstraction.getClusterShape()]
+function detectByDescription(
+  nodes: WatchedNodes,
+  describe: NonNullable<Scenario['abstract']>,
+): ChangeDetector {
+  const states = createStatesView(
+    nodes.map(({ id }) => id),
+    nodes,
+  )
+  let hash = 0
+  return {
+    detectChange() {
+      const before = hash
+      hash = hashText(describe(states))
+      return hash !== before
+    },
+    getAbstractStates: () => [hash],
   }
-
-  return { detectChange, getAbstractStates }
 }
 
 /** Returns the scenario's node kinds, excluding clients. */

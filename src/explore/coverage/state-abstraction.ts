@@ -23,6 +23,8 @@ export class StateAbstraction {
   private readonly nodes: readonly (NodeView & NodeKind<unknown>)[]
   /** The counter list of the node being updated. */
   private currentCounters: number[] = []
+  /** How much of that list has been overwritten. Emptying it first would free its storage. */
+  private currentLength = 0
   private currentNodeId = ''
   private readonly nodeIds: Set<string>
   /** Per node: its shape, which is the hash of its state without counters. */
@@ -50,8 +52,9 @@ export class StateAbstraction {
     const { kind, id, state, up } = this.nodes[index]!
     this.currentNodeId = id
     this.currentCounters = this.counters[index]!
-    this.currentCounters.length = 0
+    this.currentLength = 0
     const shape = mix(this.hashRecordShape(state as object, hashWord(kind), 0), up ? 1 : 2)
+    while (this.currentCounters.length > this.currentLength) this.currentCounters.pop()
     this.shapes[index] = shape
     let combined = shape
     for (let offset = 0; offset < this.currentCounters.length; offset += 3)
@@ -89,6 +92,14 @@ export class StateAbstraction {
     return higherValue < 0 ? 0 : 1
   }
 
+  private addCounter(path: number, suffixHash: number, value: number): void {
+    const { currentCounters, currentLength } = this
+    currentCounters[currentLength] = path
+    currentCounters[currentLength + 1] = suffixHash
+    currentCounters[currentLength + 2] = value
+    this.currentLength = currentLength + 3
+  }
+
   private hashShape(value: unknown, path: number, suffixHash: number, depth: number): number {
     switch (typeof value) {
       case 'boolean':
@@ -97,7 +108,7 @@ export class StateAbstraction {
         if (this.nodeIds.has(value)) return value === this.currentNodeId ? 13 : 14
         return isWord(value) ? hashWord(value) : value === '' ? 15 : 16
       case 'number':
-        if (value >= 0 && value < counterLimit) this.currentCounters.push(path, suffixHash, value)
+        if (value >= 0 && value < counterLimit) this.addCounter(path, suffixHash, value)
         return 17
       case 'object': {
         if (value === null) return 18
@@ -161,9 +172,10 @@ let lastField = getFieldInfo('')
 function getFieldInfo(text: string): FieldInfo {
   let field = fieldCache.get(text)
   if (field === undefined) {
+    if (!isWord(text)) return { text, hash: 0, suffixHash: 0, isField: false, next: null }
     const suffixHash = hashText((/[A-Z]?[a-z]*$/.exec(text)?.[0] ?? text).toLowerCase())
-    field = { text, hash: hashText(text), suffixHash, isField: isWord(text), next: null }
-    if (field.isField) fieldCache.set(text, field)
+    field = { text, hash: hashText(text), suffixHash, isField: true, next: null }
+    fieldCache.set(text, field)
   }
   return field
 }

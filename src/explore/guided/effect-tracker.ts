@@ -26,7 +26,7 @@ const fieldName = /^[A-Za-z_$]+$/
 
 interface Field {
   /** By key. All keys that are data lead to `entries`. */
-  readonly children: Map<string, Field>
+  children: Map<string, Field> | null
   entries: Field | null
   /** A hash of all its values, after this step and after the previous one. */
   hash: number
@@ -80,23 +80,47 @@ export class EffectTracker {
 
   /** Adds a value to the hash of its field, and returns how much of the budget that took. */
   private inspect(value: unknown, field: Field, budget: number): number {
-    if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) {
-      field.hash = combine(field.hash, hashPrimitive(value))
-      return 1
-    }
-    const isMap = value instanceof Map
-    if ((isMap || value instanceof Set) && value.size > listedSizeMax)
-      return this.inspect(value.size, field, budget)
-    const elements = value instanceof Set ? [...value] : Array.isArray(value) ? value : null
-    const keys = elements !== null ? null : isMap ? [...value.keys()] : Object.keys(value)
-    const { length } = elements ?? keys!
+    if (typeof value === 'object' && value !== null) return this.inspectObject(value, field, budget)
+    field.hash = combine(field.hash, hashPrimitive(value))
+    return 1
+  }
+
+  private inspectObject(value: object, field: Field, budget: number): number {
+    if (Array.isArray(value)) return this.inspectElements(value, field, budget)
+    if (ArrayBuffer.isView(value)) return this.inspect(null, field, budget)
+    if (!(value instanceof Map || value instanceof Set))
+      return this.inspectEntries(value, Object.keys(value), field, budget)
+    if (value.size > listedSizeMax) return this.inspect(value.size, field, budget)
+    return value instanceof Set
+      ? this.inspectElements([...value], field, budget)
+      : this.inspectEntries(value, [...value.keys()], field, budget)
+  }
+
+  private inspectElements(elements: readonly unknown[], field: Field, budget: number): number {
+    const { length } = elements
+    const first = Math.max(0, length - elementsMax)
     field.hash = combine(field.hash, length)
-    const first = elements === null ? 0 : Math.max(0, length - elementsMax)
+    let spent = 1
+    for (let index = length - 1; index >= first && spent < budget; index--) {
+      field.hash = combine(field.hash, index)
+      spent += this.inspect(elements[index], this.getEntries(field), (budget - spent) * partShare)
+    }
+    return spent
+  }
+
+  private inspectEntries(
+    owner: object,
+    keys: readonly unknown[],
+    field: Field,
+    budget: number,
+  ): number {
+    const isMap = owner instanceof Map
+    field.hash = combine(field.hash, keys.length)
     let spent = 1
     // The newest entries are the last, and the most likely to change.
-    for (let index = length - 1; index >= first && spent < budget; index--) {
-      const key = keys === null ? index : keys[index]
-      const entry = elements ? elements[index] : isMap ? value.get(key) : value[key as keyof object]
+    for (let index = keys.length - 1; index >= 0 && spent < budget; index--) {
+      const key = keys[index]
+      const entry = isMap ? owner.get(key) : owner[key as keyof object]
       const child = this.getChild(field, key)
       if (child === field.entries) field.hash = combine(field.hash, hashPrimitive(key))
       spent += this.inspect(entry, child, (budget - spent) * partShare)
@@ -106,6 +130,7 @@ export class EffectTracker {
 
   private getChild(parent: Field, key: unknown): Field {
     if (typeof key !== 'string') return this.getEntries(parent)
+    parent.children ??= new Map()
     const known = parent.children.get(key)
     if (known !== undefined) return known
     if (parent.children.size >= namesMax) return this.getEntries(parent)
@@ -121,14 +146,15 @@ export class EffectTracker {
   }
 
   private createField(): Field {
-    const field = { children: new Map(), entries: null, hash: 0, previousHash: 0 }
+    const field = { children: null, entries: null, hash: 0, previousHash: 0 }
     this.fields.push(field)
     return field
   }
 }
 
 function hashPrimitive(value: unknown): number {
-  if (typeof value === 'number' || typeof value === 'bigint') return Number(value) | 0
+  if (typeof value === 'number') return value | 0
+  if (typeof value === 'bigint') return Number(value) | 0
   if (typeof value === 'string') return value.length + hashText(value.slice(-charactersMax))
   return value === true ? -2 : value === false ? -3 : -4
 }

@@ -83,8 +83,8 @@ export class GuidedRun {
   private rules: MessageRules | null = null
   private heldMessages: HeldMessages | null = null
   private rounds: RoundPartitions | null = null
-  /** The kinds of step that the current nemeses react to. */
-  private signals: readonly Signal[] = []
+  /** Whether the current nemeses react to the kinds of step that take work to detect. */
+  private detects = { disk: false, role: false, state: false }
   /** Whether a message was sent over a connection, which a lossy partition cannot affect. */
   private usesConnections = false
 
@@ -108,7 +108,6 @@ export class GuidedRun {
     this.strategy = strategy
     this.timers = new AlignedTimers(random, end, isRecorded)
     const simulation = new Simulation(scenario, {
-      ...options,
       plan: allowedFaults.createBasePlan(
         seed,
         strategy.keepsBackgroundFaults ? outages : undefined,
@@ -122,6 +121,8 @@ export class GuidedRun {
       },
       timers: { next: errors.record(this.timers.next.bind(this.timers)) },
       watch: (watched) => errors.record(this.watch(scenario, watched, errors)),
+      // Not first, since a leading spread would create hidden classes for each run.
+      ...options,
       // By default, skips copying messages and checking them for mutation.
       messages: options.messages ?? 'trusted',
       recordSent: isRecorded,
@@ -166,8 +167,10 @@ export class GuidedRun {
         ({ kinds }) =>
           kinds.length > 0 && kinds.every((kind) => context.allowedFaults.allows(kind)),
       )
-      this.nemeses = strategies.map((nemesis) => new Nemesis(context, nemesis, scheduler))
-      this.signals = strategies.flatMap(({ steps }) => steps.signals)
+      this.nemeses = mapPacked(strategies, (nemesis) => new Nemesis(context, nemesis, scheduler))
+      const isUsed = (signal: Signal) =>
+        strategies.some(({ steps }) => steps.signals.includes(signal))
+      this.detects = { disk: isUsed('disk'), role: isUsed('role'), state: isUsed('state') }
       this.rules = messageRules ? new MessageRules(context, messageRules) : null
       this.rounds = rounds ? new RoundPartitions(context, rounds) : null
       this.heldMessages = heldMessages
@@ -265,7 +268,7 @@ export class GuidedRun {
 
   /** Called after a server has handled an event, crashed or started. */
   private onServerEvent(node: NodeView, now: Micros, stateChanges: ChangeDetector): void {
-    const { roles, signals, staleMessages, lossyPartition } = this
+    const { roles, detects, staleMessages, lossyPartition } = this
     const { index, up } = node
     const hasRestarted = this.wasDown[index]
     this.wasDown[index] = !up
@@ -275,10 +278,10 @@ export class GuidedRun {
       staleMessages?.onRestart(index)
       this.reportStep('restart', 0, index, now)
     }
-    if (signals.includes('disk')) this.observeDisk(index, now)
-    const role = staleMessages !== null || signals.includes('role') ? roles.onEvent(node) : null
+    if (detects.disk) this.observeDisk(index, now)
+    const role = staleMessages !== null || detects.role ? roles.onEvent(node) : null
     if (role !== null) this.onRoleChange(index, role, now)
-    if (signals.includes('state') && stateChanges.detectChange(node))
+    if (detects.state && stateChanges.detectChange(node))
       this.reportStep('state', stateChanges.getAbstractStates(node)[0]!, index, now)
     this.reportStep('event', 0, index, now)
     if (lossyPartition !== null && now < lossyPartition.until)

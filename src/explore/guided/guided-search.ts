@@ -137,8 +137,11 @@ export class GuidedSearch {
     const until = Math.min(this.until ?? scenario.until, scenario.until)
     this.turns ??= this.planTurns(progress)
     const identity = { seed, kind: this.turns.at((runNumber - 1) % this.turns.length)! }
-    const start = (options: GuidedRunOptions, isRecorded: boolean, errors?: SearchErrors) =>
-      new GuidedRun(checked, allowedFaults, identity, { ...options, until }, isRecorded, errors)
+    const start = (
+      options: Omit<GuidedRunOptions, 'until'>,
+      isRecorded: boolean,
+      errors?: SearchErrors,
+    ) => new GuidedRun(checked, allowedFaults, identity, { until, ...options }, isRecorded, errors)
     const recordPlan = () => {
       const recorded = start(progress, true)
       return recorded.toPlan(recorded.execute())

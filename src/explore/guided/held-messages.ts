@@ -7,7 +7,7 @@
  * which all other messages arrive on time, and the other nodes move on.
  */
 import type { NodeView } from '../../simulator/checkers/property.ts'
-import { getOrCreate } from '../../simulator/data/collections.ts'
+import { appendTo } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { DeliveryDecision } from '../../simulator/simulation/transport/pinned-network.ts'
 import { EffectTracker } from './effect-tracker.ts'
@@ -97,8 +97,7 @@ export class HeldMessages {
     const mayRelease =
       decision === null ? this.strategy.repeats : this.context.outages.canDelay(sent)
     const retained = mayRelease ? this.late.retain(sent, decision === lost) : null
-    if (retained !== null)
-      getOrCreate(this.queues[to]!, messageClass * length + from, () => []).push(retained)
+    if (retained !== null) appendTo(this.queues[to]!, messageClass * length + from, retained)
     return decision
   }
 

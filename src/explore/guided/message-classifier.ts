@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { AnyMessage } from '../../simulator/node/context.ts'
 
 /** The limits on how much of a packet is inspected, in characters and in words. */
@@ -28,6 +27,9 @@ export class MessageClassifier {
   }
 
   private getOrAdd(key: string): number {
-    return getOrCreate(this.classes, key, () => this.classes.size)
+    const known = this.classes.get(key)
+    if (known !== undefined) return known
+    this.classes.set(key, this.classes.size)
+    return this.classes.size - 1
   }
 }

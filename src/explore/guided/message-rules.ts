@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { DeliveryDecision } from '../../simulator/simulation/transport/pinned-network.ts'
 import { Quota } from './quota.ts'
@@ -85,7 +84,9 @@ export class MessageRules {
     }
     if (scope === 'message') return this.drawAction()
     const group = this.getGroup(scope, sent)
-    return getOrCreate(this.actionsByGroup, group, () => this.drawAction())
+    let action = this.actionsByGroup.get(group)
+    if (action === undefined) this.actionsByGroup.set(group, (action = this.drawAction()))
+    return action
   }
 
   private drawAction(): MessageAction | null {

@@ -43,8 +43,10 @@ export class OutageLimiter {
 
   /** Returns how long a fault that starts at `at` may last, in µs. Negative if it must not start. */
   getDurationMax(fault: Fault, at: Micros, limit: OutageLimit): Micros {
-    const ends = this.listAffectedLinks(fault).map((link) => this.findLatestEnd(link, at, limit))
-    return ends.reduce((a, b) => Math.min(a, b), Infinity) - at
+    let end = Infinity
+    for (const link of this.listAffectedLinks(fault))
+      end = Math.min(end, this.findLatestEnd(link, at, limit))
+    return end - at
   }
 
   addFault(fault: Fault, at: Micros, lasts: Micros, limit: OutageLimit): void {
@@ -100,13 +102,15 @@ export class OutageLimiter {
 
   private add(link: number, start: Micros, end: Micros, { recoveryTime }: OutageLimit): void {
     const outages = (this.outagesByLink[link] ??= [])
-    const first = outages.findLastIndex((other) => other.end + recoveryTime <= start) + 1
+    let first = outages.length
+    while (first > 0 && outages[first - 1]!.end + recoveryTime > start) first--
     let next = first
     for (; next < outages.length && outages[next]!.start - recoveryTime < end; next++) {
       start = Math.min(start, outages[next]!.start)
       end = Math.max(end, outages[next]!.end)
     }
-    outages.splice(first, next - first, { start, end })
+    if (next === first + 1 || first === outages.length) outages[first] = { start, end }
+    else outages.splice(first, next - first, { start, end })
   }
 
   private listAffectedLinks(fault: Fault): number[] {

@@ -121,7 +121,8 @@ export class EventQueue {
 
   /** Whether an entry is pending for exactly this time. */
   has(time: Micros): boolean {
-    const { words } = this
+    const { list, words } = this
+    if (list !== null) return list.has(time)
     const offset = time - this.base
     if (offset < this.cursor || offset >= this.wheelRange)
       return this.listPending().some((pending) => pending.time === time)

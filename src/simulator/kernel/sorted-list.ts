@@ -53,6 +53,12 @@ export class SortedList {
     return this.entries[head]!
   }
 
+  has(time: Micros): boolean {
+    for (let index = this.head; index < this.end; index++)
+      if (this.times[index] === time) return true
+    return false
+  }
+
   listPending(): { time: Micros; entry: number }[] {
     const pending = []
     for (let index = this.head; index < this.end; index++)

@@ -24,7 +24,7 @@ const stateGetters: ((this: StatesView) => unknown)[] = []
  */
 export function createStatesView(
   nodes: readonly NodeId[],
-  holders: readonly StateHolder[],
+  holders: readonly { readonly state: unknown }[],
 ): States {
   const view = {}
   Object.defineProperty(view, holdersKey, { value: holders })

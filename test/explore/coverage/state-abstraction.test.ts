@@ -35,6 +35,16 @@ describe('an abstract state', () => {
     expect(abstract(change, {})).not.toBe(abstract({}, {}))
   })
 
+  it('forgets the counters that a state no longer has', () => {
+    const state: State = { ...defaultState, role: { type: 'busy', since: 5 } }
+    const node = { id: 'n1', index: 0, kind: 'counter', up: true, state }
+    const abstraction = new StateAbstraction([node])
+    abstraction.update(0)
+    state.role = { type: 'idle' }
+    abstraction.update(0)
+    expect(abstraction.getAbstractState(0)).toBe(abstract({}))
+  })
+
   it('distinguishes self from others, but not others from each other', () => {
     expect(abstract({ peer: 'n1' }, {}, {})).not.toBe(abstract({ peer: 'n2' }, {}, {}))
     expect(abstract({ peer: 'n2' }, {}, {})).toBe(abstract({ peer: 'n3' }, {}, {}))

@@ -80,8 +80,11 @@ export class MessageDelays {
 
   /** Removes the mark of a message, and returns its delay; 0 if it has none. */
   takeMark({ message, to }: Omit<Mark, 'by'>): Micros {
-    const index = this.marks.findIndex((mark) => mark.message === message && mark.to === to)
-    return index < 0 ? 0 : this.marks.splice(index, 1)[0]!.by
+    const { marks } = this
+    for (let index = 0; index < marks.length; index++)
+      if (marks[index]!.message === message && marks[index]!.to === to)
+        return marks.splice(index, 1)[0]!.by
+    return 0
   }
 
   end(id: number): void {
@@ -98,19 +101,18 @@ export class MessageDelays {
    * held.
    */
   intercept(arrival: Micros, type: MessageType, sent: IndexedMessage): boolean {
-    const { from, to, message } = sent
-    const markedDelay = this.takeMark(sent)
-    if (markedDelay === Infinity) {
+    const { from, to, message, call } = sent
+    let delay = this.takeMark(sent)
+    if (delay === Infinity) {
       this.recorder.recordLoss(type, 'loss', from, to, message)
       return true
     }
-    const faults = this.match(sent, true)
-    for (const { by } of faults.filter(({ duplicate }) => duplicate))
-      this.hold(arrival, by, type, {
-        ...sent,
-        message: this.recorder.recordDuplicate(type, from, to, message),
-      })
-    const delay = markedDelay + sumDelays(faults.filter(({ duplicate }) => !duplicate))
+    if (this.active.length > 0)
+      for (const { by, duplicate } of this.match(sent, true))
+        if (duplicate) {
+          const copy = this.recorder.recordDuplicate(type, from, to, message)
+          this.hold(arrival, by, type, { from, to, message: copy, call })
+        } else delay += by
     if (delay > 0) this.hold(arrival, delay, type, sent)
     return delay > 0
   }
@@ -155,9 +157,10 @@ export class MessageDelays {
   }
 
   private hold(arrival: Micros, delay: Micros, type: MessageType, sent: IndexedMessage): void {
-    const held = { ...sent, type, cause: this.recorder.currentEntry }
+    const { from, to, message, call } = sent
+    const held = { from, to, message, call, type, cause: this.recorder.currentEntry }
     this.held.add(held)
-    this.recorder.recordHold(sent.from, sent.to, sent.message, held.cause)
+    this.recorder.recordHold(from, to, message, held.cause)
     const release = this.capAtHeal(arrival, delay)
     this.heldUntil = Math.max(this.heldUntil, release)
     this.eventList.schedule(release, entryKinds.releaseHeldMessage, -1, held)

@@ -85,7 +85,12 @@ export class Observer implements EffectReader {
     if (dirtyMask === 0) return
     if (this.recorder.messageObserver?.isFullCheck !== true)
       this.checkProperties(instance, dirtyMask)
-    else this.guard.run([instance], () => this.checkProperties(instance, dirtyMask))
+    else this.checkPropertiesGuarded(instance, dirtyMask)
+  }
+
+  // A method of its own, because its closure would cost every call of the caller an allocation.
+  private checkPropertiesGuarded(instance: NodeInstance, dirtyMask: number): void {
+    this.guard.run([instance], () => this.checkProperties(instance, dirtyMask))
   }
 
   /** Checks properties while a handler runs. Returns false if the run has stopped. */
@@ -103,7 +108,7 @@ export class Observer implements EffectReader {
   notifyWatchers(instance: NodeInstance): void {
     this.listener?.(this.checker.views[instance.index]!, this.eventList.now)
     this.driverListener?.()
-    if (this.conditions.length > 0) this.readStates(() => this.checkConditions(), this.guard)
+    if (this.conditions.length > 0) this.readStates(this.checkConditions.bind(this), this.guard)
   }
 
   private checkProperties(instance: NodeInstance, dirtyMask: number): void {
