@@ -35,11 +35,12 @@ export default predict({
       const carriesData =
         type === 'installSnapshot' || (type === 'appendEntries' && entries.length > 0)
       return at > downtime && kind === 'deliver' && node === 'n3' && carriesData
-    })!
+    })
     const states = Object.values(rewind(trace!, seconds(3))) as RaftServer[]
     const leader = states.find(({ role }) => role?.type === 'leader')!
+    const message = first?.detail as { type: string } | undefined
     return {
-      sent: (first.detail as { type: string }).type === 'installSnapshot' ? 'snapshot' : 'entries',
+      sent: message && (message.type === 'installSnapshot' ? 'snapshot' : 'entries'),
       isWhole: leader.snapshot.lastIndex === 0,
     }
   },

@@ -5,8 +5,9 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
+import { createDemoRun } from './demo-run.ts'
 import type { Answer, Exercise } from './exercise.ts'
-import { createDemoRun, createFailure, describeViolation, explainFailure } from './failing-run.ts'
+import { createFailure, describeViolation, explainFailure } from './failing-run.ts'
 import { formatTrace, selectEvents } from './trace-text.ts'
 
 /** A single fault. Generators are excluded because they could inject any number of faults. */
@@ -46,7 +47,7 @@ export function breakIt(options: BreakItOptions): Exercise {
         return {
           passed: false,
           found: 'It withstands that: all properties hold. Here is the run:',
-          run: createDemoRun(scenario),
+          run: createDemoRun(scenario, plan),
         }
       const { property } = violation
       // Students want to see their own faults at work, so shrink only long runs.

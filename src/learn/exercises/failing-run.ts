@@ -24,26 +24,10 @@ import {
   formatTrace,
   isAnswerStep,
   isSignificant,
+  maxLines,
   omitIdleRepeats,
   selectEvents,
 } from './trace-text.ts'
-
-const maxLines = 40
-
-/**
- * The start of the run with seed 1, as a demonstration; it need not fail. Of a long run, only
- * significant events are shown. The exercise must name the scenario `world`.
- */
-export function createDemoRun(scenario: Scenario): ShownRun {
-  const { plan } = simulate(scenario, { seed: 1 })
-  const annotated = annotateRun(scenario, plan)
-  const all = selectEvents(annotated.events)
-  const events = all.length <= maxLines ? all : all.filter(isSignificant)
-  const trace = formatTrace(events.slice(0, maxLines), annotated)
-  const run = { world: 'world', plan, property: null, ...trace }
-  if (events.length <= maxLines) return run
-  return { ...run, story: [...run.story, '…'], diagram: [...run.diagram, '…'] }
-}
 
 /** A longer run is reduced to the answer's steps and those with an effect, or else to a summary. */
 const maxShownEvents = 16

@@ -4,13 +4,19 @@ import { isScenario, type Scenario } from '../../simulator/simulation/scenario/s
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
+import { findDecidingTimes } from './deciding-times.ts'
+import { createDemoRun } from './demo-run.ts'
 import type { Answer, Exercise } from './exercise.ts'
-import { createDemoRun, createFailure } from './failing-run.ts'
+import { createFailure } from './failing-run.ts'
 
 interface PredictOptions {
   /** The scenario whose run with seed 1 the student predicts. */
   readonly world: Scenario
-  /** Computes the correct answers from the run, keyed by the export name of each guess. */
+  /**
+   * Computes the correct answers from the run, keyed by the export name of each guess. It is also
+   * called with prefixes of a long run, to show the steps at which an answer changes. It may throw
+   * for those.
+   */
   readonly truth: (run: Run) => Answer
 }
 
@@ -23,7 +29,8 @@ export function predict(options: PredictOptions): Exercise {
   return {
     worlds: () => ({ world }),
     grade(answer) {
-      const expected = Object.entries(truth(simulate(world, { seed: 1, record: true })))
+      const run = simulate(world, { seed: 1, record: true })
+      const expected = Object.entries(truth(run))
       const unanswered = expected
         .filter(([name]) => answer[name] === undefined)
         .map(([name]) => name)
@@ -37,7 +44,7 @@ export function predict(options: PredictOptions): Exercise {
           wrong.length === 0
             ? 'That is what happens:'
             : `Not quite: ${wrong.join(', ')}. Here is the run:`,
-        run: createDemoRun(world),
+        run: createDemoRun(world, run.plan, () => findDecidingTimes(world, run, truth)),
       }
     },
   }

@@ -22,6 +22,8 @@ import { formatChange } from '../../simulator/trace/state-changes.ts'
 import type { ShownRun } from './exercise.ts'
 import type { Mistake } from './mistake.ts'
 
+/** About a screenful of steps. */
+export const maxLines = 40
 /** Enough for the whole of a message of the course, such as an append request with an entry. */
 const payloadLengthMax = 140
 /** A line may wrap, because its last change may be the decisive one. */
@@ -58,8 +60,13 @@ function renameScriptFailure(event: TraceEvent): TraceEvent {
 }
 
 /** Whether an event changed node state, or is a fault or violation. */
-export function isSignificant({ event: { kind }, changes }: AnnotatedEvent): boolean {
-  return changes.length > 0 || ['crash', 'fault', 'fault-end', 'heal', 'violation'].includes(kind)
+export function isSignificant(annotated: AnnotatedEvent): boolean {
+  return annotated.changes.length > 0 || isFault(annotated) || annotated.event.kind === 'violation'
+}
+
+/** Whether an event is the start or end of a fault. */
+export function isFault({ event: { kind } }: AnnotatedEvent): boolean {
+  return ['crash', 'fault', 'fault-end', 'heal'].includes(kind)
 }
 
 /** Whether the student's code handled an event, in a run that has the answer's locations. */
