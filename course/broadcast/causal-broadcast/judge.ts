@@ -31,6 +31,12 @@ const inChat =
     createChat({ member: member() }, chat, [causalOrder, everybodyDelivers(chat.names)])
 
 const conversation = [say(0, 'ann', 'Lunch?'), say(10, 'bob', 'Yes')]
+/** cat has 9 posts of ann when a reply needs 10, which is less if counts are compared as text. */
+const longConversation = [
+  ...Array.from({ length: 9 }, (_, index) => say(index, 'ann', `post ${index + 1}`)),
+  say(100, 'ann', 'Lunch?'),
+  say(110, 'bob', 'Yes'),
+]
 const links = createSlowLinks('ann>cat')
 const latency = uniform(ms(1), ms(40))
 
@@ -57,6 +63,10 @@ export default fillIn<typeof solution>({
       name: 'three members talk',
       scenario: inChat({ posts: drawPosts(threeNames, 10, 8), latency }),
       seeds: 10,
+    },
+    {
+      name: 'a reply overtakes the tenth post',
+      scenario: inChat({ posts: () => longConversation, links }),
     },
   ],
   world: inChat({ names: fiveNames, posts: drawPosts(fiveNames, 25, 4), latency }),

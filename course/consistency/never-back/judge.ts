@@ -132,6 +132,9 @@ const stories: Record<string, Story> = {
     steps: [put('red'), ms(10), get('near'), get('far')],
     faults: [at(ms(10), crash('primary'))],
   },
+  'compares versions as numbers': {
+    steps: [...[...'abcdefghi'].map(put), ms(100), put('j'), get('far')],
+  },
 }
 
 const unevenLink = { latency: uniform(ms(1), ms(60)) }

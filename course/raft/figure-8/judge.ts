@@ -117,6 +117,30 @@ function playFigure8(history: History): TestScript {
 const test = (name: string, history: History, sizes = [3, 4, 5, 6, 7]) =>
   scriptedTest(name, playFigure8(history), { sizes, others: [client] })
 
+/**
+ * Leads to the match indexes 0, 0, 9 and 10, and 10 for the leader. As text, 10 sorts before 9, so a
+ * median in that order commits an entry that only a minority has.
+ */
+const matchIndexTest = scriptedTest(
+  'does not commit index 10 when a majority has only index 9',
+  function* (ctx, setup) {
+    const followers = setup.peers.slice(0, setup.majority - 1)
+    // Leaves room for an entry that the leader may append when it is elected.
+    yield* elect(ctx, setup, { length: 7, committed: 0, gap: 1 })
+    ctx.forbid(({ message }) => Number(message.leaderCommit) > 9, {
+      because: 'no entry after index 9 is on a majority',
+    })
+    for (let index = 8; index <= 10; index++) {
+      ctx.send(client, { type: 'register' })
+      yield* ctx.sleep(observation)
+      yield* acknowledge(ctx, followers.slice(1))
+      yield* acknowledge(ctx, followers, 9)
+    }
+    yield* ctx.sleep(observation)
+  },
+  { sizes: [5], others: [client] },
+)
+
 const ownVoteTest = scriptedTest(
   'remembers its vote for itself after a crash',
   function* (ctx, { self, peers }) {
@@ -165,6 +189,7 @@ export default repair<RaftAnswer>({
       { length: 40, committed: 1, gap: 1 },
       [7],
     ),
+    matchIndexTest,
     ...earlierTests.map((earlier) => ({ ...earlier, seeds: 1 })),
   ],
   harms: commitHarms,
