@@ -36,6 +36,15 @@ interface GradeCommandOptions {
   readonly gradescope?: string
 }
 
+interface GradeAllOptions extends GradeOptions {
+  readonly allowExternal: boolean
+  /** Called after each answer, with all that are graded so far. */
+  readonly onGraded: (answers: readonly GradedAnswer[]) => void
+}
+
+const UNFINISHED_MESSAGE =
+  'Grading was stopped before it finished, perhaps by a limit on time or memory, so this score may be too low. Tell your teacher.'
+
 /**
  * `lightcone grade`: grades one student's answers to the course's exercises, or a class with one
  * folder per student.
@@ -48,16 +57,27 @@ export async function gradeCommand(
   const course = readCourse(options.course ?? shippedCourse)
   const exercises = selectExercises(course, options.only)
   const jobs = parseJobs(options.jobs)
-  // Gradescope needs a result even for a student who has handed in nothing.
-  const expectsOne = options.gradescope !== undefined
+  const { csv, junit, gradescope } = options
+  checkOutputFiles(options)
+  const expectsOne = gradescope !== undefined
   const { submissions, strayFiles } = readSubmissions(folder, course, exercises, { expectsOne })
-  checkOutputFiles(options, submissions)
 
   const sandboxes = new SandboxPool({ jobs })
   const grader = new Grader(sandboxes)
   const signal = createInterruptSignal()
   const parts = new Map<ExerciseFolder, LabParts>()
   const progressLine = new ProgressLine()
+  // Gradescope needs a result even if this process is killed, so its file is always kept current.
+  const updateGradescope = (answers: readonly GradedAnswer[], { isFinished = false } = {}) => {
+    if (gradescope === undefined) return
+    const submission = submissions[0]!
+    const { items } = listGrades(submission, parts, answers)
+    // Without the warning of a copy, which would tell the student when it is disguised well enough.
+    const warnings = submission.warnings.map((warning) => `Warning: ${warning}`)
+    const messages = isFinished ? warnings : [UNFINISHED_MESSAGE, ...warnings]
+    writeGrades(gradescope, formatGradesForGradescope(items, messages))
+  }
+  updateGradescope([])
   let graded: GradedAnswer[]
   try {
     progressLine.showIfSlow(() => 'loading the exercises')
@@ -67,6 +87,7 @@ export async function gradeCommand(
       salt,
       signal,
       allowExternal,
+      onGraded: updateGradescope,
     })
     progressLine.showIfSlow(() => 'checking that the solutions pass where no answer did')
     await checkJudges(graded, grader, { salt, signal, effort: 0 })
@@ -79,13 +100,11 @@ export async function gradeCommand(
   else console.log(formatClassTable(exercises, graded))
   // Points would be misleading, because the remaining answers would count as missing.
   if (signal.aborted) return exitCodes.interrupted
-  const students = submissions.map(({ student }) => listGrades(student, parts, graded))
+  const students = submissions.map((submission) => listGrades(submission, parts, graded))
   if (!options.json) console.log(`\n${formatStudentTable(students)}`)
-  const { csv, junit, gradescope } = options
-  const write = (path: string, text: string) => writeFileAtomically(path, text, 'the grades')
-  if (csv !== undefined) write(csv, formatGradesAsCsv(students))
-  if (junit !== undefined) write(junit, formatGradesAsJunit(students, Date.now() - startTime))
-  if (gradescope !== undefined) write(gradescope, formatGradesForGradescope(students[0]!))
+  if (csv !== undefined) writeGrades(csv, formatGradesAsCsv(students))
+  if (junit !== undefined) writeGrades(junit, formatGradesAsJunit(students, Date.now() - startTime))
+  updateGradescope(graded, { isFinished: true })
   for (const name of strayFiles)
     console.error(`Warning: ${name} is not graded: it is neither a folder nor a zip file.`)
   for (const submission of submissions)
@@ -95,13 +114,17 @@ export async function gradeCommand(
   return isPassed ? exitCodes.ok : exitCodes.violated
 }
 
+function writeGrades(path: string, text: string): void {
+  writeFileAtomically(path, text, 'the grades')
+}
+
 /** Grades all answers, `jobs` at a time. If interrupted, returns those that were finished. */
 async function gradeAll(
   submissions: readonly Submission[],
   grader: Grader,
   jobs: number,
   progressLine: ProgressLine,
-  { allowExternal, ...options }: GradeOptions & { readonly allowExternal: boolean },
+  { allowExternal, onGraded, ...options }: GradeAllOptions,
 ): Promise<GradedAnswer[]> {
   const tasks = submissions.flatMap(({ student, answers, folders }) =>
     [...answers].map(([exercise, files]) => ({
@@ -113,24 +136,26 @@ async function gradeAll(
   )
   const results: (GradedAnswer | undefined)[] = []
   const remaining = tasks.entries()
+  const listGraded = () => results.filter((result) => result !== undefined)
   let done = 0
+  let hasFailed = false
   const gradeRemaining = async () => {
     for (const [index, { student, exercise, files, folder }] of remaining) {
       progressLine.show(() => `${done} of ${tasks.length} answers graded`)
       const answerOptions = { ...options, programFolder: allowExternal ? folder : undefined }
       const attempt = await grader.grade(exercise, files, answerOptions).catch((error) => {
-        // Leaves nothing for the other jobs.
-        tasks.length = 0
+        hasFailed = true
         if (!(error instanceof UsageError)) throw error
         throw new UsageError(`Grading stopped at ${student}, without grades. ${error.message}`)
       })
-      if (options.signal?.aborted) return
+      if (hasFailed || options.signal?.aborted) return
       results[index] = { student, exercise, attempt }
       done++
+      onGraded(listGraded())
     }
   }
   await Promise.all(Array.from({ length: jobs }, gradeRemaining))
-  return results.filter((result) => result !== undefined)
+  return listGraded()
 }
 
 /**
@@ -168,15 +193,11 @@ function listWarnings({ answers, warnings }: Submission): string[] {
 }
 
 /** @throws UsageError before any grading, if its results could not be written. */
-function checkOutputFiles(options: GradeCommandOptions, submissions: readonly Submission[]): void {
+function checkOutputFiles(options: GradeCommandOptions): void {
   const formats = { csv: 'CSV', junit: 'XML', gradescope: 'JSON' } as const
   for (const option of ['csv', 'junit', 'gradescope'] as const)
     if (options[option] !== undefined)
       requireOutputFile(options[option], `--${option}`, formats[option])
-  if (options.gradescope !== undefined && submissions.length > 1)
-    throw new UsageError(
-      `Expected one student's answers for --gradescope, got ${submissions.length} students. Name one student's folder, or use --csv.`,
-    )
 }
 
 function toJsonRecord({ student, exercise, attempt: { verdict, printed } }: GradedAnswer) {

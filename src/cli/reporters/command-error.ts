@@ -1,17 +1,19 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { requireOutputFile } from '../options/output-file.ts'
+import { type OutputFormat, requireOutputFile } from '../options/output-file.ts'
 import { type ReporterOptions, wantsAnnotations } from '../options/reporters.ts'
 import { formatAnnotations } from './github-actions.ts'
+import { formatGradesForGradescope } from './grade-files.ts'
 import { formatJunit } from './junit.ts'
 import type { TestResult } from './test-result.ts'
 
 /**
- * Reports to CI that a command ended without a verdict, replacing any earlier JUnit file.
- * @param options The command's options, which may be invalid. `junit` is that of `grade`.
+ * Reports to CI or Gradescope that a command ended without a verdict, replacing any earlier results.
+ * @param options The command's options, which may be invalid. `junit` and `gradescope` are those of
+ *   `grade`.
  */
 export function reportCommandError(
-  options: ReporterOptions & { readonly junit?: string },
+  options: ReporterOptions & { readonly junit?: string; readonly gradescope?: string },
   message: string,
 ): void {
   const summary = message.split('\n')[0]!
@@ -24,11 +26,21 @@ export function reportCommandError(
   }
   if (wantsAnnotations(options)) console.error(formatAnnotations([result]).join('\n'))
   const path = options.reporter?.includes('junit') ? options.outputFile : options.junit
-  if (path === undefined) return
+  if (path !== undefined) tryWrite(path, 'XML', formatJunit([result], 0))
+  if (options.gradescope !== undefined) {
+    const messages = [
+      'The grader failed, so this score is not a grade. Tell your teacher.',
+      message,
+    ]
+    tryWrite(options.gradescope, 'JSON', formatGradesForGradescope([], messages))
+  }
+}
+
+function tryWrite(path: string, format: OutputFormat, text: string): void {
   try {
     mkdirSync(dirname(path), { recursive: true })
-    requireOutputFile(path, '--output-file', 'XML')
-    writeFileSync(path, formatJunit([result], 0))
+    requireOutputFile(path, '--output-file', format)
+    writeFileSync(path, text)
   } catch {
     // The error that is being reported matters more, and may be about this path.
   }

@@ -40,8 +40,14 @@ export function formatGradesAsJunit(students: readonly StudentGrades[], elapsedM
   return formatJunit(results, elapsedMs)
 }
 
-/** Formats one student's grades as Gradescope's `results.json`. */
-export function formatGradesForGradescope({ items }: StudentGrades): string {
+/**
+ * Formats one student's grades as Gradescope's `results.json`.
+ * @param messages for the student, about the whole submission
+ */
+export function formatGradesForGradescope(
+  items: StudentGrades['items'],
+  messages: readonly string[],
+): string {
   const tests = items.map(({ name, points, passed, feedback }) => ({
     name,
     score: passed ? points : 0,
@@ -51,5 +57,6 @@ export function formatGradesForGradescope({ items }: StudentGrades): string {
     visibility: 'visible',
   }))
   const score = sumEarnedPoints(items)
-  return `${JSON.stringify({ score, tests }, null, 2)}\n`
+  const output = messages.length > 0 && { output: messages.join('\n'), output_format: 'text' }
+  return `${JSON.stringify({ score, ...output, tests }, null, 2)}\n`
 }

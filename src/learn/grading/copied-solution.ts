@@ -1,7 +1,7 @@
 // Detects copies by their syntax trees. A fragment is a run of node types and operators in source
 // order, so names, values, types, comments, layout and the order of functions do not matter.
 
-import { getChildren, parseStatements, type SyntaxNode } from '../../runner/mutation/syntax.ts'
+import { getChildren, parseStatements } from '../../runner/mutation/syntax.ts'
 import type { AnswerFiles, ExerciseFolder } from './exercise-folder.ts'
 
 const FRAGMENT_LENGTH = 24
@@ -24,13 +24,16 @@ export function findCopiedSolutions(lab: ExerciseFolder, files: AnswerFiles): st
 
 function listFragments(files: AnswerFiles): Set<string> {
   const symbols: string[] = []
-  const visit = (node: SyntaxNode) => {
-    if (node.type === 'ImportDeclaration') return
+  // A long expression is too deep for recursion.
+  const stack = Object.values(files)
+    .flatMap((text) => parseStatements('answer.ts', text))
+    .reverse()
+  for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
+    if (node.type === 'ImportDeclaration') continue
     if (!/^(?:TS|Block|Parenthesized|Export)/.test(node.type))
       symbols.push(`${node.type}${node.operator ?? ''}`)
-    for (const { child } of getChildren(node)) visit(child)
+    for (const { child } of getChildren(node).reverse()) stack.push(child)
   }
-  for (const text of Object.values(files)) parseStatements('answer.ts', text).forEach(visit)
   return new Set(
     symbols.slice(FRAGMENT_LENGTH).map((_, at) => symbols.slice(at, at + FRAGMENT_LENGTH).join()),
   )

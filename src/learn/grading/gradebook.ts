@@ -2,6 +2,7 @@ import { sumBy } from '../../simulator/data/collections.ts'
 import type { Verdict } from '../exercises/exercise.ts'
 import type { ExerciseFolder } from './exercise-folder.ts'
 import type { Attempt, LabParts } from './grader.ts'
+import type { Submission } from './submissions.ts'
 
 export interface GradedAnswer {
   readonly student: string
@@ -21,6 +22,7 @@ export interface StudentGrades {
 }
 
 const notSubmitted: Verdict = { passed: false, found: 'Not submitted.', run: null }
+const notGraded: Verdict = { passed: false, found: 'Submitted, but not graded.', run: null }
 
 /**
  * Lists a student's result for each item in course order, including those without an answer. An item
@@ -29,14 +31,15 @@ const notSubmitted: Verdict = { passed: false, found: 'Not submitted.', run: nul
  * @param partsByExercise the exercises that count, each with its parts if it is a lab
  */
 export function listGrades(
-  student: string,
+  { student, answers: submitted }: Submission,
   partsByExercise: ReadonlyMap<ExerciseFolder, LabParts>,
   answers: readonly GradedAnswer[],
 ): StudentGrades {
   const ownAnswers = answers.filter((answer) => answer.student === student)
   const items = [...partsByExercise].flatMap(([exercise, parts]) => {
     const verdict = ownAnswers.find((answer) => answer.exercise === exercise)?.attempt.verdict
-    const createItem = (name: string, points: number, { passed, found, run } = notSubmitted) => {
+    const fallback = submitted.has(exercise) ? notGraded : notSubmitted
+    const createItem = (name: string, points: number, { passed, found, run } = fallback) => {
       const feedback = [found, ...(passed ? [] : (run?.story ?? []))].join('\n')
       return { exercise, name, points, passed, feedback }
     }

@@ -11,6 +11,9 @@ import {
   getAnswerPath,
 } from './exercise-folder.ts'
 import { IGNORED_PATH, readUploads, SOURCE_FILE, ZIP_FILE } from './uploads.ts'
+import { WORKSPACE_FOLDER } from './workspace.ts'
+
+const LISTED_PATHS_MAX = 10
 
 /** What one student handed in. */
 export interface Submission {
@@ -19,7 +22,7 @@ export interface Submission {
   readonly answers: ReadonlyMap<ExerciseFolder, AnswerFiles | Error>
   /** The folder of each answer. The path may lead through a zip file. */
   readonly folders: ReadonlyMap<ExerciseFolder, string>
-  /** What the teacher should look at, because the grade may be too low. */
+  /** Reasons why the grade may be too low. The student may read them. */
   readonly warnings: readonly string[]
 }
 
@@ -27,7 +30,7 @@ export interface Submission {
  * Reads one student's answers from a folder or zip file, or those of a class from a folder with one
  * of these for each student. `strayFiles` are in a class's folder, and belong to no student.
  * @param exercises those of the course that count
- * @param expectsOne whether a student made the folder, which may then be empty
+ * @param expectsOne whether the folder is one student's, whatever it contains
  * @throws UsageError if there is no answer at all, unless `expectsOne`.
  */
 export function readSubmissions(
@@ -49,13 +52,13 @@ export function readSubmissions(
   }
   const isStudent = (name: string) => {
     const stats = lstatSync(join(root, name))
-    if (stats.isSymbolicLink()) return !(expectsOne || SOURCE_FILE.test(name))
+    if (stats.isSymbolicLink()) return !SOURCE_FILE.test(name)
     return stats.isDirectory() || ZIP_FILE.test(name)
   }
   const single = read(root)
-  const students = single.isWorkspace ? [] : names.filter(isStudent).sort()
+  const students = single.isWorkspace || expectsOne ? [] : names.filter(isStudent).sort()
   const submissions = students.map((name) => read(join(root, name)))
-  if (submissions.filter(({ answers }) => answers.size > 0).length > (expectsOne ? 1 : 0))
+  if (submissions.some(({ answers }) => answers.size > 0))
     return { submissions, strayFiles: names.filter((name) => !isStudent(name)) }
   if (single.answers.size > 0 || expectsOne) return { submissions: [single], strayFiles: [] }
   throw new UsageError(
@@ -77,7 +80,7 @@ function findAnswers(root: string, course: CourseFolder, exercises: readonly Exe
     const { name, isLab, start } = exercise
     // If one lab is graded alone, its folder may have any name.
     const isOnlyLab = isLab && exercises.length === 1
-    const usualPaths = [`lightcone-course/${getAnswerPath(exercise)}`, getAnswerPath(exercise)]
+    const usualPaths = [`${WORKSPACE_FOLDER}/${getAnswerPath(exercise)}`, getAnswerPath(exercise)]
     if (isOnlyLab) usualPaths.push(ENTRY_FILE)
     const rank = (path: string) =>
       usualPaths.includes(path) ? usualPaths.indexOf(path) : usualPaths.length + path.length
@@ -111,8 +114,17 @@ function findAnswers(root: string, course: CourseFolder, exercises: readonly Exe
       warnings.push(`cannot read ${path || 'the submission'}: ${text.message}`)
   if (answers.size === 0) warnings.push('no answer was found.')
   if (answers.size < exercises.length && unused.size > 0)
-    warnings.push(`these files are not graded: ${[...unused].join(', ')}.`)
+    warnings.push(`these files are not graded: ${formatPaths([...unused])}.`)
   return { answers, folders, warnings, isWorkspace }
+}
+
+/** A whole student copy has over a thousand files, so the likely answers come first. */
+function formatPaths(paths: readonly string[]): string {
+  const rank = (path: string) =>
+    path.includes(`${WORKSPACE_FOLDER}/`) ? 0 : path.split('/').length
+  const listed = paths.toSorted((a, b) => rank(a) - rank(b)).slice(0, LISTED_PATHS_MAX)
+  const omitted = paths.length - listed.length
+  return `${listed.join(', ')}${omitted > 0 ? ` and ${omitted} more` : ''}`
 }
 
 /** Returns the exercise that a path ends in, with its topic or, if that is unambiguous, without. */

@@ -13,6 +13,7 @@ import {
   readSourceFolder,
 } from './exercise-folder.ts'
 
+export const WORKSPACE_FOLDER = 'lightcone-course'
 const PROGRESS_FILE = 'progress.json'
 export const HANDOUT_FILE = 'README.md'
 
@@ -28,7 +29,7 @@ export class Workspace {
 
   constructor(folder: string | undefined) {
     const cwd = process.cwd()
-    this.path = resolve(folder ?? (existsSync(join(cwd, PROGRESS_FILE)) ? cwd : 'lightcone-course'))
+    this.path = resolve(folder ?? (existsSync(join(cwd, PROGRESS_FILE)) ? cwd : WORKSPACE_FOLDER))
     this.progress = readProgress(this.path)
   }
 

@@ -108,6 +108,95 @@ describe('a course with a lab', { tags: 'slow' }, () => {
     expect([code, JSON.parse(read('zero.json')).score]).toEqual([1, 0])
   })
 
+  describe('the result for Gradescope', () => {
+    const grade = async (folder: string, options: string[] = [], env = {}) => {
+      const args = ['grade', folder, ...course, '--gradescope', `${folder}.json`, ...options]
+      const { code, err } = await command.runInNewProcess(args, { env })
+      return { code, err, ...JSON.parse(read(`${folder}.json`)) }
+    }
+
+    it('counts answers in several folders, and warns only the teacher of a copy', async () => {
+      command.write('split/task1/count.ts', solution)
+      command.write('split/task2/counter/index.ts', solution)
+      const { code, score, output, err } = await grade('split')
+      expect([code, score, output]).toEqual([0, 101, undefined])
+      expect(err).toContain('may be a copy')
+    })
+
+    it('names the files that are not graded', async () => {
+      command.write('renamed/count (1).ts', solution)
+      command.write('renamed/work.rar', '')
+      const { output } = await grade('renamed', ['--only', 'count'])
+      expect(output).toMatch(/^Warning: .*work\.rar.*count \(1\)\.ts/s)
+    })
+
+    it('has the points of a lab with a very long expression', async () => {
+      command.write('deep/index.ts', solution)
+      command.write('deep/unused.ts', `export const sum = ${'1 + '.repeat(10_000)}1`)
+      expect(await grade('deep', ['--only', 'counter'])).toMatchObject({ code: 0, score: 100 })
+    })
+
+    it.each([
+      ['absent', [], 'is not there'],
+      ['unknown', ['--only', 'nothing'], 'nothing'],
+      ['misspelt', ['--slat'], '--slat'],
+    ])(
+      'has the error, and no earlier score, if an argument is %s',
+      async (folder, options, text) => {
+        command.write(`${folder}.json`, '{ "score": 101 }')
+        const output = expect.stringContaining(text)
+        expect(await grade(folder, options)).toMatchObject({ code: 64, score: 0, output })
+      },
+    )
+
+    /** Runs `action` in the grader, just before it starts its nth sandbox. */
+    const gradeDisturbed = (folder: string, nth: number, action: string, jobs = '1') => {
+      command.write(`${folder}/count.ts`, solution)
+      command.write(`${folder}/counter/index.ts`, solution)
+      command.write(`${folder}/work.rar`, '')
+      command.write(
+        `${folder}.cjs`,
+        `const processes = require('node:child_process')
+        const { spawn } = processes
+        let count = 0
+        processes.spawn = (...args) => {
+          if (++count === ${nth}) ${action}
+          return spawn(...args)
+        }`,
+      )
+      return grade(folder, ['--jobs', jobs], { NODE_OPTIONS: `--require ./${folder}.cjs` })
+    }
+
+    // The first sandbox lists the lab's parts, and the second grades the exercise.
+    it.each([
+      ['SIGKILL', 1, 0],
+      ['SIGKILL', 3, 1],
+      ['SIGTERM', 3, 1],
+      ['SIGINT', 3, 1],
+    ])(
+      'has the points so far after %s at sandbox %i',
+      { tags: 'posix' },
+      async (signal, nth, score) => {
+        const result = await gradeDisturbed(
+          `${signal}-${nth}`,
+          nth,
+          `process.kill(process.pid, '${signal}')`,
+        )
+        expect(result).toMatchObject({
+          score,
+          output: expect.stringMatching(/stopped.*work\.rar/s),
+        })
+        expect(JSON.stringify(result.tests)).not.toContain('Not submitted')
+      },
+    )
+
+    it('keeps the error of one sandbox when another finishes later', async () => {
+      const result = await gradeDisturbed('failed', 2, "args[0] = 'missing-node'", '2')
+      const output = expect.stringContaining('Could not start')
+      expect(result).toMatchObject({ code: 64, score: 0, output })
+    })
+  })
+
   it('exports a copy without solutions, which grades by part and writes a report', async () => {
     expect(await command.run(['learn', ...course, '--export', 'copy'])).toMatchObject({ code: 0 })
     const paths = readdirSync(join(command.folder, 'copy'), { recursive: true, encoding: 'utf8' })

@@ -78,6 +78,14 @@ it('names every student and file that it cannot grade', { tags: 'posix' }, () =>
   })
 })
 
+it('names a misnamed answer first among the many files of a repository', () => {
+  const built = Array.from({ length: 30 }, (_, index) => `dist/${index}.js`)
+  const paths = [...built, 'lightcone-course/small/cuont.ts', 'mine.ts']
+  const folder = write(Object.fromEntries(paths.map((path) => [path, ''])))
+  const [{ warnings }] = read(folder, exercise, { expectsOne: true }).rows
+  expect(warnings).toMatch(/: lightcone-course\/small\/cuont\.ts, mine\.ts, .* and 22 more/)
+})
+
 it('does not take a class with a loose answer for one student', () => {
   const { rows, strayFiles } = read(write({ 'count.ts': 'loose', 'ann/count.ts': 'mine' }))
   expect([rows, strayFiles]).toMatchObject([[{ student: 'ann' }], ['count.ts']])
