@@ -8,6 +8,7 @@ import { describeFault } from '../../simulator/faults/describe.ts'
 import type { CallAction, Fault } from '../../simulator/faults/fault.ts'
 import { faultLabel } from '../../simulator/faults/label.ts'
 import { expandOutage } from '../../simulator/faults/outage.ts'
+import { listUnavoidableFaults } from '../../simulator/faults/program-faults.ts'
 import { isRecovery } from '../../simulator/faults/recovery.ts'
 import {
   isServiceFaults,
@@ -28,14 +29,18 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import type { Pin } from '../../simulator/simulation/transport/pinned-network.ts'
 import { allowedFaults } from '../batch.ts'
-import { AllowedFaults } from '../guided/allowed-faults.ts'
+import { AllowedFaults, listPrograms } from '../guided/allowed-faults.ts'
 
 /** The draw for which a latency sampler returns its maximum. */
 const highestDraw = 0xffff_ffff
 
 /** Describes the first fault of a plan that its scenario does not allow, if there is one. */
 export function findDisallowedFault(scenario: Scenario, plan: Plan): string | undefined {
-  const declared = new DeclaredFaults(selectVariant(scenario, plan), plan.seed)
+  const variant = selectVariant(scenario, plan)
+  // A trigger's callbacks may inject any fault, which shrinking then writes into the plan.
+  if (variant.faults.some((source) => 'trigger' in source && !isServiceFaults(source)))
+    return undefined
+  const declared = new DeclaredFaults(variant, plan.seed)
   const timed = plan.faults.find(({ fault }) => !declared.allows(fault))
   if (timed !== undefined) return describeFault(timed.fault)
   return [...(plan.pins ?? []), ...(plan.network?.pins ?? [])]
@@ -72,6 +77,8 @@ class DeclaredFaults {
         ? [fault, ...expandOutage(fault, nodes, (node) => locations[node]!)]
         : fault,
     )
+    if (!this.isJitterRun)
+      this.examples.push(...listPrograms(scenario).flatMap(listUnavoidableFaults))
     const labels = allowedFaults(scenario)
     this.canLose = labels.includes('loss') || this.examples.some(losesMessages)
     this.canDuplicate = labels.includes('duplication') || this.examples.some(duplicatesMessages)

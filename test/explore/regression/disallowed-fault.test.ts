@@ -3,6 +3,8 @@ import {
   chaos,
   crash,
   crashes,
+  diskFault,
+  faultTrigger,
   lateMessages,
   ms,
   partitions,
@@ -14,7 +16,9 @@ import {
 } from 'lightcone'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
 import { expect, test } from 'vitest'
+import programs from '../../../scenarios/maelstrom/bugs/a-broadcast-is-sent-once.ts'
 import { replaySaved } from '../../../src/corpus/replay-saved.ts'
+import { findDisallowedFault } from '../../../src/explore/regression/disallowed-fault.ts'
 import { createFailureRecord } from '../../../src/explore/replay/create-failure-record.ts'
 import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
 import { catchFailure } from '../../inline/run-once.ts'
@@ -105,4 +109,15 @@ test('no fault is named while the original plan is allowed, and fails', () => {
     })
   expect(replay().note).toContain('do not allow')
   expect(replay(plan).note).toBeUndefined()
+})
+
+test('a trigger allows any fault', () => {
+  const faults = [faultTrigger('any', { onSend: () => crash('n1') })]
+  expect(findDisallowedFault({ ...forgetfulVoters, faults }, plan)).toBeUndefined()
+})
+
+test('only a program has the faults of a healthy machine without declaring them', () => {
+  const reordered = { ...plan, faults: [at(0, diskFault('n1', 'reordered-writes'))] }
+  expect(findDisallowedFault(programs, reordered)).toBeUndefined()
+  expect(findDisallowedFault({ ...forgetfulVoters, faults: [] }, reordered)).toContain('reordered')
 })
