@@ -83,11 +83,7 @@ export function describeUnhandledEvent(thrown: unknown): string[] {
 export function describeComparison(thrown: unknown): string[] {
   const { actual, expected, message } = (isObject(thrown) ? thrown : {}) as Fields
   if (!isObject(actual) || !/…|Array\(\d+\)/.test(String(message))) return []
-  const differences = listDifferences(actual, expected, 0)
-  const isShort = !abbreviate(actual, 90).includes('…')
-  return [
-    isShort
-      ? `The actual value is ${abbreviate(actual, 90)}.`
-      : `The two values differ in ${abbreviate(differences, 90)}.`,
-  ]
+  const text = abbreviate(actual, 90)
+  if (!text.includes('…') || !isObject(expected)) return [`The actual value is ${text}.`]
+  return [`The two values differ in ${abbreviate(listDifferences(actual, expected, 0), 90)}.`]
 }
