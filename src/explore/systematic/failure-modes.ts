@@ -29,6 +29,9 @@ export const raceModes: readonly RankedMode[] = delayModes.filter(
   ({ duration }) => duration === briefDelay,
 )
 
+/** A recovery often reads what it has missed, and a late reply makes that read stale. */
+export const recoveryModes: readonly RankedMode[] = [...new Set([...basicModes, ...raceModes])]
+
 export const firstModes: readonly RankedMode[] = failureModes.filter(({ rank }) => rank === 1)
 
 const modesByKind = groupBy(failureModes, ({ kind }) => kind)

@@ -33,6 +33,7 @@ import {
   lossModes,
   outageModes,
   raceModes,
+  recoveryModes,
 } from './failure-modes.ts'
 import {
   countPossibleFaults,
@@ -202,7 +203,7 @@ export class TrialPlanner {
 
   private addRevealedCall(site: string, call: Call, parent: Trial): void {
     const isSingleFault = parent.parent === null
-    if (isSingleFault && this.addTrials('recovery', call, basicModes, parent))
+    if (isSingleFault && this.addTrials('recovery', call, recoveryModes, parent))
       this.knownSites.add(site)
     else if (failureModes.some((mode) => listPossibleFaults(this.models, call, mode).length > 0))
       this.revealedCalls.add(formatCall(call))

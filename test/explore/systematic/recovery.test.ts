@@ -117,3 +117,31 @@ test('a call that only two faults reveal is counted', async () => {
   const { callCoverage } = await run({ kinds: ['drop'] }, undoCharge(1, true))
   expect(callCoverage!.omittedCalls).toEqual(['test → bank: report'])
 })
+
+/** After a failed call, a reader catches up from a log, and subscribes either before or after. */
+const catchUp = (subscribesFirst: boolean) => async (sim: Sim) => {
+  const events: string[] = []
+  const log = sim.fake('log', { async connect() {}, readAll: async () => [...events] })
+  const hasFailed = await log.connect().then(
+    () => false,
+    () => true,
+  )
+  if (!hasFailed) return
+  const received = new Set<string>()
+  let isSubscribed = subscribesFirst
+  const publication = sim.sleep(ms(300)).then(() => {
+    events.push('event')
+    if (isSubscribed) received.add('event')
+  })
+  const missed = await log.readAll().catch(() => null)
+  isSubscribed = true
+  await publication
+  if (missed !== null) expect([...missed, ...received]).toContain('event')
+}
+
+test('the reply to a call that only a fault reveals is delayed', async () => {
+  const options = { kinds: ['drop', 'delay'] } as const
+  const { message } = await catchFailure(run(options, catchUp(false)))
+  expect(message).toContain('A systematic run with 2 faults fails.')
+  await run(options, catchUp(true))
+})
