@@ -75,3 +75,14 @@ test('an outage ends only after the recovery time, and may not grow into a later
   const room = (at, node = 'a') => limiter.getDurationMax(crash(node), at, limit)
   expect([room(61), room(70), room(150), room(195), room(61, 'b')]).toEqual([39, 100, 40, 100, 100])
 })
+
+test('outages give the same limits in whichever order they are added', () => {
+  const limit = { durationMax: 100, recoveryTime: 10 }
+  const listLimits = (starts: number[]) => {
+    const outages = new OutageLimiter(['n1'], null as never, true)
+    for (const at of starts) outages.addFault(crash('n1'), at, 20, limit)
+    return [75, 150, 325].map((at) => outages.getDurationMax(crash('n1'), at, limit))
+  }
+  expect(listLimits([0, 25, 50, 300])).toEqual([25, 100, 75])
+  expect(listLimits([300, 50, 0, 25])).toEqual([25, 100, 75])
+})
