@@ -86,7 +86,7 @@ export function checkSavedFailure(
   if (checked.note === null && original && isAllowed(scenario, original)) return checked
   const fault = findDisallowedFault(scenario, checked.result.run.plan)
   if (fault === undefined) return checked
-  const note = `It has a fault that the options faults and network do not allow: ${fault}. If the code no longer has to survive that, delete the saved failure.`
+  const note = `It has a fault that the options faults and network do not allow: ${fault}. If the code no longer has to survive that, delete the saved failure. A report may show the fault after further shrinking.`
   return { ...checked, note }
 }
 

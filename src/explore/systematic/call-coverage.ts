@@ -184,14 +184,19 @@ function isEndlessSilence(fault: Fault): boolean {
 }
 
 /** Says which systematic, dense or race run fails. */
-export function describeSystematicFailure({ seed, faults }: Plan): string {
+export function describeSystematicFailure({ seed, faults, conditions }: Plan): string {
   if (isDenseSeed(seed))
     return `A dense run, with a long list of operations and many faults, fails. Its seed is '${seed}'.`
   const count = faults.filter(({ fault }) => fault.type === 'call').length
+  const otherCount = faults.length + conditions.length - count
+  const others =
+    otherCount === 0
+      ? ''
+      : ` Its plan also has ${pluralize(otherCount, 'scripted or random fault')}.`
   if (parseRunName(seed)?.kind === 'race')
-    return `A race run ${count === 0 ? 'without faults at calls' : `with ${pluralize(count, 'fault')}`} fails.`
+    return `A race run ${count === 0 ? 'without faults at calls' : `with ${pluralize(count, 'fault')}`} fails.${others}`
   const note = faults.some(({ fault }) => isEndlessSilence(fault)) ? ` ${endlessSilenceNote}` : ''
   return count === 0
-    ? 'The first systematic run fails, before any fault is placed at a call.'
-    : `A systematic run with ${pluralize(count, 'fault')} fails.${note}`
+    ? `The first systematic run fails, before any fault is placed at a call.${others}`
+    : `A systematic run with ${pluralize(count, 'fault')} fails.${note}${others}`
 }

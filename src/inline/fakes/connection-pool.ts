@@ -144,18 +144,20 @@ export class ConnectionPool {
     }
     const call = connection.calls.get(id)
     const isReply = caller.call < 0
+    const isDiscarded = !isReply && connection.isLost
     node.describer?.setEventCause(
-      `${node.name} gets ${isReply ? 'the reply ' : ''}${formatContents(message)} from ${from}`,
+      `${node.name} ${isDiscarded ? 'never gets' : 'gets'} ${isReply ? 'the reply ' : ''}${formatContents(message)} from ${from}`,
       isReply ? (call?.request.origin ?? null) : null,
     )
-    if (call === undefined) return true
+    if (isDiscarded) node.describer?.markAsDiscarded()
+    if (isDiscarded || call === undefined) return true
     if (isReply) connection.calls.delete(id)
     if (isReply && call.isAborted) call.request.onLoss?.()
     else if (isReply) {
       node.refCount--
       call.request.onReply?.()
       call.settle!()
-    } else if (!connection.isLost) this.execute(node, connection, call)
+    } else this.execute(node, connection, call)
     return true
   }
 

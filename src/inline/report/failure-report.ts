@@ -180,9 +180,9 @@ function createError(
   )
   const summaryData = {
     ...explanation.overview,
-    ending: [
-      ...explanation.overview.ending,
+    introduction: [
       ...describeLongerWait(inline, scenario, explanation, state),
+      ...(explanation.overview.introduction ?? []),
     ],
     ...(property === terminationName && {
       headline: overrun ? 'The test runs out of time' : 'The test does not finish',

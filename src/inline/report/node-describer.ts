@@ -45,6 +45,7 @@ interface DraftDescription {
   label?: string
   isAnomaly?: boolean
   isRefusal?: boolean
+  isDiscarded?: boolean
   changes?: Change[]
   /** Where the sleeps that end and begin were called. Files are read only after the event. */
   endedSleep?: string[]
@@ -163,9 +164,7 @@ export class NodeDescriber implements EventDescriber {
   noteSleepEnd(name: string, origin: CapturedStack | null): void {
     if (!this.maySleep(name)) return
     this.drafts.at(-1)!.endedSleep = listSleepFrames(origin)
-    if (name !== 'sim.sleep') return
-    this.markAsWakeUp()
-    this.state.noteSleepEnd()
+    if (name === 'sim.sleep') this.markAsWakeUp()
   }
 
   /** Makes the current event routine if it has no effects. */
@@ -176,6 +175,11 @@ export class NodeDescriber implements EventDescriber {
   /** Makes the current event an anchor of the timeline, as the effect of a fault is. */
   markAsAnomaly(isRefusal = false): void {
     Object.assign(this.drafts.at(-1)!, { isAnomaly: true, isRefusal, isWakeUp: false })
+  }
+
+  /** Notes that the message of the current event never reaches the node's code. */
+  markAsDiscarded(): void {
+    this.drafts.at(-1)!.isDiscarded = true
   }
 
   /** Adds an action of the running code to the current event. */

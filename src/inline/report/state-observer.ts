@@ -20,6 +20,8 @@ interface ObservedRun {
   readonly observers: StateObserver[]
   /** The cost of comparing nodes in the events of others, in objects. */
   foreignWork: number
+  /** The same for their variables, which must not use up the budget of their values. */
+  foreignVariableWork: number
 }
 
 /** By environment. */
@@ -43,7 +45,11 @@ export class StateObserver {
   constructor({ id, environment, spec }: NodeInstance) {
     this.name = id
     this.isTest = spec.definition.isDriver === true
-    this.run = getOrCreate(runs, environment, () => ({ observers: [], foreignWork: 0 }))
+    this.run = getOrCreate(runs, environment, () => ({
+      observers: [],
+      foreignWork: 0,
+      foreignVariableWork: 0,
+    }))
     this.run.observers.push(this)
   }
 
@@ -72,12 +78,10 @@ export class StateObserver {
         other.unreported = other.unreported.concat(this.compareOther(other, new Set()))
     // A direct change that was not seen must not be put down to a call.
     if (this.isFake && !isAffordable) this.compareValue(new Set())
-  }
-
-  /** Call it when a sleep ends. The test body may then change the variables that nodes capture. */
-  noteSleepEnd(): void {
-    if (!this.isTest) return
-    for (const { variables } of this.others) this.run.foreignWork += 2 * variables.remember()
+    // The test's own code may change the objects that nodes capture, in any of its events.
+    if (this.isTest && this.run.foreignVariableWork <= foreignWorkMax)
+      for (const { variables } of this.others)
+        this.run.foreignVariableWork += 2 * variables.remember()
   }
 
   /**

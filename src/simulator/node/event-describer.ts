@@ -119,6 +119,8 @@ export interface EventDescription {
   readonly isAnomaly?: boolean
   /** Whether the node learns that another has refused its connection. */
   readonly isRefusal?: boolean
+  /** Whether the message arrived on a lost connection, so that no code got it. @internal */
+  readonly isDiscarded?: boolean
   /** A few words for a diagram, such as `rename`. */
   readonly label?: string
   /** The indexes of earlier events that led to this one, such as the write of a file it read. */

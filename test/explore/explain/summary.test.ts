@@ -318,11 +318,12 @@ describe('the summary for real code', { tags: 'slow' }, () => {
   ])('tries a longer sim.%s, for a job that takes %i s', async (wait, duration, sentence) => {
     const summary = await summarize(async (sim) => {
       let isDone = false
+      await sim.fake('db', { async start() {} }).start()
       setTimeout(() => (isDone = true), 1_000 * duration)
       await (wait === 'until' ? sim.until(() => isDone, seconds(1)) : sim.endFaults())
       assert.ok(isDone, 'not done')
     })
-    expect(summary).toContain(sentence)
+    expect(summary.split(/^ +[\d.]+ m?s {2}/m)[0]).toContain(sentence)
   })
 
   it.each([

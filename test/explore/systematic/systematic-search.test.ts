@@ -1,4 +1,14 @@
-import { chaos, defineNode, ms, races, scenario, seconds, serviceFaults, simulate } from 'lightcone'
+import {
+  chaos,
+  defineNode,
+  lateMessages,
+  ms,
+  races,
+  scenario,
+  seconds,
+  serviceFaults,
+  simulate,
+} from 'lightcone'
 import { check } from 'lightcone/fast-check'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
 import { describe, expect, test } from 'vitest'
@@ -225,4 +235,13 @@ test('check() gives real code guided runs between its plans', () => {
   }
   const isGuided = (seed: number) => /All \d\d? plans pass, but guided/.test(`${findFailure(seed)}`)
   expect([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12].some(isGuided)).toBe(true)
+})
+
+test('a failing systematic run counts all the faults from which it is shrunk', async () => {
+  const faults = [serviceFaults(), lateMessages({ every: ms(20_000) })]
+  const { message } = await catchFailure(
+    simulated({ faults, corpus: false }, (sim) => sim.fake('db', { async put() {} }).put()),
+  )
+  const total = Number(/shrunk from (\d+) faults/.exec(message)![1])
+  expect(message).toContain(`with 1 fault fails. Its plan also has ${total - 1} scripted or random`)
 })

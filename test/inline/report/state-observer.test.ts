@@ -50,6 +50,23 @@ it('a direct change of a fake or a node is printed once, in the step that makes 
   expect(summary.match(/rows\.\w|→ true/g)).toEqual(['rows.a', '→ true', 'rows.b', 'rows.c'])
 })
 
+it("a captured object's change is printed after a reply and in a timer, as after a sleep", async () => {
+  const summary = await summarizeTest(async (sim) => {
+    const editor = { version: 0 }
+    const api = sim.fake('api', { async save() {} })
+    setTimeout(async () => {
+      editor.version++
+      await api.save()
+      editor.version++
+    }, 5)
+    await sim.sleep(ms(100))
+    editor.version++
+    await sim.sleep(ms(1))
+    expect.fail()
+  })
+  expect(summary.match(/(?<=editor\.version: )\d → \d/g)).toEqual(['0 → 1', '1 → 2', '2 → 3'])
+})
+
 it('the statements after a sleep are printed, although their effect is not visible', async () => {
   const summary = await summarizeTest(async (sim) => {
     const db = sim.fake('db', new Table())

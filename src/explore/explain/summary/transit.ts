@@ -30,9 +30,11 @@ function findTransit(
   const { at, sentIn, deliveredIn, restLostIn, hitBy } = call[phase]!
   const isReply = phase === 'reply'
   const send = call.sends[phase]
-  const delivery = graph.byEvent.get(deliveredIn ?? -1)
+  const arrival = graph.byEvent.get(deliveredIn ?? -1)
+  const isDiscarded = arrival?.description?.isDiscarded === true
+  const delivery = isDiscarded ? undefined : arrival
   const end =
-    delivery ??
+    arrival ??
     graph.byEvent.get(restLostIn ?? -1) ??
     (send && graph.outcomes.get(send)?.find(({ event }) => event.kind === 'lost'))
   return {
@@ -49,6 +51,8 @@ function findTransit(
     steps: [graph.byEvent.get(sentIn!), end].filter((step) => step !== undefined),
     // The plan may lose or delay a message itself. A fault may also hit only a part of a packet.
     isHit:
-      hitBy !== null || (end !== undefined && !send?.hitBy && isFaulty(end, findings.harmless)),
+      isDiscarded ||
+      hitBy !== null ||
+      (end !== undefined && !send?.hitBy && isFaulty(end, findings.harmless)),
   }
 }

@@ -1,0 +1,23 @@
+import { crash, ms, uniform } from 'lightcone'
+import type { Sim } from 'lightcone/inline'
+import { expect, it } from 'vitest'
+import { summarizeTest } from '../inline-summary.ts'
+
+it.each([
+  ['request', 100, /! +0 ms {2}db never gets put\(\) from test.*`put` fails/s],
+  ['reply', 3_500, /test calls db: put\(\).*but test never gets the reply.*`put` fails/s],
+])('a %s that outlives its connection to a fake is reported as lost', async (_, time, rows) => {
+  const summary = await summarizeTest(
+    async (sim: Sim) => {
+      const db = sim.fake('db', { async put() {} })
+      const result = db.put().catch(() => {})
+      await sim.sleep(time)
+      await sim.inject(crash('db', { lasts: 100 }))
+      await result
+      await sim.sleep(ms(10))
+      expect.fail()
+    },
+    { network: { latency: uniform(ms(1), ms(1)) } },
+  )
+  expect(summary).toMatch(rows)
+})
