@@ -3,8 +3,8 @@
  * generators are opaque functions, so their output is sampled: a guided run may inject a fault that
  * a generator was seen to draw, on the same nodes, for a duration within the range that it declares
  * or was seen to use, and within its budget (the limit on nodes down at once, which its `within`
- * function enforces). The run is free to choose when, and (except for wipes and generators without
- * a budget) how often.
+ * function enforces). The run is free to choose when, and (except for wipes, slowdowns and
+ * generators without a budget) how often.
  */
 
 import { appendTo, getOrCreate } from '../../simulator/data/collections.ts'
@@ -40,6 +40,7 @@ export type AimedFaultKind =
   | 'crash'
   | 'wipe'
   | 'pause'
+  | 'slow'
   | 'split'
   | 'isolation'
   | 'partition'
@@ -86,10 +87,9 @@ function changesMembership({ kinds }: FaultGenerator): boolean {
 
 /** Whether the scenario generates faults that a guided run can move to steps and messages. */
 export function hasMovableFaults({ faults, nodes }: Scenario): boolean {
-  const canBeAimed = (kind: string) => kind !== 'slow' && isStandaloneKind(kind)
   return (
     Object.values(nodes).some(({ definition }) => !definition.client) &&
-    faults.some((source) => 'generate' in source && source.kinds.some(canBeAimed))
+    faults.some((source) => 'generate' in source && source.kinds.some(isStandaloneKind))
   )
 }
 
@@ -263,8 +263,9 @@ function findDurationRange(faults: readonly TimedFault[], until: Micros): Span {
 }
 
 /**
- * A system survives a wipe only if it has time for repairs, and a generator without a budget may
- * draw exactly as many crashes as the system tolerates. These are limited to the most in a sample.
+ * A system survives a wipe only if it has time for repairs, no budget counts slowdowns, and a
+ * generator without a budget may draw exactly as many crashes as the system tolerates. These are
+ * limited to the most in a sample.
  */
 function deriveFrequency(
   { within }: FaultGenerator,
@@ -279,7 +280,8 @@ function deriveFrequency(
     count = Math.max(count, similar.length)
     for (const timed of similar) nodes.add('node' in timed.fault ? timed.fault.node : '')
   }
-  const isLimited = fault.type === 'wipe' || (within === undefined && stopsNode(fault))
+  const isLimited =
+    fault.type === 'wipe' || fault.type === 'slow' || (within === undefined && stopsNode(fault))
   return {
     countMax: isLimited ? count : Infinity,
     isRare: count < frequentFaultsPerNode * nodes.size,
@@ -288,8 +290,9 @@ function deriveFrequency(
 
 /** Lists the kinds that a fault belongs to, each with the nodes that it counts as aimed at. */
 function classifyFault(fault: Fault): [AimedFaultKind, readonly string[]][] {
-  if (fault.type === 'crash' || fault.type === 'wipe' || fault.type === 'pause')
-    return [[fault.type, [fault.node]]]
+  const { type } = fault
+  if (type === 'crash' || type === 'wipe' || type === 'pause' || type === 'slow')
+    return [[type, [fault.node]]]
   if (fault.type === 'clog') return [['clog', listSmallestSides([fault.from, fault.to])]]
   if (!affectsOnlyMessages(fault) || fault.type === 'degrade' || fault.type === 'delay') return []
   const { cut } = fault

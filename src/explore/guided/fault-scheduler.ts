@@ -1,6 +1,8 @@
 import { type Fault, heal, restart, resume, type TimedFault } from '../../simulator/faults/fault.ts'
 import { type Span, sortByTime } from '../../simulator/faults/generator.ts'
 import { faultLabel } from '../../simulator/faults/label.ts'
+import { getEndTime } from '../../simulator/faults/recovery.ts'
+import { faultTraits } from '../../simulator/faults/traits.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { type FaultTemplate, stopsNode } from './allowed-faults.ts'
 import { drawDuration, type RunContext } from './run-context.ts'
@@ -9,6 +11,8 @@ import { drawDuration, type RunContext } from './run-context.ts'
 export interface ScheduledFault extends FaultTemplate {
   readonly at: Micros
   lasts: Micros
+  /** Whether a recovery action ends it. A replay has the shorter duration instead. */
+  endsEarly: boolean
 }
 
 /**
@@ -34,6 +38,8 @@ export class FaultScheduler {
   private active: ScheduledFault[] = []
   /** The faults that generators drew before the run. */
   private readonly generated: TimedFault[]
+  /** Those of the plan, and those injected here. */
+  private readonly slowdowns: TimedFault[]
   /** Whether a `heal` fault would end nothing but the faults injected here. */
   private readonly ownsNetwork: boolean
 
@@ -42,6 +48,7 @@ export class FaultScheduler {
     this.allowsRecovery = allowsRecovery
     const { faults, conditions } = context.simulation.plan
     this.generated = faults.filter(({ fault }) => !context.allowedFaults.isExplicit(fault))
+    this.slowdowns = faults.filter(({ fault }) => slowsNode(fault))
     this.ownsNetwork =
       conditions.length === 0 &&
       !faults.some(({ fault }) => /^(?:partition|clog|degrade|delay|outage)$/.test(fault.type))
@@ -67,13 +74,15 @@ export class FaultScheduler {
       end - at - 1,
       outages.getDurationMax(fault, at, limits.outage),
     )
-    const candidate = { fault, limits, at, lasts }
+    const candidate = { fault, limits, at, lasts, endsEarly: false }
     if (lasts < shortest || this.hasReachedCountMax(template) || !this.isWithinBudget(candidate))
       return null
+    if (this.prolongsSlowdown(candidate) || this.precedesRecoveryAction(candidate)) return null
     if (!this.admitRareCrash(template)) return null
     outages.addFault(fault, at, lasts, limits.outage)
     this.scheduled.push(candidate)
     this.active.push(candidate)
+    if (slowsNode(fault)) this.slowdowns.push(toTimedFault(candidate))
     // `strikeLater` injects a fault after a delay.
     simulation.strikeLater(at - simulation.now, toTimedFault(candidate).fault)
     return candidate
@@ -85,18 +94,35 @@ export class FaultScheduler {
     const { fault, limits } = scheduled
     if (scheduled.at + scheduled.lasts <= at) return true
     if (at - scheduled.at < limits.durations[0]) return false
-    const isOtherNetworkFault = (other: ScheduledFault) =>
-      other !== scheduled && !stopsNode(other.fault) && other.at + other.lasts > at
-    if ('node' in fault)
-      simulation.strikeLater(
-        at - simulation.now,
-        (fault.type === 'pause' ? resume : restart)(fault.node),
-      )
-    else if (this.ownsNetwork && !this.active.some(isOtherNetworkFault))
-      simulation.strikeLater(at - simulation.now, heal())
-    else return false
+    const wouldAlsoEnd = (other: ScheduledFault) =>
+      other !== scheduled && other.at + other.lasts > at && haveSameRecovery(fault, other.fault)
+    if (this.active.some(wouldAlsoEnd) || !('node' in fault || this.ownsNetwork)) return false
+    const action =
+      'node' in fault ? (fault.type === 'pause' ? resume : restart)(fault.node) : heal()
+    simulation.strikeLater(at - simulation.now, action)
     scheduled.lasts = at - scheduled.at
+    scheduled.endsEarly = true
     return true
+  }
+
+  /** Whether the recovery action of another fault would end this one too. */
+  private precedesRecoveryAction({ fault, at }: ScheduledFault): boolean {
+    return this.active.some(
+      (other) =>
+        other.endsEarly && other.at + other.lasts >= at && haveSameRecovery(fault, other.fault),
+    )
+  }
+
+  /** Two slowdowns of a node count as one, unless a recovery time separates them. */
+  private prolongsSlowdown({ fault, limits, at, lasts }: ScheduledFault): boolean {
+    if (!slowsNode(fault)) return false
+    const { recoveryTime } = limits.outage
+    return this.slowdowns.some(
+      (other) =>
+        getNode(other.fault) === getNode(fault) &&
+        at < getEndTime(other) + recoveryTime &&
+        other.at < at + lasts + recoveryTime,
+    )
   }
 
   /** Records the fault if it is a rare crash. Returns false if it must not be injected. */
@@ -128,8 +154,12 @@ export class FaultScheduler {
     const { generator } = candidate.limits
     this.active = this.active.filter(({ at, lasts }) => at + lasts >= simulation.now)
     const ofGenerator = this.active.filter(({ limits }) => limits.generator === generator)
+    // Without a budget, one node at a time is down, and one is slow.
     if (generator.within === undefined)
-      return !stopsNode(candidate.fault) || !ofGenerator.some(({ fault }) => stopsNode(fault))
+      return ![stopsNode, slowsNode].some(
+        (hasEffect) =>
+          hasEffect(candidate.fault) && ofGenerator.some(({ fault }) => hasEffect(fault)),
+      )
     const others = [
       ...this.generated.filter(
         ({ fault }) => fault.type === 'restart' || generator.kinds.includes(faultLabel(fault)),
@@ -140,6 +170,19 @@ export class FaultScheduler {
       faults.length === 0 ? 0 : generator.within!(sortByTime(faults), allowedFaults.context).length
     return countAdmitted([...others, toTimedFault(candidate)]) > countAdmitted(others)
   }
+}
+
+/** Whether one recovery action would end both faults. */
+function haveSameRecovery(a: Fault, b: Fault): boolean {
+  return faultTraits[a.type].endedBy === faultTraits[b.type].endedBy && getNode(a) === getNode(b)
+}
+
+function slowsNode({ type }: Fault): boolean {
+  return type === 'slow'
+}
+
+function getNode(fault: Fault): string | null {
+  return 'node' in fault ? fault.node : null
 }
 
 function toTimedFault({ at, fault, lasts }: ScheduledFault): TimedFault {

@@ -110,7 +110,7 @@ test('terminates even if every late message changes a role', () => {
     events: 20_000,
   })
   const search = new GuidedSearch(testScenario)
-  const events = Array.from({ length: 30 }, (_, run) => search.run(run + 1).events)
+  const events = Array.from({ length: 200 }, (_, run) => search.run(run + 1).events)
   expect(Math.max(...events)).toBeGreaterThan(100)
   expect(Math.max(...events)).toBeLessThan(20_000)
 })

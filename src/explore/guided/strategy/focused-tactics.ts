@@ -2,20 +2,20 @@
 // right, and unrelated faults disturb one of them too often.
 import type { AimedFaultKind } from '../allowed-faults.ts'
 import type { MessageAction, RuleScope } from '../message-rules.ts'
-import type {
-  LastMessageDelivery,
-  NemesisStrategy,
-  Signal,
-  StepSelection,
-  TargetChoice,
-} from '../nemesis.ts'
+import type { NemesisStrategy, Signal, StepSelection, TargetChoice } from '../nemesis.ts'
 import type { Reach } from '../round-partitions.ts'
 import { archiveOnly } from '../stale-messages.ts'
 import { never, simultaneousTimers, type TacticDrawer, type Tactics } from './tactic-drawer.ts'
 import type { TrafficProfile } from './traffic-profile.ts'
 
 /** The ways to take a server away, best first. A `split` lets clients reach both sides. */
-export const outageKinds: readonly AimedFaultKind[] = ['split', 'isolation', 'pause', 'crash']
+export const outageKinds: readonly AimedFaultKind[] = [
+  'split',
+  'isolation',
+  'pause',
+  'crash',
+  'wipe',
+]
 
 /** Cuts off one probable leader after another, while clients can still reach it. */
 export function drawFailovers(drawer: TacticDrawer): Tactics {
@@ -29,26 +29,6 @@ export function drawFailovers(drawer: TacticDrawer): Tactics {
     nemeses: [outages],
     ...(random.chance(1, 2) && { timers: { distinctDelays: 4, unalignedOneIn: 8 } }),
   }
-}
-
-/**
- * Cuts off the probable leader at intervals, and pauses while clients are stalled. A failover that
- * a step triggers may instead interrupt an election, before any client has found the leader.
- */
-export function drawTimedFailovers(drawer: TacticDrawer): Tactics {
-  const outages = drawer.drawOutages(true)
-  const timedOutages: NemesisStrategy = {
-    ...outages,
-    // Without signals, `idleMax` triggers each fault.
-    steps: { ...outages.steps, signals: [] },
-    kinds: ['split'],
-    targets: ['busiest'],
-    delayMax: 0,
-    cooldown: 8 * drawer.timeScale,
-    faultsWithoutProgressMax: 1,
-    lastMessages: ['arrive'],
-  }
-  return { nemeses: [timedOutages] }
 }
 
 /** Cuts off one server after another, and delivers messages from earlier terms and requests. */
@@ -202,32 +182,6 @@ export function drawRareSteps(drawer: TacticDrawer): Tactics {
   return { nemeses: [{ ...drawer.drawRestarts('rare'), steps, delayMax: 0 }] }
 }
 
-/** Restarts a server right after it has sent a message, which arrives once the server is back. */
-export function drawDeadSenders(drawer: TacticDrawer): Tactics {
-  const { random, latency, timeScale } = drawer
-  const restarts: NemesisStrategy = {
-    ...drawQuickRestarts(drawer, {
-      signals: ['send'],
-      eligibleOneIn: random.pick([2, 3]),
-      selectsOneIn: random.pick([1, 1, 2]),
-      damping: random.pick(['count', 'recency', 'none'] as const),
-      memory: Math.ceil(timeScale / 4),
-    }),
-    cooldown: random.pick([0, 1, 1]) * Math.ceil(timeScale / 2),
-    followsUpOneIn: 0,
-    lastMessages: random.pick<LastMessageDelivery[]>([
-      ['late'],
-      ['late', 'lost'],
-      ['late', 'late', 'lost'],
-    ]),
-  }
-  return {
-    nemeses: [restarts],
-    messageRules: { ...drawer.drawAsynchrony(), actions: ['delay'], delayMax: 8 * latency },
-    ...(random.chance(1, 2) && { timers: simultaneousTimers }),
-  }
-}
-
 /**
  * Crashes every server that sends certain types of message, in the middle of the broadcast. When it
  * repeats its requests after the restart, it receives the replies to the earlier ones.
@@ -342,13 +296,13 @@ function drawIsolations(drawer: TacticDrawer): NemesisStrategy {
   }
 }
 
-/** Crashes that follow their step at once, and are over before the next message arrives. */
+/** Crashes or wipes that follow their step at once, and end before the next message arrives. */
 function drawQuickRestarts(drawer: TacticDrawer, steps: StepSelection): NemesisStrategy {
   const { latency } = drawer
   return {
     ...drawer.drawRestarts('frequent'),
     steps,
-    kinds: drawer.drawKinds(['crash']),
+    kinds: drawer.drawKinds(['crash'], ['wipe']),
     durations: [Math.ceil(latency / 50), Math.ceil(latency / 3)],
     delayMax: 0,
     lastMessages: ['arrive'],

@@ -1,8 +1,8 @@
 /**
  * Chooses the strategy of each guided run (a run that observes the nodes and aims its faults). This
- * is swarm testing (Groce et al., ISSTA 2012): a tactic that exposes one bug masks another, so each
- * run enables only some, with its own parameters. The strategies that suit the scenario take turns,
- * so that even a short search tries them all.
+ * is swarm testing (Groce et al., ISSTA 2012): a tactic that exposes one bug may mask another, so
+ * each run has at most three strategies, with its own parameters. The strategies that suit the
+ * scenario take turns, so that even a short search tries them all.
  */
 import type { Random } from '../../../simulator/kernel/random.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
@@ -10,7 +10,6 @@ import type { AllowedFaults } from '../allowed-faults.ts'
 import type { LossyPartitionStrategy } from '../lossy-partition.ts'
 import { drawDuration } from '../run-context.ts'
 import {
-  drawDeadSenders,
   drawFailovers,
   drawHeldMessages,
   drawHiddenDecisions,
@@ -24,7 +23,6 @@ import {
   drawRestartsAtFailovers,
   drawRestartsDuringDelays,
   drawStaleMessages,
-  drawTimedFailovers,
   outageKinds,
 } from './focused-tactics.ts'
 import { TacticDrawer, type Tactics } from './tactic-drawer.ts'
@@ -52,20 +50,19 @@ interface Phase extends Tactics {
 /** Draws the tactics for a whole run; `mixed` draws them again for each phase. */
 export type StrategyKind = ((drawer: TacticDrawer) => Tactics) | 'mixed'
 
-const largeClusterSize = 5
+const combinedTurnsMax = 16
 
 /**
  * Lists the kinds of strategy that can act on the scenario, in the order of their turns.
- * @param isSuite A suite has too few guided runs for held messages and timed failovers.
+ * @param isSuite A suite has too few guided runs for held messages and combinations.
  */
 export function listTurns(
   allowedFaults: AllowedFaults,
   traffic: TrafficProfile,
   isSuite = false,
 ): StrategyKind[] {
-  const crashes = allowedFaults.allows('crash')
-  const { nodes, clients = [] } = allowedFaults.context
-  const isCluster = nodes.length > 1
+  const crashes = allowedFaults.allows('crash') || allowedFaults.allows('wipe')
+  const isCluster = allowedFaults.context.nodes.length > 1
   const isolates = isCluster && allowedFaults.allows('isolation')
   const reorders = traffic.hasDatagrams && allowedFaults.deliveries.canDisturbMessages
   const holdsMessages =
@@ -73,36 +70,54 @@ export function listTurns(
   const { broadcasts, announcements, settlesEarly } = traffic
   const hasRounds = reorders && broadcasts.length > 0 && !allowedFaults.deliveries.limitsPartitions
   const hideDecisions = (drawer: TacticDrawer) => drawHiddenDecisions(drawer, traffic)
-  // Held messages reduce the share of failovers, of which a large cluster with clients needs many.
-  const needsMoreFailovers =
-    holdsMessages && !settlesEarly && nodes.length >= largeClusterSize && clients.length > 0
   // A bug in the recovery of a decision takes several rounds, so few runs hit it.
   const recoveryTurns = settlesEarly ? 60 : 14
-  // Each entry has a kind, whether it applies, and its number of turns.
-  const shares: [StrategyKind, boolean, number][] = [
+  const shares: Share[] = [
     ['mixed', true, reorders ? 2 : 3],
     [drawRestartsAtFailovers, crashes && isolates, reorders ? 4 : 3],
     [drawRestartsDuringDelays, crashes && reorders, 3],
     [drawFailovers, isCluster && outageKinds.some((kind) => allowedFaults.allows(kind)), 4],
-    [drawTimedFailovers, needsMoreFailovers && allowedFaults.allows('split'), 5],
     [drawStaleMessages, isolates && reorders, 2],
-    [drawHeldMessages, holdsMessages, 5],
-    [drawRepeatedMessages, holdsMessages, 5],
+    [drawHeldMessages, holdsMessages, 3],
+    [drawRepeatedMessages, holdsMessages, 7],
     [drawMessagesAcrossCuts, isolates && reorders, 3],
     [drawRacingRestarts, crashes, 2],
     // Without datagrams, recovery is most of what can go wrong.
     [drawRareSteps, crashes, reorders ? 2 : 6],
-    [drawDeadSenders, crashes && reorders, 2],
     // If a protocol makes just one decision, only the delivery of its first messages matters.
     [hideDecisions, hasRounds, announcements.length > 0 ? recoveryTurns : 2],
     [drawRacingQuorums, hasRounds, 3],
     [drawRaces, reorders, settlesEarly ? 80 : 3],
     [drawInterruptedBroadcasts, crashes && reorders, settlesEarly ? 40 : 1],
   ]
+  const single = spreadTurns(shares)
+  const combine = (drawer: TacticDrawer) => drawCombination(drawer, single)
+  const combinedTurns = Math.min(combinedTurnsMax, Math.floor(single.length / 2))
+  return spreadTurns([...shares, [combine, !isSuite, combinedTurns]])
+}
+
+/** A kind of strategy, whether it applies, and its number of turns. */
+type Share = readonly [kind: StrategyKind, applies: boolean, count: number]
+
+function spreadTurns(shares: readonly Share[]): StrategyKind[] {
   const turns = shares.flatMap(([kind, applies, count]) =>
     applies ? Array.from({ length: count }, (_, turn) => ({ kind, position: turn / count })) : [],
   )
   return turns.sort((a, b) => a.position - b.position).map(({ kind }) => kind)
+}
+
+/** Draws two or three strategies. All their nemeses act, and the last of each other tactic. */
+function drawCombination(drawer: TacticDrawer, turns: readonly StrategyKind[]): Tactics {
+  const { random } = drawer
+  const parts = random
+    .sample(turns, random.pick([2, 2, 3]))
+    .map((kind) => (kind === 'mixed' ? drawMixedTactics(drawer, false) : kind(drawer)))
+  const nemeses = parts.flatMap((part) => part.nemeses ?? [])
+  const { heldMessages, ...others }: Tactics = Object.assign({}, ...parts, { nemeses })
+  const { staleMessages, messageRules, ...compatible } = others
+  const hasConflict = staleMessages !== undefined || messageRules !== undefined
+  if (heldMessages === undefined || (hasConflict && random.chance(1, 2))) return others
+  return { ...compatible, heldMessages }
 }
 
 /** @param end The time in µs by which faults must end; 0 for no tactics at all. */
@@ -124,23 +139,32 @@ export function drawStrategy(
   if (end === 0) return { ...common, lossyPartition: null, phases: [] }
   const drawer = new TacticDrawer(random, allowedFaults, timeScale)
   if (kind !== 'mixed') {
-    const tactics = kind(drawer)
+    const tactics = addSlowdowns(drawer, kind(drawer))
     // Late messages need lossy partitions, because they would not get past `partition` faults.
     const lossyPartition =
       (tactics.staleMessages ?? tactics.heldMessages) ? drawer.drawLossyPartition() : null
     return { ...common, lossyPartition, phases: [{ until: end, ...tactics }] }
   }
-  const lossyPartition = random.chance(3, 4) ? drawer.drawLossyPartition() : null
+  const keepsBackgroundFaults = random.chance(1, 4)
+  const lossyPartition =
+    !keepsBackgroundFaults && random.chance(5, 6) ? drawer.drawLossyPartition() : null
   const phaseEnds = Array.from({ length: random.pick([0, 2, 5]) }, () => random.int(0, end))
   return {
     ...common,
-    keepsBackgroundFaults: lossyPartition === null && random.chance(1, 3),
+    keepsBackgroundFaults,
     lossyPartition,
     phases: [...phaseEnds.sort((a, b) => a - b), end].map((until) => ({
       until,
-      ...drawMixedTactics(drawer, lossyPartition !== null),
+      ...addSlowdowns(drawer, drawMixedTactics(drawer, lossyPartition !== null)),
     })),
   }
+}
+
+/** A slow node seldom does harm by itself, so slowdowns join the runs that have other faults. */
+function addSlowdowns(drawer: TacticDrawer, tactics: Tactics): Tactics {
+  const { allowedFaults, random } = drawer
+  if (!tactics.nemeses || !allowedFaults.allows('slow') || random.chance(1, 3)) return tactics
+  return { ...tactics, nemeses: [...tactics.nemeses, drawer.drawSlowdowns()] }
 }
 
 // Random combinations of tactics, for bugs that need what no focused strategy combines: pauses,

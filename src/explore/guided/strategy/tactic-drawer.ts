@@ -125,6 +125,28 @@ export class TacticDrawer {
     }
   }
 
+  /** Slows servers down when they have work to catch up on, so that other faults find it undone. */
+  drawSlowdowns(): NemesisStrategy {
+    const restarts = this.drawRestarts('rare')
+    const signals = this.random.pick<Signal[]>([['restart'], ['role'], ['restart', 'role']])
+    const transitions: StepSelection = {
+      signals,
+      eligibleOneIn: 1,
+      selectsOneIn: this.random.pick([1, 1, 4]),
+      damping: 'none',
+      memory: 0,
+    }
+    return {
+      ...restarts,
+      steps: this.random.chance(1, 4) ? restarts.steps : transitions,
+      kinds: ['slow'],
+      durations: [8 * this.timeScale, never],
+      delayMax: 0,
+      followsUpOneIn: 0,
+      lastMessages: ['arrive'],
+    }
+  }
+
   /** Returns `null` if the scenario allows only the partitions that it draws itself. */
   drawLossyPartition(): LossyPartitionStrategy | null {
     if (this.allowedFaults.deliveries.limitsPartitions) return null

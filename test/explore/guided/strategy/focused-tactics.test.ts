@@ -20,13 +20,13 @@ import twoPhaseCommit from '../../../../bench/search/tuned/two-phase-commit.js'
 import { AllowedFaults } from '../../../../src/explore/guided/allowed-faults.ts'
 import { GuidedRun } from '../../../../src/explore/guided/guided-run.ts'
 import {
+  drawFailovers,
   drawHiddenDecisions,
   drawInterruptedBroadcasts,
   drawMessagesAcrossCuts,
   drawRacingQuorums,
   drawRepeatedMessages,
   drawRestartsDuringDelays,
-  drawTimedFailovers,
 } from '../../../../src/explore/guided/strategy/focused-tactics.ts'
 
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5']
@@ -58,7 +58,7 @@ const hide = (type) => (drawer) => drawHiddenDecisions(drawer, { announcements: 
 it.for([
   ['leader-learns-from-a-late-catch-up', drawMessagesAcrossCuts, createMultiPaxos],
   ['reuses-ballots', drawInterruptedBroadcasts, createPaxos],
-  ['reads-without-confirming', drawTimedFailovers, createRaft],
+  ['reads-without-confirming', drawFailovers, createRaft],
   ['refusal-not-saved', drawRestartsDuringDelays, plantIn(twoPhaseCommit)],
   ['accept-keeps-promise', drawRacingQuorums, plantIn(caspaxos)],
   ['old-release-accepted', drawRepeatedMessages, plantIn(quorumLock)],

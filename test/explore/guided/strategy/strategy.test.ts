@@ -3,7 +3,6 @@ import {
   cluster,
   crashes,
   defineNode,
-  lateMessages,
   ms,
   partitions,
   pauses,
@@ -13,8 +12,9 @@ import {
 import { expect, it } from 'vitest'
 import zyzzyva from '../../../../bench/search/published/zyzzyva.ts'
 import { AllowedFaults } from '../../../../src/explore/guided/allowed-faults.ts'
-import { listTurns } from '../../../../src/explore/guided/strategy/strategy.ts'
+import { drawStrategy, listTurns } from '../../../../src/explore/guided/strategy/strategy.ts'
 import { profileTraffic } from '../../../../src/explore/guided/strategy/traffic-profile.ts'
+import { Random } from '../../../../src/simulator/kernel/random.ts'
 
 const greeter = defineNode('greeter', {
   initial: () => ({}),
@@ -30,8 +30,8 @@ const greeter = defineNode('greeter', {
 
 /** Returns the names of the strategies, in the order of their turns. */
 function listNames(faults, options = {}) {
-  const { servers = 3, repeats = true, network = {}, clients = {}, isSuite } = options
-  const nodes = { ...cluster(servers, greeter({ repeats })), ...clients }
+  const { servers = 3, repeats = true, network = {}, isSuite } = options
+  const nodes = cluster(servers, greeter({ repeats }))
   const testScenario = scenario({ title: 'Greetings', nodes, network, faults, until: seconds(1) })
   const allowedFaults = new AllowedFaults(testScenario)
   const traffic = profileTraffic(testScenario, allowedFaults, { until: seconds(1) })
@@ -47,13 +47,13 @@ it('tries every strategy before it repeats one', () => {
 })
 
 it('leaves out the strategies that cannot act', () => {
-  const restarts = ['mixed', 'drawRacingRestarts', 'drawRareSteps']
+  const restarts = ['mixed', 'drawRacingRestarts', 'drawRareSteps', 'combine']
   expect(new Set(listNames([chaos()], { servers: 1 }))).toEqual(new Set(restarts))
   expect(new Set(listNames([crashes({ every: ms(200), downFor: [ms(1), ms(50)] })]))).toEqual(
     new Set([...restarts, 'drawFailovers']),
   )
   expect(new Set(listNames([pauses({ every: ms(200), lastFor: [ms(1), ms(50)] })]))).toEqual(
-    new Set(['mixed', 'drawFailovers']),
+    new Set(['mixed', 'drawFailovers', 'combine']),
   )
 })
 
@@ -65,17 +65,32 @@ it('holds no messages unless some fault delays them', () => {
   )
 })
 
-it.each([
-  ['a large cluster with a client', true, {}],
-  ['a small cluster', false, { servers: 4 }],
-  ['a cluster without clients', false, { clients: {} }],
-  ['a cluster that falls silent', false, { repeats: false }],
-  ['a cluster without partitions', false, { faults: [lateMessages()] }],
-  ['a suite', false, { isSuite: true }],
-])('gives %s timed failovers: %s', (_name, expected, { faults = [chaos()], ...options }) => {
-  const client = defineNode('client', { client: true, initial: () => ({}), on: { hello() {} } })
-  const names = listNames(faults, { servers: 5, clients: { c1: client() }, ...options })
-  expect(names.includes('drawTimedFailovers')).toBe(expected)
+it('gives a scenario that only wipes the strategies of one that crashes', () => {
+  const timing = { every: ms(200), downFor: [ms(1), ms(50)] }
+  expect(listNames([crashes({ ...timing, wipe: 1_000_000 })])).toEqual(listNames([crashes(timing)]))
+})
+
+it('combines no strategies in a suite', () => {
+  expect(listNames([chaos()], { isSuite: true })).not.toContain('combine')
+})
+
+it('combines the tactics of several strategies, except those that exclude each other', () => {
+  const nodes = cluster(3, greeter({ repeats: true }))
+  const until = seconds(1)
+  const subject = scenario({ title: 'Greetings', nodes, faults: [chaos()], until })
+  const allowedFaults = new AllowedFaults(subject)
+  const turns = listTurns(allowedFaults, profileTraffic(subject, allowedFaults, { until }))
+  const combine = turns.find(({ name }) => name === 'combine')
+  const phases = Array.from(
+    { length: 200 },
+    (_, seed) => drawStrategy(combine, new Random(`${seed}`), allowedFaults, until).phases[0],
+  )
+  const count = (...tactics) => phases.filter((phase) => tactics.every((key) => phase[key])).length
+  expect(count('heldMessages', 'rounds')).toBeGreaterThan(0)
+  expect(count('staleMessages', 'messageRules')).toBeGreaterThan(0)
+  expect(count('heldMessages', 'staleMessages')).toBe(0)
+  expect(count('heldMessages', 'messageRules')).toBe(0)
+  expect(Math.max(...phases.map(({ nemeses }) => nemeses.length))).toBeGreaterThan(3)
 })
 
 it('partitions no rounds if the budget counts partitions', () => {
@@ -96,7 +111,8 @@ it('takes a decision for an announcement, but neither a request nor a heartbeat'
 
 it('prefers races and interrupted broadcasts if the nodes fall silent early', () => {
   const share = (names) =>
-    names.filter((name) => /Races|InterruptedBroadcasts/.test(name)).length / names.length
+    names.filter((name) => /Races|InterruptedBroadcasts/.test(name)).length /
+    names.filter((name) => name !== 'combine').length
   expect(share(listNames([chaos()]))).toBeLessThan(0.15)
   expect(share(listNames([chaos()], { repeats: false }))).toBeGreaterThan(0.7)
 })
