@@ -1,15 +1,20 @@
 // Reports on models of published bugs. The plans are stored, because guided runs change their numbers.
 
 import { readFileSync } from 'node:fs'
+import { withParameters } from 'lightcone'
 import { expect, it } from 'vitest'
+import epochs from '../../../bench/search/tuned/epochs.js'
+import members from '../../../bench/search/tuned/members.js'
 import { explanationText } from '../../../src/explore/explain/explanation-text.ts'
 import { explainWithinBudget } from '../../../src/runner/reports/budgeted-explanation.ts'
 import { checkPrintedPlan } from '../../selfcheck/relations/printed-plan.ts'
-import epochs from './investigation/epochs.ts'
-import members from './investigation/members.ts'
 import sync from './investigation/sync.ts'
 
-const scenarios = { epochs, members, sync }
+const scenarios = {
+  epochs: withParameters(epochs, { bug: 'epoch-before-history' }),
+  members: withParameters(members, { bug: 'campaigns-before-applying' }),
+  sync,
+}
 
 function explainStored(name: keyof typeof scenarios): string {
   const { plan, property } = readFileSync(

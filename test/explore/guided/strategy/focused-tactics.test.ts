@@ -15,6 +15,8 @@ import { createPlainScenario } from '../../../../bench/bugs/plain.ts'
 import caspaxos from '../../../../bench/search/published/caspaxos.ts'
 import epaxos from '../../../../bench/search/published/epaxos.ts'
 import zyzzyva from '../../../../bench/search/published/zyzzyva.ts'
+import isr from '../../../../bench/search/tuned/isr.js'
+import members from '../../../../bench/search/tuned/members.js'
 import quorumLock from '../../../../bench/search/tuned/quorum-lock.js'
 import twoPhaseCommit from '../../../../bench/search/tuned/two-phase-commit.js'
 import { AllowedFaults } from '../../../../src/explore/guided/allowed-faults.ts'
@@ -26,6 +28,7 @@ import {
   drawMessagesAcrossCuts,
   drawRacingQuorums,
   drawRepeatedMessages,
+  drawRestartsAtFailovers,
   drawRestartsDuringDelays,
 } from '../../../../src/explore/guided/strategy/focused-tactics.ts'
 
@@ -60,6 +63,8 @@ it.for([
   ['reuses-ballots', drawInterruptedBroadcasts, createPaxos],
   ['reads-without-confirming', drawFailovers, createRaft],
   ['refusal-not-saved', drawRestartsDuringDelays, plantIn(twoPhaseCommit)],
+  ['joins-after-wipe', drawRestartsAtFailovers, plantIn(isr)],
+  ['campaigns-before-applying', drawRestartsAtFailovers, plantIn(members)],
   ['accept-keeps-promise', drawRacingQuorums, plantIn(caspaxos)],
   ['old-release-accepted', drawRepeatedMessages, plantIn(quorumLock)],
   ['one-ballot', hide('commit'), plantIn(epaxos)],

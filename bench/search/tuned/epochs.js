@@ -1,5 +1,6 @@
-// Atomic broadcast on three servers, after Zab. Votes go to the latest (current epoch, history); followers then take the leader's history.
-// Bug (apache/zookeeper pull 2028, ZOOKEEPER-4643): a follower stores its current epoch before that history.
+// Atomic broadcast on three servers, after Zab. Votes go to the latest (current epoch, history);
+// followers then take the leader's history. `epoch-before-history` (apache/zookeeper pull 2028,
+// ZOOKEEPER-4643): a follower stores its current epoch before that history.
 import {
   alwaysWithMemory,
   chaos,
@@ -10,6 +11,8 @@ import {
   scenario,
   seconds,
 } from 'lightcone'
+
+export const bugs = ['epoch-before-history']
 
 const wait = (ctx) => ctx.after([ms(150), ms(300)], 'election')
 function observe(state, epoch) {
@@ -103,7 +106,7 @@ const server = defineNode('server', {
       if (state.role !== 'looking' || epoch !== state.promised || session !== state.session) return
       state.role = 'syncing'
       state.incoming = [...history]
-      if (!ctx.options.fixed) state.current = epoch
+      if (ctx.options.bug === 'epoch-before-history') state.current = epoch
       ctx.work(ms(5), { type: 'written', epoch })
     },
     written(state, { epoch }, ctx) {
@@ -124,9 +127,9 @@ const server = defineNode('server', {
   },
 })
 
-const parts = ({ fixed }) => ({
+export default scenario({ bug: '' }, ({ bug }) => ({
   title: 'Atomic broadcast in epochs',
-  nodes: cluster(3, server({ fixed })),
+  nodes: cluster(3, server({ bug })),
   faults: [chaos(), lateMessages()],
   until: seconds(4),
   holds: [
@@ -145,5 +148,4 @@ const parts = ({ fixed }) => ({
       },
     ),
   ],
-})
-export default scenario({ fixed: false }, parts)
+}))

@@ -1,5 +1,6 @@
-// Raft on five servers, whose voters change one at a time. A change takes effect when it is applied, as in etcd.
-// Bug (etcd-io/raft pull 469): a server campaigns although it has not applied a committed change.
+// Raft on five servers, whose voters change one at a time. A change takes effect when it is
+// applied, as in etcd. `campaigns-before-applying` (etcd-io/raft pull 469): a server campaigns
+// although it has not applied a committed change.
 import {
   alwaysWithMemory,
   chaos,
@@ -10,6 +11,8 @@ import {
   scenario,
   seconds,
 } from 'lightcone'
+
+export const bugs = ['campaigns-before-applying']
 
 const wait = (ctx) => ctx.after([ms(150), ms(300)], 'election')
 const isQuorum = (state, has) => state.voters.filter(has).length * 2 > state.voters.length
@@ -59,7 +62,7 @@ const server = defineNode('server', {
       wait(ctx)
       if (state.role === 'leader' || !state.voters.includes(ctx.self)) return
       if (
-        ctx.options.fixed &&
+        ctx.options.bug !== 'campaigns-before-applying' &&
         state.log.slice(state.applied, state.commit).some((entry) => entry.voters)
       )
         return
@@ -151,9 +154,9 @@ const server = defineNode('server', {
   },
 })
 
-const parts = ({ fixed }) => ({
+export default scenario({ bug: '' }, ({ bug }) => ({
   title: 'Raft with changing voters',
-  nodes: cluster(5, server({ fixed })),
+  nodes: cluster(5, server({ bug })),
   faults: [chaos(), lateMessages()],
   until: seconds(4),
   holds: [
@@ -176,5 +179,4 @@ const parts = ({ fixed }) => ({
       },
     ),
   ],
-})
-export default scenario({ fixed: false }, parts)
+}))
