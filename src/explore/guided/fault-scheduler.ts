@@ -75,10 +75,9 @@ export class FaultScheduler {
       outages.getDurationMax(fault, at, limits.outage),
     )
     const candidate = { fault, limits, at, lasts, endsEarly: false }
-    if (lasts < shortest || this.hasReachedCountMax(template) || !this.isWithinBudget(candidate))
-      return null
+    if (lasts < shortest || this.hasReachedCountMax(template)) return null
     if (this.prolongsSlowdown(candidate) || this.precedesRecoveryAction(candidate)) return null
-    if (!this.admitRareCrash(template)) return null
+    if (!this.isWithinBudget(candidate) || !this.admitRareCrash(template)) return null
     outages.addFault(fault, at, lasts, limits.outage)
     this.scheduled.push(candidate)
     this.active.push(candidate)
@@ -168,7 +167,8 @@ export class FaultScheduler {
     ]
     const countAdmitted = (faults: readonly TimedFault[]) =>
       faults.length === 0 ? 0 : generator.within!(sortByTime(faults), allowedFaults.context).length
-    return countAdmitted([...others, toTimedFault(candidate)]) > countAdmitted(others)
+    const admitted = countAdmitted([...others, toTimedFault(candidate)])
+    return admitted > others.length || admitted > countAdmitted(others)
   }
 }
 

@@ -24,7 +24,7 @@ export const defaultSeeds = 100
 const proportionalSeedsMin = 1_000
 
 /** The second allowance of a cheap scenario, whose seeds have at most so many events on average. */
-const extendedAllowance = 1_000_000
+const extendedAllowance = 1_400_000
 const cheapEventsMax = 5_000
 
 /** An event of a Node.js program costs many ordinary ones, so the allowance buys fewer. */

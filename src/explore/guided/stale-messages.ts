@@ -209,10 +209,11 @@ export class StaleMessages {
     const candidates = this.archive
       .list(replyClass, to, from)
       .filter(({ expiresAt }) => expiresAt > sentAt)
-    return random
-      .sample(candidates, staleRepliesMax)
-      .map((reply) => this.late.deliver(reply, delayMin + random.int(0, typicalLatency), quota))
-      .includes(true)
+    let isDelivered = false
+    for (const reply of random.sample(candidates, staleRepliesMax))
+      if (this.late.deliver(reply, delayMin + random.int(0, typicalLatency), quota))
+        isDelivered = true
+    return isDelivered
   }
 
   /**

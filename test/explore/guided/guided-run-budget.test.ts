@@ -30,7 +30,7 @@ it('follows the default 100 seeds with hundreds of runs, and a few seeds with fe
 })
 
 it('extends the search of a cheap scenario, unless it has few seeds', () => {
-  expect(countRuns(plainRaft(), 100, 'extended')).toBe(578)
+  expect(countRuns(plainRaft(), 100, 'extended')).toBe(707)
   expect(countRuns(plainRaft(), 99, 'extended')).toBe(countRuns(plainRaft(), 99))
 })
 
