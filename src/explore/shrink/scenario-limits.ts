@@ -24,6 +24,7 @@ import type {
   PinnedNetwork,
   SentMessage,
 } from '../../simulator/simulation/transport/pinned-network.ts'
+import { FaultOrigins } from './fault-origins.ts'
 
 /**
  * Returns the pause before a pre-generated client operation (its `after` field) in µs, if it has
@@ -92,6 +93,7 @@ export class ScenarioLimits {
   private readonly generators: FaultGenerator[]
   /** What the fault generators know about the scenario, such as its nodes. */
   private readonly context: FaultOutlook
+  private readonly origins: FaultOrigins
   private readonly nodes: string[]
   private readonly links: Network
   /** The latency range of links that have no latency of their own. */
@@ -105,6 +107,7 @@ export class ScenarioLimits {
     const locations = Object.values(getNodeLocations(scenario))
     this.generators = faults.filter((source) => 'generate' in source)
     this.context = getFaultContext(scenario)
+    this.origins = new FaultOrigins(this.generators, this.context)
     this.nodes = Object.keys(scenario.nodes)
     this.links = new Network(this.nodes, network, 'limits', locations)
     this.latencyRange = getLatencyRange(network.latency ?? defaultLink.latency)
@@ -218,7 +221,7 @@ export class ScenarioLimits {
   private allowsTimes(current: Fault, variant: Fault): boolean {
     if (current.type === 'call' && variant.type === 'call')
       return this.allowsAction(current.action, variant.action)
-    const sources = this.generators.filter(({ kinds }) => kinds.includes(faultLabel(current)))
+    const sources = this.origins.listGenerators(current)
     if (sources.length === 0) return true
     const getTime = (fault: object, field: string) =>
       (fault as Record<string, Micros | undefined>)[field] ?? Infinity
