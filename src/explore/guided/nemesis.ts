@@ -160,9 +160,12 @@ export class Nemesis {
 
   private injectFault(actor: number, now: Micros, lossyPartition: LossyPartition | null): boolean {
     const { simulation, allowedFaults, random, nodes } = this.context
-    const { kinds, durations, cooldown, isRolling } = this.strategy
+    const { kinds, targets, durations, cooldown, isRolling } = this.strategy
     const kind = random.pick(kinds)
     const target = this.selectTarget(kind, actor)
+    // A run has few wipes, so those that are aimed at a step wait for one of their node.
+    if (kind === 'wipe' && target !== actor && targets.every((choice) => choice === 'actor'))
+      return false
     this.lastFaultAt = now
     this.sendCounts.fill(0)
     const template = random.pick(allowedFaults.listTemplates(kind, nodes[target]!))
@@ -212,6 +215,7 @@ export class Nemesis {
     if (kind === 'wipe') {
       // Only one node ever loses its disk, so that replicated data survives.
       const candidates = allowedFaults.listTargets(kind)
+      if (candidates.includes(nodes[fixedTarget]!)) return fixedTarget
       return nodes.indexOf(candidates[fixedTarget % candidates.length]!)
     }
     const preferred =

@@ -90,6 +90,14 @@ describe('guided runs', () => {
     },
   )
 
+  it('have slowdowns if there is nothing else, and no more than a seed', () => {
+    const generate = () => [at(ms(900), slow('n1', 2, { lasts: ms(10) }))]
+    const plans = recordPlans(createScenario([{ name: 'one', kinds: ['slow'], generate }]), 100)
+    const counts = plans.map(({ faults }) => faults.length)
+    expect(Math.max(...counts)).toBe(1)
+    expect(counts.filter(Boolean).length).toBeGreaterThan(85)
+  })
+
   it('wipe one node at most, also if several strategies do', () => {
     for (const plan of recordPlans(createScenario([chaos({ include: ['wipe'] })]), 100))
       expect(new Set(listFaults(plan, 'wipe').map(({ fault }) => fault.node)).size).toBeLessThan(2)

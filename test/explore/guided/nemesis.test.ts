@@ -73,6 +73,15 @@ it('delivers the last messages of a crashed server after those of its next incar
   expect(isViolated(crashAtSends({ lastMessages: ['late'] }))).toBe(true)
 })
 
+it.each([
+  ['n1', true],
+  ['n2', false],
+])('wipes %s only after its own steps', (node, sends) => {
+  const faults = [chaos({ include: ['wipe'], exclude: ['slow'], nodes: [node] })]
+  const plan = crashAtSends({ kinds: ['wipe'] }, { ...testScenario, faults })
+  expect(plan.faults.length > 0).toBe(sends)
+})
+
 it('waits for a client operation to succeed before it injects more faults', () => {
   const countFaults = ({ faults }) => [
     faults.filter(({ at }) => at < seconds(1)).length,

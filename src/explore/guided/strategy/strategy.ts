@@ -106,7 +106,10 @@ function spreadTurns(shares: readonly Share[]): StrategyKind[] {
   return turns.sort((a, b) => a.position - b.position).map(({ kind }) => kind)
 }
 
-/** Draws two or three strategies. All their nemeses act, and the last of each other tactic. */
+/**
+ * Draws two or three strategies. All their nemeses act, and the last of each other tactic. Chance
+ * decides between held messages and the tactics that they exclude.
+ */
 function drawCombination(drawer: TacticDrawer, turns: readonly StrategyKind[]): Tactics {
   const { random } = drawer
   const parts = random
@@ -153,22 +156,25 @@ export function drawStrategy(
     ...common,
     keepsBackgroundFaults,
     lossyPartition,
-    phases: [...phaseEnds.sort((a, b) => a - b), end].map((until) => ({
-      until,
-      ...addSlowdowns(drawer, drawMixedTactics(drawer, lossyPartition !== null)),
-    })),
+    phases: [...phaseEnds.sort((a, b) => a - b), end].map((until) => {
+      const tactics = drawMixedTactics(drawer, lossyPartition !== null)
+      // The background faults include as many slowdowns as a run may have.
+      return { until, ...(keepsBackgroundFaults ? tactics : addSlowdowns(drawer, tactics)) }
+    }),
   }
 }
 
-/** A slow node seldom does harm by itself, so slowdowns join the runs that have other faults. */
+/** Slowdowns join most runs with nemeses, and replace those whose faults the scenario lacks. */
 function addSlowdowns(drawer: TacticDrawer, tactics: Tactics): Tactics {
-  const { allowedFaults, random } = drawer
-  if (!tactics.nemeses || !allowedFaults.allows('slow') || random.chance(1, 3)) return tactics
-  return { ...tactics, nemeses: [...tactics.nemeses, drawer.drawSlowdowns()] }
+  const { nemeses } = tactics
+  if (nemeses === undefined || !drawer.allowedFaults.allows('slow')) return tactics
+  const isReplacement = nemeses.length > 0 && nemeses.every(({ kinds }) => kinds.length === 0)
+  if (drawer.random.chance(1, 3) && !isReplacement) return tactics
+  return { ...tactics, nemeses: [...nemeses, drawer.drawSlowdowns()] }
 }
 
 // Random combinations of tactics, for bugs that need what no focused strategy combines: pauses,
-// wipes, clogs, clock faults, or one family of faults after another.
+// clogs, clock faults, or one family of faults after another.
 
 /** The main tactic of a phase. It is intense, and the others join it at random. */
 type Theme = 'restarts' | 'rare steps' | 'failovers' | 'message rules' | 'stale messages'

@@ -130,7 +130,7 @@ export class TacticDrawer {
     const restarts = this.drawRestarts('rare')
     const signals = this.random.pick<Signal[]>([['restart'], ['role'], ['restart', 'role']])
     const transitions: StepSelection = {
-      signals,
+      signals: restarts.kinds.length > 0 ? signals : ['role', 'state'],
       eligibleOneIn: 1,
       selectsOneIn: this.random.pick([1, 1, 4]),
       damping: 'none',

@@ -31,7 +31,7 @@ export function slowdowns(options: SlowdownOptions): FaultGenerator {
     name: 'slowdowns',
     kinds: ['slow'],
     // The range within which a fault's duration stays when a failure is minimized.
-    ranges: () => ({ lasts: options.lastFor }),
+    ranges: () => ({ lasts: options.lastFor, every: options.every }),
     generate(random, context) {
       const nodes = resolveTargets('slowdowns', options, context)
       return drawNodeWindows(random, options, nodes, context.until).map(({ at, node, lasts }) =>
