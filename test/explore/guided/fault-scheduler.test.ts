@@ -82,7 +82,7 @@ describe('guided runs', () => {
     (type) => {
       const subject = createScenario([chaos({ ...timing, include: ['wipe'], nodes: ['n1', 'n2'] })])
       const runs = recordPlans(subject, 100).map((plan) => listFaults(plan, type))
-      expect(runs.filter(({ length }) => length > 0).length).toBeGreaterThan(15)
+      expect(runs.flat().length / runs.length).toBeGreaterThan(0.5)
       for (const { fault } of runs.flat()) {
         expect(fault.node).not.toBe('n3')
         expect(fault.lasts).toBeLessThanOrEqual(ms(100))
