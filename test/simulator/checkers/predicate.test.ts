@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { always } from '../../../src/simulator/checkers/always.ts'
 import { each } from '../../../src/simulator/checkers/each.ts'
 import { eventually } from '../../../src/simulator/checkers/eventually.ts'
+import { createEvaluator, createKindReader } from '../../../src/simulator/checkers/predicate.ts'
 import type { Answer, NodeView, Property } from '../../../src/simulator/checkers/property.ts'
 import { allEqual } from '../../../src/simulator/checkers/replicas/all-equal.ts'
 import { sometimes } from '../../../src/simulator/checkers/sometimes.ts'
@@ -195,4 +196,25 @@ it('changes during a disk write or an upgrade are detected at the same event as 
       .filter(({ property }) => property.endsWith(which))
       .map(({ property, node, at, event }) => [property.split(',')[0], node, at, event])
   expect(places('of changes')).toEqual(places('of all'))
+})
+
+it('reads the same nodes as a new evaluator after each change of membership', () => {
+  const createNode = (kind: string, index: number) => ({
+    id: `n${index}`,
+    index,
+    kind,
+    up: true,
+    isThere: true,
+    state: { index },
+  })
+  const nodes = ['bank', 'shop', 'bank', 'client'].map(createNode)
+  const kinds = { banks: { kind: 'bank' }, shops: { kind: 'shop' } }
+  const read = createKindReader(kinds, nodes)
+  const evaluate = () => createEvaluator(kinds, (states, views) => ({ states, views }), nodes)()
+  const first = read()
+  expect(first).toEqual(evaluate())
+  nodes[0]!.isThere = false
+  nodes.push(createNode('shop', 4))
+  expect(read()).toEqual(evaluate())
+  expect(first.states).toEqual({ banks: [{ index: 0 }, { index: 2 }], shops: [{ index: 1 }] })
 })
