@@ -92,7 +92,7 @@ export class BestPlan {
     const { at } = violation
     if (!this.context.control.allows({ plan: this.plan, at: this.violationTime }, { plan, at }))
       return null
-    if (this.movesPinsOutOfFault(plan)) return null
+    if (this.movesPinsOutOfFault(plan) || this.movesPinsPastHealing(plan)) return null
     this.context.onImproved(plan)
     return at
   }
@@ -111,6 +111,21 @@ export class BestPlan {
       return run !== null && this.pinLimits!.allowsPins(run)
     }
     return !isAllowed(candidate) && isAllowed(this.plan)
+  }
+
+  /** Likewise, a pin may shift past `healAt`, where it would keep correct code from its goal. */
+  private movesPinsPastHealing(candidate: Plan): boolean {
+    const { scenario, trials, control } = this.context
+    const hasPins = ({ network, pins }: Plan) => Boolean((network?.pins ?? pins)?.length)
+    if (!control.isLiveness || scenario.healAt === null) return false
+    if (!hasPins(this.plan) || !hasPins(candidate)) return false
+    const limits = (this.pinLimits ??= new SteeringLimits(scenario))
+    const countPins = (plan: Plan) => {
+      const run = trials.simulate(plan, { recordSent: true })
+      return run === null ? 0 : limits.countPinsAfterHealing(run)
+    }
+    const count = countPins(candidate)
+    return count > 0 && count > countPins(this.plan)
   }
 
   /** Whether a longer fault could cause the failure by itself. `healAt` ends faults in time. */

@@ -231,6 +231,22 @@ export class SteeringLimits {
     })
   }
 
+  /** Counts the pins that disturb a message after `healAt`, in a run with `recordSent`. */
+  countPinsAfterHealing({ plan, sent }: Run): number {
+    const healAt = this.scenario.healAt ?? Infinity
+    const pins = new Map((plan.network?.pins ?? plan.pins)?.map((pin) => [formatPinKey(pin), pin]))
+    return sent!.filter((each) => {
+      const pin = pins.get(formatPinKey(each))
+      if (pin === undefined) return false
+      const { from, to, arrivals } = pin
+      const link = this.getLink(this.nodes.indexOf(from), this.nodes.indexOf(to))
+      const timeToHeal = Math.max(0, healAt - each.at)
+      if (arrivals.some((delay) => delay > timeToHeal + link.latencyMax)) return true
+      if (timeToHeal > 0) return false
+      return arrivals.length === 0 ? !link.isLossy : arrivals.length > 1 && !link.duplicates
+    }).length
+  }
+
   /** Adds what the scenario's own `degrade` faults do to a link at some time. */
   private degrade(link: LinkTraits, route: Pick<Pin, 'from' | 'to'>, time: Micros): LinkTraits {
     let degraded = link
