@@ -64,6 +64,7 @@ export function listTurns(
   const crashes = allowedFaults.allows('crash') || allowedFaults.allows('wipe')
   const isCluster = allowedFaults.context.nodes.length > 1
   const isolates = isCluster && allowedFaults.allows('isolation')
+  const failsOver = isCluster && outageKinds.some((kind) => allowedFaults.allows(kind))
   const reorders = traffic.hasDatagrams && allowedFaults.deliveries.canDisturbMessages
   const holdsMessages =
     !isSuite && traffic.hasDatagrams && allowedFaults.deliveries.canReorderMessages
@@ -76,7 +77,7 @@ export function listTurns(
     ['mixed', true, reorders ? 2 : 3],
     [drawRestartsAtFailovers, crashes && isolates, reorders ? 4 : 3],
     [drawRestartsDuringDelays, crashes && reorders, 3],
-    [drawFailovers, isCluster && outageKinds.some((kind) => allowedFaults.allows(kind)), 4],
+    [drawFailovers, failsOver, holdsMessages ? 12 : 4],
     [drawStaleMessages, isolates && reorders, 2],
     [drawHeldMessages, holdsMessages, 3],
     [drawRepeatedMessages, holdsMessages, 7],
