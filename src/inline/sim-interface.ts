@@ -139,8 +139,7 @@ export interface Sim<Operation = unknown, Drawn = Parameters> extends SimNode {
   /**
    * Ends the faults for the rest of the run, and resolves 2 s after the nodes are back. Call it
    * before the final assertions. Background work first gets 2 s more under faults, and a fault of
-   * `serviceFaults()` that is then in progress runs its course. A message that a guided run has
-   * delayed may still arrive later, so wait for convergence with `sim.until`, not a fixed sleep.
+   * `serviceFaults()` that is then in progress runs its course.
    */
   readonly endFaults: () => Promise<void>
 }

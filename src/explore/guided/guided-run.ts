@@ -231,7 +231,7 @@ export class GuidedRun {
     let byFault = this.rounds?.loses(sent) || this.lossyPartition?.loses(sent) ? lost : null
     for (const nemesis of this.nemeses) byFault ??= nemesis.decide(sent)
     const isCut = byFault === lost
-    this.lateDeliveries?.onSend()
+    this.lateDeliveries?.onSend(sent)
     if (this.heldMessages !== null) return this.heldMessages.decide(sent, isCut)
     // The reply to a stale message may pass a cut.
     if (this.staleMessages?.onSend(sent, isCut, this.roles.epochs[sent.from]!) ?? isCut) return lost

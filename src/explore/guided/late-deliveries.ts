@@ -30,6 +30,8 @@ export class LateDeliveries {
   private readonly lastCuts = new Map<number, Micros>()
   /** The last message that was sent, if it was retained. */
   private lastSent: RetainedMessage | null = null
+  /** Each message of a client allows one duplicate of some such message, which bounds the load. */
+  private clientDuplicatesLeft = 0
 
   constructor(context: RunContext, arrivals: ChangedArrivals) {
     this.context = context
@@ -70,7 +72,8 @@ export class LateDeliveries {
 
   /** Delivers a message after `delay` µs, if the link allows that. Returns whether it does. */
   deliver(message: RetainedMessage, delay: Micros, quota: Quota): boolean {
-    const { simulation, allowedFaults, random } = this.context
+    const { simulation, allowedFaults, random, isServer } = this.context
+    if (simulation.components.transmission.areFaultsStopped) return false
     const { sent, expiresAt, wasDelivered } = message
     const { canDuplicate, behaviour } = allowedFaults.deliveries.getLimits(sent.from, sent.to)
     const arrival = simulation.findIdleTime(
@@ -78,6 +81,10 @@ export class LateDeliveries {
     )
     if (arrival > expiresAt || (wasDelivered && !canDuplicate)) return false
     if (this.isFaultedInReplay(message)) return false
+    if (wasDelivered && !isServer[sent.from]) {
+      if (this.clientDuplicatesLeft === 0) return false
+      this.clientDuplicatesLeft--
+    }
     message.wasDelivered = true
     quota.use()
     simulation.deliverLater(arrival - simulation.now, sent)
@@ -87,7 +94,8 @@ export class LateDeliveries {
   }
 
   /** Called for each message, before a tactic can retain it. */
-  onSend(): void {
+  onSend({ from }: OutgoingMessage): void {
+    if (!this.context.isServer[from]) this.clientDuplicatesLeft++
     this.lastSent = null
   }
 

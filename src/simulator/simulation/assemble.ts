@@ -314,10 +314,11 @@ function createDriverControl(components: RunComponents, plan: Plan): DriverContr
     heal: () => eventList.schedule(eventList.now, entryKinds.heal, -1, null),
     getHoldTime: () =>
       Math.max(
-        0,
-        Math.max(delays.heldUntil, components.clusterEvents.connectionFaults.findHeldUntil()) -
-          eventList.now,
-      ),
+        eventList.now,
+        delays.heldUntil,
+        components.transmission.lastPinnedArrival,
+        components.clusterEvents.connectionFaults.findHeldUntil(),
+      ) - eventList.now,
     getCallFaults: () => callFaults,
     setTimer: (at, onTimer) => eventList.schedule(at, entryKinds.reactionTimer, -1, { onTimer }),
     onStateChange(listener) {

@@ -6,6 +6,7 @@ import {
   delayMessages,
   disconnect,
   kill,
+  lateMessages,
   ms,
   seconds,
   serviceFaults,
@@ -114,4 +115,28 @@ test('a sim.endFaults that is not awaited is reported', async () => {
   }
   expect(await listWarnings(forgetful)).toEqual(['dropped-work:sim.endFaults'])
   expect(await listWarnings((sim) => sim.endFaults())).toEqual([])
+})
+
+test('no message that a guided run delays arrives after sim.endFaults', {
+  tags: 'slow',
+}, async () => {
+  const faults = [lateMessages({ by: [ms(1), seconds(10)] })]
+  const { guidedRuns } = await simulated({ faults, corpus: false }, async (sim) => {
+    let lastLateAt = 0
+    for (const [name, peer] of [
+      ['a', 'b'],
+      ['b', 'a'],
+    ])
+      sim.node(name, (node) => {
+        setInterval(() => node.send(peer, { type: 'beat', sentAt: Date.now() }), 500)
+        node.onMessage(({ sentAt }) => {
+          if (Date.now() - sentAt > 100) lastLateAt = Date.now()
+        })
+      })
+    await sim.endFaults()
+    const endedAt = Date.now()
+    await sim.sleep(seconds(10))
+    expect(lastLateAt).toBeLessThan(endedAt)
+  })
+  expect(guidedRuns).toBeGreaterThan(50)
 })

@@ -47,6 +47,8 @@ export class Transmission {
   needsSlowPath: boolean
   /** Set when an inline test ends the faults, which include a guided run's losses and delays. */
   areFaultsStopped = false
+  /** The latest arrival in µs of a pinned message that was sent before then. */
+  lastPinnedArrival = 0
   private instances: readonly NodeInstance[] = []
   /** The bandwidth model; `null` if bandwidth is not shared. */
   private traffic: Traffic | null = null
@@ -270,14 +272,21 @@ export class Transmission {
       const kind = isCorrupted && damage === 'detected' ? entryKinds.corrupted : entryKinds.deliver
       const sent =
         isCorrupted && damage !== 'detected' ? createCorruptedCopy(message, damage) : delivered
-      this.schedule(this.eventList.now + after, kind, type, from, to, sent, call)
+      const arrival = this.eventList.now + after
+      this.notePinnedArrival(arrival)
+      this.schedule(arrival, kind, type, from, to, sent, call)
     }
+  }
+
+  private notePinnedArrival(arrival: number): void {
+    if (!this.areFaultsStopped) this.lastPinnedArrival = Math.max(this.lastPinnedArrival, arrival)
   }
 
   /** Delivers another copy of a sent message at time `arrival`, in µs. */
   redeliver(arrival: number, { from, to, message, call }: IndexedMessage): void {
     const type = this.recorder.types.find(message.type)!
     const copy = this.recorder.recordDuplicate(type, from, to, message)
+    this.notePinnedArrival(arrival)
     // It was sent before the delay faults that are active now.
     const { currentEntry } = this.recorder
     this.eventList.add(arrival, entryKinds.deliver, to, from, call, currentEntry, copy, type.number)
