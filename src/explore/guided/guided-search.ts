@@ -1,4 +1,5 @@
 import type { Property } from '../../simulator/checkers/property.ts'
+import { equal } from '../../simulator/data/equal.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { FaultCoveragePoint } from '../../simulator/simulation/faults/fault-coverage.ts'
@@ -14,6 +15,7 @@ import { listPaths } from '../checked-runs.ts'
 import { formatGuidedSeed, parseGuidedRunNumber } from '../run-name.ts'
 import { AllowedFaults, hasAimableFaults, hasMovableFaults } from './allowed-faults.ts'
 import { GuidedRun, type GuidedRunOptions } from './guided-run.ts'
+import { releaseOverdueMessages } from './overdue-messages.ts'
 import { SearchErrors } from './search-errors.ts'
 import { listTurns, type StrategyKind } from './strategy/strategy.ts'
 import { profileSeed, profileTraffic } from './strategy/traffic-profile.ts'
@@ -87,7 +89,7 @@ export class GuidedSearch {
     errors: SearchErrors,
   ): GuidedRunResult {
     const progress = options.vitals && { vitals: options.vitals }
-    const { scenario, start, recordPlan } = this.prepare(runNumber, progress)
+    const { scenario, allowedFaults, start, recordPlan } = this.prepare(runNumber, progress)
     const guided = start(options, false, errors)
     const run = guided.execute()
     const result = {
@@ -104,12 +106,24 @@ export class GuidedSearch {
     if (!run.violations.some(isFinding)) return result
 
     // A run that stops just short of the end skips the final checks that assume progress.
-    const endsAt = checksLiveness ? run.endedAt : Math.min(run.endedAt, scenario.until - 1)
-    const plan = recordPlan()
-    const replay = (until: Micros) =>
+    const latestEnd = checksLiveness ? scenario.until : scenario.until - 1
+    const endsAt = checksLiveness ? run.endedAt : Math.min(run.endedAt, latestEnd)
+    const recorded = recordPlan()
+    const replay = (until: Micros, plan = recorded) =>
       simulate(scenario, { plan: until < scenario.until ? { ...plan, until } : plan, ...progress })
     const replayed = replay(endsAt)
-    if (replayed.violations.some(isFinding)) return { ...result, failingRun: replayed }
+    if (replayed.violations.some(isFinding)) {
+      const { faultsStoppedAt } = guided
+      if (faultsStoppedAt === null) return { ...result, failingRun: replayed }
+      const released = releaseOverdueMessages(
+        simulate(scenario, { plan: recorded, recordSent: true, ...progress }),
+        faultsStoppedAt,
+        Object.keys(scenario.nodes),
+        allowedFaults.deliveries,
+      )
+      const confirmed = equal(released.pins, recorded.pins) ? replayed : replay(latestEnd, released)
+      return confirmed.violations.some(isFinding) ? { ...result, failingRun: confirmed } : result
+    }
     if (endsAt < run.endedAt && replay(run.endedAt).violations.some(isFinding)) return result
     const { property, message } = run.violations.find(isFinding)!
     // Only the replay can tell a hang from a slow recovery.
@@ -146,7 +160,7 @@ export class GuidedSearch {
       const recorded = start(progress, true)
       return recorded.toPlan(recorded.execute())
     }
-    return { scenario, checked, until, start, recordPlan }
+    return { scenario, checked, allowedFaults, until, start, recordPlan }
   }
 
   /** Profiles one variant for all, since a swarm may have as many variants as runs. */

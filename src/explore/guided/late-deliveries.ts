@@ -73,7 +73,7 @@ export class LateDeliveries {
   /** Delivers a message after `delay` µs, if the link allows that. Returns whether it does. */
   deliver(message: RetainedMessage, delay: Micros, quota: Quota): boolean {
     const { simulation, allowedFaults, random, isServer } = this.context
-    if (simulation.components.transmission.areFaultsStopped) return false
+    if (simulation.components.transmission.faultsStoppedAt !== null) return false
     const { sent, expiresAt, wasDelivered } = message
     const { canDuplicate, behaviour } = allowedFaults.deliveries.getLimits(sent.from, sent.to)
     const arrival = simulation.findIdleTime(

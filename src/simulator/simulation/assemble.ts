@@ -308,17 +308,16 @@ function createDriverControl(components: RunComponents, plan: Plan): DriverContr
     inject: (fault) => eventList.schedule(eventList.now, entryKinds.fault, -1, fault),
     stopFaults() {
       components.clusterEvents.areFaultsStopped = true
-      components.transmission.areFaultsStopped = true
+      components.transmission.faultsStoppedAt ??= eventList.now
       return callFaults?.stop() ?? 0
     },
     heal: () => eventList.schedule(eventList.now, entryKinds.heal, -1, null),
     getHoldTime: () =>
       Math.max(
-        eventList.now,
-        delays.heldUntil,
-        components.transmission.lastPinnedArrival,
-        components.clusterEvents.connectionFaults.findHeldUntil(),
-      ) - eventList.now,
+        0,
+        Math.max(delays.heldUntil, components.clusterEvents.connectionFaults.findHeldUntil()) -
+          eventList.now,
+      ),
     getCallFaults: () => callFaults,
     setTimer: (at, onTimer) => eventList.schedule(at, entryKinds.reactionTimer, -1, { onTimer }),
     onStateChange(listener) {

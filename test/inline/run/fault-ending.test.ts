@@ -117,26 +117,44 @@ test('a sim.endFaults that is not awaited is reported', async () => {
   expect(await listWarnings((sim) => sim.endFaults())).toEqual([])
 })
 
-test('no message that a guided run delays arrives after sim.endFaults', {
-  tags: 'slow',
-}, async () => {
-  const faults = [lateMessages({ by: [ms(1), seconds(10)] })]
-  const { guidedRuns } = await simulated({ faults, corpus: false }, async (sim) => {
-    let lastLateAt = 0
+/** Two nodes exchange beats. The check gets their arrivals, and when `sim.endFaults` resolved. */
+function exchangeBeats(check) {
+  const faults = [lateMessages({ every: seconds(20), by: [ms(1), seconds(10)] })]
+  return simulated({ faults, corpus: false, budget: 1 }, async (sim) => {
+    const arrivals = []
     for (const [name, peer] of [
       ['a', 'b'],
       ['b', 'a'],
     ])
       sim.node(name, (node) => {
-        setInterval(() => node.send(peer, { type: 'beat', sentAt: Date.now() }), 500)
+        setInterval(() => node.send(peer, { type: 'beat', sentAt: Date.now() }), 200)
         node.onMessage(({ sentAt }) => {
-          if (Date.now() - sentAt > 100) lastLateAt = Date.now()
+          arrivals.push({ id: `${name} ${sentAt}`, delay: Date.now() - sentAt, at: Date.now() })
         })
       })
     await sim.endFaults()
     const endedAt = Date.now()
     await sim.sleep(seconds(10))
-    expect(lastLateAt).toBeLessThan(endedAt)
+    check(arrivals, endedAt)
+  })
+}
+
+test('a guided run fails no test by a message that it delays beyond sim.endFaults', {
+  tags: 'slow',
+}, async () => {
+  const { guidedRuns } = await exchangeBeats((arrivals, endedAt) => {
+    expect(arrivals.filter(({ delay, at }) => delay > 100 && at >= endedAt)).toEqual([])
   })
   expect(guidedRuns).toBeGreaterThan(50)
+})
+
+test('a guided run reports a failure that remains when such messages are released', {
+  tags: 'slow',
+}, async () => {
+  const { message, plan } = await exchangeBeats((arrivals) => {
+    const lateIds = arrivals.filter(({ delay }) => delay > 100).map(({ id }) => id)
+    expect(lateIds.length - new Set(lateIds).size).toBeLessThan(10)
+  }).catch((error) => error)
+  expect(message).toContain('but guided run')
+  expect(Math.max(...plan.pins.flatMap(({ arrivals }) => arrivals))).toBeLessThan(seconds(2))
 })

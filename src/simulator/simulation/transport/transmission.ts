@@ -45,10 +45,8 @@ export class Transmission {
    * or interception.
    */
   needsSlowPath: boolean
-  /** Set when an inline test ends the faults, which include a guided run's losses and delays. */
-  areFaultsStopped = false
-  /** The latest arrival in µs of a pinned message that was sent before then. */
-  lastPinnedArrival = 0
+  /** When an inline test ended the faults, which include a guided run's losses and delays. */
+  faultsStoppedAt: number | null = null
   private instances: readonly NodeInstance[] = []
   /** The bandwidth model; `null` if bandwidth is not shared. */
   private traffic: Traffic | null = null
@@ -222,7 +220,7 @@ export class Transmission {
     call: number,
   ): boolean {
     const decision = policy.next(from, to, message, call)
-    if (decision === null || (this.areFaultsStopped && this.drawsWhenPinned)) return false
+    if (decision === null || (this.faultsStoppedAt !== null && this.drawsWhenPinned)) return false
     if (this.drawsWhenPinned) this.consumeDraw(from, to, message)
     this.transmitPinned(decision, type, from, to, message, call)
     return true
@@ -272,21 +270,14 @@ export class Transmission {
       const kind = isCorrupted && damage === 'detected' ? entryKinds.corrupted : entryKinds.deliver
       const sent =
         isCorrupted && damage !== 'detected' ? createCorruptedCopy(message, damage) : delivered
-      const arrival = this.eventList.now + after
-      this.notePinnedArrival(arrival)
-      this.schedule(arrival, kind, type, from, to, sent, call)
+      this.schedule(this.eventList.now + after, kind, type, from, to, sent, call)
     }
-  }
-
-  private notePinnedArrival(arrival: number): void {
-    if (!this.areFaultsStopped) this.lastPinnedArrival = Math.max(this.lastPinnedArrival, arrival)
   }
 
   /** Delivers another copy of a sent message at time `arrival`, in µs. */
   redeliver(arrival: number, { from, to, message, call }: IndexedMessage): void {
     const type = this.recorder.types.find(message.type)!
     const copy = this.recorder.recordDuplicate(type, from, to, message)
-    this.notePinnedArrival(arrival)
     // It was sent before the delay faults that are active now.
     const { currentEntry } = this.recorder
     this.eventList.add(arrival, entryKinds.deliver, to, from, call, currentEntry, copy, type.number)
