@@ -141,11 +141,13 @@ class CodecStream extends stream.Transform {
 export function createZlib(realZlib: Record<string, unknown>): object {
   const exports: Record<string, unknown> = {}
   for (const name of Object.keys(realZlib).filter((key) => `${key}Sync` in realZlib)) {
+    const className = name[0]!.toUpperCase() + name.slice(1)
+    // `createZipArchive` has a synchronous form too, but is no codec.
+    if (!(className in realZlib)) continue
     const runSync = (bytes: Buffer, options?: object) => {
       if (isCompressor(name)) currentProcess().warnVersionDependent('compressed bytes')
       return (realZlib[`${name}Sync`] as (...args: unknown[]) => Buffer)(bytes, options)
     }
-    const className = name[0]!.toUpperCase() + name.slice(1)
     class Codec extends CodecStream {
       constructor(options?: object) {
         super(name, realZlib[className] as CodecClass, options)
