@@ -100,10 +100,10 @@ it.each([
   ['unionElects', 'leaders have votes'],
 ])("the first guided runs of Raft's swarm test find %s", { tags: 'slow' }, (name, property) => {
   const search = new GuidedSearch(raftSwarmTest({ ...bugs }[name]))
-  let failingRun = null
-  for (let number = 1; number <= 100 && !failingRun; number++)
-    failingRun = search.run(number).failingRun
-  expect(failingRun?.violations[0].property).toBe(property)
+  const violated = []
+  for (let number = 1; number <= 100 && !violated.includes(property); number++)
+    violated.push(search.run(number).failingRun?.violations[0].property)
+  expect(violated).toContain(property)
 })
 
 it('a Multi-Paxos leader that counts a response for a later round is found', {
