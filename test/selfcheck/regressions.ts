@@ -51,6 +51,14 @@ export const regressions: Readonly<Record<string, ScenarioCase>> = {
     features: [],
     stages: ['explain', 'save'],
   },
+  'a slow segment blocks a connection after healAt': {
+    protocol: 'upload',
+    depth: 1,
+    usesConnections: true,
+    faults: ['corruption', 'degradations'],
+    features: [],
+    stages: ['campaign'],
+  },
   'the idle timeouts of two nodes share a row': {
     protocol: 'lease',
     depth: 1,

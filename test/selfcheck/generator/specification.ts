@@ -54,7 +54,9 @@ export function createDraft(specification: Specification, version: Version): Dra
     listJobs: (ctx) => (drawsJobs ? (ctx.operations as Job[]) : jobs),
   })
   const healAt = ms(300 + 30 * depth)
-  const until = healAt + ms(design.requirement.type === 'goal' ? 400 + 40 * depth : 100)
+  // A segment that a degradation has slowed still blocks its connection after `healAt`.
+  const recoveryMs = 400 + 40 * depth + (specification.usesConnections ? 625 : 0)
+  const until = healAt + ms(design.requirement.type === 'goal' ? recoveryMs : 100)
   const chosen = specification.faults.map((name) => faults[name])
   const draft: Draft = {
     ...design,
