@@ -2,7 +2,7 @@
 
 import { isServiceFaults } from '../../simulator/faults/service-faults.ts'
 import { type Micros, seconds } from '../../simulator/kernel/time.ts'
-import type { DriverControl } from '../../simulator/simulation/loop/driver-control.ts'
+import { type DriverControl, settlingTime } from '../../simulator/simulation/loop/driver-control.ts'
 import type { Nodes, ScenarioParts } from '../../simulator/simulation/scenario/scenario.ts'
 import type { Sim } from '../sim-interface.ts'
 
@@ -10,9 +10,6 @@ type Parts = Omit<ScenarioParts<Nodes>, 'nodes'>
 
 /** For the work that the body's requests have queued, whose calls must be failed too. */
 const backgroundTime = seconds(2)
-
-/** For restarted programs to listen, and for delayed data and resets to arrive. */
-const settlingTime = seconds(2)
 
 /**
  * TCP's backoff outlasts a silence, and a delay of the same data begins only after that. The waits

@@ -1,5 +1,5 @@
 import type { Fault } from '../../faults/fault.ts'
-import type { Micros } from '../../kernel/time.ts'
+import { type Micros, seconds } from '../../kernel/time.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import type { FaultLog } from '../faults/fault-log.ts'
 import type { MessageDelays } from '../faults/message-delays.ts'
@@ -34,3 +34,6 @@ export interface DriverControl {
   /** Ends the run after the current event. It counts as complete, not as cut short. */
   complete(): void
 }
+
+/** A driver's wait after healing, for restarted programs to listen and delayed data to arrive. */
+export const settlingTime: Micros = seconds(2)
