@@ -80,6 +80,9 @@ const fixedOrders = {
     require('crypto').pbkdf2('a', 'b', 1, 8, 'sha256', () => step(300))`,
 }
 
+/** The simulation follows Linux. In these cases, Node.js for Windows has another order. */
+const linuxOrders = { 'a close event before a timer of the same immediate': 'close,timer' }
+
 describe.each([
   ['a program', asProgram],
   ["a test's body", asBody],
@@ -93,8 +96,9 @@ describe.each([
     await expect(simulated(quiet, body)).rejects.toThrow(`order: ${order}`)
   })
 
-  it.each(Object.entries(fixedOrders))('keeps %s, as Node.js does', async (_, code) => {
-    const body = create(failIf(`!== '${runInNode(code)}'`, code))
+  it.each(Object.entries(fixedOrders))('keeps %s, as Node.js does', async (name, code) => {
+    const order = (process.platform === 'win32' && linuxOrders[name]) || runInNode(code)
+    const body = create(failIf(`!== '${order}'`, code))
     expect((await simulated(quiet, body)).callCoverage!.singleFaults).toBeGreaterThan(0)
   })
 })
