@@ -114,7 +114,8 @@ export class GuidedSearch {
     const replayed = replay(endsAt)
     if (replayed.violations.some(isFinding)) {
       const { faultsStoppedAt } = guided
-      if (faultsStoppedAt === null) return { ...result, failingRun: replayed }
+      if (faultsStoppedAt === null || !recorded.pins?.length)
+        return { ...result, failingRun: replayed }
       const released = releaseOverdueMessages(
         simulate(scenario, { plan: recorded, recordSent: true, ...progress }),
         faultsStoppedAt,

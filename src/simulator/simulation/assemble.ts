@@ -307,7 +307,6 @@ function createDriverControl(components: RunComponents, plan: Plan): DriverContr
     faultLog,
     inject: (fault) => eventList.schedule(eventList.now, entryKinds.fault, -1, fault),
     stopFaults() {
-      components.clusterEvents.areFaultsStopped = true
       components.transmission.faultsStoppedAt ??= eventList.now
       return callFaults?.stop() ?? 0
     },

@@ -83,8 +83,6 @@ export class ClusterEvents implements FaultTarget {
    */
   private latestFaultEntry = -1
   hasHealed = false
-  /** Set when an inline test ends the faults. Even those of the plan are then skipped. */
-  areFaultsStopped = false
   /** Only an inline test has one. */
   faultLog: FaultLog | null = null
   /** How many faults have had an effect. */
@@ -169,7 +167,8 @@ export class ClusterEvents implements FaultTarget {
     if (kind === entryKinds.fault) {
       // A delayed conditional fault may come due after healing.
       const isDue = !this.hasHealed || argument === plannedFault
-      if (!isDue || this.areFaultsStopped) return
+      // Once an inline test has ended the faults, even those of the plan are skipped.
+      if (!isDue || this.transmission.faultsStoppedAt !== null) return
       const due = payload as Fault | SendFault
       const fault = 'follows' in due ? this.sendFaults.admit(due) : due
       if (fault === null) return
