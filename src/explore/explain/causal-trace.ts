@@ -31,6 +31,7 @@ import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type Run, Simulation } from '../../simulator/simulation/simulation.ts'
 import { type Call, isLocal } from '../../simulator/trace/calls/call.ts'
+import { hideChangedCredentials } from '../../simulator/trace/credentials.ts'
 import type { TraceEvent } from '../../simulator/trace/journal.ts'
 import { describeRole } from '../../simulator/trace/node-status.ts'
 import { listStateChanges } from '../../simulator/trace/state-changes.ts'
@@ -355,9 +356,7 @@ class Annotator implements Interceptor {
       kind === 'lost' ? { ...(detail as object), message: origin?.message } : origin?.message
     return {
       event: origin === undefined ? event : { ...event, detail: sent },
-      changes: description?.hidesState
-        ? []
-        : [...(this.changes.get(index) ?? []), ...(description?.changes ?? [])],
+      changes: listVisibleChanges(this.changes.get(index) ?? [], description),
       hasKnownChanges: this.changes.has(index) || !handlerKinds.has(kind),
       mayHideChanges: this.eventsWithHiddenState.has(index),
       source:
@@ -464,4 +463,14 @@ class Annotator implements Interceptor {
       this.changes.set(index, spec.definition.isExternal ? changes.filter(isKnown) : changes)
     }
   }
+}
+
+/** A step has a description if it involves real code, whose saved values may hold credentials. */
+function listVisibleChanges(
+  stateChanges: readonly Change[],
+  description: EventDescription | undefined,
+): readonly Change[] {
+  if (description === undefined) return stateChanges
+  if (description.hidesState) return []
+  return [...stateChanges.map(hideChangedCredentials), ...(description.changes ?? [])]
 }

@@ -5,7 +5,7 @@
 import type { Change, PathKey } from '../../simulator/data/change.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { isObject } from '../../simulator/data/kind.ts'
-import { hideCredentials } from '../../simulator/trace/credentials.ts'
+import { hideChangedCredentials } from '../../simulator/trace/credentials.ts'
 import { listStateChanges } from '../../simulator/trace/state-changes.ts'
 import { type Contents, isList, type ObjectSnapshot } from './object-snapshot.ts'
 
@@ -55,11 +55,6 @@ export function listSnapshotChanges(
     return listStateChanges(copyItems(before, earlier), copyItems(after, later))
   }
   return positions.slice(0, 1).flatMap(compare).map(hideChangedCredentials)
-}
-
-function hideChangedCredentials(change: Change): Change {
-  const { path, before, after } = change
-  return { ...change, before: hideCredentials(before, path), after: hideCredentials(after, path) }
 }
 
 /** Of the fields in which one object replaces another, only the first counts. */

@@ -2,6 +2,7 @@
 // tells a client from an entity, so credentials are recognized by the names of their fields. Each is
 // replaced by a short checksum, which still shows that a value has changed.
 
+import type { Change } from '../data/change.ts'
 import { classify, isObject } from '../data/kind.ts'
 import { hashText } from '../kernel/text-hash.ts'
 
@@ -45,6 +46,11 @@ export function hideCredentials(
     default:
       return value
   }
+}
+
+export function hideChangedCredentials(change: Change): Change {
+  const { path, before, after } = change
+  return { ...change, before: hideCredentials(before, path), after: hideCredentials(after, path) }
 }
 
 /** For the code of a call, such as `Pool({password: "…"}).query`, whose arguments are already text. */

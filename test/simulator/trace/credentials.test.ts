@@ -1,3 +1,4 @@
+import { ms, wipe } from 'lightcone'
 import { expect, it } from 'vitest'
 import { hideCredentials } from '../../../src/simulator/trace/credentials.ts'
 import { summarizeTest } from '../../explore/explain/inline-summary.ts'
@@ -51,6 +52,26 @@ it.each<[string, () => object]>([
   }
   const { message } = await catchFailure(runOnce(body, { full: true }))
   expect(message).toContain('app calls db: configure(')
+  expect(message).not.toContain(password)
+})
+
+it.each([
+  ['a field', 'user', (text) => ({ password: text })],
+  ['its key', 'password', (text) => text],
+  ['a URL', 'url', (text) => `redis://:${text}@cache`],
+])('a saved value has no credential that is recognized by %s', async (_, key, create) => {
+  const body = async (sim) => {
+    sim.node('app', async (node) => {
+      node.save(key, create(password))
+      await sim.sleep(ms(1))
+      node.save(key, create(`${password}2`))
+    })
+    await sim.sleep(ms(5))
+    await sim.inject(wipe('app'))
+    expect.fail()
+  }
+  const { message } = await catchFailure(runOnce(body, { full: true }))
+  expect(message).toContain(`saved.${key}`)
   expect(message).not.toContain(password)
 })
 
