@@ -356,7 +356,9 @@ class Annotator implements Interceptor {
       kind === 'lost' ? { ...(detail as object), message: origin?.message } : origin?.message
     return {
       event: origin === undefined ? event : { ...event, detail: sent },
-      changes: listVisibleChanges(this.changes.get(index) ?? [], description),
+      changes: description?.hidesState
+        ? []
+        : [...(this.changes.get(index) ?? []), ...(description?.changes ?? [])],
       hasKnownChanges: this.changes.has(index) || !handlerKinds.has(kind),
       mayHideChanges: this.eventsWithHiddenState.has(index),
       source:
@@ -459,18 +461,10 @@ class Annotator implements Interceptor {
       // A field that an external node has not yet reported again is unknown, not lost.
       const isKnown = (change: Change) =>
         change.kind !== 'set' || change.path.length > 1 || change.after !== undefined
-      const changes = listStateChanges(before, after)
+      const isRealCode = this.describers.get(node) !== undefined
+      const rawChanges = listStateChanges(before, after)
+      const changes = isRealCode ? rawChanges.map(hideChangedCredentials) : rawChanges
       this.changes.set(index, spec.definition.isExternal ? changes.filter(isKnown) : changes)
     }
   }
-}
-
-/** A step has a description if it involves real code, whose saved values may hold credentials. */
-function listVisibleChanges(
-  stateChanges: readonly Change[],
-  description: EventDescription | undefined,
-): readonly Change[] {
-  if (description === undefined) return stateChanges
-  if (description.hidesState) return []
-  return [...stateChanges.map(hideChangedCredentials), ...(description.changes ?? [])]
 }

@@ -42,14 +42,18 @@ export function hideCredentials(
     case 'map':
       return new Map(Array.from(value as Map<unknown, unknown>, hideEntry))
     case 'record':
-      return Object.fromEntries(Object.entries(value).map(hideEntry))
+    case 'instance': {
+      const fields = Object.fromEntries(Object.entries(value).map(hideEntry))
+      return Object.setPrototypeOf(fields, Object.getPrototypeOf(value))
+    }
     default:
       return value
   }
 }
 
 export function hideChangedCredentials(change: Change): Change {
-  const { path, before, after } = change
+  const { before, after } = change
+  const path = change.path.map((key) => (typeof key === 'object' ? key.mapKey : key))
   return { ...change, before: hideCredentials(before, path), after: hideCredentials(after, path) }
 }
 

@@ -57,6 +57,8 @@ it.each<[string, () => object]>([
 
 it.each([
   ['a field', 'user', (text) => ({ password: text })],
+  ['a field of an instance', 'user', (text) => Object.assign(new Store(), { password: text })],
+  ['the key of a map', 'user', (text) => new Map([['password', text]])],
   ['its key', 'password', (text) => text],
   ['a URL', 'url', (text) => `redis://:${text}@cache`],
 ])('a saved value has no credential that is recognized by %s', async (_, key, create) => {
