@@ -2,7 +2,7 @@
 // But enabling it reads every loaded script, and a breakpoint on a native function walks the heap.
 // So it stays on from one inline test to the next, until other code has begun to pay for it.
 
-import type { Session } from 'node:inspector'
+import type { Debugger, Session } from 'node:inspector'
 import v8 from 'node:v8'
 import { assert } from '../simulator/kernel/errors.ts'
 import { jestFile } from './jest/jest-state.ts'
@@ -37,8 +37,7 @@ export function post<Reply>(method: string, parameters: object): Reply {
 
 /** Sets a breakpoint, and returns a function that removes it. */
 export function setBreakpoint(command: string, parameters: object): () => void {
-  post('Debugger.enable', { maxScriptsCacheSize: 0 })
-  watchForIdle()
+  enableDebugger()
   const { breakpointId } = post<{ breakpointId: string }>(`Debugger.${command}`, parameters)
   breakpointIds.add(breakpointId)
   return () => {
@@ -46,6 +45,17 @@ export function setBreakpoint(command: string, parameters: object): () => void {
     post('Debugger.removeBreakpoint', { breakpointId })
     watchForIdle()
   }
+}
+
+/** Keeps V8 from compiling the function at a location, until the debugger is turned off. */
+export function keepInterpreted(location: Debugger.Location): void {
+  enableDebugger()
+  post('Debugger.getPossibleBreakpoints', { start: location, restrictToFunction: true })
+}
+
+function enableDebugger(): void {
+  post('Debugger.enable', { maxScriptsCacheSize: 0 })
+  watchForIdle()
 }
 
 function watchForIdle(): void {

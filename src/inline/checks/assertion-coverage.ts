@@ -1,13 +1,19 @@
 // Finds the assertions of a test that none of its runs reaches, as when the body returns before a
 // node has made its check. Each gets a conditional breakpoint, which never pauses and removes itself.
 
-import { setBreakpoint } from '../inspector.ts'
+import { keepInterpreted, setBreakpoint } from '../inspector.ts'
 import { isTrackingOwners } from '../run/ownership.ts'
 import { countAssertions } from '../vitest/vitest-state.ts'
 import { type AssertionSite, listAssertionSites } from './assertion-sites.ts'
 
 /** The global through which the debugger's expressions reach this module. */
 export const bridgeName = '__lightconeReached'
+
+/**
+ * Since Node 24, V8 discards a function's baseline code only through its live closures. If a nested
+ * function has none when it gets a breakpoint, its later closures run past that breakpoint.
+ */
+const keepsStaleBaselineCode = Number.parseInt(process.versions.node, 10) >= 24
 
 /** The checks that one run has made. */
 export interface ReachedChecks {
@@ -35,10 +41,9 @@ export class AssertionCoverage {
     for (const site of listAssertionSites(body)) {
       const { location } = site
       const key = `${location.lineNumber}:${location.columnNumber}`
-      const parameters = { location, condition: `${bridgeName}('${key}')` }
       // Several closures may have one source.
       if (!unreached.has(key) && !(hasProperties && site.isOptional))
-        unreached.set(key, { ...site, remove: setBreakpoint('setBreakpoint', parameters) })
+        unreached.set(key, { ...site, remove: watchSite(site, key) })
     }
   }
 
@@ -83,5 +88,15 @@ export class AssertionCoverage {
         ({ text }) =>
           `no run reached the check \`${text}\`. A run ends when the body returns, so await the work that has the check, or wait for it with sim.until.`,
       )
+  }
+}
+
+/** Sets the breakpoint of an assertion, and returns a function that removes it. */
+function watchSite({ location, isInNestedFunction }: AssertionSite, key: string): () => void {
+  const remove = setBreakpoint('setBreakpoint', { location, condition: `${bridgeName}('${key}')` })
+  return () => {
+    remove()
+    // A later test may share the function.
+    if (keepsStaleBaselineCode && isInNestedFunction) keepInterpreted(location)
   }
 }

@@ -1,4 +1,5 @@
 import assert, { strictEqual } from 'node:assert'
+import { execFileSync } from 'node:child_process'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Sim, simulated } from 'lightcone/inline'
 import { describe, expect, it } from 'vitest'
@@ -188,4 +189,16 @@ describe('a check that no run reaches', () => {
     }
     expect(report(body)).toEqual([])
   })
+})
+
+it('follows a shared assertion whose function has run often and been collected', () => {
+  const args = [
+    '--import=./config/register-source-hooks.mjs',
+    '--expose-gc',
+    '--no-baseline-batch-compilation',
+    '--no-concurrent-sparkplug',
+    'test/inline/checks/shared-assertion.mjs',
+  ]
+  const output = execFileSync(process.execPath, args, { encoding: 'utf8' })
+  expect(output).toBe('0 unreached\n0 unreached\n1 unreached\n')
 })
