@@ -59,6 +59,14 @@ export const regressions: Readonly<Record<string, ScenarioCase>> = {
     features: [],
     stages: ['campaign'],
   },
+  'a deadline includes the time that a connection gets to recover': {
+    protocol: 'upload',
+    depth: 1,
+    usesConnections: true,
+    faults: ['loss'],
+    features: ['deadline'],
+    stages: ['simulate'],
+  },
   'the idle timeouts of two nodes share a row': {
     protocol: 'lease',
     depth: 1,

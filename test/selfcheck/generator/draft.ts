@@ -32,6 +32,8 @@ export type ScenarioOptions = ScenarioParts<Record<string, NodeSpec>>
 export type Check = (states: Readonly<Record<string, readonly Fields[]>>) => Answer
 
 export interface Draft extends Design {
+  /** The time that a goal gets after `healAt`. */
+  readonly recoveryMs: number
   readonly jobs: readonly Job[]
   readonly faults: Scenario['faults'][number][]
   network: NetworkOptions

@@ -157,7 +157,7 @@ export const propertyFeatures = {
     group: 'goal',
     apply(draft) {
       if (draft.requirement.type !== 'goal') return
-      const within = ms(300 + 40 * draft.jobs.length)
+      const within = ms(draft.recoveryMs - 100)
       draft.createProperty = (kinds, check) => eventually(propertyName, kinds, check, { within })
     },
   },

@@ -61,6 +61,7 @@ export function createDraft(specification: Specification, version: Version): Dra
   const draft: Draft = {
     ...design,
     jobs,
+    recoveryMs,
     faults: chosen.flatMap(({ sources = [] }) => sources),
     network: Object.assign({}, ...chosen.map(({ network }) => network)),
     options: [() => ({ title: protocol, healAt, until, verify: {} })],
