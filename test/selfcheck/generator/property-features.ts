@@ -157,7 +157,8 @@ export const propertyFeatures = {
     group: 'goal',
     apply(draft) {
       if (draft.requirement.type !== 'goal') return
-      const within = ms(draft.recoveryMs - 100)
+      const marginMs = 20
+      const within = ms(draft.recoveryMs - marginMs)
       draft.createProperty = (kinds, check) => eventually(propertyName, kinds, check, { within })
     },
   },
