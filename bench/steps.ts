@@ -14,11 +14,16 @@ function resolveId(id: string): string | null {
   return resolve(entry === undefined ? 'src/lightcone.ts' : `src/entries/${entry}.ts`)
 }
 
+/** Some modules locate files relative to themselves, which the bundle would change. */
+function preserveModuleUrl(code: string, path: string): string {
+  return code.replaceAll('import.meta.url', JSON.stringify(pathToFileURL(path).href))
+}
+
 await build({
   input: 'bench/steps/main.js',
   platform: 'node',
   external: [/^rolldown/],
-  plugins: [{ name: 'source', resolveId }],
+  plugins: [{ name: 'source', resolveId, transform: preserveModuleUrl }],
   output: { file },
 })
 await import(pathToFileURL(file).href)
