@@ -5,8 +5,9 @@ import { performance } from 'node:perf_hooks'
 import { Duplex } from 'node:stream'
 import { libraryRequire } from '../../compiler/files.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
-import { type VirtualFunction, wrapFunctions, wrapGetter } from '../globals/wrappers.ts'
+import { type VirtualFunction, wrap, wrapFunctions, wrapGetter } from '../globals/wrappers.ts'
 import type { Incarnation } from '../run/incarnation.ts'
+import { isTrackingOwners } from '../run/ownership.ts'
 import { readPrivateField } from './node-network.ts'
 
 /** An `import` would also evaluate the module's lazy exports, and so load `fetch`. */
@@ -108,20 +109,28 @@ export async function waitForFetchParser(): Promise<void> {
   isParserReady = true
 }
 
-/** Compiles WebAssembly, such as the parser of `fetch`, without another thread. */
+/**
+ * During runs, compiles WebAssembly without another thread. That also applies outside inline nodes:
+ * Node.js 20 compiles the parser of `fetch` when any code, such as a program, first uses `Headers`.
+ */
 export function wrapWebAssembly(realm = globalThis): void {
   const { WebAssembly: wasm } = realm as unknown as {
     WebAssembly?: Record<'Module' | 'Instance', new (...args: unknown[]) => object>
   }
   if (wasm === undefined) return
-  wrapFunctions(wasm, 'WebAssembly.', {
-    compile: async (_, [bytes]: unknown[]) => new wasm.Module(bytes),
-    async instantiate(_, [source, imports]: unknown[]) {
+  const onThisThread = {
+    compile: async ([bytes]: unknown[]) => new wasm.Module(bytes),
+    async instantiate([source, imports]: unknown[]) {
       if (source instanceof wasm.Module) return new wasm.Instance(source, imports)
       const module = new wasm.Module(source)
       return { module, instance: new wasm.Instance(module, imports) }
     },
-  })
+  }
+  for (const [name, replacement] of Object.entries(onThisThread))
+    wrap(wasm, name, {
+      apply: (original, self, args) =>
+        isTrackingOwners() ? replacement(args) : Reflect.apply(original, self, args),
+    })
 }
 
 export function wrapHttp(): void {

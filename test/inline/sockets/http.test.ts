@@ -1,12 +1,15 @@
+import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import http from 'node:http'
 import https from 'node:https'
 import { text } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
+import { pathToFileURL } from 'node:url'
 import { chaos, seconds } from 'lightcone'
 import { program } from 'lightcone/host'
 import { type Sim, simulated } from 'lightcone/inline'
 import { describe, expect, it } from 'vitest'
+import { builtPackage } from '../../cli/built-package.ts'
 import { writeTempFile } from '../../programs/inline-programs.ts'
 import { runOnce } from '../run-once.ts'
 
@@ -91,4 +94,21 @@ it("the callback of the body's request runs although the body has returned", asy
     http.get('http://server/a', (response) => response.on('data', (data) => (text += data)))
   })
   expect(text).toBe('/a')
+})
+
+it("a process's first fetch works after a program has used Headers", { tags: 'slow' }, () => {
+  const entries = `${pathToFileURL(builtPackage())}/dist/entries`
+  const server = writeTempFile(`
+    new Headers()
+    require('http').createServer((_, response) => response.end()).listen(80)`)
+  const script = `
+    import { program } from '${entries}/host.js'
+    import { simulated } from '${entries}/inline.js'
+    await simulated({ seeds: 2, corpus: false }, async (sim) => {
+      sim.node('api', program(${JSON.stringify(server)}))
+      await sim.sleep(${seconds(1)})
+      await fetch('http://api/')
+    })`
+  const { status, stderr } = spawnSync(process.execPath, [writeTempFile(script, 'test.mjs')])
+  expect(status, String(stderr)).toBe(0)
 })
