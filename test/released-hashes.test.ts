@@ -5,7 +5,7 @@ import { cases } from './cases.ts'
 import { hashRuns, importScenario } from './released/scenario-hashes.ts'
 
 // Every scenario that a release shipped still has its properties and gives the same runs. A hash may
-// change only where the released run was wrong: see released/ea8014e09/corrected/README.md.
+// change only where the released run was wrong: see released/81dae955f/corrected/README.md.
 
 function readRelease(commit: string) {
   const folder = `test/released/${commit}`
@@ -28,6 +28,7 @@ const releases = [
   'e3e495e9',
   'dabe0b3f',
   'ea8014e09',
+  '81dae955f',
 ].map(readRelease)
 const latest = releases.at(-1)!
 

@@ -52,60 +52,66 @@ function findMissing(
   )
 }
 
-describe.each(['5c2a81a', '522248f', '4a29182', '664329f7', 'e3e495e9', 'dabe0b3f', 'ea8014e09'])(
-  'the interface of %s',
-  (release) => {
-    let command: BuiltCommand
+describe.each([
+  '5c2a81a',
+  '522248f',
+  '4a29182',
+  '664329f7',
+  'e3e495e9',
+  'dabe0b3f',
+  'ea8014e09',
+  '81dae955f',
+])('the interface of %s', (release) => {
+  let command: BuiltCommand
 
-    beforeAll(() => {
-      command = createProject(release)
-    })
+  beforeAll(() => {
+    command = createProject(release)
+  })
 
-    afterAll(() => command.remove())
+  afterAll(() => command.remove())
 
-    test('keeps every value, type, member and argument of every entry point', {
-      tags: 'slow',
-    }, async () => {
-      const { reportApi } = await import('./released/api-report.ts')
-      const released: ApiReport = JSON.parse(read('api.json', release))
-      const current = reportApi(builtPackage())
-      const missing = Object.keys(released).flatMap((entry) =>
-        findMissing(released[entry]!, current[entry]).map((fact) => `${entry}: ${fact}`),
-      )
-      expect(missing).toEqual([])
-    })
+  test('keeps every value, type, member and argument of every entry point', {
+    tags: 'slow',
+  }, async () => {
+    const { reportApi } = await import('./released/api-report.ts')
+    const released: ApiReport = JSON.parse(read('api.json', release))
+    const current = reportApi(builtPackage())
+    const missing = Object.keys(released).flatMap((entry) =>
+      findMissing(released[entry]!, current[entry]).map((fact) => `${entry}: ${fact}`),
+    )
+    expect(missing).toEqual([])
+  })
 
-    test('keeps every command and flag', async () => {
-      const released: CommandReport = JSON.parse(read('commands.json', release))
-      const current = await reportCommands(
-        async (path) => (await command.run([...path, '--help'])).out,
-      )
-      expect(findMissing(released, current)).toEqual([])
-    })
+  test('keeps every command and flag', async () => {
+    const released: CommandReport = JSON.parse(read('commands.json', release))
+    const current = await reportCommands(
+      async (path) => (await command.run([...path, '--help'])).out,
+    )
+    expect(findMissing(released, current)).toEqual([])
+  })
 
-    test('merges its shard files, and runs nothing for them', async () => {
-      const merge = (...args: string[]) => command.run(['merge', 'part-1.jsonl', ...args])
-      const { code, out } = await merge('part-2.jsonl', '--json', '--corpus', 'new')
-      expect(code).toBe(1)
-      expect(parseLines(out)).toMatchObject(parseLines(read('merged.jsonl', '522248f')))
-      expect(existsSync(resolve(command.folder, 'new'))).toBe(false)
-      expect((await merge('part-2.jsonl', '--report', 'run.html')).code).toBe(64)
-      command.write(
-        'other.jsonl',
-        read('part-2.jsonl', release === '522248f' ? '5c2a81a' : '522248f'),
-      )
-      expect((await merge('other.jsonl')).err).toContain('Expected parts of one run')
-    })
+  test('merges its shard files, and runs nothing for them', async () => {
+    const merge = (...args: string[]) => command.run(['merge', 'part-1.jsonl', ...args])
+    const { code, out } = await merge('part-2.jsonl', '--json', '--corpus', 'new')
+    expect(code).toBe(1)
+    expect(parseLines(out)).toMatchObject(parseLines(read('merged.jsonl', '522248f')))
+    expect(existsSync(resolve(command.folder, 'new'))).toBe(false)
+    expect((await merge('part-2.jsonl', '--report', 'run.html')).code).toBe(64)
+    command.write(
+      'other.jsonl',
+      read('part-2.jsonl', release === '522248f' ? '5c2a81a' : '522248f'),
+    )
+    expect((await merge('other.jsonl')).err).toContain('Expected parts of one run')
+  })
 
-    test('keeps every exercise', async () => {
-      const { out } = await command.run(['learn', '--list'])
-      const names = splitLines(read('exercises.txt', release))
-      expect(names.filter((name) => !out.includes(name))).toEqual([])
-    })
-  },
-)
+  test('keeps every exercise', async () => {
+    const { out } = await command.run(['learn', '--list'])
+    const names = splitLines(read('exercises.txt', release))
+    expect(names.filter((name) => !out.includes(name))).toEqual([])
+  })
+})
 
-describe.each(['522248f', '4a29182', '664329f7', 'e3e495e9', 'dabe0b3f', 'ea8014e09'])(
+describe.each(['522248f', '4a29182', '664329f7', 'e3e495e9', 'dabe0b3f', 'ea8014e09', '81dae955f'])(
   'the stored files of %s',
   (release) => {
     let command: BuiltCommand
@@ -268,6 +274,24 @@ describe('the further files of ea8014e09', () => {
       splitLines(read('fake-hashes.txt', 'ea8014e09')),
     )
     for (const folder of readdirSync('test/released/ea8014e09/__failures__/fakes.test.ts'))
+      expect(stderr).toMatch(new RegExp(`saved failure.*${folder}.*\\.json.* fails`, 'i'))
+  })
+})
+
+describe('the further files of 81dae955f', { tags: 'slow' }, () => {
+  test("a race run, a process's own work and a program on a fake replay with their hashes", ({
+    onTestFinished,
+  }) => {
+    const project = createProject('81dae955f')
+    onTestFinished(() => project.remove())
+    for (const name of ['own-work.js', 'on-fake.js'])
+      project.write(name, read(`${name}.txt`, '81dae955f'))
+    const source = read('further.test.ts.txt', '81dae955f')
+    const stderr = runInlineTests(project, 'further.test.ts', source)
+    expect(stderr.match(/hash of [\w -]+: \w+/g)).toEqual(
+      splitLines(read('further-hashes.txt', '81dae955f')),
+    )
+    for (const folder of readdirSync('test/released/81dae955f/__failures__/further.test.ts'))
       expect(stderr).toMatch(new RegExp(`saved failure.*${folder}.*\\.json.* fails`, 'i'))
   })
 })
