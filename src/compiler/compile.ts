@@ -13,6 +13,7 @@ import {
   replaceImportExpressions,
   suspendAtImports,
   type Transformer,
+  unwrapNamespaceImports,
 } from './transformers.ts'
 import { type Project, readProject } from './tsconfig.ts'
 import { type TypeScript, withTypeScript } from './typescript.ts'
@@ -23,6 +24,7 @@ import { type TypeScript, withTypeScript } from './typescript.ts'
  *   needs the variables `$lcExports`, `$lcObject`, `$lcImport` and `$meta`, which stand for
  *   `exports`, `Object`, `import()` and `import.meta`; `await` also needs `$lcLink`, which loads a
  *   static import. With `yield`, files compiled to CommonJS also suspend at their static imports.
+ *   Programs use `await`, and scenarios `yield`.
  * - `bundle`: an ES module, as input for a bundler.
  */
 export type Output = 'await' | 'yield' | 'bundle'
@@ -90,7 +92,7 @@ export function compile(
   if (path.endsWith('.json')) return compileJson(text)
   return withTypeScript((ts) => {
     const source = text.replace(/^#!/, '//')
-    const project = readProject(ts, path, inputs)
+    const project = readProject(ts, path, inputs, output === 'await')
     const syntax = scanModule(ts, toCompilerName(path), source)
     const isModule = forceModule || isEsModule(path, syntax, project, inputs)
     const options = createOptions(ts, project, syntax, isModule, output)
@@ -115,6 +117,7 @@ export function compile(
       if (syntax.hasImportMeta || (syntax.hasDynamicImport && !isRequire))
         before.push(replaceImportExpressions(ts))
       if (isModule) before.push(hoistImports(ts))
+      else if (project.hasRawNamespaces) after.push(unwrapNamespaceImports(ts))
       if (isModule || (output === 'yield' && syntax.staticImports.length > 0))
         after.push(suspendAtImports(ts, output))
     }

@@ -34,6 +34,26 @@ export function hoistImports(ts: TypeScript): Transformer {
 }
 
 /**
+ * Runs after TypeScript's own transformers, and undoes `esModuleInterop` for `import * as x`: the
+ * generated `__importStar(require(…))` becomes `require(…)`, whose result may be called.
+ */
+export function unwrapNamespaceImports(ts: TypeScript): Transformer {
+  return (context) => {
+    const unwrap = (node: ts.Node): ts.Node =>
+      ts.isCallExpression(node) ? node.arguments[0]! : ts.visitEachChild(node, unwrap, context)
+    const visit = (statement: ts.Node): ts.Node => {
+      const original = ts.getOriginalNode(statement)
+      const clause = ts.isImportDeclaration(original) ? original.importClause : undefined
+      const isNamespace = clause?.namedBindings?.kind === ts.SyntaxKind.NamespaceImport
+      return isNamespace && !clause.name && ts.isVariableStatement(statement)
+        ? unwrap(statement)
+        : statement
+    }
+    return (file) => ts.visitEachChild(file, visit, context)
+  }
+}
+
+/**
  * Runs after TypeScript's own transformers, and lets the module wait for each static import: the
  * generated `require(x)` becomes `await $lcLink(x)` or `yield x`.
  */

@@ -14,6 +14,13 @@ export interface Project {
    */
   readonly modules: 'commonjs' | 'node' | 'esm'
   readonly aliases: Aliases | null
+  /** Whether `import * as x` gives `module.exports` itself, although `esModuleInterop` is on. */
+  readonly hasRawNamespaces?: boolean
+}
+
+interface Config extends ts.ParsedCommandLine {
+  /** Its own file, and then the files that were read to resolve `extends`. */
+  readonly chain: readonly string[]
 }
 
 /** TypeScript's codes for a base configuration that is missing, unreadable or circular. */
@@ -22,15 +29,24 @@ const BROKEN_EXTENDS_CODES = new Set([5083, 6053, 18000])
 /**
  * Reads the `tsconfig.json` settings for a file. JavaScript files and installed packages use
  * defaults.
+ * @param isProgram Whether the file is part of a program, which its project may start with ts-node.
  * @throws SyntaxError if the configuration, or one that it extends, cannot be read.
  */
-export function readProject(ts: TypeScript, path: string, inputs: InputTracker): Project {
+export function readProject(
+  ts: TypeScript,
+  path: string,
+  inputs: InputTracker,
+  isProgram: boolean,
+): Project {
   if (!isTypeScript(path))
     return { options: { alwaysStrict: false }, modules: 'node', aliases: null }
   const config = isInstalled(path) ? null : findConfig(ts, path, inputs)
   if (config === null) return { options: {}, modules: 'esm', aliases: null }
 
-  const { options } = config
+  const options = {
+    ...config.options,
+    ...(isProgram && readTsNodeOptions(ts, config, path, inputs)),
+  }
   const { ModuleKind, ScriptTarget, JsxEmit } = ts
   const { module, paths, baseUrl, jsx } = options
   const isNode =
@@ -45,14 +61,18 @@ export function readProject(ts: TypeScript, path: string, inputs: InputTracker):
   const target =
     options.target ?? (hasNewDefaults || isNode ? ScriptTarget.ESNext : ScriptTarget.ES2015)
   const strict = options.strict ?? hasNewDefaults
+  const hasInterop = options.esModuleInterop ?? (hasNewDefaults || isNode)
+  // Either ts-node or another tool may run such a file, so the imports of both formats must work.
+  const hasTwoFormats = module === ModuleKind.CommonJS && config.options.module !== module
   return {
+    hasRawNamespaces: hasTwoFormats && !hasInterop,
     options: {
       experimentalDecorators: options.experimentalDecorators ?? false,
       emitDecoratorMetadata: options.emitDecoratorMetadata ?? false,
       useDefineForClassFields: options.useDefineForClassFields ?? target >= ScriptTarget.ES2022,
       verbatimModuleSyntax: options.verbatimModuleSyntax ?? false,
       strictNullChecks: options.strictNullChecks ?? strict,
-      esModuleInterop: options.esModuleInterop ?? (hasNewDefaults || isNode),
+      esModuleInterop: hasInterop || hasTwoFormats,
       ...(jsx === JsxEmit.React && { jsx }),
       ...(options.jsxFactory && { jsxFactory: options.jsxFactory }),
       ...(options.jsxFragmentFactory && { jsxFragmentFactory: options.jsxFragmentFactory }),
@@ -70,12 +90,26 @@ export function readProject(ts: TypeScript, path: string, inputs: InputTracker):
   }
 }
 
-/** The nearest `tsconfig.json`, or the project among its `references` that includes the file. */
-function findConfig(
+/** As in ts-node, the first file in the chain of `extends` that has such options supplies all. */
+function readTsNodeOptions(
   ts: TypeScript,
+  { chain }: Config,
   path: string,
   inputs: InputTracker,
-): ts.ParsedCommandLine | null {
+): ts.CompilerOptions {
+  const read = (file: string) => ts.parseConfigFileTextToJson(file, inputs.read(file) ?? '').config
+  const declared = chain.map((file) => read(file)?.['ts-node']?.compilerOptions).find(Boolean)
+  if (declared === undefined) return {}
+  const folder = dirname(chain[0]!)
+  const { options } = ts.convertCompilerOptionsFromJson(declared, folder)
+  const isModulePackage = inputs.readNearestField('package.json', path, 'type') === 'module'
+  // Node.js would not load this file as CommonJS, so the options are meant for other files.
+  if (isModulePackage && options.module === ts.ModuleKind.CommonJS) return {}
+  return { ...options, ...(options.paths && { pathsBasePath: folder }) }
+}
+
+/** The nearest `tsconfig.json`, or the project among its `references` that includes the file. */
+function findConfig(ts: TypeScript, path: string, inputs: InputTracker): Config | null {
   const nearest = inputs.readNearest('tsconfig.json', path)
   if (nearest === null) return null
   const config = parseConfig(ts, nearest.path, inputs, false)
@@ -93,12 +127,16 @@ function parseConfig(
   path: string,
   inputs: InputTracker,
   listsFiles: boolean,
-): ts.ParsedCommandLine {
+): Config {
+  const chain: string[] = []
   const host: ts.ParseConfigHost = {
     useCaseSensitiveFileNames: ts.sys.useCaseSensitiveFileNames,
     readDirectory: listsFiles ? ts.sys.readDirectory : () => [],
     fileExists: (file) => inputs.read(file) !== undefined,
-    readFile: (file) => inputs.read(file),
+    readFile(file) {
+      chain.push(file)
+      return inputs.read(file)
+    },
   }
   const fail = ({ messageText }: ts.Diagnostic) =>
     new SyntaxError(`${path} cannot be read: ${ts.flattenDiagnosticMessageText(messageText, ' ')}`)
@@ -111,5 +149,5 @@ function parseConfig(
     ({ code, file }) => BROKEN_EXTENDS_CODES.has(code) || (file && code < 2000),
   )
   if (broken !== undefined) throw fail(broken)
-  return parsed
+  return { ...parsed, chain }
 }

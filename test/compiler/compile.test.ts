@@ -61,6 +61,39 @@ describe.each(Object.entries(projects))('%s', (_name, { files, options, result }
 
 const fields = projects['class fields that are defined']!.files
 
+describe('the compiler options for ts-node', () => {
+  const config = {
+    compilerOptions: { module: 'esnext', esModuleInterop: false },
+    'ts-node': { compilerOptions: { module: 'commonjs', paths: { app: ['./framework.cjs'] } } },
+  }
+  const files = {
+    'package.json': {},
+    'tsconfig.json': config,
+    'framework.cjs': "module.exports = () => 'an app'",
+    'main.ts': `import * as framework from './framework.cjs'; export const result = typeof framework`,
+  }
+  const print = (changes: Files) =>
+    runAndGetOutput(singleNodeScenario(join(write({ ...files, ...changes }), 'print.ts')))
+
+  it('apply to programs, also through extends', () => {
+    expect(print({})).toEqual(['"function"'])
+    expect(print({ 'base.json': config, 'tsconfig.json': { extends: './base' } })).toEqual([
+      '"function"',
+    ])
+  })
+
+  it('leave default imports working, for a program that another tool runs', () => {
+    const main = `import * as create from 'app'; import net, { isIP } from 'node:net'
+      export const result = [create(), net.isIP === isIP]`
+    expect(print({ 'main.ts': main })).toEqual(['["an app",true]'])
+  })
+
+  it('make neither a scenario nor a package of ES modules CommonJS', async () => {
+    expect((await load(write(files))).result).toBe('object')
+    expect(print({ 'package.json': { type: 'module' } })).toEqual(['"object"'])
+  })
+})
+
 describe('the configuration', () => {
   const aliased = {
     'src/size.ts': 'export const size = 3',
