@@ -7,6 +7,7 @@ import { isInCondition } from '../inline/run/conditions.ts'
 import type { Incarnation } from '../inline/run/incarnation.ts'
 import { getCurrentOwner, runOutsideNodes } from '../inline/run/ownership.ts'
 import { segmentSize } from '../programs/sockets/packets.ts'
+import { getPortOwners } from '../programs/sockets/port-owners.ts'
 import { clone } from '../simulator/data/clone.ts'
 import { getOrCreate } from '../simulator/data/collections.ts'
 import { UnavailableStateError, UsageError } from '../simulator/kernel/errors.ts'
@@ -94,6 +95,7 @@ class DatabaseServer {
   boot(instance: NodeInstance, state: DatabaseState): void {
     const { connections, fault } = this.findRun(instance)
     connections.clear()
+    getPortOwners(instance, 'TCP').addBinding(this.port, instance, () => true)
     const { hasData } = state
     if (instance.incarnation > 0)
       this.step(instance, () => (hasData ? this.driver.restart() : this.driver.reset()))

@@ -3,11 +3,14 @@
 import { UsageError } from '../simulator/kernel/errors.ts'
 import type { Micros } from '../simulator/kernel/time.ts'
 import type { AnyMessage, ProgramContext, Wait } from '../simulator/node/context.ts'
+import type { NodeInstance } from '../simulator/node/instance/node-instance.ts'
 import type { Packet } from '../simulator/node/packet.ts'
 import * as is from '../simulator/options/checks.ts'
 import { toHeaders } from './http/header-fields.ts'
 import { HttpParser, type MessageHead } from './http/parser.ts'
+import { isLocalhost, removeBrackets, resolveHostname } from './sockets/addresses.ts'
 import { segmentSize, toLatin1 } from './sockets/packets.ts'
+import { bindingWait, getPortOwners, sharesLocalhost } from './sockets/port-owners.ts'
 
 /**
  * A TCP connection from a generator node (`defineProgram`) to a Node.js program. While a read
@@ -111,6 +114,19 @@ class ClientConnection implements Line {
   }
 }
 
+type ClientContext = ProgramContext<Packet> & { readonly instance: NodeInstance }
+
+/** Returns `null` for a port of a shared localhost that has no owner. */
+function* findRecipient(ctx: ClientContext, host: string, port: number): Wait<string | null> {
+  const { instance } = ctx
+  if (!sharesLocalhost(instance)) return host
+  if (!isLocalhost(resolveHostname(instance, removeBrackets(host)) ?? '')) return host
+  // Also lets time pass in a loop that retries after each refusal.
+  yield* ctx.sleep(bindingWait)
+  const recipient = getPortOwners(instance, 'TCP').selectRecipient(port, instance.id)
+  return recipient === instance.id ? null : recipient
+}
+
 /**
  * Opens a TCP connection to a Node.js program: `yield* dial(ctx, 'n1:7000', ms(100))`. Returns
  * `null` if it is refused or not accepted within `timeout` µs.
@@ -126,11 +142,10 @@ export function* dial<Message extends AnyMessage>(
     throw new UsageError(
       `Expected dial(ctx, address, timeout) with a node and a port, such as 'n1:7000', got '${address}'.`,
     )
-  const connection = new ClientConnection(
-    ctx as unknown as ProgramContext<Packet>,
-    node,
-    Number(port),
-  )
+  const client = ctx as unknown as ClientContext
+  const recipient = yield* findRecipient(client, node, Number(port))
+  if (recipient === null) return null
+  const connection = new ClientConnection(client, recipient, Number(port))
   if (yield* connection.waitUntil(() => connection.isAccepted, timeout)) return connection
   connection.close()
   return null
@@ -175,7 +190,8 @@ export function* httpCall<Message extends AnyMessage>(
   url: string,
   request: HttpQuestion,
 ): Wait<HttpAnswer | 'unsent' | 'unanswered'> {
-  const [, node, port = '80', path = '/'] = /^http:\/\/([^:/]+)(?::(\d+))?(\/\S*)?$/.exec(url) ?? []
+  const [, node, port = '80', path = '/'] =
+    /^http:\/\/([^:/]+|\[[:\w]+\])(?::(\d+))?(\/\S*)?$/.exec(url) ?? []
   if (node === undefined)
     throw new UsageError(
       `Expected httpCall(ctx, url, …) with a URL such as 'http://n1:8080/keys/x', got '${url}'.`,

@@ -19,6 +19,12 @@ const run = (body) =>
     return body(sim, () => new Redis('redis://cache').on('error', () => {}))
   })
 
+it('is reached at its default address on a shared localhost', () =>
+  simulated({ seed: 1, corpus: false, network: { sharedLocalhost: true } }, async (sim) => {
+    sim.node('cache', cache)
+    expect(await new Redis().get('seeded')).toBe('é')
+  }))
+
 it('expires keys in virtual time, also those of scripts, transactions and other databases', () =>
   run(async (sim, open) => {
     const client = open()

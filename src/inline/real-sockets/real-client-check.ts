@@ -92,7 +92,12 @@ class RealClientCheck {
   private hasCheckedFailure = false
 
   /** Notes that a run is opening a simulated socket. */
-  addDial(socket: Socket, options: SocketOptions, isToOtherNode: boolean): void {
+  addDial(
+    socket: Socket,
+    options: SocketOptions,
+    isToOtherNode: boolean,
+    sharesLocalhost: boolean,
+  ): void {
     const address = formatAddress(options)
     const destination = getOrCreate(destinations, address, () => ({
       address,
@@ -103,7 +108,8 @@ class RealClientCheck {
     destination.isSimulated ||= isToOtherNode
     if (destination.isSimulated) return
     this.destinationsBySocket.set(socket, destination)
-    socket.once('connect', () => (destination.isSimulated = true))
+    // A node on a shared localhost is likely to have the very address of the real server.
+    if (!sharesLocalhost) socket.once('connect', () => (destination.isSimulated = true))
   }
 
   /** Checks at the test's first failure, so that one which a real client caused is not saved. */

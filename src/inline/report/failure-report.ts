@@ -245,7 +245,7 @@ function createError(
 
 /** These warnings must reach reporters that show only the error. */
 function describeLikelyCauses(scenario: Scenario, { diagnostics = [] }: Run): string[] {
-  const codes = ['unsimulated-database', 'shared-with-fake']
+  const codes = ['unsimulated-database', 'unshared-localhost', 'shared-with-fake']
   const causes = diagnostics.filter(({ code }) => codes.includes(code))
   return applyLevels(causes, scenario.diagnostics).map(formatDiagnostic)
 }

@@ -6,6 +6,7 @@ import { libraryRequire } from '../../compiler/files.ts'
 import { describeSocketTimeout } from '../../programs/describe/socket-activity.ts'
 import { findNodeByAddress, resolveHostname } from '../../programs/sockets/addresses.ts'
 import type { Endpoint } from '../../programs/sockets/endpoint.ts'
+import { sharesLocalhost } from '../../programs/sockets/port-owners.ts'
 import type { SocketAddress } from '../../programs/sockets/ports.ts'
 import {
   parseSocketArgs,
@@ -76,11 +77,12 @@ const connect: VirtualFunction = (node, args: unknown[], _, socket: Socket) => {
     }
     const ports = getPorts(node)
     const from = options.localPort || ports.tcp.allocatePort()
-    handle.attach(ports.connect(peer, port, from, options.isSecure), from, remote)
+    handle.attach(ports.connect(peer, remote, from, options.isSecure), from, remote)
   }
   const address = resolveHostname(instance, hostname)
   const target = findNodeByAddress(instance, address ?? '')
-  realClientCheck?.addDial(socket, options, target !== undefined && target !== node.name)
+  const isToOtherNode = target !== undefined && target !== node.name
+  realClientCheck?.addDial(socket, options, isToOtherNode, sharesLocalhost(instance))
   if (run.isDiscovery) return socket
   if (options.lookup && net.isIP(hostname) === 0) options.lookup(hostname, {}, dial)
   else dial(address ? null : createSocketError('ENOTFOUND', 'getaddrinfo', { hostname }), address)

@@ -22,7 +22,7 @@ class NodeNetwork implements SocketHost {
   readonly pendingFlushes = {
     push: (buffer: { flush(): void }) => process.nextTick(() => buffer.flush()),
   }
-  readonly ports = new Ports(this)
+  readonly ports: Ports
   readonly hasExited = false
   refCount = 0
   private readonly node: Incarnation
@@ -32,6 +32,7 @@ class NodeNetwork implements SocketHost {
     this.host = node.instance
     this.pid = node.instance.incarnation
     this.describer = node.describer ? { sockets: describeSockets(node) } : null
+    this.ports = new Ports(this)
   }
 
   get steadyNow(): Micros {

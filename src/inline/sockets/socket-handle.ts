@@ -1,11 +1,6 @@
 import { AsyncResource } from 'node:async_hooks'
 import { Socket } from 'node:net'
-import {
-  findNodeByAddress,
-  getNodeAddress,
-  isLoopback,
-  loopback,
-} from '../../programs/sockets/addresses.ts'
+import { getNodeAddress, isLoopback, loopback } from '../../programs/sockets/addresses.ts'
 import { defaultKeepAlive, type Endpoint } from '../../programs/sockets/endpoint.ts'
 import { fromLatin1, toLatin1 } from '../../programs/sockets/packets.ts'
 import type { SocketAddress } from '../../programs/sockets/ports.ts'
@@ -41,7 +36,6 @@ export class SocketHandle {
   #endpoint: Endpoint | null = null
   #keepAlive: number | null = null
   #unmasker: FrameUnmasker | null = null
-  #nameType: MessageNamer | undefined
   #isWebSocket = false
   #isCounted = false
   #isClosed = false
@@ -91,7 +85,6 @@ export class SocketHandle {
       getpeername: createAddressGetter(remote),
     })
     this.#endpoint = endpoint
-    this.#nameType = this.#node.run.getMessageNamer(findNodeByAddress(instance, remote.address)!)
     endpoint.keepAlive(this.#keepAlive)
     // Events have the `AsyncLocalStorage` values of the code that opened the connection.
     const scope = new AsyncResource(socketResourceType)
@@ -174,7 +167,8 @@ export class SocketHandle {
       this.bytesWritten += bytes.length
       idleTimers.get(this.#socket)?.refresh()
       const sent = this.#unmasker?.unmask(bytes) ?? bytes
-      if (this.#nameType) this.#endpoint!.setDataType(this.#findType(sent, this.#nameType))
+      const nameType = this.#node.run.getMessageNamer(this.#endpoint!.wire.node)
+      if (nameType) this.#endpoint!.setDataType(this.#findType(sent, nameType))
       this.#endpoint!.write(sent, done)
     }, done)
   }

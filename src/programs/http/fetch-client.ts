@@ -4,6 +4,7 @@
 import { stream } from '../builtins/streams.ts'
 import { perProcess } from '../emulated-process.ts'
 import { nextTick } from '../loop/jobs.ts'
+import { removeBrackets } from '../sockets/addresses.ts'
 import type { Socket } from '../sockets/socket.ts'
 import { createStacklessError } from '../system-error.ts'
 import { Agent } from './agent.ts'
@@ -88,7 +89,7 @@ function findHeaderError(request: RequestState, content: Content): Error | undef
 function createClientRequest(request: RequestState, content: Content): ClientRequest {
   const { url, method } = request
   const outgoing = new ClientRequest({
-    host: url.hostname,
+    host: removeBrackets(url.hostname),
     port: url.port,
     path: url.pathname + url.search,
     method,

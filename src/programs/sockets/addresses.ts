@@ -47,9 +47,19 @@ export function isLoopback(address: string): boolean {
   return address.startsWith('127.') || address === '::1'
 }
 
+/** Whether a connection to this address stays on the caller's machine. */
+export function isLocalhost(address: string): boolean {
+  return isLoopback(address) || address === '0.0.0.0' || address === '::'
+}
+
+/** Removes the brackets in which a URL has an IPv6 address. */
+export function removeBrackets(hostname: string): string {
+  return hostname.replace(/^\[(.*)\]$/, '$1')
+}
+
 export function findNodeByAddress(host: NodeInstance, address: string): NodeId | undefined {
   const { id, environment } = host
-  if (isLoopback(address) || address === '0.0.0.0' || address === '::') return id
+  if (isLocalhost(address)) return id
   const [, high, low] = /^10\.0\.(\d+)\.(\d+)$/.exec(address) ?? []
   return environment.nodes[Number(high) * 256 + Number(low) - 1]
 }

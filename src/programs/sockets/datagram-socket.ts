@@ -142,7 +142,7 @@ export class DatagramSocket extends withHandleRef(EventEmitter) {
     for (const node of address.endsWith('.255.255')
       ? currentProcess().host.environment.nodes
       : [findNodeByAddress(currentProcess().host, address)])
-      if (node !== undefined) getPorts().sendDatagram(node, packet)
+      if (node !== undefined) getPorts().sendDatagram(node, address, packet)
     return null
   }
 

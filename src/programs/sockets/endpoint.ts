@@ -1,6 +1,7 @@
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { Random } from '../../simulator/kernel/random.ts'
 import { type Micros, seconds } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import type { Packet } from '../../simulator/node/packet.ts'
 import { createSocketError, type ErrorCode } from '../system-error.ts'
 import { segmentSize, windowSize } from './packets.ts'
@@ -8,6 +9,8 @@ import type { SocketHost } from './socket-host.ts'
 
 /** Delivers packets to the peer exactly once and in order. */
 export interface Wire {
+  /** The peer's node. */
+  readonly node: NodeId
   readonly connection: string
   /** @param type Replaces the type that faults and traces see. Only async nodes can receive that. */
   send(packet: Packet, type?: string): void
@@ -45,7 +48,8 @@ export class Endpoint {
   private readonly owner: SocketHost
   /** The async context in which the connection was opened. Its callbacks run in it. */
   readonly context: SocketHost['jobs']['context']
-  private readonly wire: Wire
+  /** An outgoing connection replaces it once the recipient is known. */
+  wire: Wire
   private outbox = ''
   private dataType: string | undefined
   /** The remaining send window, in bytes. */

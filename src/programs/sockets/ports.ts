@@ -4,6 +4,7 @@ import { createSocketError } from '../system-error.ts'
 import {
   findNodeByAddress,
   getNodeAddress,
+  isLocalhost,
   isLoopback,
   loopback,
   resolveHostname,
@@ -11,6 +12,13 @@ import {
 import { Endpoint, type Wire } from './endpoint.ts'
 import { Loopback } from './loopback.ts'
 import { fromLatin1 } from './packets.ts'
+import {
+  bindingWait,
+  getPortOwners,
+  type PortOwners,
+  sharesLocalhost,
+  type TransportProtocol,
+} from './port-owners.ts'
 import type { SocketHost } from './socket-host.ts'
 import { noteMissingServer } from './unsimulated-databases.ts'
 
@@ -20,6 +28,9 @@ export interface SocketAddress {
   readonly port: number | string
 }
 
+/** Linux's range. */
+const ephemeralPorts = { first: 32_768, count: 28_232 }
+
 /** The bound ports of one protocol, and their handlers of incoming connections or datagrams. */
 class Bindings<Incoming> {
   private readonly owner: SocketHost
@@ -28,14 +39,21 @@ class Bindings<Incoming> {
     { address: string; handler(incoming: Incoming, from: SocketAddress): void }
   >()
   private ephemeralCount = 0
+  private readonly portOwners: PortOwners
 
-  constructor(owner: SocketHost) {
+  constructor(owner: SocketHost, protocol: TransportProtocol) {
     this.owner = owner
+    this.portOwners = getPortOwners(owner.host, protocol)
   }
 
-  /** Returns a free port from Linux's ephemeral range. */
+  /** Returns a free ephemeral port. Nodes that share localhost divide the range among them. */
   allocatePort(): number {
-    const port = 32_768 + (this.ephemeralCount++ % 28_232)
+    const { host } = this.owner
+    const [part, partCount] = sharesLocalhost(host)
+      ? [host.index, host.environment.nodes.length]
+      : [0, 1]
+    const size = Math.floor(ephemeralPorts.count / partCount)
+    const port = ephemeralPorts.first + part * size + (this.ephemeralCount++ % size)
     return this.bound.has(port) ? this.allocatePort() : port
   }
 
@@ -55,7 +73,11 @@ class Bindings<Incoming> {
       return createSocketError('EADDRNOTAVAIL', syscall, socketAddress)
     if (this.bound.has(socketAddress.port))
       return createSocketError('EADDRINUSE', syscall, socketAddress)
-    this.bound.set(socketAddress.port, { address, handler })
+    const { owner, bound } = this
+    const { port } = socketAddress
+    bound.set(port, { address, handler })
+    if (typeof port === 'number')
+      this.portOwners.addBinding(port, owner.host, () => !owner.hasExited && bound.has(port))
     return socketAddress
   }
 
@@ -63,13 +85,27 @@ class Bindings<Incoming> {
     this.bound.delete(port)
   }
 
-  /** A socket bound to the loopback address receives nothing from other nodes. */
+  /**
+   * Calls `send` with the recipient of traffic to an address of `node`. That is another node if it
+   * owns this port of a shared localhost.
+   */
+  route(node: NodeId, { address, port }: SocketAddress, send: (recipient: NodeId) => void): void {
+    const { owner, portOwners } = this
+    if (typeof port === 'string' || !isLocalhost(address) || this.bound.has(port)) {
+      send(node)
+      return
+    }
+    const sendToOwner = () => send(portOwners.selectRecipient(port, node))
+    if (portOwners.awaitsBinding(port)) owner.scheduleRequest('system', bindingWait, sendToOwner)
+    else sendToOwner()
+  }
+
   findHandler(
     port: SocketAddress['port'],
     from: SocketAddress,
   ): ((incoming: Incoming, from: SocketAddress) => void) | undefined {
     const binding = this.bound.get(port)
-    return binding && (isLoopback(from.address) || !isLoopback(binding.address))
+    return binding && (isLoopback(from.address) || !this.isPrivate(binding.address))
       ? binding.handler
       : undefined
   }
@@ -77,12 +113,17 @@ class Bindings<Incoming> {
   /** A port that only its own node can reach is listed with its address. */
   list(): string[] {
     return [...this.bound].map(([port, { address }]) =>
-      typeof port === 'number' && isLoopback(address) ? `${address}:${port}` : `${port}`,
+      typeof port === 'number' && this.isPrivate(address) ? `${address}:${port}` : `${port}`,
     )
   }
 
   isEmpty(): boolean {
     return this.bound.size === 0
+  }
+
+  /** Whether a socket that is bound to this address receives nothing from other nodes. */
+  private isPrivate(address: string): boolean {
+    return isLoopback(address) && !sharesLocalhost(this.owner.host)
   }
 }
 
@@ -98,20 +139,32 @@ export class Ports {
   constructor(owner: SocketHost) {
     this.owner = owner
     this.loopback = new Loopback(owner)
-    this.tcp = new Bindings(owner)
-    this.udp = new Bindings(owner)
+    this.tcp = new Bindings(owner, 'TCP')
+    this.udp = new Bindings(owner, 'UDP')
   }
 
-  connect(node: NodeId, port: SocketAddress['port'], from: number, isSecure = false): Endpoint {
+  /** @param node The node that has the address of `remote`. */
+  connect(node: NodeId, remote: SocketAddress, from: number, isSecure = false): Endpoint {
     const { ctx, id } = this.owner.host
-    const connection = node === id ? `${++this.loopbackCount}` : ctx.connect(node)
-    const wire = this.createWire(node, connection)
-    wire.send({ type: 'SYN', port, from, ...(isSecure && { isSecure }) })
-    return this.open(connection, wire)
+    let isAbandoned = false
+    const unrouted: Wire = { node, connection: '', send() {}, close: () => (isAbandoned = true) }
+    const endpoint = new Endpoint(this.owner, unrouted)
+    const syn = { type: 'SYN', port: remote.port, from, ...(isSecure && { isSecure }) } as const
+    this.tcp.route(node, remote, (recipient) => {
+      if (isAbandoned) return
+      const connection = recipient === id ? `${++this.loopbackCount}` : ctx.connect(recipient)
+      endpoint.wire = this.createWire(recipient, connection)
+      endpoint.wire.send(recipient === node ? syn : { ...syn, isLocalhost: true })
+      this.endpoints.set(connection, endpoint)
+    })
+    return endpoint
   }
 
-  sendDatagram(node: NodeId, packet: Packet): void {
-    this.createWire(node, node).send(packet)
+  sendDatagram(node: NodeId, address: string, packet: Packet & { readonly type: 'UDP' }): void {
+    this.udp.route(node, { address, port: packet.port }, (recipient) => {
+      const wire = this.createWire(recipient, recipient)
+      wire.send(recipient === node ? packet : { ...packet, isLocalhost: true })
+    })
   }
 
   receive(packet: Packet, node: NodeId, connection: Connection): void {
@@ -134,7 +187,10 @@ export class Ports {
       return
     }
     const from = {
-      address: node === this.owner.host.id ? loopback : getNodeAddress(this.owner.host, node),
+      address:
+        node === this.owner.host.id || packet.isLocalhost
+          ? loopback
+          : getNodeAddress(this.owner.host, node),
       port: packet.from,
     }
     if (packet.type === 'UDP')
@@ -162,15 +218,10 @@ export class Ports {
       return
     }
     wire.send({ type: 'ACCEPT' })
-    const endpoint = this.open(connection, wire)
-    endpoint.isEstablished = true
-    handler(endpoint, from)
-  }
-
-  private open(connection: Connection, wire: Wire): Endpoint {
     const endpoint = new Endpoint(this.owner, wire)
     this.endpoints.set(connection, endpoint)
-    return endpoint
+    endpoint.isEstablished = true
+    handler(endpoint, from)
   }
 
   /** The two ends of a loopback connection are identified by a number and its negation. */
@@ -189,6 +240,6 @@ export class Ports {
       if (node !== id) ctx.close(connection)
       else send({ type: 'disconnected', reason: 'closed' })
     }
-    return { connection, send, close }
+    return { node, connection, send, close }
   }
 }

@@ -249,7 +249,7 @@ export class Socket extends withHandleRef(stream.Duplex) {
       fail(createSocketError('EADDRNOTAVAIL', 'bind', { address: localAddress }))
     else {
       const from = localPort || getPorts().tcp.allocatePort()
-      this.#attach(getPorts().connect(node, remote.port, from, isSecure), from, remote)
+      this.#attach(getPorts().connect(node, remote, from, isSecure), from, remote)
     }
   }
 

@@ -12,6 +12,7 @@ import { currentProcess } from '../emulated-process.ts'
 import { ClientRequest } from '../http/client-request.ts'
 import { HttpsAgent } from '../http/https.ts'
 import type { IncomingMessage } from '../http/incoming-message.ts'
+import { removeBrackets } from '../sockets/addresses.ts'
 import { toBuffer } from '../sockets/packets.ts'
 import type { Socket } from '../sockets/socket.ts'
 import { Blob, getBlobBytes } from './blob.ts'
@@ -77,7 +78,7 @@ export class WebSocket extends EventTarget {
       typeof options === 'string' || Array.isArray(options) ? { protocols: options } : options
     const key = randomBytes(16).toString('base64')
     this.#request = new ClientRequest({
-      host: url.hostname,
+      host: removeBrackets(url.hostname),
       port: url.port,
       path: url.pathname + url.search,
       agent: url.protocol === 'wss:' && new HttpsAgent(),

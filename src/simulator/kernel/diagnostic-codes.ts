@@ -29,6 +29,8 @@ export const diagnosticCodes = {
     'A real program or an inline node met a difference from production and went on, such as a file outside its working directory or an ignored module hook.',
   'unsimulated-database':
     'A connection to the usual port of MySQL or MongoDB found no server. These are not simulated.',
+  'unshared-localhost':
+    'A node called a port of `localhost` that only other nodes have bound. `network.sharedLocalhost` routes such a call if one node has the port.',
   departures:
     'In how many of the first 100 seeds a variant acted otherwise than its base. If in few, its change has hardly been tested.',
   'coverage-gap':
@@ -65,6 +67,7 @@ export const noteCodes: readonly DiagnosticCode[] = [
   'unanswered-call',
   'many-values',
   'unsimulated-database',
+  'unshared-localhost',
   'departures',
   'never-ran',
   'identical-runs',

@@ -27,6 +27,12 @@ export interface NetworkOptions extends Partial<LinkOptions> {
   readonly inFlight?: 'lost' | 'passes'
   /** Timeouts for detecting broken connections. */
   readonly connections?: Partial<ConnectionTimeouts>
+  /**
+   * For servers that call each other at `localhost`: sends traffic for a loopback port to the only
+   * node that has bound it, over this network and with its faults.
+   * @defaultValue false
+   */
+  readonly sharedLocalhost?: boolean
 }
 
 const loopbackLatency = constant(us(1))
@@ -349,6 +355,7 @@ export function validateNetwork(options: NetworkOptions, nodes: readonly string[
     links: is.record(checkLink),
     inFlight: is.oneOf(['lost', 'passes']),
     connections: checkTimeouts,
+    sharedLocalhost: is.boolean(),
   })(options, 'network')
   if (options.topology && options.latency)
     throw invalid(

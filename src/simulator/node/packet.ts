@@ -6,6 +6,7 @@ import type { Sizes } from './sizes.ts'
 /**
  * The messages that emulated sockets exchange. Bytes are encoded as Latin-1 strings. `from` is the
  * source port, and `read` the number of bytes consumed, by which the sender's window grows.
+ * `isLocalhost` marks a packet that was addressed to a shared localhost.
  */
 export type Packet =
   | {
@@ -13,6 +14,7 @@ export type Packet =
       readonly port: number | string
       readonly from: number
       readonly isSecure?: boolean
+      readonly isLocalhost?: boolean
     }
   | { readonly type: 'ACCEPT' }
   | { readonly type: 'DATA'; readonly bytes: string }
@@ -20,7 +22,13 @@ export type Packet =
   | { readonly type: 'KEEPALIVE' }
   | { readonly type: 'FIN' }
   | { readonly type: 'RST' }
-  | { readonly type: 'UDP'; readonly port: number; readonly from: number; readonly bytes: string }
+  | {
+      readonly type: 'UDP'
+      readonly port: number
+      readonly from: number
+      readonly bytes: string
+      readonly isLocalhost?: boolean
+    }
   | Disconnected
 
 export const packetTypes: readonly Packet['type'][] = [

@@ -142,6 +142,7 @@ export function assembleRun(
     // These modes are used for diagnostic reruns, which can afford stack traces.
     hasServiceFaults: scenario.faults.some(isServiceFaults),
     tracksWaitLocations: options.messages === 'copied' || options.messages === 'frozen',
+    sharesLocalhost: scenario.network.sharedLocalhost === true,
     storage: scenario.storage,
     workers: workScheduler,
     timerOverrides,

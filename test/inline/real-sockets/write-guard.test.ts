@@ -141,6 +141,24 @@ describe.each([
     await server.expectNoWrites()
   })
 
+  test('sends nothing that it queued for a node with the same port of a shared localhost', async () => {
+    const server = await startServer()
+    const { port } = server.listener.address() as AddressInfo
+    const client = new Client(server)
+    const outcome = await runOnce(
+      async (sim) => {
+        sim.node('twin', () => net.createServer().listen(port))
+        client.send('flush')
+        await sim.sleep(100_000)
+      },
+      { network: { sharedLocalhost: true } },
+    ).then(() => 'passes', String)
+    expect(outcome).toMatch(Client === EmitterClient ? refusal : 'passes')
+    client.open()
+    await server.waitForDiscardedWrite()
+    await server.expectNoWrites()
+  })
+
   test('keeps working if the test uses another client of its server', async () => {
     const server = await startServer()
     const [used, unused] = [new Client(server).open(), new Client(server).open()]

@@ -47,6 +47,7 @@ interface EnvironmentOptions {
   /** The prefix of all random stream labels. */
   readonly seed: string
   readonly hasServiceFaults: boolean
+  readonly sharesLocalhost: boolean
   readonly loops: RealCodeLoops
 }
 
@@ -63,6 +64,7 @@ export class SimulatedEnvironment implements NodeEnvironment {
   private locations: readonly Location[] | null
   readonly seed: string
   readonly hasServiceFaults: boolean
+  readonly sharesLocalhost: boolean
   readonly loops: RealCodeLoops
   private readonly eventList: EventList
   private readonly recorder: RunRecorder
@@ -107,6 +109,7 @@ export class SimulatedEnvironment implements NodeEnvironment {
     this.locations = options.locations
     this.seed = options.seed
     this.hasServiceFaults = options.hasServiceFaults
+    this.sharesLocalhost = options.sharesLocalhost
     this.loops = options.loops
   }
 
