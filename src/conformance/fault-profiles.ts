@@ -23,6 +23,7 @@ import {
 } from './aimed-faults.ts'
 import { createComebacks } from './comebacks.ts'
 import { createFaultSequences, toleratesSomeSequence } from './fault-sequences.ts'
+import { replacePowerLoss } from './fault-sources.ts'
 import { createSplitVotes } from './split-votes.ts'
 
 /** The faults that a protocol is meant to survive. Each defaults to true. */
@@ -42,6 +43,11 @@ export interface Tolerance {
    * protocols that keep no data on disk.
    */
   readonly majorityCrashes?: boolean
+  /**
+   * A crash is a loss of power, which may drop the writes that were not synced. If false, it only
+   * kills the process.
+   */
+  readonly powerLoss?: boolean
   /** Nodes freeze, and later handle their backlog. */
   readonly pauses?: boolean
   /** Clocks run fast or slow: by up to this many parts per million, or 10% if true. */
@@ -62,6 +68,7 @@ export const checkTolerance = is.options<Tolerance>({
   partitions: is.boolean(),
   crashes: is.boolean(),
   majorityCrashes: is.boolean(),
+  powerLoss: is.boolean(),
   pauses: is.boolean(),
   clockDrift: is.either(
     (value) => typeof value === 'number',
@@ -187,6 +194,11 @@ export function listCrashTargets(
 }
 
 export function createFaults(profile: FaultProfile, settings: FaultSettings): FaultSource[] {
+  const sources = listSources(profile, settings)
+  return settings.tolerates.powerLoss === false ? sources.map(replacePowerLoss) : sources
+}
+
+function listSources(profile: FaultProfile, settings: FaultSettings): FaultSource[] {
   const { targets, timeout, stableAt, tolerates, isRough } = settings
   if (profile === 'none') return []
   if (profile === 'minority-down') return [crashMinority(targets, countMinority(targets), stableAt)]
@@ -196,7 +208,7 @@ export function createFaults(profile: FaultProfile, settings: FaultSettings): Fa
     const nodes = crashTargets.length > 0 ? crashTargets : targets
     const kinds = listPermanentKinds(tolerates, settings.survivesMinority)
     const permanent = permanentFaults({ nodes, kinds, atMost: countMinority(targets) })
-    return [...createFaults('all', settings), permanent]
+    return [...listSources('all', settings), permanent]
   }
   const isTolerated = (kind: keyof Tolerance) => tolerates[kind] !== false
   const drift = typeof tolerates.clockDrift === 'number' ? tolerates.clockDrift : percent(10)

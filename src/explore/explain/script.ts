@@ -86,7 +86,8 @@ export function listScriptLines(scenario: Scenario, plan: Plan): ScriptLine[] {
       const name = `${kind}#${index + 1}`
       return { kind, name, text: `${name}: ${text}` }
     })
-  const operations = operation.map((each) => `${each.node}: ${describeOperation(each.operation)}`)
+  const describe = scenario.describeOperation ?? describeOperation
+  const operations = operation.map((each) => `${each.node}: ${describe(each.operation)}`)
   const conditions = condition.map((index) => describeCondition(scenario, index))
   const pins = pin.map((entry) => describePin(entry))
   return [

@@ -33,6 +33,7 @@ export function addOperations(
   sim: Omit<Sim, 'operations'>,
   test: Incarnation,
   values: unknown[] | null,
+  describe?: (operation: unknown) => string,
 ): Sim {
   const isDeclared = values !== null
   const operations = values ?? []
@@ -41,7 +42,9 @@ export function addOperations(
       Object.defineProperty(operations, index, {
         get() {
           findCurrentNode()?.describer?.addEffect(
-            `takes the operation ${describeStored(test.instance.ctx.operations[index])}`,
+            describe
+              ? `next step: ${describe(operation)}`
+              : `takes the operation ${describeStored(test.instance.ctx.operations[index])}`,
           )
           Object.defineProperty(operations, index, { value: operation, writable: true })
           return operation

@@ -1,3 +1,4 @@
+import type { Tolerance } from '../../conformance/fault-profiles.ts'
 import { type SuiteOptions, suiteShape } from '../../conformance/suite.ts'
 import { fromKeys } from '../../simulator/data/collections.ts'
 import type { NodeSpec } from '../../simulator/node/definition.ts'
@@ -58,18 +59,19 @@ const sharedNames = [
   'save',
   'full',
   'budget',
+  'diagnostics',
 ] as const
 
 /**
  * The options of `checkConformance`. Unlike in other suites, `tolerates.crashes` defaults to false,
- * and so does `tolerates.clockDrift` for `'sync'`.
+ * and so does `tolerates.clockDrift` for `'sync'` and for a store that is not linearizable.
  */
 export interface ConformanceOptions
   extends SuiteOptions,
     Pick<SimulatedOptions, (typeof sharedNames)[number]> {
   /** Replaces the values from which seeds draw. */
   readonly swarm?: {
-    /** Fault profiles, such as `'partitions'`. */
+    /** Fault profiles, such as `'partitions'`, and for `'key-value'` also episodes. */
     readonly faults?: readonly string[]
     /** The longest outage, in timeouts. */
     readonly outage?: readonly number[]
@@ -87,6 +89,11 @@ export const checkOptions = is.options<ConformanceOptions>({
     delay: is.list(is.number({ min: 0 }), { min: 1 }),
   }),
 } as is.Shape<ConformanceOptions>)
+
+/** Real code need not keep its data, unless it declares crashes or says which kind it survives. */
+export function toleratesCrashes({ crashes, majorityCrashes, powerLoss }: Tolerance = {}): boolean {
+  return crashes ?? (majorityCrashes ?? powerLoss) !== undefined
+}
 
 const checkFields = is.options<Adapter<unknown>>(
   {

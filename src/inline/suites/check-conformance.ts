@@ -20,6 +20,7 @@ import {
   checkOptions,
   type ProblemName,
   problemNames,
+  toleratesCrashes,
 } from './adapter.ts'
 import { createViolation } from './model.ts'
 import { Replicas, type RequestKind } from './replicas.ts'
@@ -90,7 +91,7 @@ export function checkConformance<Value = string>(
   )
   const tolerates = {
     ...declared,
-    crashes: declared?.crashes ?? declared?.majorityCrashes !== undefined,
+    crashes: toleratesCrashes(declared),
     // Where the last writer wins by the wall clock, a slow clock loses removals by design.
     clockDrift: declared?.clockDrift ?? !isSync,
   }

@@ -1,25 +1,27 @@
 import { increment } from '../../simulator/data/collections.ts'
 import { equal } from '../../simulator/data/equal.ts'
-import { UsageError } from '../../simulator/kernel/errors.ts'
-import { type Micros, ms } from '../../simulator/kernel/time.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeSpec } from '../../simulator/node/definition.ts'
 import { abbreviate } from '../../simulator/trace/abbreviate.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
 import { findCurrentNode } from '../run/incarnation.ts'
 import type { NodeHandle, Sim, SimNode } from '../sim-interface.ts'
-import type { Adapter, AdapterContext, ProblemName } from './adapter.ts'
+import type { Adapter, ProblemName } from './adapter.ts'
 import { LogModel } from './log-model.ts'
 import { createViolation, type Model } from './model.ts'
+import {
+  declareReplicas,
+  isProgrammingError,
+  type Origin,
+  refuseResult,
+  refuseSharedMemory,
+} from './replica-nodes.ts'
 import { SyncModel } from './sync-model.ts'
 
 export type RequestKind = 'submit' | 'remove' | 'read'
 
 /** The characters of a read in the timeline. */
 const readLength = 200
-
-/** Such an error is no refusal of a request. Other TypeErrors may be, as that of a failed `fetch`. */
-const programmingError =
-  /^(Reference|Assertion)Error|^TypeError: (Cannot (read|set|destructure) |.* is not (a function|iterable))/
 
 /** The replicas of one run. Requests go through the adapter, and their results to the model. */
 export class Replicas {
@@ -31,12 +33,12 @@ export class Replicas {
   private readonly sim: Sim
   private readonly adapter: Adapter<unknown>
   private readonly isConsensus: boolean
-  private readonly handles = new Map<string, NodeHandle<unknown>>()
-  private readonly nodes = new Map<string, SimNode>()
+  private readonly handles: ReadonlyMap<string, NodeHandle<unknown>>
+  private readonly nodes: ReadonlyMap<string, SimNode>
   /** A read counts only if this number of its node has not changed since it began. */
   private readonly readEpochs = new Map<string, number>()
   /** Where and when each item was submitted. */
-  private readonly origins = new Map<string, { readonly node: string; readonly at: Micros }>()
+  private readonly origins = new Map<string, Origin>()
 
   constructor(
     sim: Sim,
@@ -45,35 +47,16 @@ export class Replicas {
     nodes: readonly string[],
     delayMax: Micros,
   ) {
-    const { start, program, server, ordered = false } = adapter
+    const { program, ordered = false } = adapter
     this.sim = sim
     this.adapter = adapter
     this.isConsensus = problem === 'consensus'
     this.model = problem === 'sync' ? new SyncModel(ordered) : new LogModel(this.isConsensus)
-    const delay = async () => {
-      if (delayMax > 0)
-        await new Promise((resolve) => setTimeout(resolve, (Math.random() * delayMax) / ms(1)))
-    }
-    const createContext = ({ name }: SimNode): AdapterContext => ({
-      nodes: [...nodes],
-      peers: nodes.filter((other) => other !== name),
-      delay,
-    })
-    const startReplica = async (node: SimNode) => {
-      this.nodes.set(node.name, node)
-      const value = await start!(node, createContext(node))
-      if (value === undefined)
-        throw refuse('start to return the value that submit and read get', value)
-      refuseModelledNode(problem, value)
-      return value
-    }
-    if (typeof server === 'function')
-      sim.node('server', (node) => server(node, createContext(node)))
-    else if (server !== undefined) sim.node('server', server)
-    const spec = program?.({ nodes })
-    refuseModelledNode(problem, spec)
-    for (const name of nodes)
-      this.handles.set(name, spec ? sim.node(name, spec) : sim.node(name, startReplica))
+    let spec: NodeSpec | undefined
+    const getProgram = () => (spec ??= program?.({ nodes }))
+    const declared = declareReplicas(sim, problem, adapter, nodes, delayMax, getProgram)
+    this.handles = declared.handles
+    this.nodes = declared.nodes
   }
 
   isUp(name: string): boolean {
@@ -126,7 +109,8 @@ export class Replicas {
           'validity',
           `${name} has ${shortJson(items[unknown])}, which was never submitted. If that is the library's own entry, leave it out in read.`,
         )
-      if (!mayFail) this.refuseSharedMemory(name, items)
+      if (!mayFail)
+        for (const item of items) refuseSharedMemory(name, item, this.origins.get(item)!)
       this.model.observe(name, items)
       this.forgetReads(name)
       this.reads.set(name, items)
@@ -144,21 +128,6 @@ export class Replicas {
         findCurrentNode()!.fail(violation)
       }
     })
-  }
-
-  /** Replicas that share a module's store converge under any fault, even if they never send. */
-  private refuseSharedMemory(name: string, items: readonly string[]): void {
-    const { run } = findCurrentNode()!
-    const receivedAt = run.receivedAt.get(name) ?? -1
-    for (const item of items) {
-      const { node, at } = this.origins.get(item)!
-      if (node !== name && receivedAt < at)
-        throw run.refuse(
-          new UsageError(
-            `${name} has ${item}, but has received nothing since that was submitted to ${node}, so the replicas share memory. Give each its own store and the simulated network, or run it as a program.`,
-          ),
-        )
-    }
   }
 
   private async update(
@@ -205,7 +174,7 @@ export class Replicas {
         })
       return true
     } catch (error) {
-      if (programmingError.test(String(error))) findCurrentNode()!.fail(error)
+      if (isProgrammingError(error)) findCurrentNode()!.fail(error)
       this.errors.set(kind, `on ${name}: ${error}`)
       return false
     }
@@ -215,29 +184,6 @@ export class Replicas {
     if (this.isConsensus) return result === undefined || result === null ? [] : [result as string]
     if (typeof result === 'object' && result !== null && Symbol.iterator in result)
       return [...(result as string[])]
-    throw refuse('read to return a list of items', result)
+    throw refuseResult('read to return a list of items', result)
   }
-}
-
-function refuse(expected: string, got: unknown): UsageError {
-  return findCurrentNode()!.run.refuse(
-    new UsageError(`Expected the adapter's ${expected}, got ${shortJson(got)}.`),
-  )
-}
-
-const alternativesForModelledNodes: Readonly<Record<ProblemName, string>> = {
-  sync: 'scenario from lightcone, with properties of your own',
-  'replicated-log': 'replicatedLogSuite from lightcone/conformance',
-  consensus: 'consensusSuite from lightcone/conformance',
-}
-
-/** An adapter's functions cannot send a message to a handler, generator or external node. */
-function refuseModelledNode(problem: ProblemName, replica: unknown): void {
-  const definition = (replica as Partial<NodeSpec> | null | undefined)?.definition
-  if (!(definition?.on instanceof Map) || definition.isReal) return
-  throw findCurrentNode()!.run.refuse(
-    new UsageError(
-      `Expected the replicas of checkConformance() to be async code or programs, got a node made by defineNode, defineProgram or external. For those, use ${alternativesForModelledNodes[problem]}.`,
-    ),
-  )
 }

@@ -173,6 +173,10 @@ export interface Scenario {
   readonly verify: VerifyBounds | null
   /** The scenario's parameters and builder; `null` if it declares no parameters. */
   readonly variable: Variable | null
+  /** @internal Replaces some of the values that a seed draws from `swarm`. */
+  readonly fixParameters?: (seed: string) => Parameters
+  /** @internal Formats an operation of a plan for reports. */
+  readonly describeOperation?: (operation: unknown) => string
   /** @internal Replaces a client's own generator of operations, unless it returns `undefined`. */
   readonly drawOperations?: (seed: string, client: string) => readonly unknown[] | undefined
   readonly swarm?: Swarm

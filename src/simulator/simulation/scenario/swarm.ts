@@ -44,7 +44,8 @@ export function drawParameters(scenario: Scenario, seed: string): Parameters | u
   const swarm = { ...scenario.swarm, ...(guidedSeed.test(seed) && scenario.guidedSwarm) }
   const names = Object.keys(swarm)
   const draw = (name: string) => new Random(`${seed}/parameters/${name}`).pick(swarm[name]!)
-  const drawn = names.length === 0 ? undefined : fromKeys(names, draw)
+  const drawn =
+    names.length === 0 ? undefined : { ...fromKeys(names, draw), ...scenario.fixParameters?.(seed) }
   const rough = findRoughSettings(scenario, seed)
   return rough ? drawRoughParameters(scenario, rough, seed, drawn) : drawn
 }

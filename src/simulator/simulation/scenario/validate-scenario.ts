@@ -152,8 +152,9 @@ export function checkScenarioCopy(
     if (!scenario[list]?.every((property) => property?.monitor))
       properties(scenario[list], `a scenario's ${list}`)
   is.optional(checkDiagnosticLevels)(scenario.diagnostics, "a scenario's diagnostics")
+  const internalFields = ['variable', 'drawOperations', 'fixParameters', 'describeOperation']
   const unknownKeys = Object.keys(scenario).filter(
-    (key) => !(key in fields) && key !== 'variable' && key !== 'drawOperations',
+    (key) => !(key in fields) && !internalFields.includes(key),
   )
   return unknownKeys.flatMap((key) => {
     const value = Reflect.get(scenario, key)

@@ -25,6 +25,14 @@ interface MessageInterceptor {
   ): AnyMessage
 }
 
+/** `connection` is empty for a message outside any. */
+export type SendListener = (
+  from: string,
+  to: string,
+  message: AnyMessage,
+  connection: string,
+) => void
+
 /**
  * Decides the delivery of each message that leaves its sender, and schedules its arrivals. Latency,
  * loss, duplication and corruption all derive from the message's draw (one random integer), unless
@@ -56,6 +64,7 @@ export class Transmission {
   private delays: MessageDelays | null = null
   /** `null` unless the run needs the names of its calls. */
   private calls: CallTracker | null = null
+  private sendListener: SendListener | null = null
 
   constructor(
     eventList: EventList,
@@ -101,6 +110,11 @@ export class Transmission {
     this.needsSlowPath = true
   }
 
+  setSendListener(listener: SendListener): void {
+    this.sendListener = listener
+    this.needsSlowPath = true
+  }
+
   enableConnections(): void {
     this.needsSlowPath = true
   }
@@ -142,6 +156,12 @@ export class Transmission {
             call,
             isOnConnection,
           )
+    this.sendListener?.(
+      this.instances[from]!.id,
+      this.instances[isOnConnection ? connections.getRecipient(to) : to]!.id,
+      sent,
+      isOnConnection ? connections.getName(to) : '',
+    )
     if (isOnConnection) {
       this.policy?.onConnectionSend?.(from, connections.getRecipient(to), sent)
       this.calls?.onSend(from, connections.getRecipient(to), sent, call, connections.getName(to))
