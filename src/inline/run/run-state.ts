@@ -43,6 +43,10 @@ export class RunState {
   frozenTime: number | undefined
   /** Whether it goes on only for the work and the hooks that the body has left behind. */
   isWindingDown = false
+  /** Whether it has passed, and goes on only to see whether an error listener ends its process. */
+  isAwaitingExits = false
+  /** Whether it goes on only to see how a fake handles a signal. Its result does not count. */
+  isProbe = false
   /** Whether it has used `sim.until` or `sim.always`. */
   hasConditions = false
   /** For each `sim.knownFailure` by name, whether it has failed. */
@@ -100,11 +104,15 @@ export class RunState {
   }
 
   fail(error: unknown): void {
-    if (!this.isOver) this.failure ??= { error }
+    if (!this.isAwaitingExits) this.failByExit(error)
+  }
+
+  failByExit(error: unknown): void {
+    if (!this.isOver && !this.isProbe) this.failure ??= { error }
   }
 
   refuse(error: UsageError): UsageError {
-    if (!this.isOver) this.refusal ??= error
+    if (!this.isOver && (this.isProbe || !this.isAwaitingExits)) this.refusal ??= error
     return error
   }
 
