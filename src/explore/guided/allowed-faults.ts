@@ -9,6 +9,7 @@
 
 import { appendTo, getOrCreate } from '../../simulator/data/collections.ts'
 import type { Fault, TimedFault } from '../../simulator/faults/fault.ts'
+import { FaultOrigins } from '../../simulator/faults/fault-origins.ts'
 import type { FaultGenerator, FaultOutlook, Span } from '../../simulator/faults/generator.ts'
 import { faultLabel } from '../../simulator/faults/label.ts'
 import { listUnavoidableFaults } from '../../simulator/faults/program-faults.ts'
@@ -111,6 +112,9 @@ export class AllowedFaults {
   /** The nodes of the system under test, and the time in µs by which all faults must end. */
   readonly context: FaultOutlook
   private readonly generators: FaultGenerator[]
+  readonly origins: FaultOrigins
+  /** By generator, then by `getLimitsKey`. */
+  private readonly limits = new Map<FaultGenerator, Map<string, FaultLimits>>()
   /** Every fault of the sampled schedules. */
   readonly sampled: FaultTemplate[]
   /** What may happen to individual messages. */
@@ -120,6 +124,7 @@ export class AllowedFaults {
     this.scenario = scenario
     this.context = getFaultContext(scenario)
     this.generators = scenario.faults.filter((source) => 'generate' in source)
+    this.origins = new FaultOrigins(this.generators, this.context)
     this.sampled = this.generators.flatMap((generator, index) => this.sample(generator, index))
     this.deliveries = new AllowedDeliveries(
       scenario,
@@ -157,7 +162,7 @@ export class AllowedFaults {
       if (this.isExplicit(fault) || !isMovable(fault)) return true
       if (outages === undefined || stopsNode(fault)) return false
       const lasts = getDuration(fault)!
-      const limit = this.findOutageLimit(fault.type, lasts)
+      const limit = this.findOutageLimit(fault)
       if (limit === undefined || lasts > outages.getDurationMax(fault, at, limit)) return false
       outages.addFault(fault, at, lasts, limit)
       return true
@@ -165,11 +170,13 @@ export class AllowedFaults {
     return { ...plan, faults: [...this.drawUnavoidableFaults(seed), ...plan.faults.filter(isKept)] }
   }
 
-  /** Returns the limit of a generator that draws faults of this type and duration. */
-  findOutageLimit(type: Fault['type'], lasts: Micros): OutageLimit | undefined {
-    return this.sampled.find(
-      ({ fault, limits }) => fault.type === type && lasts <= limits.outage.durationMax,
-    )?.limits.outage
+  /** Returns the limit of a generator that may have drawn a fault, and allows its duration. */
+  findOutageLimit(fault: Fault): OutageLimit | undefined {
+    const lasts = getDuration(fault) ?? Infinity
+    return this.origins
+      .listGenerators(fault)
+      .map((generator) => this.limits.get(generator)!.get(this.getLimitsKey(generator, fault)))
+      .find((limits) => limits !== undefined && lasts <= limits.outage.durationMax)?.outage
   }
 
   /** Whether the scenario lists this very fault, as opposed to a generator drawing it. */
@@ -199,17 +206,16 @@ export class AllowedFaults {
     )
     const faults = ([] as TimedFault[]).concat(...schedules)
     const limitsByKey = new Map<string, FaultLimits>()
-    return faults.map(({ fault }) => {
-      const { lasts: declared, every } = generator.ranges?.(fault, this.context) ?? {}
-      // Without a declared range, the generator may treat each node differently.
-      const getKey = (other: Fault) =>
-        declared === undefined && 'node' in other ? `${other.type} ${other.node}` : other.type
-      const key = getKey(fault)
+    this.limits.set(generator, limitsByKey)
+    const keys = faults.map(({ fault }) => this.getLimitsKey(generator, fault))
+    return faults.map(({ fault }, position) => {
+      const key = keys[position]!
       const limits = getOrCreate(limitsByKey, key, () => {
+        const { lasts: declared, every } = generator.ranges?.(fault, this.context) ?? {}
         const durations =
           declared ??
           findDurationRange(
-            faults.filter((timed) => getKey(timed.fault) === key),
+            faults.filter((_, other) => keys[other] === key),
             this.context.until,
           )
         const interval = every ?? (this.context.until * sampleCount) / faults.length
@@ -229,6 +235,14 @@ export class AllowedFaults {
           )
       return template
     })
+  }
+
+  /** A generator's faults with the same key share their limits. The parts of `together` may differ. */
+  private getLimitsKey(generator: FaultGenerator, fault: Fault): string {
+    const { lasts, every } = generator.ranges?.(fault, this.context) ?? {}
+    if (lasts !== undefined) return `${fault.type} ${lasts[0]} ${lasts[1]} ${every}`
+    // Without a declared range, the generator may treat each node differently.
+    return 'node' in fault ? `${fault.type} ${fault.node}` : fault.type
   }
 
   /** Whether a generator's budget counts the nodes that partitions cut off. */

@@ -1,4 +1,3 @@
-import { faultLabel } from '../../simulator/faults/label.ts'
 import { faultTraits } from '../../simulator/faults/traits.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
 import { getFaultContext, type Plan } from '../../simulator/simulation/scenario/plan.ts'
@@ -32,7 +31,7 @@ export function describeFaultRate(scenario: Scenario, plan: Plan, run?: Run): st
         .filter(
           (timed) =>
             timed.fault.type === type &&
-            generator.kinds.includes(faultLabel(timed.fault)) &&
+            allowedFaults.origins.listGenerators(timed.fault).includes(generator) &&
             !allowedFaults.isExplicit(timed.fault),
         )
         .map(({ at }) => at)

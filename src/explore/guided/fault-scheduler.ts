@@ -1,6 +1,6 @@
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import { type Fault, heal, restart, resume, type TimedFault } from '../../simulator/faults/fault.ts'
-import { type Span, sortByTime } from '../../simulator/faults/generator.ts'
-import { faultLabel } from '../../simulator/faults/label.ts'
+import { type FaultGenerator, type Span, sortByTime } from '../../simulator/faults/generator.ts'
 import { getEndTime } from '../../simulator/faults/recovery.ts'
 import { faultTraits } from '../../simulator/faults/traits.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
@@ -36,8 +36,14 @@ export class FaultScheduler {
   private readonly scheduled: ScheduledFault[] = []
   /** The scheduled faults that have not ended. */
   private active: ScheduledFault[] = []
+  /**
+   * The outages that have ended since all nodes last ran. Under `together`, they decide which part
+   * the overlapping ones count against.
+   */
+  private endedOutages: ScheduledFault[] = []
   /** The faults that generators drew before the run. */
   private readonly generated: TimedFault[]
+  private readonly generatedBy = new Map<FaultGenerator, TimedFault[]>()
   /** Those of the plan, and those injected here. */
   private readonly slowdowns: TimedFault[]
   /** Whether a `heal` fault would end nothing but the faults injected here. */
@@ -148,10 +154,18 @@ export class FaultScheduler {
     )
   }
 
+  private removeEndedFaults(): void {
+    const isActive = ({ at, lasts }: ScheduledFault) => at + lasts >= this.context.simulation.now
+    const outages = this.active.filter(({ fault }) => stopsNode(fault))
+    if (outages.some(isActive)) this.endedOutages.push(...outages.filter((each) => !isActive(each)))
+    else this.endedOutages = []
+    this.active = this.active.filter(isActive)
+  }
+
   private isWithinBudget(candidate: ScheduledFault): boolean {
-    const { simulation, allowedFaults } = this.context
+    const { allowedFaults } = this.context
     const { generator } = candidate.limits
-    this.active = this.active.filter(({ at, lasts }) => at + lasts >= simulation.now)
+    this.removeEndedFaults()
     const ofGenerator = this.active.filter(({ limits }) => limits.generator === generator)
     // Without a budget, one node at a time is down, and one is slow.
     if (generator.within === undefined)
@@ -159,12 +173,15 @@ export class FaultScheduler {
         (hasEffect) =>
           hasEffect(candidate.fault) && ofGenerator.some(({ fault }) => hasEffect(fault)),
       )
-    const others = [
-      ...this.generated.filter(
-        ({ fault }) => fault.type === 'restart' || generator.kinds.includes(faultLabel(fault)),
+    const drawn = getOrCreate(this.generatedBy, generator, () =>
+      this.generated.filter(
+        ({ fault }) =>
+          fault.type === 'restart' ||
+          allowedFaults.origins.listGenerators(fault).includes(generator),
       ),
-      ...ofGenerator.map(toTimedFault),
-    ]
+    )
+    const ended = this.endedOutages.filter(({ limits }) => limits.generator === generator)
+    const others = [...drawn, ...[...ended, ...ofGenerator].map(toTimedFault)]
     const countAdmitted = (faults: readonly TimedFault[]) =>
       faults.length === 0 ? 0 : generator.within!(sortByTime(faults), allowedFaults.context).length
     const admitted = countAdmitted([...others, toTimedFault(candidate)])

@@ -6,6 +6,7 @@
 import { getActionDuration, isFaultAction } from '../../simulator/faults/call-fault.ts'
 import { describeFault } from '../../simulator/faults/describe.ts'
 import type { CallAction, Fault } from '../../simulator/faults/fault.ts'
+import type { FaultOrigins } from '../../simulator/faults/fault-origins.ts'
 import { faultLabel } from '../../simulator/faults/label.ts'
 import { expandOutage } from '../../simulator/faults/outage.ts'
 import { listUnavoidableFaults } from '../../simulator/faults/program-faults.ts'
@@ -21,7 +22,6 @@ import { findAffectedNode, getFaultKind } from '../../simulator/simulation/fault
 import { listJitterFaults } from '../../simulator/simulation/scenario/jitter.ts'
 import {
   drawFaults,
-  getFaultContext,
   getNodeLocations,
   type Plan,
 } from '../../simulator/simulation/scenario/plan.ts'
@@ -50,6 +50,7 @@ export function findDisallowedFault(scenario: Scenario, plan: Plan): string | un
 
 class DeclaredFaults {
   private readonly scenario: Scenario
+  private readonly origins: FaultOrigins
   private readonly services: ServiceFaultSettings[]
   /** The listed faults, and those that the generators draw for the seed and for the searches. */
   private readonly examples: Fault[]
@@ -63,7 +64,9 @@ class DeclaredFaults {
     const nodes = Object.keys(scenario.nodes)
     const locations = getNodeLocations(scenario)
     const jitter = listJitterFaults(scenario, seed)
+    const { sampled, origins } = new AllowedFaults(scenario)
     this.scenario = scenario
+    this.origins = origins
     this.services = scenario.faults.filter(isServiceFaults).map(({ service }) => service)
     this.network = new Network(nodes, scenario.network, 'limits', Object.values(locations))
     this.isJitterRun = jitter.length > 0
@@ -71,7 +74,7 @@ class DeclaredFaults {
       ...scenario.faults.filter((source) => 'fault' in source),
       ...jitter,
       ...drawFaults(scenario, seed),
-      ...new AllowedFaults(scenario).sampled,
+      ...sampled,
     ].flatMap(({ fault }) =>
       fault.type === 'outage'
         ? [fault, ...expandOutage(fault, nodes, (node) => locations[node]!)]
@@ -127,12 +130,11 @@ class DeclaredFaults {
 
   /** The longest duration in µs of faults like this one; infinity if no range is declared. */
   private getDurationMax(example: Fault): number {
-    const context = getFaultContext(this.scenario)
-    const limits = this.scenario.faults.flatMap((source) =>
-      'generate' in source && source.kinds.includes(faultLabel(example))
-        ? (source.ranges?.(example, context).lasts?.[1] ?? Infinity)
-        : [],
-    )
+    const { origins } = this
+    const drawn = origins.restoreOutage(example)
+    const limits = origins
+      .listGenerators(drawn)
+      .map((generator) => generator.ranges?.(drawn, origins.context).lasts?.[1] ?? Infinity)
     return limits.length === 0 ? Infinity : Math.max(getActionDuration(example), ...limits)
   }
 }

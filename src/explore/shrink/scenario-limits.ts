@@ -6,11 +6,15 @@
 
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { equal } from '../../simulator/data/equal.ts'
-import { filterByGeneratorBudgets } from '../../simulator/faults/admission.ts'
+import {
+  countBudgetConflicts,
+  filterByGeneratorBudgets,
+  isTemporaryOutage,
+} from '../../simulator/faults/admission.ts'
 import { getActionDuration, isFaultAction } from '../../simulator/faults/call-fault.ts'
 import type { CallAction, Fault, TimedFault } from '../../simulator/faults/fault.ts'
-import type { FaultGenerator, FaultOutlook, Span } from '../../simulator/faults/generator.ts'
-import { faultLabel } from '../../simulator/faults/label.ts'
+import { FaultOrigins } from '../../simulator/faults/fault-origins.ts'
+import type { Span } from '../../simulator/faults/generator.ts'
 import { isServiceFaults } from '../../simulator/faults/service-faults.ts'
 import { Random } from '../../simulator/kernel/random.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
@@ -24,7 +28,6 @@ import type {
   PinnedNetwork,
   SentMessage,
 } from '../../simulator/simulation/transport/pinned-network.ts'
-import { FaultOrigins } from './fault-origins.ts'
 
 /**
  * Returns the pause before a pre-generated client operation (its `after` field) in µs, if it has
@@ -84,16 +87,16 @@ class RangeRecorder extends Random {
   }
 }
 
+/** An outage that no generator could have drawn outweighs all conflicts that a seed may have. */
+const impossibleFaultWeight = 1_000_000
+
 /** Decides which simplifications of a plan its scenario could have produced. */
 export class ScenarioLimits {
   private readonly scenario: Scenario
   /** Each client's shortest pause before an operation, in µs. Filled on demand. */
   private readonly thinkTimeMins = new Map<string, Micros>()
   private readonly startTimeMins = new Map<string, Micros>()
-  private readonly generators: FaultGenerator[]
-  /** What the fault generators know about the scenario, such as its nodes. */
-  private readonly context: FaultOutlook
-  private readonly origins: FaultOrigins
+  readonly origins: FaultOrigins
   private readonly nodes: string[]
   private readonly links: Network
   /** The latency range of links that have no latency of their own. */
@@ -105,9 +108,8 @@ export class ScenarioLimits {
     this.scenario = scenario
     const { network, faults } = scenario
     const locations = Object.values(getNodeLocations(scenario))
-    this.generators = faults.filter((source) => 'generate' in source)
-    this.context = getFaultContext(scenario)
-    this.origins = new FaultOrigins(this.generators, this.context)
+    const generators = faults.filter((source) => 'generate' in source)
+    this.origins = new FaultOrigins(generators, getFaultContext(scenario))
     this.nodes = Object.keys(scenario.nodes)
     this.links = new Network(this.nodes, network, 'limits', locations)
     this.latencyRange = getLatencyRange(network.latency ?? defaultLink.latency)
@@ -128,8 +130,8 @@ export class ScenarioLimits {
 
   /** Whether one of the scenario's generators could have drawn this fault. */
   isGenerated(timed: TimedFault): boolean {
-    const label = faultLabel(timed.fault)
-    return !this.isScripted(timed) && this.generators.some(({ kinds }) => kinds.includes(label))
+    const drawn = this.origins.restoreOutage(timed.fault)
+    return !this.isScripted(timed) && this.origins.listGenerators(drawn).length > 0
   }
 
   /** Whether the fault at `index` of a schedule may be replaced by `variant`. */
@@ -196,10 +198,19 @@ export class ScenarioLimits {
     return this.clampLatency(Math.max(1, Math.round(median / ms(1))) * ms(1))
   }
 
-  /** Counts the faults that exceed a generator's limit on nodes that are down at once. */
+  /**
+   * Measures how far a schedule exceeds the generators' limits on nodes that are down at once. A
+   * change must not raise it. A seed's own faults may conflict with listed ones, or with those of
+   * another generator for the same nodes, so it need not start at 0.
+   */
   countOverBudget(schedule: readonly TimedFault[]): number {
-    const admitted = filterByGeneratorBudgets(this.generators, schedule, this.context)
-    return schedule.length - admitted.length
+    const conflicts = countBudgetConflicts(this.origins, schedule)
+    if (conflicts === 0) return 0
+    const outages = schedule.filter(
+      (timed) => isTemporaryOutage(timed.fault) && this.isGenerated(timed),
+    )
+    const impossible = outages.length - filterByGeneratorBudgets(this.origins, outages).length
+    return conflicts + impossible * impossibleFaultWeight
   }
 
   /** Returns the nearest latency that the scenario's links can have. */
@@ -221,12 +232,13 @@ export class ScenarioLimits {
   private allowsTimes(current: Fault, variant: Fault): boolean {
     if (current.type === 'call' && variant.type === 'call')
       return this.allowsAction(current.action, variant.action)
-    const sources = this.origins.listGenerators(current)
+    const drawn = this.origins.restoreOutage(current)
+    const sources = this.origins.listGenerators(drawn)
     if (sources.length === 0) return true
     const getTime = (fault: object, field: string) =>
       (fault as Record<string, Micros | undefined>)[field] ?? Infinity
     return sources.some((generator) => {
-      const ranges = generator.ranges?.(current, this.context) ?? {}
+      const ranges = generator.ranges?.(drawn, this.origins.context) ?? {}
       return (['lasts', 'by'] as const).every((field) => {
         const time = getTime(current, field)
         return isNoFurtherOut(getTime(variant, field), time, ranges[field] ?? [time, time])

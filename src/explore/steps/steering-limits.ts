@@ -209,7 +209,7 @@ export class SteeringLimits {
     let count = this.declared.countOverBudget(generated)
     for (const { at, fault } of generated) {
       const lasts = getDuration(fault) ?? Infinity
-      const limit = this.allowed.findOutageLimit(fault.type, lasts)
+      const limit = this.allowed.findOutageLimit(fault)
       if (limit === undefined) continue
       if (lasts > outages.getDurationMax(fault, at, limit)) count++
       outages.addFault(fault, at, lasts, limit)

@@ -40,6 +40,12 @@ export interface FaultGenerator {
   /** @throws UsageError if an option names an unknown node. */
   readonly generate: (random: Random, context: FaultOutlook) => TimedFault[]
   /**
+   * Whether it can draw a fault of one of its `kinds` on these nodes, for whatever duration. If
+   * several generators draw one kind, this decides whose budget and ranges apply.
+   * @defaultValue whether it hits those nodes in a sample of its schedules
+   */
+  readonly canDraw?: (fault: Fault, context: FaultOutlook) => boolean
+  /**
    * Filters a time-ordered schedule of this generator's fault kinds so that it stays within the
    * budget, the limit on nodes down at once. Absent if there is no budget.
    */

@@ -24,6 +24,7 @@ import {
   budgetShape,
   checkLocationKind,
   checkVersions,
+  isAimedAtTargets,
   type LocationScope,
   resolveTargets,
   type Targets,
@@ -135,6 +136,7 @@ export function chaos(options: ChaosOptions = {}): FaultGenerator {
       const { lastFor, every } = resolveTiming(options, until)
       return { lasts: lastFor, every }
     },
+    canDraw: (fault, context) => isAimedAtTargets(fault, options, context),
     generate(random, context) {
       const nodes = resolveTargets('chaos', options, context)
       if (nodes.length === 0) return []

@@ -10,7 +10,14 @@ import {
   sortByTime,
 } from '../generator.ts'
 import { drawNodeWindows } from './fault-windows.ts'
-import { checkKinds, resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
+import {
+  checkKinds,
+  isAimedAtTargets,
+  resolveTargets,
+  type Targets,
+  targetsShape,
+  timingShape,
+} from './options.ts'
 
 const clockFaults = ['clockJump', 'clockDrift'] as const
 
@@ -61,6 +68,7 @@ export function clockSkews(options: ClockSkewOptions): FaultGenerator {
     kinds,
     // The range within which a fault's duration stays when a failure is minimized.
     ranges: () => ({ lasts: options.lastFor }),
+    canDraw: (fault, context) => isAimedAtTargets(fault, options, context),
     generate(random, context) {
       const nodes = resolveTargets('clockSkews', options, context)
       const jumpStream = deriveSubstream(random, 'clockJump')

@@ -4,7 +4,13 @@ import * as is from '../../options/checks.ts'
 import { clog, at as timed } from '../fault.ts'
 import type { FaultGenerator, Span } from '../generator.ts'
 import { drawWindows } from './fault-windows.ts'
-import { resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
+import {
+  isAimedAtTargets,
+  resolveTargets,
+  type Targets,
+  targetsShape,
+  timingShape,
+} from './options.ts'
 
 /** Options for {@link clogs}. */
 export interface ClogOptions extends Targets {
@@ -33,6 +39,7 @@ export function clogs(options: ClogOptions): FaultGenerator {
     possible: ({ nodes }) => ((options.nodes ?? nodes).length < 2 ? [] : ['clog']),
     // The range within which a fault's duration stays when a failure is minimized.
     ranges: () => ({ lasts: options.lastFor, every: options.every }),
+    canDraw: (fault, context) => isAimedAtTargets(fault, options, context),
     generate(random, context) {
       const nodes = resolveTargets('clogs', options, context)
       if (nodes.length < 2) return []

@@ -10,6 +10,7 @@ import { drawNodeWindows } from './fault-windows.ts'
 import {
   checkLocationKind,
   checkNodeCount,
+  isAimedAtTargets,
   type LocationScope,
   listLocations,
   resolveTargets,
@@ -74,6 +75,7 @@ export function crashes(options: CrashOptions): FaultGenerator {
     within: applyBudget,
     // The range within which a fault's duration stays when a failure is minimized.
     ranges: () => ({ lasts: options.downFor, every: options.every }),
+    canDraw: (fault, context) => isAimedAtTargets(fault, options, context),
     generate(random, context) {
       const nodes = resolveTargets('crashes', options, context)
       const targets = by === undefined ? nodes : listLocations('crashes', by, nodes, context)

@@ -7,7 +7,14 @@ import { degrade, at as timed } from '../fault.ts'
 import { drawLogUniform, type FaultGenerator, type Span } from '../generator.ts'
 import { drawLinkSet } from './clogs.ts'
 import { drawWindows } from './fault-windows.ts'
-import { checkKinds, resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
+import {
+  checkKinds,
+  isAimedAtTargets,
+  resolveTargets,
+  type Targets,
+  targetsShape,
+  timingShape,
+} from './options.ts'
 
 /**
  * Kinds of link degradation. `reordering` affects only non-FIFO links. Receivers detect
@@ -67,6 +74,10 @@ export function degradations(options: DegradationOptions): FaultGenerator {
     kinds: ['degrade'],
     // The range within which a fault's duration stays when a failure is minimized.
     ranges: () => ({ lasts: options.lastFor, every: options.every }),
+    canDraw: (fault, context) =>
+      isAimedAtTargets(fault, options, context) &&
+      fault.type === 'degrade' &&
+      kinds.some((kind) => isOfKind(fault.change, kind)),
     generate(random, context) {
       const nodes = resolveTargets('degradations', options, context)
       if (nodes.length === 0) return []
@@ -115,4 +126,10 @@ function drawChange(random: Random, kind: DegradationKind, latency: Span): Parti
     default:
       return kind satisfies never
   }
+}
+
+function isOfKind(change: Partial<LinkOptions>, kind: DegradationKind): boolean {
+  if (kind === 'delay' || kind === 'reordering') return change.latency !== undefined
+  if (change.corruptionIs === 'silent') return kind === 'silentCorruption'
+  return kind in change
 }

@@ -8,6 +8,7 @@ import { drawNodeWindows } from './fault-windows.ts'
 import {
   checkKinds,
   checkNodeCount,
+  isAimedAtTargets,
   resolveTargets,
   type Targets,
   targetsShape,
@@ -64,6 +65,7 @@ export function diskFaults(options: DiskFaultOptions): FaultGenerator {
     within: applyBudget,
     // The range within which a fault's duration stays when a failure is minimized.
     ranges: ({ type }) => ({ lasts: type === 'crash' && crashFor ? crashFor : options.lastFor }),
+    canDraw: (fault, context) => isAimedAtTargets(fault, options, context),
     generate(random, context) {
       const nodes = resolveTargets('diskFaults', options, context)
       // The time in µs by which all faults must have ended.

@@ -4,7 +4,7 @@ import type { Delay } from '../delay.ts'
 import { at as timed } from '../fault.ts'
 import { drawLogUniform, type FaultGenerator, type Span } from '../generator.ts'
 import { drawWindows } from './fault-windows.ts'
-import { resolveTargets, type Targets } from './options.ts'
+import { isAimedAtTargets, resolveTargets, type Targets } from './options.ts'
 
 /** Options for {@link lateMessages}. */
 export interface LateMessageOptions extends Targets {
@@ -39,6 +39,10 @@ export function lateMessages(options: LateMessageOptions = {}): FaultGenerator {
     kinds: ['delay'],
     // The ranges within which a fault's duration and delay stay when a failure is minimized.
     ranges: () => ({ lasts: lastFor, by, every }),
+    canDraw: (fault, context) =>
+      isAimedAtTargets(fault, options, context) &&
+      fault.type === 'delay' &&
+      (duplicates || !fault.duplicate),
     generate(random, context) {
       const nodes = resolveTargets('lateMessages', options, context)
       if (nodes.length === 0) return []

@@ -1,8 +1,11 @@
 import * as is from '../../options/checks.ts'
 import { invalid, invalidValue } from '../../options/messages.ts'
 import type { Budget } from '../budget.ts'
+import type { Fault } from '../fault.ts'
+import { listTargetNodes } from '../fault-origins.ts'
 import type { FaultOutlook as GeneratorContext } from '../generator.ts'
-import { defaultLocation, type LocationKind } from '../outage.ts'
+import { defaultLocation, getKindAndName, type LocationKind } from '../outage.ts'
+import { affectsLinks } from '../traits.ts'
 import type { FaultTiming } from './fault-windows.ts'
 
 /** The option that selects a generator's target nodes. */
@@ -77,4 +80,21 @@ export function resolveTargets(
     if (!known.includes(node))
       throw invalidValue(`${generator}({ nodes })`, `among ${known.join(', ')}`, node, known)
   return nodes
+}
+
+/** Whether a fault is aimed at a generator's target nodes, or at the location of one of them. */
+export function isAimedAtTargets(
+  fault: Fault,
+  { nodes }: Targets,
+  context: GeneratorContext,
+): boolean {
+  const targets = nodes ?? context.nodes
+  if (fault.type === 'outage') {
+    const { locate = defaultLocation } = context
+    const [kind, name] = getKindAndName(fault.place)
+    return targets.some((node) => locate(node)[kind] === name)
+  }
+  const named = listTargetNodes(fault)
+  if (affectsLinks(fault) && named.length === 0) return nodes === undefined
+  return named.every((node) => targets.includes(node))
 }

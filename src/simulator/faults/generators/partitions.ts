@@ -11,6 +11,7 @@ import { drawWindows } from './fault-windows.ts'
 import {
   checkKinds,
   checkLocationKind,
+  isAimedAtTargets,
   type LocationScope,
   listLocations,
   resolveTargets,
@@ -85,6 +86,7 @@ export function partitions(options: PartitionOptions): FaultGenerator {
       toLabels(listFeasibleShapes(listPartitionTargets(options.nodes ?? context.nodes, context))),
     // The range within which a fault's duration stays when a failure is minimized.
     ranges: () => ({ lasts: options.lastFor, every: options.every }),
+    canDraw: (fault, context) => isAimedAtTargets(fault, options, context),
     generate(random, context) {
       const nodes = resolveTargets('partitions', options, context)
       const targets = listPartitionTargets(nodes, context)

@@ -6,6 +6,7 @@ import type { FaultGenerator, Span } from '../generator.ts'
 import { drawNodeWindows } from './fault-windows.ts'
 import {
   checkNodeCount,
+  isAimedAtTargets,
   resolveTargets,
   type Targets,
   targetsShape,
@@ -43,6 +44,7 @@ export function pauses(options: PauseOptions): FaultGenerator {
     within: applyBudget,
     // The range within which a fault's duration stays when a failure is minimized.
     ranges: () => ({ lasts: options.lastFor, every: options.every }),
+    canDraw: (fault, context) => isAimedAtTargets(fault, options, context),
     generate(random, context) {
       const nodes = resolveTargets('pauses', options, context)
       const drawn = drawNodeWindows(random, options, nodes, context.until).map(

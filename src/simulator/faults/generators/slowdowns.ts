@@ -3,7 +3,13 @@ import * as is from '../../options/checks.ts'
 import { slow, at as timed } from '../fault.ts'
 import { drawLogUniform, type FaultGenerator, type Span } from '../generator.ts'
 import { drawNodeWindows } from './fault-windows.ts'
-import { resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
+import {
+  isAimedAtTargets,
+  resolveTargets,
+  type Targets,
+  targetsShape,
+  timingShape,
+} from './options.ts'
 
 /** Options for {@link slowdowns}. */
 export interface SlowdownOptions extends Targets {
@@ -32,6 +38,10 @@ export function slowdowns(options: SlowdownOptions): FaultGenerator {
     kinds: ['slow'],
     // The range within which a fault's duration stays when a failure is minimized.
     ranges: () => ({ lasts: options.lastFor, every: options.every }),
+    canDraw: (fault, context) =>
+      isAimedAtTargets(fault, options, context) &&
+      fault.type === 'slow' &&
+      fault.factor <= factor[1],
     generate(random, context) {
       const nodes = resolveTargets('slowdowns', options, context)
       return drawNodeWindows(random, options, nodes, context.until).map(({ at, node, lasts }) =>

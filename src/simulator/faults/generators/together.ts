@@ -1,8 +1,15 @@
+import { getOrCreate } from '../../data/collections.ts'
 import * as is from '../../options/checks.ts'
 import { filterByGeneratorBudgets } from '../admission.ts'
 import { type Budget, createBudgetFilter } from '../budget.ts'
-import { combineKinds, deriveSubstream, type FaultGenerator } from '../generator.ts'
-import { faultLabel } from '../label.ts'
+import { FaultOrigins } from '../fault-origins.ts'
+import {
+  combineKinds,
+  deriveSubstream,
+  type FaultGenerator,
+  type FaultOutlook,
+  type Span,
+} from '../generator.ts'
 import { budgetShape } from './options.ts'
 
 const checkGenerator = is.satisfying<FaultGenerator>(
@@ -23,18 +30,26 @@ export function together(
   is.list(checkGenerator)(generators, 'generators of together(…)')
   is.options<Partial<Budget>>(budgetShape)(budget, 'together()')
   const applySharedBudget = createBudgetFilter(budget, generators)
+  const origins = new WeakMap<FaultOutlook, FaultOrigins>()
+  const getOrigins = (context: FaultOutlook) =>
+    getOrCreate(origins, context, () => new FaultOrigins(generators, context))
   return {
     name: 'together',
     ...combineKinds(generators),
     // Filters a schedule so that it respects the limit on nodes down at once.
     within: (schedule, context) =>
-      applySharedBudget(filterByGeneratorBudgets(generators, schedule, context), context),
+      applySharedBudget(filterByGeneratorBudgets(getOrigins(context), schedule), context),
     // The range within which a fault's duration stays when a failure is minimized.
     ranges: (fault, context) => {
-      const sources = generators.filter(({ kinds }) => kinds.includes(faultLabel(fault)))
-      // With several sources, it is unknown which one drew the fault.
-      return (sources.length === 1 && sources[0]!.ranges?.(fault, context)) || {}
+      const ranges = getOrigins(context)
+        .listGenerators(fault)
+        .map((generator) => generator.ranges?.(fault, context) ?? {})
+      const lasts = intersect(ranges.map((each) => each.lasts))
+      const by = intersect(ranges.map((each) => each.by))
+      const every = Math.max(...ranges.map((each) => each.every ?? 0))
+      return { ...(lasts && { lasts }), ...(by && { by }), ...(every > 0 && { every }) }
     },
+    canDraw: (fault, context) => getOrigins(context).canDraw(fault),
     generate(random, context) {
       const drawn = generators.flatMap((generator, index) =>
         generator.generate(deriveSubstream(random, `${index}/${generator.name}`), context),
@@ -42,4 +57,12 @@ export function together(
       return applySharedBudget(drawn, context)
     },
   }
+}
+
+/** Returns the values that all spans share; `undefined` if there are none, or a span is unknown. */
+function intersect(spans: readonly (Span | undefined)[]): Span | undefined {
+  if (spans.length === 0 || !spans.every((span) => span !== undefined)) return undefined
+  const min = Math.max(...spans.map((span) => span[0]))
+  const max = Math.min(...spans.map((span) => span[1]))
+  return min <= max ? [min, max] : undefined
 }

@@ -6,6 +6,7 @@ import { drawLogUniform, type FaultGenerator, type Span } from '../generator.ts'
 import {
   checkNodeCount,
   checkVersions,
+  isAimedAtTargets,
   resolveTargets,
   type Targets,
   targetsShape,
@@ -60,6 +61,7 @@ export function upgrades(options: UpgradeOptions): FaultGenerator {
     within: applyBudget,
     // The range within which a fault's duration stays when a failure is minimized.
     ranges: () => ({ lasts: lastFor }),
+    canDraw: (fault, context) => isAimedAtTargets(fault, options, context),
     generate(random, context) {
       const nodes = resolveTargets('upgrades', options, context)
       const drawn: TimedFault[] = []
