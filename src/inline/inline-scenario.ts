@@ -353,7 +353,8 @@ export class InlineScenario {
    * @throws the run's usage error (`refusal`) or test failure, if any. The engine reports that as a
    *   violation.
    */
-  private finishEvent({ state, incarnations, fakes }: TestRun, instance: NodeInstance): void {
+  private finishEvent(run: TestRun, instance: NodeInstance): void {
+    const { state, incarnations } = run
     const describer = getDescriber(instance)
     describer?.compareValue(incarnations.get(instance.id)?.result)
     if (this.exposesValues && describer === undefined)
@@ -362,8 +363,7 @@ export class InlineScenario {
       ))
         if (key !== 'saved' && field !== instance.id && !equal(instance.state[key], field))
           instance.state[key] = field
-    if (state.failure !== null) fakes.finish()
-    if (state.failure !== null) state.refusal ??= realClientCheck?.explainFailure() ?? null
+    if (state.failure !== null) run.checkFailureForMisuse()
     if (state.refusal !== null) throw state.refusal
     if (state.failure !== null) throw state.failure.error
   }

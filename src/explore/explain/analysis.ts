@@ -6,7 +6,7 @@ import { addChangedHeaders } from './retry-headers.ts'
 import type { Findings } from './timeline/anchors.ts'
 import { type Line, listLines } from './timeline/lines.ts'
 import { type Relevance, rankSteps } from './timeline/relevance.ts'
-import type { StepGraph } from './timeline/steps.ts'
+import type { Step, StepGraph } from './timeline/steps.ts'
 
 /** The failing run without its faults. It has no calls unless it passes. */
 export interface Baseline {
@@ -43,6 +43,14 @@ export function analyze(
     relevance,
     lines: listLines(graph, relevance.required, findings),
   }
+}
+
+/** Whether the check of `sim.always` or `sim.until` fails right after a step. */
+export function precedesFailedCheck(
+  { event }: Step,
+  { graph, findings }: Pick<Analysis, 'graph' | 'findings'>,
+): boolean {
+  return findings.thrownBy !== undefined && graph.steps.at(-1)!.event.cause === event.index
 }
 
 /** Whether some node runs async code, a Node.js program or a database. */

@@ -262,7 +262,7 @@ class Annotator implements Interceptor {
       run,
       events: recordedEvents,
       nodes,
-      thrown: this.thrown,
+      thrown: this.simulation.components.checker.conditionError ?? this.thrown,
       localCalls: run.calls!.filter(isLocal),
       calls: describeCalls(run.calls!, this.describers, commandLogs, this.effects),
       commandLogs,

@@ -129,6 +129,7 @@ export function investigate(
     ),
     subject,
     isLiveness: checked?.type === 'eventually',
+    thrownBy: violation.thrownBy,
     history: run.history,
     offendingOperations,
     necessary: necessity.necessary,

@@ -20,6 +20,7 @@ const sendersListedMax = 6
 
 /** Says what was expected. `property` is `undefined` for a thrown error. */
 export function describeExpectation(property: Property | undefined, violation: Violation): string {
+  if (violation.thrownBy) return `Expected the check of ${violation.thrownBy} not to fail.`
   if (property === undefined)
     return `Expected ${isFailedAssertion(violation) ? 'every assertion to hold' : 'no handler to throw'}.`
   if (property.type === 'history')
@@ -46,7 +47,7 @@ export function describeOutcome(
     const cause = graph.steps.find(({ event }) => event.kind === 'violation')?.event.cause
     const trigger = graph.byEvent.get(cause ?? -1)
     const moment =
-      trigger === undefined || violation.stack !== undefined
+      trigger === undefined || (violation.stack !== undefined && !violation.thrownBy)
         ? ''
         : ` (${formatTrigger(trigger, 60)})`
     return `It failed at ${time}${moment}${message === null ? '' : `: ${message}`}.`

@@ -13,7 +13,11 @@ import type { NodeInstance } from '../../simulator/node/instance/node-instance.t
 import { isThenable } from '../../simulator/node/step.ts'
 import { checkNodeSpec } from '../../simulator/node/validate-definition.ts'
 import * as is from '../../simulator/options/checks.ts'
-import type { DriverControl } from '../../simulator/simulation/loop/driver-control.ts'
+import type {
+  ConditionFailure,
+  DriverControl,
+} from '../../simulator/simulation/loop/driver-control.ts'
+import type { ConditionMethod } from '../../simulator/simulation/properties/violation.ts'
 import { getNodeLocations } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { isAssertionError } from '../checks/leftover-errors.ts'
@@ -30,6 +34,7 @@ import {
 import type { FakeDiscoveries } from '../fakes/fake-discoveries.ts'
 import { FakeNodes } from '../fakes/fake-nodes.ts'
 import { runKnownFailure } from '../known/known-failures.ts'
+import { realClientCheck } from '../real-sockets/real-client-check.ts'
 import type { NodeHandle, Sim, SimNode } from '../sim-interface.ts'
 import { createRejection, createSimNode, reportMisuse } from '../sim-node.ts'
 import { type CapturedStack, captureStack } from '../stack-frames.ts'
@@ -84,7 +89,7 @@ export class TestRun {
     state.isDiscovery = scenario === null
     control.onStateChange((isWithinEvent) => {
       if (!isWithinEvent) this.fakes.detectCrashes()
-      this.evaluateWatchers(isWithinEvent)
+      return this.evaluateWatchers(isWithinEvent)
     })
   }
 
@@ -142,6 +147,12 @@ export class TestRun {
   /** Whether a `handle.run` or `sim.until` of the test's body has not settled. */
   get hasPendingWaits(): boolean {
     return [...this.watchers].some(({ abandon, owner }) => abandon && owner.continuations)
+  }
+
+  /** Refuses a run that has failed, if the misuse of a fake or a real client explains that. */
+  checkFailureForMisuse(): void {
+    this.fakes.finish()
+    this.state.refusal ??= realClientCheck?.explainFailure() ?? null
   }
 
   /** Starts or restarts an async node. */
@@ -381,7 +392,8 @@ export class TestRun {
       caller.wake(() => resolve(value))
       return true
     }
-    this.watchers.watch(caller, check, () => reject(createUnfinishedError('sim.until', origin)))
+    const abandon = () => reject(createUnfinishedError('sim.until', origin))
+    this.watchers.watch(caller, check, abandon, 'sim.until')
     return promise
   }
 
@@ -400,7 +412,7 @@ export class TestRun {
       }
       return false
     }
-    this.watchers.watch(test, checkInvariant, undefined, true)
+    this.watchers.watch(test, checkInvariant, undefined, 'sim.always')
   }
 
   private inject(fault: Fault): Promise<void> {
@@ -454,17 +466,30 @@ export class TestRun {
     return longerWait?.wait === 'endFaults' ? ended.then(() => this.sleep(longerWait.by)) : ended
   }
 
-  private evaluateWatchers(isWithinEvent?: true): void {
+  private evaluateWatchers(isWithinEvent?: true): ConditionFailure | undefined {
     const { state, watchers } = this
     for (const watcher of watchers) {
-      if (state.failure !== null || state.refusal !== null) return
-      const { owner, check, isInvariant } = watcher
-      if (isWithinEvent && !isInvariant) continue
+      if (state.failure !== null || state.refusal !== null) break
+      const { owner, check, method } = watcher
+      // An invariant also sees a program's state before the runtime resets it.
+      if (isWithinEvent && method !== 'sim.always') continue
       if (!owner.isAlive) watchers.delete(watcher)
       else runAsOwner(owner, () => check() && watchers.delete(watcher))
-      // Only a handler can fail the run, so give the test an event in which to throw.
-      if (state.failure ?? state.refusal) this.incarnations.get(testNodeName)!.wake(() => {})
+      if (state.failure ?? state.refusal) return this.endAfterWatcher(method)
     }
+    return undefined
+  }
+
+  private endAfterWatcher(method: ConditionMethod | undefined): ConditionFailure | undefined {
+    const { state } = this
+    const test = this.incarnations.get(testNodeName)!
+    if (method !== undefined && state.failure !== null) {
+      this.checkFailureForMisuse()
+      if (state.refusal === null) return { driver: test.instance, method, ...state.failure }
+    }
+    // Any other error is thrown by a handler, so give the test an event.
+    test.wake(() => {})
+    return undefined
   }
 }
 

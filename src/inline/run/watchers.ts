@@ -1,3 +1,4 @@
+import type { ConditionMethod } from '../../simulator/simulation/properties/violation.ts'
 import type { Incarnation } from './incarnation.ts'
 
 /** A function that is evaluated after every event, until it returns true. */
@@ -6,8 +7,8 @@ interface Watcher {
   readonly check: () => boolean
   /** Rejects the promise that waits for `check`, if the run ends first. */
   readonly abandon: (() => void) | undefined
-  /** Set for `sim.always`, which also sees a program's state before the runtime resets it. */
-  readonly isInvariant?: boolean | undefined
+  /** Set if `check` runs the user's code. */
+  readonly method?: ConditionMethod | undefined
 }
 
 export class Watchers extends Set<Watcher> {
@@ -16,9 +17,9 @@ export class Watchers extends Set<Watcher> {
     owner: Incarnation,
     check: () => boolean,
     abandon?: () => void,
-    isInvariant?: boolean,
+    method?: ConditionMethod,
   ): void {
-    if (!check()) this.add({ owner, check, abandon, isInvariant })
+    if (!check()) this.add({ owner, check, abandon, method })
   }
 
   /**

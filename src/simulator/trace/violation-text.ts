@@ -44,9 +44,11 @@ export function getErrorText({ message }: { readonly message: string }): string 
 export function describeThrow(violation: {
   readonly message: string
   readonly stack?: string
+  readonly thrownBy?: string
 }): string {
   const frame = findThrowingFrame(violation.stack)
   const where = frame === undefined ? '' : ` at ${frame.location}`
+  if (violation.thrownBy) return `the check of ${violation.thrownBy}${where} fails`
   const name = /\b\w*Error\b/.exec(violation.message)?.[0] ?? 'error'
   return isFailedAssertion(violation) ? `the assertion${where} fails` : `uncaught ${name}${where}`
 }

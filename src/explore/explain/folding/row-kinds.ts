@@ -17,6 +17,7 @@ import { listOwnSteps, type Row } from '../summary/row.ts'
 import { isUnixTime } from '../timeline/short-forms.ts'
 import {
   getDeparture,
+  getLossReason,
   hasEffect,
   isDuplicate,
   isFaultStep,
@@ -63,6 +64,7 @@ export class RowKinds {
       source,
       action.replace(/\d+/g, '#'),
       arrows.slice(0, call ? 2 : 1).map(({ isLost, ended }) => `${isLost} ${ended === null}`),
+      joinDistinct(row.steps.flatMap((step) => getLossReason(step) ?? [])),
       steps.some(getDeparture),
       joinDistinct(
         steps.flatMap(({ changes }) =>

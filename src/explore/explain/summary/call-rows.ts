@@ -1,7 +1,7 @@
 // The rows for the calls of real code: each request with its outcome and source line.
 
 import type { Fault } from '../../../simulator/faults/fault.ts'
-import type { Analysis } from '../analysis.ts'
+import { type Analysis, precedesFailedCheck } from '../analysis.ts'
 import type { DescribedCall } from '../described-calls.ts'
 import { formatRoundedTime } from '../event-text.ts'
 import { findOverwrites, type Overwrite } from '../folding/overwrites.ts'
@@ -97,7 +97,7 @@ function ownsEffects(
 /**
  * A call's row stands where its request arrived. If a later row has something that happened at the
  * caller before the reply arrived, that would misstate their order, so the reply gets its own row.
- * So does a slow reply with changes, if any row comes between.
+ * So does a slow reply with changes, or one after which a check fails, if any row comes between.
  * @param rows In the order of the run.
  */
 export function separateLateReplies(rows: readonly Row[], analysis: Analysis): Row[] {
@@ -110,8 +110,9 @@ export function separateLateReplies(rows: readonly Row[], analysis: Analysis): R
     if (arrival === undefined) return row
     const { changes, event: arrived } = reply!.delivery!
     const changesMuchLater = changes.length > 0 && arrived.at - row.at > usualDurationMax
+    const keepsOrder = changesMuchLater || precedesFailedCheck(reply!.delivery!, analysis)
     const precedesReply = ({ kind, node, event, arrows }: Row) =>
-      (changesMuchLater && event < arrival) ||
+      (keepsOrder && event < arrival) ||
       (kind !== 'call' && node === row.node && event < arrival) ||
       arrows.some(
         ({ to, ended, isLost }) =>

@@ -5,6 +5,7 @@ import type { CallPhase } from '../../../simulator/faults/fault.ts'
 import { ms } from '../../../simulator/kernel/time.ts'
 import { parseConnection } from '../../../simulator/node/connection.ts'
 import type { CallPart } from '../../../simulator/trace/calls/call.ts'
+import { precedesFailedCheck } from '../analysis.ts'
 import { type DescribedCall, isRefused } from '../described-calls.ts'
 import { formatRoundedTime } from '../event-text.ts'
 import { revealBytes } from '../timeline/byte-text.ts'
@@ -103,9 +104,11 @@ export function formatReply(call: DescribedCall, context: TextContext): string {
 
 /** Formats what the recipient of a request or reply did with it. */
 export function formatHandling({ delivery }: Transit, context: TextContext): string {
-  const effects = delivery === undefined ? [] : listLocalEffects(delivery, context)
-  if (effects.length === 0) return ''
-  return `; ${delivery!.event.node}: ${effects.join('; ')}`
+  if (delivery === undefined) return ''
+  const effects = listLocalEffects(delivery, context)
+  const text = effects.length === 0 ? '' : `; ${delivery.event.node}: ${effects.join('; ')}`
+  if (!precedesFailedCheck(delivery, context)) return text
+  return `${text}; then ${context.findings.thrownBy} fails`
 }
 
 function describeGateway({ hitBy }: CallPart): string {

@@ -27,7 +27,7 @@ export function describeFailure(
       .replace(/\s+/g, ' ')
       .trim()
     const what = describeThrow(violation).replace(/^./, (letter) => letter.toUpperCase())
-    const where = isFailedAssertion(violation) || !node ? '' : ` in ${node}`
+    const where = isFailedAssertion(violation) || violation.thrownBy || !node ? '' : ` in ${node}`
     const quotedCode = code === null || error.includes(code) ? '' : `, in \`${truncateLine(code)}\``
     return { headline: `${what}${where} after ${time}${quotedCode}`, message: error }
   }

@@ -67,11 +67,13 @@ export function listStepsUpToFailure({
 }
 
 /** Real code that merely resumes to make a call needs no row besides that of the call. */
-function isWorthListing(step: Step, { relevance }: Analysis): boolean {
+function isWorthListing(step: Step, { relevance, findings }: Analysis): boolean {
   const { event, description, changes, children, sends } = step
   const isStart = event.kind === 'boot' && event.at === 0
   const isFailing = relevance.required.get(step)?.includes('violation') === true
-  if (unlistedKinds.has(event.kind) || isRoutine(step)) return false
+  if (unlistedKinds.has(event.kind)) return false
+  if (isFailing && findings.thrownBy) return true
+  if (isRoutine(step)) return false
   if (description === undefined) return !isStart || isFailing || sends.length > 0
   // The calls report lost data, and other packets of a connection that has ended do not matter.
   if (event.kind === 'lost' && step.origin?.to === null) return step.origin.hitBy !== undefined

@@ -47,6 +47,8 @@ export interface Findings {
   /** The key or protocol instance that the failure is about, if there are others. */
   readonly subject: Subject | null
   readonly isLiveness: boolean
+  /** See `Violation`. */
+  readonly thrownBy: string | undefined
   readonly history: History
   /** The indexes in the history of the operations that its checker objects to. */
   readonly offendingOperations: readonly number[]

@@ -11,6 +11,7 @@ import {
   contentLength,
   formatContent,
   getDeparture,
+  getLossReason,
   hasEffect,
   isFaultStep,
   isFaulty,
@@ -121,6 +122,7 @@ export function getBehaviourKey(step: Step, graph: StepGraph): string {
   const { event, content, timerFired, changes, sends, description, reads } = step
   return [
     event.kind,
+    getLossReason(step),
     content,
     step.source,
     step.unread.length,

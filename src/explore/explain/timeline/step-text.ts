@@ -41,6 +41,7 @@ import { formatChanges, formatGiven, joinWithinLength } from './state-text.ts'
 import {
   contentLength,
   formatContent,
+  getLossReason,
   hasEffect,
   isDuplicate,
   isIdleTimer,
@@ -182,10 +183,8 @@ function listRemarks(step: Step, { shown, graph }: TextContext): string[] {
   const sender = graph.byEvent.get(origin?.step ?? -1)
   if (sender && (shown.get(sender) || (isLate(step, graph) && !isDuplicate(step))))
     remarks.push(`sent ${locate(sender)}`)
-  if (event.kind === 'lost') {
-    const { reason } = event.detail as { reason: string }
-    remarks.push(lossReasons[reason] ?? reason)
-  }
+  const reason = getLossReason(step)
+  if (reason !== undefined) remarks.push(lossReasons[reason] ?? reason)
   if (event.kind === 'deliver' && isLate(step, graph) && shown.get(sender))
     remarks.push(`took ${formatRoundedTime(event.at - sender!.event.at)}`)
   const submitter = event.kind === 'worked' && graph.byEvent.get(event.cause ?? -1)
@@ -285,7 +284,8 @@ function describeUnread({ event, unread }: Step): string {
 function describeOutcome(step: Step, { graph, findings }: TextContext): string {
   const { event, description, reads, hasKnownChanges, timersSet, timersCancelled } = step
   const { cause, detail } = graph.steps.at(-1)!.event
-  if (cause === event.index && (detail as Violation).property === noCrash.name) return 'throws'
+  if (cause === event.index && (detail as Violation).property === noCrash.name)
+    return findings.thrownBy ? `then ${findings.thrownBy} fails` : 'throws'
   // A task's calls may wait in a client's queue, and then appear in later steps.
   if (description?.label === 'task' || description?.label === 'sleep') return ''
   if (description !== undefined) {

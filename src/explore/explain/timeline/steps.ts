@@ -198,6 +198,11 @@ export function isMuchLater({ label, delay }: TimerSetting, { timerFired }: Step
   )
 }
 
+/** Says why a step's message never arrived; `undefined` for any other step. */
+export function getLossReason({ event: { kind, detail } }: Step): string | undefined {
+  return kind === 'lost' ? (detail as { readonly reason: string }).reason : undefined
+}
+
 /** Whether every copy of a message was lost. */
 export function isLost(send: Send, { outcomes }: StepGraph): boolean {
   return outcomes.get(send)?.every(({ event }) => event.kind === 'lost') ?? false

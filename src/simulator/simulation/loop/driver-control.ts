@@ -3,10 +3,21 @@ import { type Micros, seconds } from '../../kernel/time.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import type { FaultLog } from '../faults/fault-log.ts'
 import type { MessageDelays } from '../faults/message-delays.ts'
+import type { ConditionMethod } from '../properties/violation.ts'
 import type { Plan } from '../scenario/plan.ts'
 
-/** `isWithinEvent` is set for a program's state that its runtime is about to overwrite. */
-export type StateListener = (isWithinEvent?: true) => void
+/** The error of a function that the driver evaluates between events. */
+export interface ConditionFailure {
+  readonly driver: NodeInstance
+  readonly method: ConditionMethod
+  readonly error: unknown
+}
+
+/**
+ * Returns the failure with which the current event ends the run, if any.
+ * @param isWithinEvent Set for a program's state that its runtime is about to overwrite.
+ */
+export type StateListener = (isWithinEvent?: true) => ConditionFailure | undefined
 
 /**
  * The operations on a whole run that are open to a driver node, which runs the body of an inline

@@ -99,7 +99,7 @@ export class Observer implements EffectReader {
     this.isCheckingWithinEvent = true
     if (instance.dirtyTracker !== null && !checker.stopped)
       this.checkProperties(instance, checker.getDirtyMask(instance, instance.dirtyTracker))
-    this.driverListener?.(true)
+    this.notifyDriver(instance, true)
     this.isCheckingWithinEvent = false
     return !checker.stopped
   }
@@ -107,8 +107,15 @@ export class Observer implements EffectReader {
   /** Notifies tools and conditional faults of a node's change. */
   notifyWatchers(instance: NodeInstance): void {
     this.listener?.(this.checker.views[instance.index]!, this.eventList.now)
-    this.driverListener?.()
+    this.notifyDriver(instance)
     if (this.conditions.length > 0) this.readStates(this.checkConditions.bind(this), this.guard)
+  }
+
+  private notifyDriver(instance: NodeInstance, isWithinEvent?: true): void {
+    const failure = this.driverListener?.(isWithinEvent)
+    if (failure === undefined) return
+    this.checker.onConditionFailure(instance, failure, this.eventList.now, this.recorder.events)
+    this.recordViolations()
   }
 
   private checkProperties(instance: NodeInstance, dirtyMask: number): void {

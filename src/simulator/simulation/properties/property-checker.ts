@@ -9,6 +9,7 @@ import type { News as DirtyTracker } from '../../node/instance/dirty-tracker.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { describeCrash } from '../../node/step.ts'
 import { isFrozenWriteError } from '../isolation/message-mutation.ts'
+import type { ConditionFailure } from '../loop/driver-control.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { InstanceView } from './instance-view.ts'
 import {
@@ -74,6 +75,8 @@ export class PropertyChecker {
   undecided = false
   /** Whether a predicate has read a node's clock, so that the run must call `passTime`. */
   isClockRead = false
+  /** The error behind the violation that has `thrownBy`. */
+  conditionError: unknown
   private readonly properties: TrackedProperty[]
   private readonly groups: readonly SubscriberGroup[]
   /** Indexed by node. */
@@ -288,8 +291,29 @@ export class PropertyChecker {
     }
   }
 
+  onHandlerError(instance: NodeInstance, error: unknown, at: Micros, event: number): void {
+    this.addError(instance, error, { node: instance.id, at, event })
+  }
+
+  /** Counts as an error of the driver, which the step of `instance` has revealed. */
+  onConditionFailure(
+    instance: NodeInstance,
+    { driver, method, error }: ConditionFailure,
+    at: Micros,
+    event: number,
+  ): void {
+    // A property has already failed in this step.
+    if (this.stopped && !this.isCompletedEarly) return
+    this.conditionError = error
+    this.addError(driver, error, { node: instance.id, at, event, thrownBy: method })
+  }
+
   /** Records a violation of `no-crash`. */
-  onHandlerError(instance: NodeInstance, error: unknown, now: Micros, event: number): void {
+  private addError(
+    instance: NodeInstance,
+    error: unknown,
+    step: Pick<Violation, 'node' | 'at' | 'event' | 'thrownBy'>,
+  ): void {
     // A limit of the simulator says nothing about the program, so it is no result to save.
     if (error instanceof UsageError && error.code === 'unsupported-feature') throw error
     const isReported = this.violations.some(({ property }) => property === noCrash.name)
@@ -303,9 +327,7 @@ export class PropertyChecker {
       : ''
     this.violations.push({
       property: noCrash.name,
-      node: instance.id,
-      at: now,
-      event,
+      ...step,
       message: message + hint,
       ...details,
       origin: describeErrorOrigin(error),

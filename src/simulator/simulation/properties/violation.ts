@@ -1,5 +1,8 @@
 import type { Micros } from '../../kernel/time.ts'
 
+/** The methods of an inline test whose function is evaluated between events. */
+export type ConditionMethod = 'sim.always' | 'sim.until'
+
 /** A property violation. */
 export interface Violation {
   readonly property: string
@@ -22,6 +25,8 @@ export interface Violation {
   readonly origin?: string
   /** If a handler threw because it named a node that is not in the run, that name. */
   readonly unknownNode?: string
+  /** @internal Set if no handler threw, but the test's function that ran after a step of `node`. */
+  readonly thrownBy?: ConditionMethod
 }
 
 /** For each violation with a lazy message, the message that its property reported at first. */

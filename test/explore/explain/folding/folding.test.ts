@@ -1,4 +1,4 @@
-import { at, crash, linearizable, ms, registerModel } from 'lightcone'
+import { at, crash, isolate, linearizable, ms, registerModel } from 'lightcone'
 import type { Sim } from 'lightcone/inline'
 import { describe, expect, it } from 'vitest'
 import { summarizeTest } from '../inline-summary.ts'
@@ -230,4 +230,25 @@ it('the rows of a history end with the operation in conflict', async () => {
   )
   expect(summary).toContain('get("x") → 0')
   expect(summary).not.toMatch(/later|setInterval/)
+})
+
+it('lost messages are counted by the reason for their loss', async () => {
+  const summary = await summarizeTest(async (sim) => {
+    sim.node('peer', startPeer)
+    const sendLevels = async (count: number) => {
+      for (let index = 0; index < count; index++) {
+        sim.send('peer', { type: 'set', level: scatter(index) })
+        await sim.sleep(ms(20))
+      }
+    }
+    for (let round = 0; round < 10; round++) {
+      await sim.inject(crash('peer', { lasts: ms(59) }))
+      await sendLevels(3)
+      await sim.inject(isolate('peer', { lasts: ms(99) }))
+      await sendLevels(5)
+    }
+    expect.fail()
+  })
+  expect(countSteps(summary, 'recipient down)')).toBe(30)
+  expect(countSteps(summary, 'partitioned)')).toBe(50)
 })
