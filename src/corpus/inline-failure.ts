@@ -1,21 +1,59 @@
 // The saved failures of inline tests (`simulated()` calls). Only the test runner can load their code.
 
+import { resolve, sep } from 'node:path'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
+import { formatFailureName, type NamedFailure, readNamedFailure } from './named-replay.ts'
 import { packageRunner, quoteShellArgument } from './shell-command.ts'
 
-/** Names a saved failure. The test that it belongs to runs only that failure. */
+/** Holds a token, or the path of a saved failure. The test that it belongs to runs only that failure. */
 export const replayVariable = 'LIGHTCONE_REPLAY'
 
-/** Returns the test runner's command that replays a failure alone; `null` if it is not an inline test's. */
-export function formatTestCommand(
-  { scenario, test, testRunner }: FailureRecord,
-  path: string,
-): string | null {
-  // An inline test is named by its file, and a slug of its title that ends in a digest.
-  const file = /^([^/]+\.[cm]?[jt]sx?)\/(?:[a-z0-9-]+-)?[0-9a-f]{6}$/.exec(scenario)?.[1]
-  if (file === undefined) return null
+/** The folder of saved failures beside a test file. */
+export const defaultCorpusName = '__failures__'
+
+/**
+ * An inline test is named by its file, and a slug of its title that ends in a digest. Returns the
+ * name of that file; `null` for the name of a scenario.
+ */
+export function parseTestFileName(name: string): string | null {
+  return /^([^/]+\.[cm]?[jt]sx?)\/(?:[a-z0-9-]+-)?[0-9a-f]{6}$/.exec(name)?.[1] ?? null
+}
+
+/** Lists the inline test in whose folder a failure is, and the one that found it. */
+export function listOwnerNames({ path, failure }: NamedFailure): string[] {
+  const folder = path === undefined ? '' : resolve(path).split(sep).slice(-3, -1).join('/')
+  return [folder, failure.scenario].filter((name) => parseTestFileName(name) !== null)
+}
+
+/**
+ * Returns the failure that the environment names, if any.
+ * @throws UsageError if it cannot be read, or is that of a scenario.
+ */
+export function readRequestedFailure(): NamedFailure | null {
+  const target = process.env[replayVariable]
+  if (!target) return null
+  const named = readNamedFailure(target)
+  if (listOwnerNames(named).length > 0) return named
+  throw new UsageError(
+    `${replayVariable} is for inline tests, but the ${formatFailureName(named)} is of the scenario '${named.failure.scenario}'. Pass it to lightcone replay, or to toUphold as the option ${named.path === undefined ? 'token' : 'replay'}.`,
+  )
+}
+
+/**
+ * Returns the test runner's command that replays a failure alone; `null` if it is not an inline test's.
+ * @param path The failure's file, or its token.
+ */
+export function formatTestCommand(failure: FailureRecord, path: string): string | null {
+  const { scenario, test, testRunner } = failure
+  const [owner] = listOwnerNames({ path, failure })
+  if (owner === undefined) return null
+  const file = parseTestFileName(owner)!
+  // A file that was moved still has the former name of its test.
   const filter =
-    typeof test === 'string' ? ['-t', test.replace(/^-|[\\^$.*+?()[\]{}|]/g, '\\$&')] : []
+    typeof test === 'string' && owner === scenario
+      ? ['-t', test.replace(/^-|[\\^$.*+?()[\]{}|]/g, '\\$&')]
+      : []
   const runner = testRunner === 'jest' ? ['jest'] : ['vitest', 'run']
   const command = [packageRunner, ...runner, file, ...filter].map((word) =>
     quoteShellArgument(word),

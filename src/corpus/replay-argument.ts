@@ -2,7 +2,8 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { parseToken } from '../explore/replay/token.ts'
+import type { FailureRecord } from '../explore/replay/failure-record.ts'
+import { encodeToken, parseToken } from '../explore/replay/token.ts'
 import { writeFailure } from './corpus.ts'
 import { formatPath, getReportFolder, projectFolder } from './project.ts'
 
@@ -12,10 +13,18 @@ const tokenLengthMax = 720
 /**
  * Returns the argument of `replay` for a failure outside the corpus: its token or, if that is long,
  * the path of a file with the same contents.
+ * @param createRecord Returns the file's contents, which may be more than a token holds.
  */
-export function createReplayArgument(token: string, project = projectFolder()): string {
-  if (token.length <= tokenLengthMax) return token
-  const name = `failure-${createHash('sha256').update(token).digest('hex').slice(0, 12)}.json`
+export function createReplayArgument(
+  token: string,
+  project = projectFolder(),
+  createRecord = (): FailureRecord => parseToken(token),
+): string {
+  // The choice and the name are the same on every machine.
+  const { host: _, ...portable } = parseToken(token)
+  const key = encodeToken(portable)
+  if (key.length <= tokenLengthMax) return token
+  const name = `failure-${createHash('sha256').update(key).digest('hex').slice(0, 12)}.json`
   try {
     // A project without node_modules, as under Yarn Plug'n'Play, does not get one.
     const folder = existsSync(join(project, 'node_modules'))
@@ -23,7 +32,7 @@ export function createReplayArgument(token: string, project = projectFolder()): 
       : mkdtempSync(join(tmpdir(), 'lightcone-'))
     const path = `${folder}/${name}`
     mkdirSync(folder, { recursive: true })
-    writeFailure(path, parseToken(token))
+    writeFailure(path, createRecord())
     return path
   } catch {
     // In a read-only project, the token is all that keeps the run.

@@ -20,6 +20,7 @@ import { isExpectedIn, selectVariant } from '../simulator/simulation/scenario/sw
 import { simulate } from '../simulator/simulation/simulate.ts'
 import type { Run, SimulationOptions } from '../simulator/simulation/simulation.ts'
 import type { SavedFailure } from './corpus.ts'
+import { appendHostDifferences } from './host.ts'
 
 /** The result of replaying a saved failure against the current code. */
 export interface SavedOutcome {
@@ -118,7 +119,8 @@ function replayAndSearch(
     const failing = executeTest?.(found.run.plan) ?? found.run
     return { result: { outcome: 'drifted', run: failing, drift: null }, note: recurrenceNote }
   }
-  if (found.status === 'stale') return { ...replayed, stale: found.reason }
+  if (found.status === 'stale')
+    return { ...replayed, stale: appendHostDifferences(found.reason, failure) }
   return { ...replayed, note: found.reason ?? null }
 }
 

@@ -7,6 +7,7 @@
  */
 
 import { installGlobals } from '../inline/globals/install.ts'
+import { watchForSkippedReplay } from '../inline/saved/test-file-end.ts'
 import { observeTestRunners } from '../inline/scheduling/test-runners.ts'
 
 export type { SimulatedResult } from '../inline/inline-campaign.ts'
@@ -18,3 +19,4 @@ export { checkConformance } from '../inline/suites/check-conformance.ts'
 
 installGlobals()
 observeTestRunners()
+watchForSkippedReplay()

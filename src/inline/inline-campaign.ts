@@ -2,13 +2,14 @@
 // By default the first failure ends it. Nodes share their modules with all other runs, so the first
 // run is repeated before and after the others, and a failing run before it is reported.
 
-import type { SavedFailure } from '../corpus/corpus.ts'
+import { appendHostDifferences } from '../corpus/host.ts'
+import { describePassingSearch, type NamedFailure } from '../corpus/named-replay.ts'
 import type { Batch } from '../explore/batch.ts'
 import { evaluateBatch } from '../explore/batch-verdict.ts'
 import { Campaign, type RunExecutor } from '../explore/campaign.ts'
 import { hasAimableFaults } from '../explore/guided/allowed-faults.ts'
 import { kindsBeforeSeeds, type SearchKind, searchStages } from '../explore/run-kinds.ts'
-import { formatRunName } from '../explore/run-name.ts'
+import { formatRunName, namesSearch } from '../explore/run-name.ts'
 import type { RunSequence } from '../explore/run-sequence.ts'
 import { findSearchedFailure } from '../explore/searched-failure.ts'
 import { type CampaignSchedule, listWork, scheduleCampaign, type Work } from '../explore/stages.ts'
@@ -44,12 +45,13 @@ import { EarlyRuns } from './jobs/early-runs.ts'
 import { JobPool } from './jobs/job-pool.ts'
 import type { JobSettings } from './jobs/job-settings.ts'
 import { findMaskedFailure } from './known/masked-failures.ts'
-import type { FailureFiles } from './report/failure-files.ts'
 import { FailureHandler } from './report/failure-handler.ts'
 import { printOutput } from './report/failure-report.ts'
 import { TestProgress } from './report/test-progress.ts'
 import type { OutputLine } from './run/run-state.ts'
-import { replaySavedFailures } from './saved-failures.ts'
+import type { FailureFiles } from './saved/failure-files.ts'
+import { formatSeedLiteral } from './saved/replay-advice.ts'
+import { replaySavedFailures } from './saved/saved-failures.ts'
 import { CampaignForecast } from './scheduling/campaign-forecast.ts'
 import { CampaignLimits } from './scheduling/campaign-limits.ts'
 import type { PausingSequence } from './scheduling/time-slices.ts'
@@ -116,6 +118,7 @@ export class InlineCampaign {
       outerProperty,
       diagnostics: this.diagnostics,
       keptRunsMax: this.limits.keptRunsMax,
+      searchOptions: this.limits.formatOptions(),
       repeat: ({ plan }) => this.execute({ plan }),
       requireRepeatable: (run) => this.requireRepeatable(run),
       stopJobs: () => this.jobs?.stop(),
@@ -132,10 +135,13 @@ export class InlineCampaign {
     const selected = files.readSelected(options.replay)
     this.givenPlan = selected?.failure.plan ?? options.plan ?? this.findGuidedPlan()
     const lost = this.givenPlan && describeLostOperation(this.givenPlan, this.inline.workload)
-    if (lost) throw new UsageError(`${selected?.path ?? 'The given plan'} is stale: ${lost}.`)
+    if (lost) {
+      const reason = selected ? appendHostDifferences(lost, selected.failure) : lost
+      throw new UsageError(`${selected?.path ?? 'The given plan'} is stale: ${reason}.`)
+    }
     const isSingleRun = options.seed !== undefined || this.givenPlan !== undefined
     try {
-      yield* this.checkSavedFailures(selected ? [selected] : isSingleRun ? [] : files.readSaved())
+      if (selected || !isSingleRun) yield* this.checkSavedFailures(selected)
       if (isSingleRun) campaign.run(this.givenPlan ?? planOf(scenario, options.seed!))
       else yield* this.runStages(jobSettings)
     } catch (error) {
@@ -225,7 +231,15 @@ export class InlineCampaign {
   private runAndCheck(runOptions: RunOptions): Run {
     const run = this.unmask(this.executeObserved(runOptions, this.runs.length === 0))
     const isOfSeed = this.givenPlan === undefined || this.options.seed !== undefined
-    this.check(run, isOfSeed ? describeSeed(run) : 'The given plan fails.')
+    const origin = isOfSeed ? describeSeed(run) : 'The given plan fails.'
+    const replacesSearch = this.givenPlan === undefined && namesSearch(run.plan.seed)
+    this.check(
+      run,
+      replacesSearch
+        ? `'${run.plan.seed}' does not fail, but the ordinary seed of that name does.`
+        : origin,
+    )
+    if (replacesSearch) this.diagnostics.found.add(describePassingSearch(run.plan.seed))
     const { trace, calls: _, ...withoutTrace } = run
     this.hasAimableRun ||= hasAimableFaults(selectVariant(this.scenario, run.plan))
     if (this.runs.length < this.limits.keptRunsMax)
@@ -329,15 +343,20 @@ export class InlineCampaign {
     )
   }
 
-  private *checkSavedFailures(saved: readonly SavedFailure[]): RunSequence {
+  private *checkSavedFailures(selected: NamedFailure | null): RunSequence {
+    const saved = selected ? [selected] : this.files.readSaved()
+    // A token from a log becomes a file, which can be committed with the fix.
+    const isSaved = !this.files.hasTakenRequest || selected?.path !== undefined
     const replays = replaySavedFailures(saved, {
       inline: this.inline,
       seedCount: this.limits.seedCount,
       diagnostics: this.diagnostics.found,
-      executeTest: (plan) => this.execute({ plan }),
+      isNamed: selected !== null,
+      executeTest: (plan, record = false) => this.execute({ plan, record }),
     })
     for (const { run, origin } of replays) {
-      this.failures.requirePass(run, origin, true)
+      this.failures.requirePass(run, origin, isSaved)
+      if (selected) this.givenPlan = run.plan
       yield
     }
   }
@@ -389,6 +408,5 @@ export class InlineCampaign {
 }
 
 function describeSeed({ plan: { seed } }: Run): string {
-  const literal = /^-?\d+$/.test(seed) ? seed : JSON.stringify(seed)
-  return `Seed ${seed} fails. To run it alone, add the option seed: ${literal}.`
+  return `Seed ${seed} fails. To run it alone, add the option seed: ${formatSeedLiteral(seed)}.`
 }

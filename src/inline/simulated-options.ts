@@ -102,7 +102,7 @@ export interface SimulatedOptions<Operation = unknown, Drawn = Parameters>
   /** Runs only these inputs (seed and faults), such as the `plan` of a run or a saved failure. */
   readonly plan?: Plan
   /**
-   * Runs only the saved failure in this file.
+   * Runs only the saved failure in this file or token.
    * @defaultValue the environment variable `LIGHTCONE_REPLAY`, if it names a failure of this test
    */
   readonly replay?: string

@@ -16,8 +16,9 @@ import { jestFile } from './jest/jest-state.ts'
 import { findJobChannel } from './jobs/job-messages.ts'
 import { serveRuns } from './jobs/job-server.ts'
 import { readJobSettings } from './jobs/job-settings.ts'
-import { FailureFiles } from './report/failure-files.ts'
 import { findCurrentNode } from './run/incarnation.ts'
+import { FailureFiles } from './saved/failure-files.ts'
+import { registerCall } from './saved/test-file-end.ts'
 import { listRunningTests } from './scheduling/test-runners.ts'
 import { type PausingSequence, runInSlices } from './scheduling/time-slices.ts'
 import type { Sim } from './sim-interface.ts'
@@ -75,30 +76,20 @@ export function simulateVariants(
   const { for: _, shard, jobs, keepGoing, ...ofTest } = rest
   const { swarm, operations, messageType, faults = [], until = seconds(60), ...parts } = ofTest
   const call = jestFile?.nameCurrentCall() ?? nameCurrentCall()
-  const knownTitle = options.title ?? call?.title
-  const file = call?.file ?? findCallerFile()
-  const canSave = knownTitle !== undefined && file !== undefined
+  const files = new FailureFiles(call?.file ?? findCallerFile(), options, call)
   is.ensure(
-    canSave || (save !== true && typeof corpus !== 'string'),
+    files.hasTitle || (save !== true && typeof corpus !== 'string'),
     "simulated() cannot tell which test called it, and so cannot save failures. Add the option title: '…'.",
-  )
-  const title = knownTitle ?? 'An inline test'
-  const sameTitle = options.title === undefined ? call?.sameTitle : undefined
-  const files = new FailureFiles(
-    file ?? 'test',
-    title,
-    canSave ? corpus : false,
-    call?.name,
-    sameTitle,
   )
   const outerProperty = enterOuterProperty(call?.name, files.name)
   const jobSettings = readJobSettings(jobs, outerProperty !== undefined)
   const jobChannel = findJobChannel()
   if (call === null) jobChannel?.quit('simulated() is also called outside the test')
+  if (!jobChannel) registerCall(files, options.diagnostics)
   function* runTest(discoveries: FakeDiscoveries): PausingSequence<SimulatedResult> {
     const getParts = (parameters: Parameters) => ({
       ...parts,
-      title,
+      title: files.title,
       until,
       faults: typeof faults === 'function' ? faults(parameters) : faults,
       ...vary?.(parameters),

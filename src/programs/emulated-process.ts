@@ -10,7 +10,7 @@ import type { Micros } from '../simulator/kernel/time.ts'
 import type { NodeInstance } from '../simulator/node/instance/node-instance.ts'
 import type { RuntimeFaultKind } from '../simulator/node/runtime-fault-kinds.ts'
 import type { LocalOperation } from '../simulator/simulation/calls/local-calls.ts'
-import { restoreHooks } from '../simulator/simulation/determinism-guard.ts'
+import { restoreHooks, trapHints } from '../simulator/simulation/determinism-guard.ts'
 import { captureCallSites, describeCaller } from './describe/call-sites.ts'
 import { findDescriber, type ProgramDescriber } from './describe/program-describer.ts'
 import { EmulationGaps } from './emulation-gaps.ts'
@@ -63,6 +63,13 @@ const savedGlobals = { nextTick: process.nextTick, prepareStackTrace: Error.prep
 
 // These hooks run when the simulator restores the real globals.
 restoreHooks.push(() => running?.leaveTurn())
+
+// A program's code is compiled to use its own globals, but a debugger's expressions are not.
+trapHints.push(
+  () =>
+    running &&
+    "In a debugger, a program's globals are in $global, as in $global.Date.now() and $global.process.env.",
+)
 
 export const formatStack = (error: Error, sites: NodeJS.CallSite[]): string =>
   formatProgramStack(running!.launch.image, error, sites)

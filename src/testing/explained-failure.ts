@@ -1,8 +1,9 @@
 import { basename } from 'node:path'
+import { createFailureSource } from '../corpus/host.ts'
+import { projectFolder } from '../corpus/project.ts'
 import { createReplayArgument } from '../corpus/replay-argument.ts'
 import { formatCommand } from '../corpus/shell-command.ts'
 import { UnshrunkFailure } from '../corpus/unshrunk-failure.ts'
-import { version } from '../corpus/version.ts'
 import { listSections } from '../explore/explain/explanation-text.ts'
 import { recordRun } from '../explore/recording/recording.ts'
 import { addSchedule } from '../explore/regression/record-schedule.ts'
@@ -36,8 +37,8 @@ export interface FailingPlan {
   readonly property: string
   /** A sentence that describes how the failure was found, such as how many seeds fail. */
   readonly found?: string
-  /** Whether the plan's seed alone reproduces it. */
-  readonly isOfSeed?: boolean
+  /** The options of `toUphold` that find it again, as source code. */
+  readonly searchOptions?: string
   /** Further failures, or none to search for some. The one that shrinks best is reported. */
   readonly others?: readonly Plan[]
   /** Whether the scenario itself declares the property. */
@@ -76,7 +77,7 @@ export function announcePlan(
   { scenario, plan, property, found, file }: FailingPlan,
   corpus?: string,
 ): Announcement {
-  const source = { engine: version, scenario: file ?? placeholderFileName }
+  const source = createFailureSource(file ?? placeholderFileName)
   const cache = createRunCache(scenario, property)
   const record = createFailureRecord(scenario, plan, property, source, cache)
   const unshrunk =
@@ -100,10 +101,10 @@ export function explainFailure(
     cache,
     progress: createProgressPrinter(),
   })
-  const record = createRecordFromExplanation(explanation, {
-    engine: version,
-    scenario: file ?? placeholderFileName,
-  })
+  const record = createRecordFromExplanation(
+    explanation,
+    createFailureSource(file ?? placeholderFileName),
+  )
   return {
     record,
     text(palette = plainPalette, saved) {
@@ -124,7 +125,7 @@ export function explainFailure(
               file,
             ),
           ]
-        : formatReplayHints(failing, record)
+        : formatReplayHints(failing, record, cache)
       return colorize(
         [headline!, ...(found === undefined ? [] : [found]), ...rest, ...replayHints].join('\n\n'),
         palette,
@@ -134,19 +135,20 @@ export function explainFailure(
 }
 
 function formatReplayHints(
-  { isOfSeed, isDeclared, file, plan: { seed } }: FailingPlan,
+  { scenario, searchOptions, isDeclared, file }: FailingPlan,
   record: FailureRecord,
+  cache: RunCache | undefined,
 ): string[] {
   const { property } = record
   const token = encodeToken(record)
-  const target = createReplayArgument(token)
+  const target = createReplayArgument(token, projectFolder(), () =>
+    addSchedule(scenario, record, cache),
+  )
   const command = file === null ? [target, placeholderFileName] : [target]
-  // The file may not outlive a job of continuous integration, unlike a seed in its log.
-  const needsFile = target !== token && !isOfSeed
-  const withoutToken = needsFile
+  const needsFile = target !== token
+  const optionsText = needsFile
     ? `{ replay: ${quote(basename(target))} }`
-    : `{ seeds: [${seed}, ${seed}] }`
-  const optionsText = target === token ? `{ token: ${quote(token)} }` : withoutToken
+    : `{ token: ${quote(token)} }`
   const assertion = `expect(myScenario).toUphold(${isDeclared ? quote(property) : 'myProperty'}, ${optionsText})`
   const replayHint = isDeclared
     ? formatReplayCommand(command, file)
@@ -154,6 +156,10 @@ function formatReplayHints(
   return [
     replayHint,
     `To keep it, ${needsFile ? 'copy that file to your project, and ' : ''}add this line to a test, with your own variable names:\n  ${assertion}`,
+    // The file may not outlive a job of continuous integration, unlike its log.
+    ...(needsFile && searchOptions
+      ? [`Without that file, the same code finds it again with { ${searchOptions} }.`]
+      : []),
   ]
 }
 

@@ -1,8 +1,9 @@
 // A test of a whole scenario: its saved failures, then a campaign.
 
 import { saveFailure } from '../corpus/corpus.ts'
+import { createFailureSource } from '../corpus/host.ts'
+import { readRequestedFailure } from '../corpus/inline-failure.ts'
 import { defaultCorpusFolder } from '../corpus/project.ts'
-import { version } from '../corpus/version.ts'
 import type { Batch } from '../explore/batch.ts'
 import { listBatchDiagnostics, listCheckDiagnostics } from '../explore/batch-diagnostics.ts'
 import { evaluateBatch } from '../explore/batch-verdict.ts'
@@ -18,7 +19,7 @@ import {
 import { formatSeedCount, listUnmetExpectations } from '../explore/unmet-expectations.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { identifyFailure } from '../simulator/simulation/properties/failure-identity.ts'
-import type { Plan } from '../simulator/simulation/scenario/plan.ts'
+import type { Plan, Seed } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { announcePlan, explainFailure } from './explained-failure.ts'
 import type { ReportOptions } from './failure-options.ts'
@@ -64,7 +65,7 @@ export function testScenario(test: ScenarioTest, policy: TestPolicy): TestOutcom
   if (result.failures.length > 0) {
     printDiagnostics(scenario, result.batch.diagnostics)
     return {
-      ...reportFailures(test, result, policy, seeds.length),
+      ...reportFailures(test, result, policy, seeds),
       violated: result.failures.map(({ violation }) => violation.property),
     }
   }
@@ -104,6 +105,8 @@ export function testSavedFailures(
 ): TestOutcome | null {
   const { scenario, location, isDeclared, options } = test
   if (options.save) requireCorpus(test)
+  // Throws for the failure of a scenario, which no test would take.
+  readRequestedFailure()
   const failing = findFailingSavedFailure(scenario, location, options.corpus, failsTest)
   if (failing === null) return null
   if ('message' in failing) return { verdict: 'undecided', text: () => failing.message }
@@ -122,8 +125,9 @@ function reportFailures(
   { scenario, location, isDeclared, options }: ScenarioTest,
   { batch, failures }: CampaignResult,
   { failuresMax, savesFailures = true }: TestPolicy,
-  seedCount: number,
+  allSeeds: readonly Seed[],
 ): TestOutcome {
+  const seedCount = allSeeds.length
   const [{ runs, violation, kind }, ...unexplained] = failures as [DistinctFailure]
   const [plan, ...others] = runs.map((run) => run.plan) as [Plan]
   const { property } = violation
@@ -138,12 +142,13 @@ function reportFailures(
     : failuresMax === 1
       ? `The first run that fails is that of ${runName}.`
       : `${batch.failed} of ${seeds} ${batch.failed === 1 ? 'fails' : 'fail'}; the shortest run is that of ${runName}.${hint}${unexplained.map(formatOtherFailure).join('')}`
+  const seedRange = isSearched ? [allSeeds[0], allSeeds.at(-1)] : [plan.seed, plan.seed]
   const failing = {
     scenario,
     plan,
     property,
     found,
-    isOfSeed: !isSearched,
+    searchOptions: `seeds: [${seedRange.join(', ')}]`,
     isDeclared,
     others,
     file: location.name,
@@ -155,7 +160,7 @@ function reportFailures(
       text: (palette) => explainFailure(failing, options).text(palette),
     }
   const announcement = announcePlan(failing, corpus)
-  const source = { engine: version, scenario: location.name! }
+  const source = createFailureSource(location.name!)
   for (const { runs, violation } of failures.slice(1)) {
     const other = createFailureRecord(scenario, runs[0]!.plan, violation.property, source)
     saveFailure(corpus, addSchedule(scenario, other))

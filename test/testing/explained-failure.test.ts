@@ -1,5 +1,6 @@
 import { stripVTControlCharacters } from 'node:util'
 import { expect, it } from 'vitest'
+import { readFailure } from '../../src/corpus/corpus.ts'
 import { at, crash } from '../../src/simulator/faults/fault.ts'
 import { ms, seconds } from '../../src/simulator/kernel/time.ts'
 import { planOf } from '../../src/simulator/simulation/scenario/plan.ts'
@@ -13,7 +14,6 @@ const failing = {
   scenario: lock,
   plan: { ...planOf(lock, 1), faults },
   property,
-  isOfSeed: false,
   isDeclared: true,
   file: 'lock',
 }
@@ -28,17 +28,21 @@ it('colours highlight headings, times and violations without changing the text',
   expect(stripVTControlCharacters(coloured)).toBe(explainFailure(failing).text())
 })
 
-it('a plan that is too long for a token is replayed from a file, and kept by its seed', {
+it('a plan that is too long for a token is kept in a file, and found again by its seed', {
   tags: 'slow',
 }, () => {
   const seed = planOf({ ...lock, until: seconds(60) }, 7)
-  const long = { ...failing, scenario: { ...lock, until: seconds(60) }, plan: seed, isOfSeed: true }
+  const long = {
+    ...failing,
+    scenario: { ...lock, until: seconds(60) },
+    plan: seed,
+    searchOptions: 'seeds: [7, 7]',
+  }
   const text = explainFailure(long, { budget: 0 }).text()
   expect(text).toMatch(/npx lightcone replay \S+\.json\n/)
-  expect(explainFailure({ ...long, isOfSeed: false }, { budget: 0 }).text()).toMatch(
-    /copy that file.*\n.*\{ replay: 'failure-\w+\.json' \}/,
-  )
-  expect(text).toContain("expect(myScenario).toUphold('mutual exclusion', { seeds: [7, 7] })")
+  expect(text).toMatch(/copy that file.*\n.*\{ replay: 'failure-\w+\.json' \}/)
+  expect(readFailure(/replay (\S+\.json)/.exec(text)![1]!).schedule).toBeDefined()
+  expect(text).toContain('finds it again with { seeds: [7, 7] }')
 })
 
 it('a long script is truncated to fit a screen, and a long trace keeps its last events', {

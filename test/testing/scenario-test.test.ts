@@ -508,10 +508,12 @@ describe('the front ends', { tags: 'slow' }, () => {
     const printed = findPrinted('inline')!
     const path = /Saved as (\S+),/.exec(printed)![1]!
     const vitestCommand = /\S*LIGHTCONE_REPLAY=.*/.exec(printed)![0]
+    const [token] = /lc1_[\w-]+/.exec(vitestCommand)!
     for (const name of ['replay', 'explain'])
-      expect((await command.run([name, path])).err).toContain(vitestCommand)
+      expect((await command.run([name, path])).err).toContain(vitestCommand.replace(token, path))
+    expect((await command.run(['replay', token])).err).toContain('failure of an inline test')
     // The corpus would replay this one first.
-    command.write(join(path, '../a.json'), `${command.read(path)}`)
+    command.write(join(path, '../a.json'), `${command.read(path)}`.replace('"hash": "', '$&0'))
     const replayed = runInProject(process.platform === 'win32' ? 'powershell' : 'sh', [
       '-c',
       vitestCommand,

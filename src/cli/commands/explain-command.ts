@@ -1,10 +1,10 @@
 import { isReplacedBy, locateFailure, removeFailure, saveFailure } from '../../corpus/corpus.ts'
+import { appendHostDifferences, createFailureSource } from '../../corpus/host.ts'
 import { createReplayArgument } from '../../corpus/replay-argument.ts'
 import { assertionNote } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { describeStaleFailure } from '../../corpus/stale-failure.ts'
 import { UnshrunkFailure } from '../../corpus/unshrunk-failure.ts'
-import { version } from '../../corpus/version.ts'
 import { explanationText } from '../../explore/explain/explanation-text.ts'
 import { addSchedule } from '../../explore/regression/record-schedule.ts'
 import {
@@ -109,13 +109,13 @@ export async function explainCommand(
       console.log(
         `Nothing to explain: ${describeStaleFailure(name, explanation.staleReason).message}`,
       )
-    else
-      console.log(
-        `'${failure.property}' holds now: the failure of ${file.name} recurs neither in its run nor near it${explanation.holdsReason ? `, and ${explanation.holdsReason}` : ''}.`,
-      )
+    else {
+      const outcome = `'${failure.property}' holds now: the failure of ${file.name} recurs neither in its run nor near it${explanation.holdsReason ? `, and ${explanation.holdsReason}` : ''}`
+      console.log(`${appendHostDifferences(outcome, failure)}.`)
+    }
     return exitCodes.ok
   }
-  const origin = { engine: version, scenario: file.name }
+  const origin = createFailureSource(file.name)
   const record = createRecordFromExplanation(explanation, origin)
   const { plan, property } = record
   const token = encodeToken(record)

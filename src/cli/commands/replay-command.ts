@@ -1,3 +1,4 @@
+import { describeHostDifferences } from '../../corpus/host.ts'
 import { assertionNote } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { listRunDiagnostics } from '../../explore/batch-diagnostics.ts'
@@ -66,6 +67,11 @@ function describePass({ property, steps, hash }: FailureRecord, replayedHash: st
     : `'${property}' holds in this run, which has changed.`
 }
 
+function listHostNotes(failure: FailureRecord | null, { verdict }: ReplayResult): string[] {
+  const differences = failure && verdict === 'passed' && describeHostDifferences(failure)
+  return differences ? [differences] : []
+}
+
 /** A run that violates no property has not passed the assertion for which it was saved. */
 function describeEnd(
   run: ReplayResult,
@@ -102,7 +108,7 @@ async function replay(
     failure && !failure.failsAssertion && until === null && run.verdict === 'passed'
   const diagnostics = applyLevels(listRunDiagnostics(scenario, run), scenario.diagnostics)
   const lines = [
-    ...(noLongerFails ? [describePass(failure, run.hash)] : []),
+    ...(noLongerFails ? [describePass(failure, run.hash), ...listHostNotes(failure, run)] : []),
     ...run.violations.flatMap((violation, index) =>
       describeViolation(violation, run.causes[index]),
     ),
@@ -163,6 +169,7 @@ async function expectPass(
     [
       ...run.violations.flatMap((violation) => describeViolation(violation)),
       describeEnd(run, target.failure, false),
+      ...listHostNotes(target.failure, run),
     ].join('\n'),
   )
   if (run.verdict === 'violated') return exitCodes.violated

@@ -28,15 +28,18 @@ import { requireSeed } from './seeds.ts'
  * test's.
  */
 export function parseSavedFailure(argument: string): FailureRecord | null {
-  if (isToken(argument)) return parseToken(argument)
+  if (isToken(argument)) return refuseInlineFailure(parseToken(argument), argument)
   if (extname(argument) === '.json' && !existsSync(argument))
     throw new UsageError(`Expected a saved failure at ${argument}, but there is no such file.`)
   if (!isFile(argument) || /^\.m?[jt]s$/.test(extname(argument))) return null
-  const failure = readFailure(argument)
+  return refuseInlineFailure(readFailure(argument), argument)
+}
+
+function refuseInlineFailure(failure: FailureRecord, argument: string): FailureRecord {
   const command = formatTestCommand(failure, argument)
   if (command === null) return failure
   throw new UsageError(
-    `${argument} is a failure of an inline test, which only its test runner can load. To replay and explain it:\n  ${command}`,
+    `${isToken(argument) ? 'The token' : argument} is a failure of an inline test, which only its test runner can load. To replay and explain it:\n  ${command}`,
   )
 }
 

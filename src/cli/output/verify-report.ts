@@ -2,9 +2,9 @@
 // transitions examined, `unchanged` the self-loops among them, `ends` the terminal states, and
 // `levels` the states at each depth. `took` is the search time in ms.
 
+import { createFailureSource } from '../../corpus/host.ts'
 import { createReplayArgument } from '../../corpus/replay-argument.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
-import { version } from '../../corpus/version.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import { explanationText } from '../../explore/explain/explanation-text.ts'
 import {
@@ -87,7 +87,7 @@ export function formatVerification(
       lines.push(`  ${explainReplayMismatch(violation)}`)
     if (violation.cycle !== undefined && violation.replays) {
       // A liveness counterexample is not shrunk.
-      const origin = { engine: version, scenario: file.name }
+      const origin = createFailureSource(file.name)
       const record = createFailureRecord(scenario, violation.plan, violation.property, origin)
       lines.push(`  ${formatCommand('replay', createReplayArgument(encodeToken(record)))}`)
     }
@@ -247,7 +247,7 @@ function formatReductionsHint({ reductions }: Verification): string {
 }
 
 function createToken({ name }: ScenarioFile, explanation: Explanation): string {
-  return encodeToken(createRecordFromExplanation(explanation, { engine: version, scenario: name }))
+  return encodeToken(createRecordFromExplanation(explanation, createFailureSource(name)))
 }
 
 /** Converts a search result to its `--json` form. */

@@ -10,7 +10,7 @@ import { createRecurrenceError, restrictToProperty } from '../shrink/trial-runne
 import { computeSavedPrefixHashes, type FailureRecord, failureFormat } from './failure-record.ts'
 
 /** Identifies where a failure was found. */
-export interface FailureSource {
+export interface FailureSource extends Pick<FailureRecord, 'host'> {
   /** The version of lightcone. */
   readonly engine: string
   /** The scenario's name, as `lightcone list` prints it. */

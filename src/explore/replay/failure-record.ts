@@ -11,6 +11,14 @@ import { checkSchedule, type Schedule } from '../regression/schedule.ts'
 import { formatEventName } from './event-name.ts'
 import { computeTrail, isTrail, type Trail } from './prefix-hashes.ts'
 
+/** Settings of a machine on which a run may depend. */
+export interface HostSettings {
+  readonly timeZone: string
+  readonly locale: string
+  /** The version of Node.js. */
+  readonly node: string
+}
+
 /**
  * Everything needed to reproduce a failure, as plain JSON. Stored in replay tokens and corpus
  * files.
@@ -23,12 +31,18 @@ export interface FailureRecord {
   readonly scenario: string
   /** For an inline test, its name in the test runner. */
   readonly test?: string
+  /** For an inline test without the option `title`, that name after those of its suites. */
+  readonly testTitle?: string
   /** If several inline tests of a file have one title, which of them this is, from 1. */
   readonly sameTitle?: { readonly position: number; readonly count: number } | undefined
   /** Set for an inline test that ran under Jest. */
   readonly testRunner?: 'jest'
   /** With a database, the versions of the servers and of Node.js, on which the hash depends. */
   readonly versions?: readonly string[]
+  /** Where it was found. Absent in older records. */
+  readonly host?: HostSettings
+  /** If an inline test got the failure from a token, its digest. Then no plan here is unshrunk. */
+  readonly fromToken?: string
   readonly property: string
   /** Set if the run failed an `assert` function of `check`, which only a test can evaluate. */
   readonly failsAssertion?: true

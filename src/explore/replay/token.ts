@@ -1,6 +1,7 @@
 import { deserialize, serialize } from '../../simulator/data/serialize.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { hashText } from '../../simulator/kernel/text-hash.ts'
+import { withoutUndefined } from '../../simulator/options/defaults.ts'
 import { base64url } from './base64url.ts'
 import { type FailureRecord, failureFormat, parseFailure } from './failure-record.ts'
 import { downsampleTrail } from './prefix-hashes.ts'
@@ -31,11 +32,17 @@ export function encodeToken({
   hash,
   trail,
   failsAssertion,
+  host,
+  sameTitle,
+  testRunner,
 }: FailureRecord): string {
   const fields: unknown[] = [engine, scenario, property, hash, plan]
   if (trail !== undefined) {
     const { events, every, hashes } = downsampleTrail(trail, trailHashesMax)
     fields.push(events, every, hashes)
+    // Releases up to 0.7.0 ignore a field at this position.
+    if (host ?? sameTitle ?? testRunner)
+      fields.push(withoutUndefined({ host, sameTitle, testRunner }))
   }
   if (failsAssertion) fields.push(true)
   const body = encode(serialize(fields))
@@ -55,8 +62,9 @@ export function parseToken(token: string): FailureRecord {
   const [engine, scenario, property, hash, plan, ...rest] = deserialize(decode(body)) as unknown[]
   const failsAssertion = rest.at(-1) === true
   const trail = failsAssertion ? rest.slice(0, -1) : rest
-  const [events, every, hashes] = trail
+  const [events, every, hashes, optionalFields] = trail
   const record = {
+    ...Object(optionalFields),
     format: failureFormat,
     engine,
     scenario,

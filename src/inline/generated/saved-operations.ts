@@ -32,7 +32,9 @@ export function describeOutdatedOperations(
   const draw = (each: string) => planOf(scenario, each).operations[testNodeName] ?? []
   const withoutTexts = (operations: readonly unknown[] = []) =>
     operations.map((it) => (isOperationReference(it) ? null : it))
-  const hasChanged = !equal(withoutTexts(draw(seed)), withoutTexts(found[testNodeName]))
+  const hasChanged =
+    failure.fromToken === undefined &&
+    !equal(withoutTexts(draw(seed)), withoutTexts(found[testNodeName]))
   // A function's operations are only ever removed.
   if (workload === undefined && !hasChanged) return null
   const restore = (operations: readonly unknown[]) => workload?.restore(operations) ?? operations

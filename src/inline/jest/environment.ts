@@ -11,9 +11,17 @@ import { installGlobals } from '../globals/install.ts'
 import { trackSpies } from '../globals/spies.ts'
 import { wrapStackFormatter } from '../globals/stack-formatter.ts'
 import { wrapFunctions } from '../globals/wrappers.ts'
+import { watchTestFile } from '../saved/test-file-end.ts'
 import { exportCondition, loaderKey } from './entry-loader.ts'
 import { beginHermeticFile, endHermeticFile } from './hermetic-file.ts'
-import { type CallName, locateAmongSameTitles, setJestFile } from './jest-state.ts'
+import {
+  type CallName,
+  type DeclaredTest,
+  formatCallTitle,
+  jestFile,
+  locateAmongSameTitles,
+  setJestFile,
+} from './jest-state.ts'
 import { type CircusEvent, RunningJestTests } from './running-tests.ts'
 import { type Sandbox, shareBuiltInTypes, wrapSandbox } from './sandbox.ts'
 
@@ -37,6 +45,15 @@ interface Block {
   readonly parent?: Block
   readonly children?: readonly Block[]
   readonly concurrent?: boolean
+  readonly failing?: boolean
+  readonly status?: string | null
+  readonly errors?: readonly unknown[]
+}
+
+interface CircusState {
+  readonly testTimeout: number
+  readonly rootDescribeBlock: Block
+  readonly unhandledErrors: unknown[]
 }
 
 /** Finds the package beside the running Jest, so that their versions agree. */
@@ -76,6 +93,8 @@ export default class LightconeEnvironment extends BaseEnvironment {
   #test: Block | undefined
   #tests: readonly Block[] = []
   #callCount = 0
+  #checkAtEnd: ((tests: readonly DeclaredTest[]) => void) | undefined
+  readonly #callers = new Set<Block>()
   readonly #runningTests = new RunningJestTests()
 
   constructor(config: JestConfig, context: { readonly testPath: string }) {
@@ -103,6 +122,10 @@ export default class LightconeEnvironment extends BaseEnvironment {
     refuseFakeTimers(this.fakeTimersModern)
     const { collectCoverage, coverageProvider } = config.globalConfig
     setJestFile({
+      path: this.#file,
+      onEnd: (check) => {
+        this.#checkAtEnd = check
+      },
       hasV8Coverage: collectCoverage && coverageProvider === 'v8',
       sandbox,
       require: (path) => sandboxRequire(path),
@@ -112,6 +135,7 @@ export default class LightconeEnvironment extends BaseEnvironment {
       countAssertions: () =>
         Reflect.get(sandbox, Symbol.for('$$jest-matchers-object'))?.state.assertionCalls ?? 0,
     })
+    watchTestFile(jestFile!)
   }
 
   override exportConditions(): string[] {
@@ -120,10 +144,7 @@ export default class LightconeEnvironment extends BaseEnvironment {
 
   handleTestEvent(
     event: CircusEvent & { readonly test?: Block },
-    {
-      testTimeout,
-      rootDescribeBlock,
-    }: { readonly testTimeout: number; readonly rootDescribeBlock: Block },
+    { testTimeout, rootDescribeBlock, unhandledErrors }: CircusState,
   ): void {
     const { name, test } = event
     this.#runningTests.handleEvent(event, testTimeout)
@@ -131,6 +152,12 @@ export default class LightconeEnvironment extends BaseEnvironment {
     if (name === 'setup') for (const realm of [globalThis, this.global]) wrapStackFormatter(realm)
     // Jest's option `randomize` reorders the blocks afterwards.
     if (name === 'run_start') this.#tests = listTests(rootDescribeBlock)
+    if (name === 'run_finish')
+      try {
+        this.#checkAtEnd?.(this.#tests.map((each) => this.#describeTest(each)))
+      } catch (error) {
+        unhandledErrors.push(error)
+      }
     if (name !== 'test_start' && name !== 'test_done') return
     this.#test = name === 'test_start' ? test : undefined
     this.#callCount = 0
@@ -142,12 +169,22 @@ export default class LightconeEnvironment extends BaseEnvironment {
     return super.teardown()
   }
 
+  #describeTest(test: Block): DeclaredTest {
+    return {
+      name: test.name,
+      title: getTitle(test),
+      hasPassed: test.status === 'done' && test.errors?.length === 0 && !test.failing,
+      hasCalled: test.concurrent === true || this.#callers.has(test),
+    }
+  }
+
   /** Gives the same titles as under vitest, so that saved failures serve both. */
   #nameCurrentCall(): CallName | null {
     const test = this.#test
     if (test === undefined || test.concurrent) return null
-    const suffix = ++this.#callCount > 1 ? ` (${this.#callCount})` : ''
+    this.#callers.add(test)
+    const title = formatCallTitle(getTitle(test), ++this.#callCount)
     const sameTitle = locateAmongSameTitles(test, this.#tests, getTitle)
-    return { file: this.#file, name: test.name, title: getTitle(test) + suffix, sameTitle }
+    return { file: this.#file, name: test.name, title, sameTitle }
   }
 }

@@ -25,8 +25,27 @@ export function locateAmongSameTitles<Test>(
   return same.length > 1 ? { position: same.indexOf(test) + 1, count: same.length } : undefined
 }
 
+/** Numbers the calls of `simulated` in one test, from the second on. */
+export function formatCallTitle(testTitle: string, count: number): string {
+  return count > 1 ? `${testTitle} (${count})` : testTitle
+}
+
+/** A test of a file that has ended, whether or not it has run. */
+export interface DeclaredTest extends Pick<CallName, 'name' | 'title'> {
+  readonly hasPassed: boolean
+  /** Whether it has called `simulated`. A concurrent test may have. */
+  readonly hasCalled: boolean
+}
+
+/** One run of a test file, under any test runner. */
+export interface TestFile {
+  readonly path: string
+  /** `check` gets `null` if the tests are unknown. Its error fails the file. */
+  onEnd(check: (tests: readonly DeclaredTest[] | null) => void): void
+}
+
 /** The test file that Jest is running. */
-export interface JestFile {
+export interface JestFile extends TestFile {
   readonly hasV8Coverage: boolean
   readonly sandbox: typeof globalThis
   /** Returns the test file's own copy of a module. */

@@ -9,9 +9,9 @@ import { describeLostOperation, restoreShrinks } from '../generated/saved-operat
 import type { InlineScenario } from '../inline-scenario.ts'
 import { summarizeTrial } from '../known/failing-faults.ts'
 import { matchesViolation } from '../known/known-failures.ts'
+import type { FailureFiles } from '../saved/failure-files.ts'
 import type { SimulatedOptions } from '../simulated-options.ts'
 import { DeferredFailures } from './deferred-failures.ts'
-import type { FailureFiles } from './failure-files.ts'
 import { beginReport } from './failure-report.ts'
 
 const impureAdvice =
@@ -24,6 +24,8 @@ interface TestContext {
   readonly outerProperty: OuterProperty | undefined
   readonly diagnostics: TestDiagnostics
   readonly keptRunsMax: number
+  /** The options that determine the test's systematic runs, as source code. */
+  readonly searchOptions: string
   readonly repeat: (run: Run) => Run
   /** @throws UsageError if the run's plan gives another run. */
   readonly requireRepeatable: (run: Run) => void
@@ -106,14 +108,16 @@ export class FailureHandler {
 
   /** Returns the function that shrinks the failure and creates its error. */
   private announce(run: Run, origin: string, isSaved: boolean): () => Error {
-    const { inline, files, options, outerProperty } = this.context
+    const { inline, files, options, outerProperty, searchOptions } = this.context
     if (inline.workload) restoreShrinks(run.plan, inline.workload)
     const lost = describeLostOperation(run.plan, inline.workload)
-    const shouldSave = options.save !== false && !isSaved && lost === null
+    const isNew = !isSaved && lost === null
+    const isGiven = (options.seed ?? options.plan) !== undefined || files.hasTakenRequest
     const createError = beginReport(inline, files, {
       run,
       origin: lost === null ? origin : `${origin} It cannot be saved: ${lost}. ${impureAdvice}`,
-      shouldSave,
+      shouldSave: isNew && options.save !== false,
+      searchOptions: isNew && !isGiven && !outerProperty ? searchOptions : null,
       options,
       outerProperty,
       failingTrials: options.keepGoing ? this.deferred.getFailingTrials(run) : undefined,

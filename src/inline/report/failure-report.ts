@@ -2,7 +2,6 @@
 // builds the error that it rejects with.
 
 import { format, types } from 'node:util'
-import { formatTestCommand } from '../../corpus/inline-failure.ts'
 import { UnshrunkFailure } from '../../corpus/unshrunk-failure.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import { listSections } from '../../explore/explain/explanation-text.ts'
@@ -41,8 +40,9 @@ import { jestFile } from '../jest/jest-state.ts'
 import { describeFailingFaults, type FailingTrial } from '../known/failing-faults.ts'
 import { type OutputLine, terminationName } from '../run/run-state.ts'
 import { testNodeName } from '../run/test-run.ts'
+import type { FailureFiles } from '../saved/failure-files.ts'
+import { formatReplayAdvice } from '../saved/replay-advice.ts'
 import { listUserAndPackageFrames, withDeepStacks } from '../stack-frames.ts'
-import type { FailureFiles } from './failure-files.ts'
 import { describeLongerWait } from './longer-wait.ts'
 import {
   identifyAwait,
@@ -66,6 +66,8 @@ interface FoundFailure {
   readonly origin: string
   /** Whether to save it in the corpus. */
   readonly shouldSave: boolean
+  /** The options of the test's search, as source code; `null` if the report needs no token. */
+  readonly searchOptions: string | null
   readonly options: ReportOptions
   readonly outerProperty: OuterProperty | undefined
   /** With `keepGoing`: the systematic runs with this failure, once all have run. */
@@ -285,21 +287,21 @@ function saveExplained(
   scenario: Scenario,
   files: FailureFiles,
   explanation: Explanation,
-  { unshrunk, cache }: AnnouncedFailure,
+  { run, unshrunk, cache, searchOptions }: AnnouncedFailure,
 ): string[] {
-  if (unshrunk === undefined) return []
+  if (unshrunk === undefined && searchOptions === null) return []
+  const record = createRecordFromExplanation(explanation, files.source)
+  const discovery = { seed: run.plan.seed, searchOptions, hasTitle: files.hasTitle }
+  const formatAdvice = (savedPath?: string) =>
+    formatReplayAdvice(record, { ...discovery, savedPath })
+  if (unshrunk === undefined) return formatAdvice()
   try {
-    const record = createRecordFromExplanation(explanation, files.source)
-    const saved = unshrunk.replace(addSchedule(scenario, record, cache))
-    const command = record.test && formatTestCommand(record, saved.path)
-    return [
-      `Saved as ${saved.path}, which is replayed first from now on.`,
-      ...(command ? [`To run it alone:\n  ${command}`] : []),
-    ]
+    const { path } = unshrunk.replace(addSchedule(scenario, record, cache))
+    return [`Saved as ${path}, which is replayed first from now on.`, ...formatAdvice(path)]
   } catch (error) {
     // A file that cannot be written must not hide the test's failure.
     const outcome = unshrunk.path ? `remains unshrunk in ${unshrunk.path}` : 'was not saved'
-    return [`The failure ${outcome}: ${(error as Error).message}`]
+    return [`The failure ${outcome}: ${(error as Error).message}`, ...formatAdvice()]
   }
 }
 

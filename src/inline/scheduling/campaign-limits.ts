@@ -66,6 +66,16 @@ export class CampaignLimits {
     return { shard: this.shard, ...(this.isTimed && { isOutOfTime, ignoresBudget: true }) }
   }
 
+  /** Formats the limits as options, including those that the environment has set. */
+  formatOptions(): string {
+    const { firstSeed, seedCount, shard, duration } = this
+    return [
+      `seeds: [${firstSeed}, ${firstSeed + seedCount - 1}]`,
+      ...(this.isSharded ? [`shard: '${shard.index}/${shard.count}'`] : []),
+      ...(duration === undefined ? [] : [`for: ${duration}`]),
+    ].join(', ')
+  }
+
   /** `Infinity` without a time limit. */
   get timeLeftMs(): number {
     const { duration = Infinity } = this

@@ -2,7 +2,12 @@
 
 import { isBuiltin } from 'node:module'
 import { getOrCreate, increment } from '../../simulator/data/collections.ts'
-import { type CallName, jestFile, locateAmongSameTitles } from '../jest/jest-state.ts'
+import {
+  type CallName,
+  formatCallTitle,
+  jestFile,
+  locateAmongSameTitles,
+} from '../jest/jest-state.ts'
 import type { RunningTest } from '../scheduling/running-test.ts'
 
 /** The parts of a vitest file, suite or test that are used here. */
@@ -12,6 +17,7 @@ export interface Task {
   readonly type: string
   readonly name: string
   readonly concurrent?: boolean
+  readonly fails?: boolean
   readonly suite?: Task
   readonly file?: Task & { readonly filepath: string }
   readonly tasks?: readonly Task[]
@@ -47,6 +53,7 @@ interface WorkerContext {
 interface Worker {
   readonly current?: Task
   readonly filepath?: string
+  readonly onCleanup?: (listener: () => void) => void
   readonly ctx: WorkerContext & { readonly files: readonly { readonly filepath: string }[] }
   readonly rpc: Readonly<Record<string, (...args: unknown[]) => Promise<unknown>>>
   readonly config?: {
@@ -58,7 +65,7 @@ interface Worker {
   readonly evaluatedModules?: { readonly idToModuleMap?: ReadonlyMap<string, { file: string }> }
 }
 
-function getWorker(): Worker | undefined {
+export function getWorker(): Worker | undefined {
   return (globalThis as { __vitest_worker__?: Worker }).__vitest_worker__
 }
 
@@ -113,7 +120,9 @@ interface VitestExports {
     setConfig(config: { readonly testTimeout: number }): void
   }
   /** Since vitest 4.1. */
-  readonly TestRunner?: { readonly getSuiteHooks: (suite: Task) => object }
+  readonly TestRunner?: {
+    readonly getSuiteHooks: (suite: Task) => { readonly afterAll: (() => void)[] }
+  }
   readonly chai?: { readonly AssertionError: unknown }
 }
 
@@ -137,9 +146,13 @@ export function nameCurrentCall(): CallName | null {
   return {
     file: test.file.filepath,
     name: test.name,
-    title: getTitle(test) + (count > 1 ? ` (${count})` : ''),
+    title: formatCallTitle(getTitle(test), count),
     sameTitle: locateAmongSameTitles(test, listTests(test.file), getTitle),
   }
+}
+
+export function hasNamedCall(test: Task): boolean {
+  return callCounts.has(test)
 }
 
 /** What another worker needs in order to run only one test, as plain data. */

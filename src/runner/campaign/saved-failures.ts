@@ -1,4 +1,5 @@
 import { type SavedFailure, saveFailure } from '../../corpus/corpus.ts'
+import { createFailureSource } from '../../corpus/host.ts'
 import {
   createInconclusiveOutcome,
   isStillFailing,
@@ -6,7 +7,6 @@ import {
 } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { describeStaleFailure } from '../../corpus/stale-failure.ts'
-import { version } from '../../corpus/version.ts'
 import { type Failure, firstFailures } from '../../explore/batch.ts'
 import { addSchedule } from '../../explore/regression/record-schedule.ts'
 import { createFailureRecord } from '../../explore/replay/create-failure-record.ts'
@@ -100,7 +100,7 @@ export function saveIfNew(
   if (isKnown(replayed, file.name, found)) return []
   // A failure has its own plan (the run's inputs) only if no seed reproduces it.
   const { seed, property, plan } = found
-  const origin = { engine: version, scenario: file.name }
+  const origin = createFailureSource(file.name)
   try {
     const failure = createFailureRecord(scenario, plan ?? planOf(scenario, seed), property, origin)
     const { path, isNew } = saveFailure(folder, addSchedule(scenario, failure))

@@ -1,5 +1,5 @@
+import { createFailureSource } from '../../corpus/host.ts'
 import { checkSavedFailure, describeUndecidedReplay } from '../../corpus/replay-saved.ts'
-import { version } from '../../corpus/version.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import { addSchedule } from '../../explore/regression/record-schedule.ts'
 import { RegressionSearch } from '../../explore/regression/regression-search.ts'
@@ -87,7 +87,7 @@ export default defineScenarioWorker<ExplainTask, ExplainResult>((scenario, task)
     )
   const cache = createRunCache(scenario, property)
   if (task.postsUnshrunk) {
-    const source = { engine: version, scenario: file.name }
+    const source = createFailureSource(file.name)
     const record = createFailureRecord(scenario, plan, property, source, cache)
     port.postMessage({ unshrunk: addSchedule(scenario, record, cache) } satisfies ExplainMessage)
   }

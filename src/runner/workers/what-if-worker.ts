@@ -1,4 +1,4 @@
-import { version } from '../../corpus/version.ts'
+import { createFailureSource } from '../../corpus/host.ts'
 import { differenceOf, type Parting, partingOf } from '../../explore/diff.ts'
 import { formatScript } from '../../explore/explain/script.ts'
 import { createFailureRecord } from '../../explore/replay/create-failure-record.ts'
@@ -59,7 +59,7 @@ export function compareChangedRun(scenario: Scenario, task: WhatIfTask & ThreadT
   ])
   const { violations, endedAt } = modifiedRun
   const property = violations[0]?.property
-  const origin = { engine: version, scenario: file.name }
+  const origin = createFailureSource(file.name)
   return {
     previousViolations: originalRun.violations.map((violation) => violation.property),
     run: toRunSummary(modifiedRun),

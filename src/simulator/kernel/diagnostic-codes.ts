@@ -17,6 +17,12 @@ export const diagnosticCodes = {
     'A run observed something that is usually a mistake, such as a read of a field that does not exist.',
   'stale-failure':
     'A saved failure passes, but the code no longer reaches the situation in which it failed.',
+  'stale-replay':
+    'A token, a file given to `toUphold`, or a name such as `guided run 2` passes, but no longer leads to the situation in which it failed.',
+  'passing-replay':
+    'A failure that you asked for by its token or file passes. The note says how its run and the machine differ from the saved ones.',
+  'orphaned-failure':
+    'No inline test replays a saved failure, because its test or its test file was renamed, moved or deleted.',
   'shared-object':
     'Two nodes hold one mutable object, and every run needs the full check for its mutation, which is slower.',
   'shared-with-fake':
@@ -73,4 +79,7 @@ export const noteCodes: readonly DiagnosticCode[] = [
   'identical-runs',
   'undeclared-log',
   'slowed-run',
+  'stale-replay',
+  'passing-replay',
+  'orphaned-failure',
 ]

@@ -11,6 +11,11 @@ const forbiddenGlobals: readonly (readonly [path: string, instead: string])[] = 
   ['Math.random', 'ctx.random'],
   ['Date.now', 'ctx.now'],
   ['performance.now', 'ctx.now'],
+  ['Temporal.Now.instant', 'ctx.now'],
+  ['Temporal.Now.plainDateISO', 'ctx.now'],
+  ['Temporal.Now.plainDateTimeISO', 'ctx.now'],
+  ['Temporal.Now.plainTimeISO', 'ctx.now'],
+  ['Temporal.Now.zonedDateTimeISO', 'ctx.now'],
   ['setTimeout', 'ctx.after(delay, timeout), or ctx.sleep(delay) in a program'],
   ['setInterval', 'ctx.after(delay, timeout), set again in its handler'],
   ['setImmediate', 'ctx.after(0, timeout)'],
@@ -136,9 +141,10 @@ function restoreOriginals(installed: readonly Trap[]): void {
 function createTraps(): Trap[] {
   const created: Trap[] = []
   for (const [path, alternative] of forbiddenGlobals) {
-    const [first, second] = path.split('.') as [string, string?]
-    const owner = second === undefined ? globals : (globals[first] as Patchable | undefined)
-    const name = second ?? first
+    const keys = path.split('.')
+    const name = keys.pop()!
+    let owner: Patchable | undefined = globals
+    for (const key of keys) owner = owner?.[key] as Patchable | undefined
     if (typeof owner?.[name] !== 'function') continue
     created.push({ owner, name, trap: createTrap(path, alternative), original: owner[name] })
   }
@@ -163,10 +169,17 @@ export function throwOnExit(code?: unknown): never {
   )
 }
 
+/** Each may return a sentence for the error of a trap, about the kind of code that is running. */
+export const trapHints: (() => string | null)[] = []
+
 function createTrap(path: string, alternative: string) {
   const fail = () => {
+    const hints = trapHints.flatMap((getHint) => getHint() ?? [])
     throw new UsageError(
-      `Expected simulated code to be deterministic, but it called ${path}; use ${alternative}.`,
+      [
+        `Expected simulated code to be deterministic, but it called ${path}; use ${alternative}.`,
+        ...hints,
+      ].join(' '),
     )
   }
   return path === 'process.hrtime' ? Object.assign(fail, { bigint: fail }) : fail

@@ -1,6 +1,6 @@
+import { createFailureSource } from '../../corpus/host.ts'
 import { createReplayArgument } from '../../corpus/replay-argument.ts'
 import { UnshrunkFailure } from '../../corpus/unshrunk-failure.ts'
-import { version } from '../../corpus/version.ts'
 import { formatAssertionSteps } from '../../explore/explain/explain-assertion.ts'
 import { formatScript } from '../../explore/explain/script.ts'
 import { type FailureRecord, failureFormat } from '../../explore/replay/failure-record.ts'
@@ -132,8 +132,7 @@ function createFailureRecord(scenario: Scenario, plan: Plan, name: string): Fail
   const { hash } = simulate(restrictToProperty(scenario, noCrash.name), { plan })
   return {
     format: failureFormat,
-    engine: version,
-    scenario: name,
+    ...createFailureSource(name),
     property: noCrash.name,
     plan,
     hash,

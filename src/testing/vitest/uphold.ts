@@ -1,10 +1,14 @@
 import type { MatcherState } from 'vitest'
 import { readFailure } from '../../corpus/corpus.ts'
+import { listHostDifferences } from '../../corpus/host.ts'
+import { describePassingReplay, type NamedFailure } from '../../corpus/named-replay.ts'
 import { listRunDiagnostics } from '../../explore/batch-diagnostics.ts'
 import { listSeeds } from '../../explore/campaign.ts'
-import type { FailureRecord } from '../../explore/replay/failure-record.ts'
+import { RegressionSearch } from '../../explore/regression/regression-search.ts'
+import { restrictToFailure } from '../../explore/replay/replay.ts'
 import { parseToken } from '../../explore/replay/token.ts'
 import { formatSeedCount } from '../../explore/unmet-expectations.ts'
+import { isDebugging } from '../../runner/threads/watchdog.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import * as is from '../../simulator/options/checks.ts'
@@ -110,7 +114,13 @@ export function toUphold(
     ? checkRun(this, received, property && findCounterpart(scenario, property), options)
     : saved === undefined
       ? checkScenario(this, scenario, property, options)
-      : checkSaved(this, scenario, property, (token ? parseToken : readFailure)(saved), options)
+      : checkSaved(
+          this,
+          scenario,
+          property,
+          token ? { failure: parseToken(token) } : { path: saved, failure: readFailure(saved) },
+          options,
+        )
   return toMatcherResult(this, toUphold, expectation)
 }
 
@@ -184,18 +194,32 @@ function checkSaved(
   state: MatcherState,
   scenario: Scenario,
   named: Property | null,
-  failure: FailureRecord,
+  saved: NamedFailure,
   options: UpholdOptions,
 ): Expectation {
+  const { failure } = saved
   const property = named ?? resolveProperty(scenario, failure.property)
   if (failure.property !== property.name)
     throw new UsageError(
       `Expected a saved run that violated '${property.name}', got one of '${failure.property}'.`,
     )
   const checked = named || state.isNot ? withOnlyProperty(scenario, property) : scenario
-  const { finding, run, note } = replaySavedFailure(checked, failure)
-  if (finding === 'upheld')
-    reportDiagnostics(scenario, listRunDiagnostics(checked, run, checked !== scenario))
+  // `.not` is about the plan itself, and the runs of a search would hit the user's breakpoints.
+  const search = state.isNot || isDebugging() ? null : new RegressionSearch(checked)
+  const { finding, run, note, stale } = replaySavedFailure(checked, failure, search)
+  if (finding === 'upheld') {
+    const diagnostics = [...listRunDiagnostics(checked, run, checked !== scenario)]
+    // This line stays in the suite after the fix, so a pass that leaves no doubt prints nothing.
+    const hasOtherRegion = listHostDifferences(failure).some((setting) => setting !== 'node')
+    if (stale !== undefined || search === null || hasOtherRegion) {
+      const recorded = simulate(restrictToFailure(checked, failure), {
+        plan: run.plan,
+        record: true,
+      })
+      diagnostics.push(describePassingReplay(saved, recorded, stale))
+    }
+    reportDiagnostics(scenario, diagnostics)
+  }
   return {
     isMet: finding === (state.isNot ? 'violated' : 'upheld'),
     text: () => {

@@ -1,8 +1,8 @@
 import { setMaxListeners } from 'node:events'
 import { saveFailure } from '../../../corpus/corpus.ts'
+import { createFailureSource } from '../../../corpus/host.ts'
 import { createReplayArgument } from '../../../corpus/replay-argument.ts'
 import { formatCommand } from '../../../corpus/shell-command.ts'
-import { version } from '../../../corpus/version.ts'
 import type { Failure } from '../../../explore/batch.ts'
 import { addSchedule } from '../../../explore/regression/record-schedule.ts'
 import { createFailureRecord } from '../../../explore/replay/create-failure-record.ts'
@@ -41,10 +41,12 @@ export async function runOnQueue(
     const title = `${file.name}, ${formatRunName(seed)}`
     try {
       // A failure has its own plan (the run's inputs) only if no seed reproduces it.
-      const original = createFailureRecord(scenario, plan ?? planOf(scenario, seed), property, {
-        engine: version,
-        scenario: file.name,
-      })
+      const original = createFailureRecord(
+        scenario,
+        plan ?? planOf(scenario, seed),
+        property,
+        createFailureSource(file.name),
+      )
       const shrinkRequest = {
         failure: original,
         budget,

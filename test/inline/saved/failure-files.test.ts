@@ -10,7 +10,7 @@ import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
 import { readCorpus, saveFailure } from '../../../src/corpus/corpus.ts'
 import { failureFormat } from '../../../src/explore/replay/failure-record.ts'
 import { encodeToken, parseToken } from '../../../src/explore/replay/token.ts'
-import { FailureFiles } from '../../../src/inline/report/failure-files.ts'
+import { FailureFiles } from '../../../src/inline/saved/failure-files.ts'
 import { inlineFailures } from '../../explore/explain/stored-failures.ts'
 import { createCorpus } from '../../testing/temporary-corpus.ts'
 import { catchFailure, runOnce } from '../run-once.ts'
@@ -88,7 +88,8 @@ it.each([
 ])('a failure of the test %j is replayed by the test %j %i times', (saver, reader, count) => {
   const { corpus } = createCorpus()
   const [saving, reading] = [saver, reader].map(
-    (it) => new FailureFiles('a.ts', 't', corpus, 't', it),
+    (sameTitle) =>
+      new FailureFiles('a.ts', { corpus }, { file: 'a.ts', name: 't', title: 't', sameTitle }),
   )
   const plan = { seed: '1', faults: [], conditions: [], operations: {} }
   const failure = { format: failureFormat, ...saving.source, property: 'p', hash: '0', plan }

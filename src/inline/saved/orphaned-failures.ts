@@ -1,0 +1,158 @@
+// Finds the saved failures that no test replays any more. A failure belongs to the test after which
+// its folder is named, `<corpus>/<test file>/<title>`, so moving the file is enough to reattach it.
+//
+// A call of `simulated` may choose its own title, which is known only once it has run. A folder is
+// therefore reported only if no test that was skipped or cut short can own it.
+
+import { existsSync, readFileSync } from 'node:fs'
+import { basename, dirname, join, resolve } from 'node:path'
+import { readCorpus, type SavedFailure } from '../../corpus/corpus.ts'
+import { defaultCorpusName, parseTestFileName } from '../../corpus/inline-failure.ts'
+import { formatPath, getNameWithin, projectFolder } from '../../corpus/project.ts'
+import { quoteShellArgument } from '../../corpus/shell-command.ts'
+import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
+import { editDistance } from '../../simulator/kernel/nearest.ts'
+import { type DeclaredTest, formatCallTitle } from '../jest/jest-state.ts'
+import { type FailureFiles, formatFolderName } from './failure-files.ts'
+import { listSubfolders, ProjectFiles } from './project-files.ts'
+
+/** A test that has not run is taken to call `simulated` at most this often. */
+const callsPerTestMax = 100
+const suggestionsMax = 3
+
+export interface FinishedFile {
+  readonly path: string
+  /** One for each call of `simulated`. */
+  readonly calls: readonly FailureFiles[]
+  /** `null` if the test runner does not reveal them. */
+  readonly tests: readonly DeclaredTest[] | null
+}
+
+export function findOrphanedFailures(file: FinishedFile): Diagnostic[] {
+  const usedCorpora = file.calls.flatMap(({ corpus }) => (corpus === null ? [] : resolve(corpus)))
+  if (usedCorpora.length === 0) return []
+  const project = new ProjectFiles(projectFolder())
+  const ownDefault = join(dirname(file.path), defaultCorpusName)
+  const ownFolders = new Set(file.calls.map(({ folder }) => folder && resolve(folder)))
+  const ownTitles = new Set(file.calls.map(({ name }) => basename(name)))
+
+  /** Which test file a folder belongs to. One that is unknown counts as another. */
+  const classify = (corpus: string, fileName: string, title: string): 'own' | 'gone' | 'other' => {
+    const namesakes = project.find(fileName)
+    const hasNamesake = namesakes.some((path) => path !== file.path)
+    // Tests in any folder may share a corpus that the option `corpus` names.
+    if (corpus !== ownDefault && usedCorpora.includes(corpus)) {
+      const isKnown = project.isComplete && getNameWithin(projectFolder(), corpus) !== null
+      if (!isKnown || hasNamesake) return 'other'
+      return fileName === basename(file.path) ? 'own' : 'gone'
+    }
+    const neighbour = join(dirname(corpus), fileName)
+    if (existsSync(neighbour)) return neighbour === file.path ? 'own' : 'other'
+    if (ownTitles.has(title)) return 'gone'
+    const isRelated = corpus === ownDefault || fileName === basename(file.path)
+    return isRelated && !hasNamesake ? 'gone' : 'other'
+  }
+
+  const notes: Diagnostic[] = []
+  for (const corpus of new Set([ownDefault, ...usedCorpora, ...project.find(defaultCorpusName)]))
+    for (const fileName of listSubfolders(corpus))
+      for (const title of listSubfolders(join(corpus, fileName))) {
+        const folder = join(corpus, fileName, title)
+        if (ownFolders.has(folder) || parseTestFileName(`${fileName}/${title}`) === null) continue
+        const owner = classify(corpus, fileName, title)
+        if (owner === 'other') continue
+        const { saved } = readCorpus(formatPath(folder))
+        if (saved.length > 0 && (owner === 'gone' || !mayHaveOwner(file, title, saved)))
+          notes.push(describeOrphans(file, folder, saved, owner === 'gone'))
+      }
+  return notes
+}
+
+/** For a folder that none of the file's calls has used. */
+function mayHaveOwner(
+  { path, calls, tests }: FinishedFile,
+  folderName: string,
+  saved: readonly SavedFailure[],
+): boolean {
+  if (tests === null) return true
+  // The option `corpus: false` ignores the files on purpose.
+  if (calls.some(({ name, corpus }) => corpus === null && basename(name) === folderName))
+    return true
+  // A test may also pass by returning early.
+  const idleTests = tests.filter(({ hasPassed, hasCalled }) => !(hasPassed && hasCalled))
+  if (idleTests.some(({ title }) => listFolderNames(title).includes(folderName))) return true
+  const haveAllPassed = tests.every(({ hasPassed }) => hasPassed)
+  return saved.some(({ failure: { test, testTitle } }) => {
+    const isNamedAfterTest = testTitle !== undefined && formatFolderName(testTitle) === folderName
+    // A renamed test may have kept its former name as the option `title`.
+    if (isNamedAfterTest) return !haveAllPassed && hasStringLiteral(path, testTitle)
+    return !haveAllPassed || idleTests.some(({ name }) => name === test)
+  })
+}
+
+function listFolderNames(title: string): string[] {
+  return Array.from({ length: callsPerTestMax }, (_, index) =>
+    formatFolderName(formatCallTitle(title, index + 1)),
+  )
+}
+
+function hasStringLiteral(path: string, text: string): boolean {
+  const source = readFileSync(path, 'utf8').replaceAll('\\', '')
+  return ["'", '"', '`'].some((quote) => source.includes(`${quote}${text}${quote}`))
+}
+
+function describeOrphans(
+  file: FinishedFile,
+  folder: string,
+  saved: readonly SavedFailure[],
+  isFileGone: boolean,
+): Diagnostic {
+  const fileName = basename(dirname(folder))
+  const paths = saved.map(({ path }) => path)
+  const reason = isFileGone
+    ? `the test file ${fileName} has been renamed, moved or deleted`
+    : `no test of ${fileName} uses that folder now`
+  const candidates = file.calls.filter((call) => call.folder !== null)
+  const sameTitle = candidates.filter(({ name }) => basename(name) === basename(folder))
+  const owners =
+    isFileGone || sameTitle.length > 0 ? sameTitle : listSimilarTests(candidates, folder, saved)
+  const moves = owners.map(
+    (call) => `If its test is now '${call.title}', run:\n  ${formatMove(paths, call.folder!)}`,
+  )
+  const otherMove = isFileGone
+    ? `If that file has a new name, give the folder ${formatPath(dirname(folder))} the same name.`
+    : 'For another test, pass its former name as the option title.'
+  return {
+    code: 'orphaned-failure',
+    subject: `${fileName}/${basename(folder)}`,
+    message: [
+      `no test replays ${paths.join(', ')}, because ${reason}.`,
+      ...new Set(moves),
+      ...(sameTitle.length === 0 && owners.length < candidates.length ? [otherMove] : []),
+      'If the test is gone, delete its saved failures.',
+    ].join('\n'),
+  }
+}
+
+function listSimilarTests(
+  calls: readonly FailureFiles[],
+  folder: string,
+  saved: readonly SavedFailure[],
+): FailureFiles[] {
+  const sameName = calls.filter(({ testName }) =>
+    saved.some(({ failure }) => testName !== undefined && failure.test === testName),
+  )
+  const getDistance = ({ name }: FailureFiles) => editDistance(basename(name), basename(folder))
+  return [...(sameName.length > 0 ? sameName : calls)]
+    .sort((a, b) => getDistance(a) - getDistance(b))
+    .slice(0, suggestionsMax)
+}
+
+/** The command overwrites no file. */
+function formatMove(paths: readonly string[], folder: string): string {
+  const sources = paths.map((path) => quoteShellArgument(path))
+  const target = quoteShellArgument(folder)
+  return process.platform === 'win32'
+    ? `mkdir -Force ${target}; mv ${sources.join(', ')} ${target}`
+    : `mkdir -p ${target} && mv -n ${sources.join(' ')} ${target}`
+}

@@ -1,0 +1,88 @@
+import { appendHostDifferences } from '../../corpus/host.ts'
+import {
+  describePassingReplay,
+  formatFailureName,
+  type NamedFailure,
+} from '../../corpus/named-replay.ts'
+import { checkSavedFailure } from '../../corpus/replay-saved.ts'
+import { describeStaleFailure } from '../../corpus/stale-failure.ts'
+import { RegressionSearch } from '../../explore/regression/regression-search.ts'
+import type { FailureRecord } from '../../explore/replay/failure-record.ts'
+import { isDebugging } from '../../runner/threads/watchdog.ts'
+import type { DiagnosticSet } from '../../simulator/kernel/diagnostics.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
+import { type Plan, validatePlan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Run } from '../../simulator/simulation/simulation.ts'
+import { describeLostOperation, describeOutdatedOperations } from '../generated/saved-operations.ts'
+import type { InlineScenario } from '../inline-scenario.ts'
+
+interface ReplayContext {
+  readonly inline: InlineScenario
+  /** Sets the budget of the search near each failure. */
+  readonly seedCount: number
+  readonly diagnostics: DiagnosticSet
+  /** Whether the user has named the failure, and so expects it to recur. */
+  readonly isNamed: boolean
+  readonly executeTest: (plan: Plan, record?: boolean) => Run
+}
+
+/**
+ * Yields the run of each saved failure, with the sentence that introduces its report if it fails.
+ * @throws UsageError if a failure no longer fits the test.
+ */
+export function* replaySavedFailures(
+  saved: readonly NamedFailure[],
+  context: ReplayContext,
+): Generator<{ readonly run: Run; readonly origin: string }> {
+  const { inline, seedCount, diagnostics, isNamed, executeTest } = context
+  const { scenario } = inline
+  // The runs of a search would hit the user's breakpoints.
+  const search =
+    isNamed && isDebugging()
+      ? null
+      : new RegressionSearch(scenario, { failureCount: saved.length, seeds: seedCount })
+  for (const named of saved) {
+    const { path = 'the token', failure } = named
+    const name = formatFailureName(named)
+    try {
+      validatePlan(scenario, failure.plan)
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error
+      const reason = appendHostDifferences(`The ${name} no longer fits this test`, failure)
+      throw new UsageError(`${reason}. ${error.message} If that change is intended, delete it.`)
+    }
+    const record = dropLostOperations({ path, failure }, context)
+    if (record === null) continue
+    const { result, note, stale } = checkSavedFailure(scenario, record, search, { executeTest })
+    if (stale !== undefined && named.path !== undefined)
+      diagnostics.add(describeStaleFailure(path, stale))
+    else if (isNamed && result.outcome === 'passes')
+      diagnostics.add(describePassingReplay(named, executeTest(result.run.plan, true), stale))
+    const outdated =
+      result.run.verdict === 'violated' && named.path !== undefined
+        ? describeOutdatedOperations(inline, { path, failure }, result.run.plan)
+        : null
+    const origin = [
+      named.path === undefined ? 'The given token fails.' : `The ${name} still fails.`,
+      note,
+      outdated,
+    ]
+      .filter(Boolean)
+      .join(' ')
+    yield { run: result.run, origin }
+  }
+}
+
+/** Returns the part of a saved failure whose operations can still be generated. */
+function dropLostOperations(
+  { path, failure }: Required<NamedFailure>,
+  { inline, diagnostics }: ReplayContext,
+): FailureRecord | null {
+  const { workload } = inline
+  const { original, ...shrunk } = failure
+  const lost = describeLostOperation(shrunk.plan, workload)
+  if (lost === null) return original && describeLostOperation(original, workload) ? shrunk : failure
+  const advice = 'It was not replayed. Restore the arbitrary, or save a new failure in its place.'
+  diagnostics.add(describeStaleFailure(path, appendHostDifferences(lost, failure), advice))
+  return null
+}
